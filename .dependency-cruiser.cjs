@@ -23,6 +23,7 @@ const layers = {
   'src/operator/resources': ['src/api', 'src/common'],
   'src/operator/plan': ['src/api', 'src/common', 'src/operator/resources'],
   'src/operator/kube': ['src/api', 'src/common'],
+  'src/operator/pki': ['src/api', 'src/common', 'src/operator/resources'],
   'src/operator/controllers': ['src/api', 'src/common', 'src/client', 'src/operator'],
   'src/release': ['src/common', 'src/operator', 'src/cli', 'src/kubectl-zab'],
   'src/docs': ['src', 'e2e/support'],
