@@ -5,7 +5,7 @@ import { VERSION } from '../common/version.ts';
 /** The command line options of the operator. */
 export interface OperatorArguments {
   readonly namespace: string;
-  readonly watchNamespace?: string;
+  readonly watchNamespace?: readonly string[];
   readonly ignoreNamespaces?: readonly string[];
   readonly identity: string;
   readonly serverImage: string;
@@ -33,14 +33,14 @@ export function createProgram(): Command {
         .default('zabkeeper-system'),
     )
     .addOption(
-      new Option('--watch-namespace <name>', 'the only namespace to watch; all namespaces if not set').env(
-        'WATCH_NAMESPACE',
-      ),
+      new Option('--watch-namespace <names>', 'the only namespaces to watch, separated by commas; all if not set')
+        .env('WATCH_NAMESPACE')
+        .argParser(parseList),
     )
     .addOption(
       new Option('--ignore-namespaces <names>', 'namespaces to ignore, separated by commas')
         .env('IGNORE_NAMESPACES')
-        .argParser((text) => text.split(',').filter((name) => name !== '')),
+        .argParser(parseList),
     )
     .addOption(
       new Option('--identity <name>', 'the unique name of this replica in the Lease')
@@ -63,6 +63,10 @@ export function createProgram(): Command {
         .default('info'),
     )
     .addOption(new Option('--context <name>', 'context of the kubeconfig, if the operator runs outside a cluster'));
+}
+
+function parseList(text: string): string[] {
+  return [...new Set(text.split(/[\s,]+/).filter((item) => item !== ''))];
 }
 
 function parsePort(text: string): number {

@@ -24,7 +24,7 @@ try {
     logger,
     metrics,
     context: options.context,
-    watchNamespace: options.watchNamespace,
+    watchNamespaces: options.watchNamespace,
     ignoreNamespaces: options.ignoreNamespaces,
     leaseNamespace: options.namespace,
     identity: options.identity,

@@ -18,6 +18,7 @@ import {
   type CoordinationCluster,
 } from '../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../api/objects.ts';
+import { isForbidden } from '../kube/client/errors.ts';
 import type { KubeClient } from '../kube/client/kube-client.ts';
 import type { ObservedBackup } from '../plan/backup/model.ts';
 import { planBackup } from '../plan/backup/plan-backup.ts';
@@ -36,20 +37,20 @@ import type { ControlledKind } from './resource-controller.ts';
 /** The time is the API server's: with a clock that is ahead, retention would delete too much. */
 type Reader = Pick<KubeClient, 'get' | 'list' | 'now'>;
 
-/** The only namespace that the operator watches; undefined for all. Clusters in it may restore a backup. */
-type WatchedNamespace = string | undefined;
+/** The only namespaces that the operator watches; undefined for all. Clusters in them may restore a backup. */
+type WatchedNamespaces = readonly string[] | undefined;
 
 /** How CoordinationBackups are reconciled. Everything comes from the API server: few of them are active at a time. */
 export function backupKind(
   client: Reader,
   settings: PlanSettings,
-  watchedNamespace: WatchedNamespace,
+  watchedNamespaces: WatchedNamespaces,
 ): ControlledKind<CoordinationBackup, ObservedBackup, CoordinationBackupStatus> {
   return {
     type: COORDINATION_BACKUP,
     finalizer: BACKUP_FINALIZER,
     parse: parseCoordinationBackup,
-    observe: async (backup) => await observeBackup(backup, client, watchedNamespace),
+    observe: async (backup) => await observeBackup(backup, client, watchedNamespaces),
     plan: (backup, observed) => planBackup(backup, observed, settings),
   };
 }
@@ -57,12 +58,12 @@ export function backupKind(
 /** How CoordinationBackupSchedules are reconciled. */
 export function scheduleKind(
   client: Reader,
-  watchedNamespace: WatchedNamespace,
+  watchedNamespaces: WatchedNamespaces,
 ): ControlledKind<CoordinationBackupSchedule, ObservedSchedule, CoordinationBackupScheduleStatus> {
   return {
     type: COORDINATION_BACKUP_SCHEDULE,
     parse: parseCoordinationBackupSchedule,
-    observe: async (schedule) => await observeSchedule(schedule, client, watchedNamespace),
+    observe: async (schedule) => await observeSchedule(schedule, client, watchedNamespaces),
     plan: planSchedule,
   };
 }
@@ -70,7 +71,7 @@ export function scheduleKind(
 async function observeBackup(
   backup: CoordinationBackup,
   client: Reader,
-  watchedNamespace: WatchedNamespace,
+  watchedNamespaces: WatchedNamespaces,
 ): Promise<ObservedBackup> {
   const { namespace = 'default' } = backup.metadata;
   const [cluster, job, removalJob, { items: pods }] = await Promise.all([
@@ -91,7 +92,7 @@ async function observeBackup(
     removalJob,
     pods,
     podCreationError: lacksPod ? await jobPodCreationError(current, client) : undefined,
-    restoringClusters: isRemovalNext ? await listRestoringClusters(client, watchedNamespace) : [],
+    restoringClusters: isRemovalNext ? await listRestoringClusters(client, watchedNamespaces) : [],
   };
 }
 
@@ -104,7 +105,7 @@ function parseCluster(object: KubeObject | undefined): Pick<ObservedBackup, 'clu
 async function observeSchedule(
   schedule: CoordinationBackupSchedule,
   client: Reader,
-  watchedNamespace: WatchedNamespace,
+  watchedNamespaces: WatchedNamespaces,
 ): Promise<ObservedSchedule> {
   const { namespace = 'default' } = schedule.metadata;
   const scope = { namespace, labelSelector: labelSelector(scheduleLabels(schedule)) };
@@ -121,7 +122,7 @@ async function observeSchedule(
     unsupportedBackups: results.flatMap(({ parsed, object }) =>
       'schemaErrors' in parsed ? [object.metadata.name] : [],
     ),
-    restoringClusters: hasExpired ? await listRestoringClusters(client, watchedNamespace) : [],
+    restoringClusters: hasExpired ? await listRestoringClusters(client, watchedNamespaces) : [],
   };
 }
 
@@ -134,10 +135,12 @@ interface PossiblyRestoring extends KubeObject {
 /** The clusters that restore a snapshot; undefined if one of them does not match the schema, so that it is unknown what it needs. */
 async function listRestoringClusters(
   client: Reader,
-  watchedNamespace: WatchedNamespace,
+  watchedNamespaces: WatchedNamespaces,
 ): Promise<readonly CoordinationCluster[] | undefined> {
-  const { items } = await client.list<PossiblyRestoring>(COORDINATION_CLUSTER, { namespace: watchedNamespace });
-  const restoring = items.filter(({ spec, status }) => {
+  const lists = await Promise.all(
+    (watchedNamespaces ?? [undefined]).map((namespace) => listClusters(client, namespace)),
+  );
+  const restoring = lists.flat().filter(({ spec, status }) => {
     const { phase, restoreFrom } = status?.bootstrap ?? {};
     return spec?.bootstrap !== undefined || (restoreFrom !== undefined && phase !== 'Completed');
   });
@@ -146,6 +149,16 @@ async function listRestoringClusters(
   } catch (error) {
     if (!(error instanceof z.ZodError)) throw error;
     return undefined;
+  }
+}
+
+async function listClusters(client: Reader, namespace: string | undefined): Promise<readonly PossiblyRestoring[]> {
+  try {
+    return (await client.list<PossiblyRestoring>(COORDINATION_CLUSTER, { namespace })).items;
+  } catch (error) {
+    // A watched namespace was deleted, and the operator's RoleBinding with it.
+    if (namespace !== undefined && isForbidden(error)) return [];
+    throw error;
   }
 }
 

@@ -22,7 +22,11 @@ const cluster = (name: string, resourceVersion: string, status?: object) => ({
 /** An API server that has only these clusters. As soon as they are watched, one of them changes. */
 const server = createServer((request, response) => {
   const { pathname, searchParams } = new URL(request.url ?? '', 'http://api');
-  const isOfClusters = pathname.endsWith('/coordinationclusters');
+  const isOfClusters = pathname.endsWith('/default/coordinationclusters');
+  if (pathname.includes('/namespaces/deleted/')) {
+    response.writeHead(403).end('{}');
+    return;
+  }
   response.writeHead(200, { 'Content-Type': 'application/json' });
   if (searchParams.has('watch')) {
     const change = { type: 'MODIFIED', object: cluster('zoo-0', '2', { phase: 'Ready' }) };
@@ -70,6 +74,7 @@ test('a standby replica exports the metrics of all clusters and does not enqueue
   const operator = new ZabkeeperOperator({
     logger: silentLogger,
     metrics,
+    watchNamespaces: ['deleted', 'default', 'empty'],
     leaseNamespace: 'default',
     identity: 'standby',
     settings: { defaultImage: 'zabkeeper:test' },

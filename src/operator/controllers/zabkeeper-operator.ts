@@ -67,8 +67,8 @@ export interface ZabkeeperOperatorOptions {
   readonly logger: Logger;
   readonly metrics: Metrics;
   readonly context?: string | undefined;
-  /** The only namespace to watch; all if it is not set. */
-  readonly watchNamespace?: string | undefined;
+  /** The only namespaces to watch; all if there are none. */
+  readonly watchNamespaces?: readonly string[] | undefined;
   /** Namespaces that other operators manage. */
   readonly ignoreNamespaces?: readonly string[] | undefined;
   /** The namespace of the Lease. */
@@ -93,7 +93,7 @@ export class ZabkeeperOperator extends ResilientOperator {
 
   constructor(options: ZabkeeperOperatorOptions) {
     super({ ...options, fieldManager: MANAGER });
-    this.#options = options;
+    this.#options = options.watchNamespaces?.length === 0 ? { ...options, watchNamespaces: undefined } : options;
     this.#election = new LeaderElection({
       client: this.client.withMaxTimeout(LEASE_REQUEST_TIMEOUT_MS),
       namespace: options.leaseNamespace,
@@ -113,22 +113,25 @@ export class ZabkeeperOperator extends ResilientOperator {
   }
 
   protected override async init(): Promise<void> {
-    const { watchNamespace } = this.#options;
-    for (const type of CONTROLLED) {
-      const { group, version, plural } = type;
-      await this.watchResource(group, version, plural, async (event) => this.#changed(type, event), watchNamespace);
-    }
-    for (const kind of OWNED) {
-      const { group, version, plural } = KINDS[kind];
-      const onEvent = async ({ object }: ResourceEvent) => this.#ownedChanged(object);
-      await this.watchResource(group, version, plural, onEvent, watchNamespace, OWNED_LABELS);
-    }
+    for (const namespace of this.#options.watchNamespaces ?? [undefined]) await this.#watch(namespace);
     addGauges(this.metrics, {
       leads: () => this.#election.isLeading,
       queueDepths: () => Object.fromEntries(CONTROLLED.map(({ kind }) => [kind, this.#queues[kind].depth])),
       clusters: () => this.cacheOf<CoordinationCluster>(COORDINATION_CLUSTER).values(),
       schedules: () => this.cacheOf<CoordinationBackupSchedule>(COORDINATION_BACKUP_SCHEDULE).values(),
     });
+  }
+
+  async #watch(namespace: string | undefined): Promise<void> {
+    for (const type of CONTROLLED) {
+      const { group, version, plural } = type;
+      await this.watchResource(group, version, plural, async (event) => this.#changed(type, event), namespace);
+    }
+    for (const kind of OWNED) {
+      const { group, version, plural } = KINDS[kind];
+      const onEvent = async ({ object }: ResourceEvent) => this.#ownedChanged(object);
+      await this.watchResource(group, version, plural, onEvent, namespace, OWNED_LABELS);
+    }
   }
 
   /** Every write passes these hooks, which throw unless this replica holds the lease. */
@@ -176,7 +179,7 @@ export class ZabkeeperOperator extends ResilientOperator {
   }
 
   #controllers(): Record<Controlled['kind'], Controller> {
-    const { logger, identity, settings, watchNamespace } = this.#options;
+    const { logger, identity, settings, watchNamespaces } = this.#options;
     const client = this.client.withWriteHooks(this.writeHooks);
     const caches: Record<CachedKind, ReturnType<typeof this.cacheOf>> = {
       Service: this.cacheOf(KINDS.Service),
@@ -200,11 +203,11 @@ export class ZabkeeperOperator extends ResilientOperator {
         settings,
       }),
       CoordinationBackup: new ResourceController(
-        backupKind(client, settings, watchNamespace),
+        backupKind(client, settings, watchNamespaces),
         optionsFor(COORDINATION_BACKUP),
       ),
       CoordinationBackupSchedule: new ResourceController(
-        scheduleKind(client, watchNamespace),
+        scheduleKind(client, watchNamespaces),
         optionsFor(COORDINATION_BACKUP_SCHEDULE),
       ),
     };

@@ -6,7 +6,7 @@ import { KubeClient, NO_WRITE_HOOKS, type WriteHooks } from './client/kube-clien
 import { resourcePath, type ResourceLocation } from './client/resource-path.ts';
 import { Transport } from './client/transport.ts';
 import { EventDelivery, type EventHandler } from './informer/event-delivery.ts';
-import type { ReadableCache } from './informer/object-cache.ts';
+import { combineCaches, type ReadableCache } from './informer/object-cache.ts';
 import { Reflector } from './informer/reflector.ts';
 import type { Metrics } from './metrics.ts';
 
@@ -38,7 +38,8 @@ export abstract class ResilientOperator extends operatorModule.default {
   readonly #fieldSelector: string | undefined;
   readonly #hookedClient: KubeClient;
   readonly #stop = new AbortController();
-  readonly #reflectors = new Map<string, Reflector<KubeObject>>();
+  /** By resource type, one for each watched namespace. */
+  readonly #reflectors = new Map<string, readonly Reflector<KubeObject>[]>();
   readonly #running: Promise<void>[] = [];
 
   constructor({ logger, metrics, fieldManager, context, ignoreNamespaces = [] }: ResilientOperatorOptions) {
@@ -68,7 +69,9 @@ export abstract class ResilientOperator extends operatorModule.default {
 
   /** Which caches are not filled yet, for the readiness probe; undefined if all are. */
   get notSyncedReason(): string | undefined {
-    const missing = [...this.#reflectors].filter(([, { hasSynced }]) => !hasSynced).map(([path]) => path);
+    const missing = [...this.#reflectors]
+      .filter(([, all]) => all.some(({ hasSynced }) => !hasSynced))
+      .map(([path]) => path);
     return missing.length === 0 ? undefined : `waiting for the first list of ${missing.join(', ')}`;
   }
 
@@ -77,7 +80,7 @@ export abstract class ResilientOperator extends operatorModule.default {
     await super.start();
     const { promise: stopped, resolve } = Promise.withResolvers<void>();
     this.stopping.addEventListener('abort', () => resolve(), { once: true });
-    await Promise.race([Promise.all([...this.#reflectors.values()].map(({ synced }) => synced)), stopped]);
+    await Promise.race([Promise.all([...this.#reflectors.values()].flat().map(({ synced }) => synced)), stopped]);
   }
 
   /** Ends the watches. {@link ResilientOperator.stopped} resolves when they have ended. */
@@ -112,7 +115,8 @@ export abstract class ResilientOperator extends operatorModule.default {
       onChange: delivery.enqueue,
       onFailure: () => this.metrics.watchFailures.inc({ resource: plural }),
     });
-    this.#reflectors.set(resourcePath(location), reflector);
+    const path = resourcePath(location);
+    this.#reflectors.set(path, [...(this.#reflectors.get(path) ?? []), reflector]);
     this.#running.push(
       reflector.run(this.stopping),
       delivery.run(this.stopping, (key, error, retryInMs) =>
@@ -123,9 +127,9 @@ export abstract class ResilientOperator extends operatorModule.default {
 
   /** The cache of a resource type that is watched. */
   protected cacheOf<T extends KubeObject>(location: ResourceLocation): ReadableCache<T> {
-    const reflector = this.#reflectors.get(resourcePath(location));
-    if (reflector === undefined) throw new CodedError('ZK_ASSERTION', `${location.plural} is not watched`);
-    return reflector.cache as ReadableCache<T>;
+    const reflectors = this.#reflectors.get(resourcePath(location));
+    if (reflectors === undefined) throw new CodedError('ZK_ASSERTION', `${location.plural} is not watched`);
+    return combineCaches(reflectors.map(({ cache }) => cache)) as ReadableCache<T>;
   }
 
   /**

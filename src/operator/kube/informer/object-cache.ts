@@ -27,6 +27,16 @@ export interface ReadableCache<T extends KubeObject> {
   values(): IterableIterator<T>;
 }
 
+/** One view of the caches of several namespaces. */
+export function combineCaches<T extends KubeObject>(caches: readonly ReadableCache<T>[]): ReadableCache<T> {
+  return {
+    get: (key) => caches.find((cache) => cache.get(key) !== undefined)?.get(key),
+    *values() {
+      for (const cache of caches) yield* cache.values();
+    },
+  };
+}
+
 /** Stores the last known objects of one type, and reports what each list or watch event changed. */
 export class ObjectCache<T extends KubeObject> implements ReadableCache<T> {
   readonly #objects = new Map<ObjectKey, T>();

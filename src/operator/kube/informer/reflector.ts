@@ -4,7 +4,7 @@ import { Backoff } from '../backoff.ts';
 import type { KubeClient, Scope } from '../client/kube-client.ts';
 import type { ResourceLocation } from '../client/resource-path.ts';
 import { delay } from '../delay.ts';
-import { requiresRelist, retryAfterMs } from '../client/errors.ts';
+import { isForbidden, requiresRelist, retryAfterMs } from '../client/errors.ts';
 import { ObjectCache, type CacheChange, type ReadableCache } from './object-cache.ts';
 
 /** Options of a {@link Reflector}. */
@@ -60,7 +60,7 @@ export class Reflector<T extends KubeObject> {
 
   /** Runs until the signal aborts; never rejects. */
   async run(stop: AbortSignal): Promise<void> {
-    const { type, logger, onFailure } = this.#options;
+    const { type, scope, logger, onFailure } = this.#options;
     while (!stop.aborted) {
       let minDelayMs = 0;
       try {
@@ -69,6 +69,8 @@ export class Reflector<T extends KubeObject> {
       } catch (error) {
         this.#failuresInARow += 1;
         if (requiresRelist(error) || this.#failuresInARow >= FAILED_WATCHES_MAX) this.#resourceVersion = undefined;
+        // A deleted namespace takes the operator's RoleBinding with it. That must not stop the work in the other namespaces.
+        if (scope.namespace !== undefined && isForbidden(error)) this.#markSynced();
         minDelayMs = retryAfterMs(error);
         onFailure();
         logger.warn(`watching ${type.plural} failed; trying again`, { error: String(error) });
@@ -83,9 +85,13 @@ export class Reflector<T extends KubeObject> {
     const { client, type, scope } = this.#options;
     const listing = await client.list<T>(type, scope);
     this.#report(this.#cache.replace(listing.items));
+    this.#markSynced();
+    return listing.resourceVersion;
+  }
+
+  #markSynced(): void {
     this.#hasSynced = true;
     this.#synced.resolve();
-    return listing.resourceVersion;
   }
 
   async #watch(from: string, stop: AbortSignal): Promise<void> {
