@@ -21,10 +21,10 @@ describe('admin commands, compared with Apache ZooKeeper in the same ensemble', 
   });
   after(() => ensemble.stop());
 
-  it('set_trace_mask and restore are rejected', async () => {
+  it('set_trace_mask is accepted, and restore is rejected', async () => {
     const member = ensemble.member(2);
     const url = `http://127.0.0.1:${member.spec.ports.admin}/commands`;
-    assert.match(await (await fetch(`${url}/set_trace_mask?traceMask=2`)).text(), /no trace mask/);
+    assert.match(await (await fetch(`${url}/set_trace_mask?traceMask=2`)).text(), /"tracemask": ?2/);
     const headers = { authorization: 'digest owner:secret' };
     const response = await fetch(`${url}/restore`, { method: 'POST', headers, body: new Uint8Array(10) });
     assert.equal(response.status, 409);

@@ -73,7 +73,7 @@ export const differences: readonly Difference[] = [
     reason: 'There is no Java VM.',
     commands: ['envi', 'environment'],
     apache: /^\/?(java|os\.memory)\./,
-    zabkeeper: /^\/?(node|zabkeeper)\.version/,
+    zabkeeper: /^\/?(java|node|zabkeeper)\.version/,
   },
   {
     reason:
@@ -83,9 +83,9 @@ export const differences: readonly Difference[] = [
     zabkeeper: /^\/(?!command|error)/,
   },
   {
-    reason: 'This server has no trace mask, and says so.',
+    reason: 'Without a mask, Apache ZooKeeper closes the connection and gives no reason.',
     commands: ['stmk'],
-    zabkeeper: /^this server has no trace mask/,
+    zabkeeper: /^stmk needs the mask/,
   },
   {
     reason: 'Apache ZooKeeper lists the connection of the four-letter word itself.',

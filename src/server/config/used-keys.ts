@@ -144,7 +144,7 @@ export const USED_KEYS = {
   ),
   'readonlymode.enabled': boolean(
     false,
-    'Without a quorum, answer the reads of clients that accept a read-only server, from the last state of this member. It can be outdated, and can contain writes that the ensemble discards.',
+    'Without a quorum, answer the reads of clients that accept a read-only server, from the last state of this member. It can be outdated, and can contain writes that the ensemble discards. An explicit `localSessionsEnabled=false` turns it off, because read-only sessions are local sessions.',
   ),
   ...THROTTLE_KEYS,
 

@@ -396,3 +396,11 @@ test('the time limit for the first request of a connection can be set', () => {
   assert.equal(parse('dataDir=/data').config.sessionlessTimeoutMs, 10_000);
   assert.equal(parse('dataDir=/data\nzookeeper.nio.sessionlessCnxnTimeout=500').config.sessionlessTimeoutMs, 500);
 });
+
+test('read-only mode is off only if local sessions are disabled explicitly', () => {
+  const text = 'dataDir=/data\nreadonlymode.enabled=true';
+  assert.equal(parse(text).config.readOnlyModeEnabled, true);
+  const { config, warnings } = parse(`${text}\nlocalSessionsEnabled=false`);
+  assert.equal(config.readOnlyModeEnabled, false);
+  assert.match(warnings.join(), /no effect with localSessionsEnabled=false/);
+});

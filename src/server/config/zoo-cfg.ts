@@ -226,7 +226,7 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     clickHouseKeeperEnabled: settings.boolean('clickHouseKeeperEnabled'),
     localSessionsEnabled: settings.boolean('localSessionsEnabled'),
     localSessionsUpgradingEnabled: settings.boolean('localSessionsUpgradingEnabled'),
-    readOnlyModeEnabled: settings.boolean('readonlymode.enabled'),
+    readOnlyModeEnabled: readOnlyMode(settings, warnings),
     throttles: readThrottles(settings),
     containers: {
       checkIntervalMs: settings.integer('znode.container.checkIntervalMs'),
@@ -352,4 +352,14 @@ function metricsEnabled(settings: Settings): boolean {
     settings.where('metricsProvider.className'),
     `is '${className}', which only the Java server can load: write ${PROMETHEUS_PROVIDER}, or remove the line`,
   );
+}
+
+/** Read-only sessions are local sessions. Apache ZooKeeper requires that they are enabled; here they must only not be disabled. */
+function readOnlyMode(settings: Settings, warnings: string[]): boolean {
+  if (!settings.boolean('readonlymode.enabled')) return false;
+  if (!settings.has('localSessionsEnabled') || settings.boolean('localSessionsEnabled')) return true;
+  warnings.push(
+    `${settings.where('readonlymode.enabled')} has no effect with localSessionsEnabled=false: remove one of the two`,
+  );
+  return false;
 }

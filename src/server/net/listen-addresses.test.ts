@@ -62,7 +62,7 @@ for (const restarted of [2, 1]) {
 }
 
 test(
-  'a server that cannot listen on its new address keeps the previous one until the next reconfiguration',
+  'if the only member cannot listen on its new address, it keeps the previous one until the next reconfiguration',
   { timeout: 60_000 },
   async (t) => {
     const directory = await mkdtemp(join(tmpdir(), 'moved-'));

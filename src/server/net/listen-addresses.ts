@@ -20,7 +20,7 @@ export interface Listeners {
 
 /**
  * Keeps the server listening on the addresses of the current configuration. If a reconfiguration gives it an address on which it
- * cannot listen, the server keeps the previous one. It must keep running, because only another reconfiguration can correct the address.
+ * cannot listen, the server must keep running, because only another reconfiguration can correct the address.
  */
 export class ListenAddresses {
   /** This server as configured at its start. */
@@ -70,11 +70,11 @@ export class ListenAddresses {
       this.#listenForPeers(previous).catch((failure: unknown) => this.#listeners.failed(failure));
     });
     this.#clientMoves = this.#clientMoves
-      .then(() => this.#moveClients(client))
+      .then(() => this.#moveClients(client, ensemble.servers.length === 1))
       .catch((error: unknown) => this.#listeners.failed(error));
   }
 
-  async #moveClients(to: HostPort): Promise<void> {
+  async #moveClients(to: HostPort, isOnlyMember: boolean): Promise<void> {
     const { clientBacklog } = this.#config;
     const from = this.#client;
     if (formatHostPort(from) === formatHostPort(to)) return;
@@ -83,10 +83,12 @@ export class ListenAddresses {
       this.#client = to;
       this.#logger.info('listening for clients on a new address', { address: formatHostPort(to) });
     } catch (error) {
-      this.#logger.error('cannot listen for clients on the configured address, keeping the previous one', {
+      this.#logger.error('cannot listen for clients on the configured address: choose another one with reconfig', {
         reason: String(error),
       });
-      await this.#listeners.clients.move(from, clientBacklog);
+      // As in Apache ZooKeeper, the previous port stays free. But without another member, no client could send the correction.
+      if (isOnlyMember) await this.#listeners.clients.move(from, clientBacklog);
+      else this.#client = to;
     }
   }
 

@@ -25,6 +25,8 @@ export interface ServerView {
   clients(): readonly ClientInfo[];
   /** See {@link Member.inspect}. */
   inspect(): Inspection;
+  /** See `admin/trace-mask.ts`. */
+  traceMask: bigint;
   resetStats(of: StatsKind): void;
   storage(): StorageMetrics;
   /** See {@link Member.learners}. */

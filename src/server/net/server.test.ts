@@ -155,7 +155,10 @@ test('commands show sessions, ephemeral znodes and watches, and reset counters',
   assert.equal(await send(clientPort, 'wchc'), `${hex}\n\t/watched\n\n`);
   assert.equal(await send(clientPort, 'wchp'), `/watched\n\t${hex}\n\n`);
   assert.match(await send(clientPort, 'hash'), /^this server keeps no digests of the tree: write digest.enabled=true/);
-  assert.deepEqual([await send(clientPort, 'gtmk'), (await send(clientPort, 'stmk')).length > 20], ['0', true]);
+  assert.match(await send(clientPort, 'stmk'), /eight bytes/);
+  assert.equal(await send(clientPort, 'gtmk'), '306');
+  assert.equal(await send(clientPort, 'stmk\0\0\0\0\0\0\0 '), '32');
+  assert.equal(await send(clientPort, 'gtmk'), '32');
   const command = async (name: string) =>
     JSON.parse((await get(adminPort, `/commands/${name}`))?.text ?? '') as Record<string, unknown>;
   assert.deepEqual((await command('watches'))['session_id_to_watched_paths'], { [String(session)]: ['/watched'] });

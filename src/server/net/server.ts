@@ -19,6 +19,7 @@ import { openStorage } from '../storage/node/open.ts';
 import type { Storage } from '../storage/types.ts';
 import type { ZabRole } from '../zab/types.ts';
 import { answerOrReject, logRejectedRequests } from './admin/rejected-requests.ts';
+import { DEFAULT_TRACE_MASK } from './admin/trace-mask.ts';
 import { StatBaselines } from './admin/stat-baselines.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { mayVoteAtStart, recordBootstrapped } from './bootstrap.ts';
@@ -121,7 +122,8 @@ export class ZooServer {
         frame: (client, frame) => this.#driver.push({ type: 'clientFrame', client, frame }),
         drained: (client) => this.#driver.push({ type: 'clientDrained', client }),
         closed: (client) => this.#driver.push({ type: 'clientClosed', client }),
-        fourLetterWord: (word, address) => answerOrReject(word, address, this.#view, this.#rejections),
+        fourLetterWord: (word, address, argument) =>
+          answerOrReject(word, argument, address, this.#view, this.#rejections),
       },
       logger,
       this.#rejections,
@@ -305,6 +307,7 @@ export class ZooServer {
       ensemble: () => this.#member.ensemble(),
       clients: () => this.#baselines.clients(this.#member.clients()),
       inspect: () => this.#member.inspect(),
+      traceMask: DEFAULT_TRACE_MASK,
       resetStats: (of) => this.#resetStats(of),
       storage: () => this.#storage.metrics(),
       learners: () => this.#member.learners(),

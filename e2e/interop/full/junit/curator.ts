@@ -13,33 +13,7 @@ export const curator: Suite = {
   description:
     'The tests of `curator-framework` and `curator-recipes`: locks, leader elections, queues, caches, lost sessions, reconfiguration ' +
     'and read-only mode. Each `TestingServer` and each member of a `TestingCluster` is a process of this server.',
-  knownFailures: [
-    {
-      tests: [
-        'TestBackgroundStates.testConnectionStateListener',
-        'TestCuratorCache.testGreaterThan64kZNodes',
-        'TestCuratorCacheEventOrdering.testEventOrdering',
-        'TestDistributedPriorityQueue.testMinItemsBeforeRefresh',
-        'TestDistributedQueue.testMultiPutterSingleGetter',
-        'TestInterProcessSemaphore.testAcquireAfterLostServer',
-        'TestInterProcessSemaphore.testRelease1AtATime',
-        'TestLeaderLatch.testErrorPolicies',
-        'TestLeaderLatch.testResetRace',
-        'TestLeaderLatch.testWithCircuitBreaker',
-        'TestLeaderLatchCluster.testInCluster',
-        'TestPathChildrenCache.testEnsurePath',
-        'TestPersistentEphemeralNode.testSetDataWhenDisconnected',
-        'TestReconfiguration.testBasicGetConfig',
-        'TestReconfiguration.testRemoveWithChroot',
-        'TestResetConnectionWithBackgroundFailure.testConnectionStateListener',
-        'TestThreadLocalRetryLoop.testRecursingRetry',
-        'TestThreadLocalRetryLoop.testThreadedRecursingRetry',
-        'TestTreeCache.testServerNotStartedYet',
-      ],
-      reason:
-        'The test has a fixed delay or time limit, and the machine of this run was overloaded (load 30 to 60 on 2 cores). It passed on this server in another run.',
-    },
-  ],
+  knownFailures: [],
   exclusions: [
     {
       tests: [`${EXCLUDED_CLASS}.*`],

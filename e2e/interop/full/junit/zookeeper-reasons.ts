@@ -54,46 +54,13 @@ export const knownFailures: readonly ExplainedTests[] = [
       "The test needs data files from ZooKeeper's source tree. It expects a server not to start with znodes above `jute.maxbuffer`; here that setting only limits requests.",
   },
   {
-    tests: [
-      'FourLetterWordsQuorumTest.testFourLetterWords',
-      'FourLetterWordsTest.testFourLetterWords',
-      'FourLetterWordsWhiteListTest.testFourLetterWordsEnableAllCommandsThrough*',
-    ],
-    reason: 'The test expects `java.version` in the reply to `envi`. There is no Java VM.',
-  },
-  {
     tests: ['SessionTest.testSessionStateNoDupStateReporting'],
     reason:
       'A race in the test, after its server has stopped: the watcher wakes the test before it records the event `Expired`.',
   },
   {
-    tests: ['FourLetterWordsTest.testSetTraceMask'],
-    reason:
-      "**An intended difference.** `stmk` selects categories of the Java server's trace log. This server answers that `LOG_LEVEL` controls its log.",
-  },
-  {
-    tests: ['ReconfigTest.testPortChangeToBlockedPort*'],
-    reason:
-      '**An intended difference.** If a reconfiguration gives a member a client port that is in use, it keeps its previous port. Apache ZooKeeper closes it and accepts no more clients.',
-  },
-  {
-    tests: ['ReadOnlyModeTest.testGlobalSessionInRO'],
-    reason:
-      '**An intended difference.** Read-only mode also works without `localSessionsEnabled`, where Apache ZooKeeper rejects every client. The test also changes that setting through a Java method.',
-  },
-  {
     tests: ['ZKUtilTest.testUnreadableFileInput'],
     reason: 'The test expects that it cannot read a local file, which the user root always can.',
-  },
-  {
-    tests: [
-      'DisconnectedWatcherTest.testManyChildWatchersAutoReset',
-      'QuorumZxidSyncTest.testBehindLeader',
-      'QuorumZxidSyncTest.testLateLogs',
-      'ReconfigTest.testRemoveAddTwo',
-    ],
-    reason:
-      'The test has a fixed delay or time limit, and the machine of this run was overloaded (load 30 to 60 on 2 cores). It passed on this server in another run.',
   },
 ];
 
@@ -101,7 +68,8 @@ export const knownFailures: readonly ExplainedTests[] = [
 export const exclusions: readonly ExplainedTests[] = [
   {
     tests: ['*Sasl*', '*SSL*', '*X509*'],
-    reason: 'TLS and SASL are not implemented yet.',
+    reason:
+      'They configure the embedded server through Java objects and JKS key stores. `make interop` tests TLS and SASL with the same client.',
   },
   {
     tests: ['KeyAuthClientTest.*'],

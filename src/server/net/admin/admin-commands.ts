@@ -9,8 +9,9 @@ import type { ServerView, StatsKind } from '../server-view.ts';
 import { jsonInteger, NOT_SERVING } from './admin-response.ts';
 import { connectionFields } from './connection-report.ts';
 import { leader, observers, votingView, zabState } from './ensemble-report.ts';
-import { configuration, DIGESTS_DISABLED, environment, TRACE_MASK, TRACE_UNSUPPORTED } from './server-info.ts';
+import { configuration, DIGESTS_DISABLED, environment } from './server-info.ts';
 import { ephemeralsBySession, groupByExpiry, watchesByPath, watchesBySession } from './session-report.ts';
+import { setTraceMaskFromQuery } from './trace-mask.ts';
 
 /** The version of the digest algorithm (ZooKeeper's DigestCalculator.DIGEST_VERSION). */
 const DIGEST_VERSION = 2;
@@ -22,7 +23,7 @@ interface AdminCommand {
   readonly names: readonly string[];
   /** False for commands that a server also answers without a quorum. */
   readonly needsServing: boolean;
-  run(view: ServerView): Fields;
+  run(view: ServerView, query: URLSearchParams): Fields;
 }
 
 const COMMANDS: readonly AdminCommand[] = [
@@ -39,7 +40,11 @@ const COMMANDS: readonly AdminCommand[] = [
   },
   { names: ['dump'], needsServing: true, run: dump },
   { names: ['environment', 'env', 'envi'], needsServing: false, run: environment },
-  { names: ['get_trace_mask', 'gtmk'], needsServing: false, run: () => ({ tracemask: TRACE_MASK }) },
+  {
+    names: ['get_trace_mask', 'gtmk'],
+    needsServing: false,
+    run: (view) => ({ tracemask: jsonInteger(view.traceMask) }),
+  },
   { names: ['hash'], needsServing: true, run: digests },
   { names: ['initial_configuration', 'icfg'], needsServing: true, run: initialConfiguration },
   { names: ['is_read_only', 'isro'], needsServing: true, run: (view) => ({ read_only: view.status().isReadOnly }) },
@@ -58,7 +63,7 @@ const COMMANDS: readonly AdminCommand[] = [
   { names: ['observers', 'obsr'], needsServing: true, run: observers },
   { names: ['ruok'], needsServing: true, run: () => ({}) },
   { names: ['server_stats', 'srvr'], needsServing: true, run: serverStats },
-  { names: ['set_trace_mask', 'stmk'], needsServing: false, run: () => ({ error: TRACE_UNSUPPORTED }) },
+  { names: ['set_trace_mask', 'stmk'], needsServing: false, run: setTraceMaskFromQuery },
   { names: ['stat_reset', 'srst'], needsServing: true, run: (view) => resetStats(view, 'server') },
   { names: ['stats', 'stat'], needsServing: true, run: statsWithConnections },
   { names: ['system_properties', 'sysp'], needsServing: false, run: systemProperties },
@@ -87,13 +92,13 @@ const BY_NAME = new Map(COMMANDS.flatMap((command) => command.names.map((name) =
 export const ADMIN_COMMANDS: readonly string[] = COMMANDS.map(({ names: [name = ''] }) => name);
 
 /** The JSON of `/commands/<name>` in the format of ZooKeeper's AdminServer; undefined for an unknown command. */
-export function runAdminCommand(name: string, view: ServerView): Fields | undefined {
+export function runAdminCommand(name: string, query: URLSearchParams, view: ServerView): Fields | undefined {
   const command = BY_NAME.get(name);
   if (command === undefined) return undefined;
   if (command.needsServing && !isServingReads(view)) {
     return { command: command.names[0], error: NOT_SERVING };
   }
-  const fields = command.run(view);
+  const fields = command.run(view, query);
   return { ...fields, command: command.names[0], error: fields['error'] ?? null };
 }
 

@@ -58,7 +58,7 @@ export function createAdminServer(view: ServerView): Server {
     const handler = url === null ? undefined : routes.get(`${method} ${url.pathname}`);
     if (url === null) sendJson(response, 400, { error: 'the request has no valid path' });
     else if (handler !== undefined) handler(request, url.searchParams, response);
-    else if (method === 'GET' || method === 'HEAD') answerRead(url.pathname, view, space, response);
+    else if (method === 'GET' || method === 'HEAD') answerRead(url, view, space, response);
     else sendJson(response, 405, { error: `only GET is allowed, and POST for ${POST_COMMANDS.join(', ')}` });
   });
   server.headersTimeout = REQUEST_TIMEOUT_MS;
@@ -70,17 +70,17 @@ export function createAdminServer(view: ServerView): Server {
  * Answers a read-only request. An exception must not end the server: the JSON of all watches can exceed the longest string of Node,
  * and directories cannot be read while clients use all file descriptors.
  */
-function answerRead(path: string, view: ServerView, space: DiskSpace, response: ServerResponse): void {
+function answerRead(url: URL, view: ServerView, space: DiskSpace, response: ServerResponse): void {
   try {
-    const { status, body } = answerGet(path, view, space);
+    const { status, body } = answerGet(url, view, space);
     sendJson(response, status, body);
   } catch (error) {
-    view.logger.warn('cannot answer a request at the admin port', { path, reason: String(error) });
-    sendJson(response, 500, { error: `cannot answer ${path}: ${String(error)}` });
+    view.logger.warn('cannot answer a request at the admin port', { path: url.pathname, reason: String(error) });
+    sendJson(response, 500, { error: `cannot answer ${url.pathname}: ${String(error)}` });
   }
 }
 
-function answerGet(path: string, view: ServerView, space: DiskSpace): Answer {
+function answerGet({ pathname: path, searchParams }: URL, view: ServerView, space: DiskSpace): Answer {
   const { commandUrl } = view.config.admin;
   if (path === '/livez') return { status: 200, body: { alive: true, mode: serverState(view) } };
   if (path === '/readyz') return readiness(view);
@@ -92,7 +92,7 @@ function answerGet(path: string, view: ServerView, space: DiskSpace): Answer {
     };
   }
   if (path.startsWith(`${commandUrl}/`)) {
-    const body = runAdminCommand(path.slice(commandUrl.length + 1), view);
+    const body = runAdminCommand(path.slice(commandUrl.length + 1), searchParams, view);
     if (body !== undefined) return { status: 200, body };
   }
   return { status: 404, body: { error: `${path} does not exist: try /livez, /readyz, /status or ${commandUrl}` } };

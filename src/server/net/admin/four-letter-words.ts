@@ -8,18 +8,19 @@ import { isServing, isServingReads, serverState } from '../server-view.ts';
 import type { ServerView } from '../server-view.ts';
 import { NOT_SERVING } from './admin-response.ts';
 import { connectionLines } from './connection-report.ts';
-import { configuration, DIGESTS_DISABLED, environment, TRACE_MASK, TRACE_UNSUPPORTED } from './server-info.ts';
+import { configuration, DIGESTS_DISABLED, environment } from './server-info.ts';
 import { dumpLines, watchesByPathLines, watchesBySessionLines } from './session-report.ts';
+import { setTraceMaskFromBytes } from './trace-mask.ts';
 
-type Command = (view: ServerView) => string;
+type Command = (view: ServerView, argument: Uint8Array) => string;
 
 /** Commands that a server also answers without a quorum. */
 const ALWAYS: Readonly<Record<string, Command>> = {
   ruok: () => 'imok',
   isro: (view) => (isServing(view) ? 'rw' : view.status().isReadOnly ? 'ro' : 'null'),
   envi: () => `Environment:\n${propertyLines(environment())}`,
-  gtmk: () => String(TRACE_MASK),
-  stmk: () => `${TRACE_UNSUPPORTED}\n`,
+  gtmk: (view) => String(view.traceMask),
+  stmk: setTraceMaskFromBytes,
 };
 
 const WHILE_SERVING: Readonly<Record<string, Command>> = {
@@ -50,15 +51,15 @@ const WHILE_SERVING: Readonly<Record<string, Command>> = {
  * unknown word. Except for `srvr`, only the words in `4lw.commands.whitelist` are answered; and `isro` if read-only mode is enabled,
  * because clients use it to find a server with a quorum.
  */
-export function answerFourLetterWord(word: string, view: ServerView): string | undefined {
+export function answerFourLetterWord(word: string, argument: Uint8Array, view: ServerView): string | undefined {
   const always = Object.hasOwn(ALWAYS, word) ? ALWAYS[word] : undefined;
   const whileServing = Object.hasOwn(WHILE_SERVING, word) ? WHILE_SERVING[word] : undefined;
   if (always === undefined && whileServing === undefined) return undefined;
   if (!isWhitelisted(word, view)) {
     return `${word} is not executed because it is not in the whitelist.\n`;
   }
-  if (always !== undefined) return always(view);
-  return whileServing !== undefined && isServingReads(view) ? whileServing(view) : `${NOT_SERVING}\n`;
+  if (always !== undefined) return always(view, argument);
+  return whileServing !== undefined && isServingReads(view) ? whileServing(view, argument) : `${NOT_SERVING}\n`;
 }
 
 /** Whether `4lw.commands.whitelist` allows a word. */

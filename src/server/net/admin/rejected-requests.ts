@@ -9,11 +9,12 @@ const LOGGED_URL_LENGTH_MAX = 200;
 /** Like {@link answerFourLetterWord}, and logs words that are unknown or not allowed. */
 export function answerOrReject(
   word: string,
+  argument: Uint8Array,
   address: string,
   view: ServerView,
   rejections: RejectionLog,
 ): string | undefined {
-  const answer = answerFourLetterWord(word, view);
+  const answer = answerFourLetterWord(word, argument, view);
   if (answer === undefined || !isWhitelisted(word, view)) {
     const detail =
       answer === undefined ? `'${word}' is not a command` : `'${word}' is not in 4lw.commands.whitelist of zoo.cfg`;

@@ -8,12 +8,6 @@ import { userName } from '../user-name.ts';
 
 // The answers that the four-letter words and the HTTP admin commands share, each in its own format.
 
-/** The answer to `gtmk`. ZooKeeper's mask selects what its log traces; this server has no such trace. */
-export const TRACE_MASK = 0;
-
-/** The answer to `stmk`. */
-export const TRACE_UNSUPPORTED = 'this server has no trace mask: to log more, start it with LOG_LEVEL=debug';
-
 /** The answer to `hash` if digests are disabled. */
 export const DIGESTS_DISABLED =
   'this server keeps no digests of the tree: write digest.enabled=true into zoo.cfg and restart it';
@@ -24,6 +18,8 @@ export function environment(): Record<string, string> {
     'zookeeper.version': FULL_VERSION,
     'zabkeeper.version': VERSION,
     'host.name': hostname(),
+    // Tools expect this key.
+    'java.version': 'none',
     'node.version': process.version,
     'os.name': type(),
     'os.arch': arch(),

@@ -15,7 +15,7 @@ export interface ConnectionEvents {
   received(bytes: number): void;
   /** A request arrived. The connection does not reuse the memory of `frame`. */
   frame(connection: ClientConnection, frame: Uint8Array): void;
-  fourLetterWord(connection: ClientConnection, word: string): void;
+  fourLetterWord(connection: ClientConnection, word: string, argument: Uint8Array): void;
   /** Everything sent to the client has left for its socket. Called only while {@link ClientConnection.setClientPaused} is on. */
   drained(connection: ClientConnection): void;
   /** The connection ended. Not called after {@link ClientConnection.close}. */
@@ -68,7 +68,7 @@ export class ClientConnection {
     const splitter = new FrameSplitter(
       {
         frame: (frame) => this.#closed || events.frame(this, frame),
-        fourLetterWord: (word) => events.fourLetterWord(this, word),
+        fourLetterWord: (word, argument) => events.fourLetterWord(this, word, argument),
       },
       frameBytesMax,
       true,

@@ -21,7 +21,7 @@ export interface ClientEvents {
   /** The connection ended. Not called after {@link ClientListener.close}. */
   closed(client: ClientId): void;
   /** Returns the answer to a four-letter word; undefined to close the connection without an answer. */
-  fourLetterWord(word: string, address: string): string | undefined;
+  fourLetterWord(word: string, address: string, argument: Uint8Array): string | undefined;
 }
 
 export interface ClientLimits {
@@ -182,7 +182,7 @@ export class ClientListener implements ConnectionsView {
     const connection = new ClientConnection(this.#nextId++, socket, frameBytesMax, this.#allPaused, {
       received: (bytes) => void (this.#counts.bytesReceived += bytes),
       frame: (from, frame) => this.#frame(from, frame),
-      fourLetterWord: (from, word) => this.#fourLetterWord(from, word),
+      fourLetterWord: (from, word, argument) => this.#fourLetterWord(from, word, argument),
       drained: ({ id }) => this.#events.drained(id),
       closed: (from, reason) => this.#closed(from, reason),
     });
@@ -214,8 +214,8 @@ export class ClientListener implements ConnectionsView {
     this.#events.frame(connection.id, frame);
   }
 
-  #fourLetterWord(connection: ClientConnection, word: string): void {
-    const answer = this.#events.fourLetterWord(word, connection.address);
+  #fourLetterWord(connection: ClientConnection, word: string, argument: Uint8Array): void {
+    const answer = this.#events.fourLetterWord(word, connection.address, argument);
     if (answer !== undefined) connection.send(new TextEncoder().encode(answer));
     this.close(connection.id, { code: undefined, text: `the four-letter word ${word} is processed` });
   }

@@ -5,8 +5,11 @@ import { throwMalformed } from '../jute-reader.ts';
 export interface FrameSink {
   /** A complete frame, without its length. If it arrived in one chunk, it is a view of that chunk. */
   frame(frame: Uint8Array): void;
-  /** The connection began with a four-letter word, for example `ruok`, instead of a frame. Nothing else follows. */
-  fourLetterWord(word: string): void;
+  /**
+   * The connection began with a four-letter word, for example `ruok`, instead of a frame. Nothing else follows.
+   * @param argument The bytes that arrived together with the word. Apache ZooKeeper does not wait for more either.
+   */
+  fourLetterWord(word: string, argument: Uint8Array): void;
 }
 
 /**
@@ -67,7 +70,7 @@ export class FrameSplitter {
       const word = fourLetterWord(length);
       if (word !== undefined) {
         this.#wordSeen = true;
-        this.#sink.fourLetterWord(word);
+        this.#sink.fourLetterWord(word, chunk.subarray(at));
         return chunk.length;
       }
       const protocol = foreignProtocol(length);

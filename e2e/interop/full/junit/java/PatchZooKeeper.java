@@ -21,6 +21,7 @@ public final class PatchZooKeeper {
     CtClass peer = pool.get("org.apache.zookeeper.server.quorum.QuorumPeer");
     peer.getDeclaredMethod("start").setBody("PeerProcesses.start(this);");
     peer.getDeclaredMethod("shutdown").setBody("PeerProcesses.stop(this);");
+    peer.getDeclaredMethod("enableLocalSessions").insertAfter("PeerProcesses.applySettings(this);");
     peer.getDeclaredMethod("getPeerState").setBody("return PeerProcesses.state(this);");
 
     CtClass testBase = pool.get("org.apache.zookeeper.test.ClientBase");

@@ -39,6 +39,13 @@ public final class PeerProcesses {
     peer.leader = null;
   }
 
+  /** A process reads its settings only at its start. */
+  public static void applySettings(QuorumPeer peer) throws IOException, InterruptedException {
+    if (!RUNNING.containsKey(peer)) return;
+    stop(peer);
+    start(peer);
+  }
+
   public static ServerState state(QuorumPeer peer) {
     ServerProcess server = RUNNING.get(peer);
     return switch (server == null ? "" : server.clientPort.mode()) {
