@@ -92,10 +92,8 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'request.timeout',
   ],
   [NO_TLS_IN_USE]: [
-    'sslQuorumReloadCertFiles',
     'portUnification',
     'client.portUnification',
-    'client.certReload',
     'admin.portUnification',
     'fips-mode',
     'X509AuthenticationProvider.superUser',
@@ -118,6 +116,7 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
   [EVENT_LOOP_BATCHES]: ['flushDelay', 'maxBatchSize', 'maxWriteQueuePollTime'],
   'a stopping server does not accept further requests': ['request_throttler.shutdownTimeout'],
   'a running server cannot restore a snapshot, use zabctl restore instead': ['admin.restore.enabled'],
+  'this server always reloads certificates when their files change': ['sslQuorumReloadCertFiles', 'client.certReload'],
   'this server always uses TCP keepalive': ['tcpKeepAlive', 'clientTcpKeepAlive'],
   'this server always logs the ephemeral znodes that a closing session deletes': ['closeSessionTxn.enabled'],
   'this server always writes the audit log as JSON lines to stdout': ['audit.impl.class'],
@@ -166,6 +165,15 @@ const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
     'requireClientAuthScheme',
   ],
   [NO_AUTH_PLUGIN]: ['enforce.auth.enabled'],
+  'this server does not check whether certificates are revoked. Remove the key, and revoke by replacing the CA': [
+    'ssl.crl',
+    'ssl.ocsp',
+    'ssl.quorum.crl',
+    'ssl.quorum.ocsp',
+  ],
+  'this server does not look up the host names of clients. Remove the key, and name their certificates in ACLs': [
+    'ssl.clientHostnameVerification',
+  ],
   'this server has no quorum oracle, and servers that disagree on what a quorum is can lose data. Remove the key': [
     'oraclePath',
   ],
@@ -178,7 +186,7 @@ export function authProviderClass(scheme: string): string {
 
 /** The rules for all keys that start with a prefix. */
 export const KEY_FAMILIES: readonly (readonly [string, KeyRule])[] = [
-  ['ssl.', { effect: 'ignored', reason: NO_TLS_IN_USE }],
+  ['ssl.', { effect: 'ignored', reason: 'only the TLS implementation of Java has this setting' }],
   ['metricsProvider.ssl', { effect: 'ignored', reason: NO_TLS_IN_USE }],
   ['metricsProvider.keyStore', { effect: 'ignored', reason: NO_TLS_IN_USE }],
   ['metricsProvider.trustStore', { effect: 'ignored', reason: NO_TLS_IN_USE }],

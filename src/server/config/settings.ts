@@ -77,6 +77,13 @@ export class Settings {
     return value === undefined || value === '' ? (USED_KEYS[key].default as string | NoDefault<Key>) : value;
   }
 
+  /** The items of a value with commas; undefined if there are none. */
+  list(key: KeyOfType<'text'>): string[] | undefined {
+    return this.text(key)
+      ?.match(/[^,\s]+/g)
+      ?.slice();
+  }
+
   /**
    * A number outside the range of the key is replaced by the nearest one in it.
    * @throws CodedError ZK_CONFIG_INVALID where ZooKeeper does not start either.

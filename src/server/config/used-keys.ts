@@ -1,5 +1,6 @@
 import { boolean, integer, port, text, type KeyInfo } from './key-info.ts';
 import { THROTTLE_KEYS } from './throttle-keys.ts';
+import { TLS_KEYS } from './tls-keys.ts';
 
 /** The keys that have an effect. All are ZooKeeper's keys unless their description says otherwise. */
 export const USED_KEYS = {
@@ -147,6 +148,7 @@ export const USED_KEYS = {
     'Without a quorum, answer the reads of clients that accept a read-only server, from the last state of this member. It can be outdated, and can contain writes that the ensemble discards. An explicit `localSessionsEnabled=false` turns it off, because read-only sessions are local sessions.',
   ),
   ...THROTTLE_KEYS,
+  ...TLS_KEYS,
 
   // Access.
   skipACL: boolean(false, 'Ignore all access control lists.'),

@@ -215,7 +215,7 @@ test('contradictory keys are rejected', () => {
 
 test('a security feature that this server lacks is rejected, unless the key disables it', () => {
   assertInvalid('dataDir=/data\nsecureClientPort=2281', 'line 2: secureClientPort', 'TLS');
-  assertWarning('dataDir=/data\nssl.keyStore.location=/a', 'only matters with TLS');
+  assertWarning('dataDir=/data\nssl.sslProvider=JDK', 'only the TLS implementation of Java');
   assertInvalid('dataDir=/data\nsslQuorum=true', 'TLS');
   assertInvalid('dataDir=/data\nquorum.auth.enableSasl=true', 'SASL');
   assertInvalid(

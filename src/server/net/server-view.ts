@@ -10,6 +10,7 @@ import type { MemberMeter } from './monitoring/member-meter.ts';
 import type { RecoveryMeter } from './monitoring/recovery-meter.ts';
 import type { ConnectionLatency, RequestLatencies } from './monitoring/request-latencies.ts';
 import type { StateMeter } from './monitoring/state-meter.ts';
+import type { ServerTls } from './tls/server-tls.ts';
 
 /** The running server as the four-letter words, the admin port and the metrics see it. */
 export interface ServerView {
@@ -38,6 +39,7 @@ export interface ServerView {
   readonly recoveryMeter: RecoveryMeter;
   readonly snapshotRequests: SnapshotRequests;
   readonly connections: ConnectionsView;
+  readonly tls: ServerTls;
   readonly logger: Logger;
   /** See {@link Member.snapshot}. */
   snapshot(): DatabaseSnapshot | undefined;

@@ -39,6 +39,7 @@ import { LearnerListener } from './peer-ports/learner-listener.ts';
 import { RejectionLog } from './rejection-log.ts';
 import type { ServerView, StatsKind } from './server-view.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
+import { ServerTls } from './tls/server-tls.ts';
 
 /** The time limit for a graceful stop. After it the server closes its connections as they are. No acknowledged write is lost. */
 const STOP_TIMEOUT_MS = 10_000;
@@ -74,6 +75,7 @@ export class ZooServer {
   readonly #listenAddresses: ListenAddresses;
   readonly #locks: readonly InstanceLock[];
   readonly #rejections: RejectionLog;
+  readonly #tls: ServerTls;
   /** The HTTP servers that are listening. */
   readonly #httpServers = new Map<'admin' | 'metrics', HttpServer>();
   readonly #stopped = Promise.withResolvers<undefined>();
@@ -107,6 +109,7 @@ export class ZooServer {
     this.#options = options;
     this.#locks = locks;
     this.#rejections = new RejectionLog(logger);
+    this.#tls = new ServerTls(logger, this.#rejections);
     this.#peers = new PeerDirectory(config.ensemble);
     this.#member = createMember(memberConfig(config, own), random, this.#stateMeter, options.auditLog);
     this.#storage = this.#openStorage();
@@ -216,6 +219,7 @@ export class ZooServer {
     await this.#stopped.promise;
     clearTimeout(timeout);
     this.#leader.disconnect();
+    this.#tls.stop();
     // Otherwise stopListening would wait until running snapshot downloads are complete.
     for (const server of this.#httpServers.values()) server.closeAllConnections();
     await Promise.all([
@@ -317,6 +321,7 @@ export class ZooServer {
       recoveryMeter: this.#recoveryMeter,
       snapshotRequests: { rateLimited: 0, streaming: false },
       connections: this.#clients,
+      tls: this.#tls,
       logger,
       snapshot: () => this.#member.snapshot(),
       digests: () => this.#member.digests(),

@@ -129,6 +129,7 @@ function statusOf(view: ServerView, { fullest }: DiskSpace): Record<string, unkn
     bytesData: status.dataBytes,
     ...(fullest === undefined ? {} : { volume: fullest }),
     ...ensembleOf(view),
+    tls: view.tls.status(),
     clients: view.connections.count,
     outstandingRequests: status.outstandingRequests,
     streamingSnapshot: view.snapshotRequests.streaming,

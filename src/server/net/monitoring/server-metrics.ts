@@ -6,6 +6,7 @@ import { fileDescriptors } from '../process-limits.ts';
 import { isServing, serverState } from '../server-view.ts';
 import type { ServerView } from '../server-view.ts';
 import { MetricList, type Metric } from './metric.ts';
+import { addTls } from './tls-metrics.ts';
 
 /**
  * The metrics that `mntr`, `/commands/monitor` and `/metrics` have in common, under ZooKeeper's names. Latencies are in milliseconds.
@@ -51,6 +52,7 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
   );
   list.summary('zabkeeper_turn_time', meter.turnMs, 'Processing time of an event loop turn, in ms');
   list.summary('zabkeeper_turn_inputs', meter.turnInputs, 'Inputs processed together in an event loop turn');
+  addTls(view.tls, list);
   return list.metrics;
 }
 

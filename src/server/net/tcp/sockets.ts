@@ -23,3 +23,8 @@ export function closeGracefully(socket: Socket): void {
   const linger = setTimeout(() => socket.destroy(), LINGER_MS).unref();
   socket.once('close', () => clearTimeout(linger));
 }
+
+/** Whether a connection uses TLS. */
+export function isEncrypted(socket: Socket): boolean {
+  return 'encrypted' in socket;
+}

@@ -1,0 +1,44 @@
+import { integer, text } from './key-info.ts';
+
+/** The keys that exist once for clients and once for members, without their prefix. */
+function storeKeys(remote: string) {
+  return {
+    'keyStore.location': text(
+      undefined,
+      `The file with the certificate chain for ${remote}, and its private key. \`{hostname}\` stands for the short host name. Stores are reloaded when they change.`,
+    ),
+    'keyStore.keyLocation': text(
+      undefined,
+      'The PEM file with the private key, if it is separate, as in a Secret of type `kubernetes.io/tls`. Only in zabkeeper.',
+    ),
+    'keyStore.type': text(undefined, '`PEM` or `PKCS12`.', { defaultText: 'by the extension, else `PEM`' }),
+    'keyStore.password': text(undefined, 'The password of the key store or of its private key.'),
+    'keyStore.passwordPath': text(undefined, 'A file with this password. It takes precedence.'),
+    'trustStore.location': text(
+      undefined,
+      `The file with the root CAs of the certificates of ${remote}. Removing a CA closes the connections that it authenticated.`,
+    ),
+    'trustStore.type': text(undefined, 'Only `PEM`.', { defaultText: 'by the extension, else `PEM`' }),
+    clientAuth: text('need', `Whether ${remote} that connect present a certificate: \`need\`, \`want\` or \`none\`.`),
+    protocol: text('TLSv1.3', 'The newest version of TLS, unless `enabledProtocols` is set.'),
+    enabledProtocols: text(undefined, '`TLSv1.2`, `TLSv1.3`, or both with a comma.', { defaultText: 'both' }),
+    ciphersuites: text(undefined, 'The cipher suites by their IANA names, with commas.', {
+      defaultText: 'ECDHE with AES-GCM or ChaCha20',
+    }),
+    handshakeDetectionTimeoutMillis: integer(5000, 'The time limit for an incoming TLS handshake, in milliseconds.', {
+      min: 1,
+    }),
+  };
+}
+
+function withPrefix<Prefix extends string, Keys extends object>(prefix: Prefix, keys: Keys) {
+  return Object.fromEntries(Object.entries(keys).map(([key, info]) => [`${prefix}.${key}`, info])) as {
+    [Key in keyof Keys & string as `${Prefix}.${Key}`]: Keys[Key];
+  };
+}
+
+/** The keys for certificates and for the parameters of TLS. */
+export const TLS_KEYS = {
+  ...withPrefix('ssl', storeKeys('clients')),
+  ...withPrefix('ssl.quorum', storeKeys('members')),
+};

@@ -1,0 +1,120 @@
+import { throwInvalidConfig } from './invalid-config.ts';
+import type { Settings } from './settings.ts';
+import type { UsedKey } from './used-keys.ts';
+
+/** What a port accepts. A unified port accepts both plaintext and TLS. */
+export type TlsMode = 'plain' | 'unified' | 'tls';
+
+/** Whether the connecting side must (`need`) or may (`want`) present a certificate. */
+export type ClientAuth = 'none' | 'want' | 'need';
+
+const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const;
+
+type Prefix = 'ssl' | 'ssl.quorum';
+
+/** The keys `ssl.*` or `ssl.quorum.*`. Locations may contain `{hostname}`. */
+export interface TlsConfig {
+  readonly keyStore: {
+    readonly type: 'PEM' | 'PKCS12';
+    readonly location: string;
+    readonly keyLocation: string | undefined;
+    readonly password: string | undefined;
+    readonly passwordPath: string | undefined;
+  };
+  /** Without it no certificate is trusted: the CAs of the system never are. */
+  readonly trustStoreLocation: string | undefined;
+  readonly clientAuth: ClientAuth;
+  /** In ascending order, and not empty. */
+  readonly versions: readonly (typeof VERSIONS)[number][];
+  /** By OpenSSL's names. */
+  readonly ciphers: readonly string[];
+  readonly handshakeTimeoutMs: number;
+}
+
+/** Those with forward secrecy and authenticated encryption (RFC 9325, section 4.2). */
+const DEFAULT_CIPHERS = [
+  'TLS_AES_128_GCM_SHA256',
+  'TLS_AES_256_GCM_SHA384',
+  'TLS_CHACHA20_POLY1305_SHA256',
+  'ECDHE+AESGCM',
+  'ECDHE+CHACHA20',
+];
+
+/**
+ * Reads the settings of a port that uses TLS.
+ * @param neededBy The key that switches TLS on, for error messages.
+ * @throws CodedError ZK_CONFIG_INVALID
+ */
+export function readTls(settings: Settings, prefix: Prefix, neededBy: UsedKey): TlsConfig {
+  const location =
+    settings.text(`${prefix}.keyStore.location`) ??
+    throwInvalidConfig(settings.where(neededBy), `needs a TLS certificate: write ${prefix}.keyStore.location=FILE`);
+  storeType(settings, `${prefix}.trustStore`, ['PEM']);
+  return {
+    keyStore: {
+      type: storeType(settings, `${prefix}.keyStore`, ['PEM', 'PKCS12']),
+      location,
+      keyLocation: settings.text(`${prefix}.keyStore.keyLocation`),
+      password: settings.text(`${prefix}.keyStore.password`),
+      passwordPath: settings.text(`${prefix}.keyStore.passwordPath`),
+    },
+    trustStoreLocation: settings.text(`${prefix}.trustStore.location`),
+    clientAuth: parseClientAuth(settings.text(`${prefix}.clientAuth`), settings.where(`${prefix}.clientAuth`)),
+    versions: versions(settings, prefix),
+    ciphers: settings.list(`${prefix}.ciphersuites`)?.map(openSslName) ?? DEFAULT_CIPHERS,
+    handshakeTimeoutMs: settings.integer(`${prefix}.handshakeDetectionTimeoutMillis`),
+  };
+}
+
+/** @throws CodedError ZK_CONFIG_INVALID */
+export function parseClientAuth(text: string, where: string): ClientAuth {
+  const value = text.toLowerCase();
+  if (value === 'none' || value === 'want' || value === 'need') return value;
+  return throwInvalidConfig(where, `is '${text}': write need, want or none`);
+}
+
+const TYPES_BY_EXTENSION: ReadonlyMap<string, string> = new Map([
+  ['jks', 'JKS'],
+  ['bcfks', 'BCFKS'],
+  ['p12', 'PKCS12'],
+  ['pfx', 'PKCS12'],
+]);
+
+function storeType<const Type extends string>(
+  settings: Settings,
+  store: `${Prefix}.${'keyStore' | 'trustStore'}`,
+  supported: readonly Type[],
+): Type {
+  const extension = settings.text(`${store}.location`)?.split('.').at(-1)?.toLowerCase() ?? '';
+  const type = settings.text(`${store}.type`)?.toUpperCase() ?? TYPES_BY_EXTENSION.get(extension) ?? 'PEM';
+  const command = store.endsWith('keyStore') ? '-importkeystore -deststoretype PKCS12' : '-list -rfc';
+  return (
+    supported.find((candidate) => candidate === type) ??
+    throwInvalidConfig(
+      settings.where(`${store}.location`),
+      `has the type ${type}, which this server cannot read: convert it to ${supported.join(' or ')}, for example with keytool ${command}`,
+    )
+  );
+}
+
+function versions(settings: Settings, prefix: Prefix): TlsConfig['versions'] {
+  const key = `${prefix}.enabledProtocols` as const;
+  const wanted = settings.list(key);
+  if (wanted === undefined) return settings.text(`${prefix}.protocol`) === 'TLSv1.2' ? ['TLSv1.2'] : VERSIONS;
+  const enabled = VERSIONS.filter((version) => wanted.includes(version));
+  if (enabled.length === 0)
+    throwInvalidConfig(settings.where(key), `has no supported version: write ${VERSIONS.join(',')}`);
+  if (enabled.length < wanted.length) {
+    settings.warnings.push(`${settings.where(key)} has unsupported versions: using ${enabled.join(',')}`);
+  }
+  return enabled;
+}
+
+/** OpenSSL has its own names for the suites of TLS 1.2, such as ECDHE-RSA-AES128-GCM-SHA256. */
+function openSslName(ianaName: string): string {
+  if (!ianaName.includes('_WITH_')) return ianaName;
+  return ianaName
+    .replace(/^TLS_(RSA_)?|WITH_|CBC_|(?<=POLY1305)_SHA256/g, '')
+    .replace('AES_', 'AES')
+    .replaceAll('_', '-');
+}

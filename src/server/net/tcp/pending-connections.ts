@@ -1,0 +1,62 @@
+import type { Socket } from 'node:net';
+import { remoteAddressOf } from './sockets.ts';
+
+/** The limits of {@link PendingConnections}. */
+export interface PendingLimits {
+  readonly countMax: number;
+  readonly timeoutMs: number;
+  /** Called for each connection that is closed because of a limit. */
+  exceeded(limit: 'count' | 'time', address: string): void;
+}
+
+/**
+ * Limits the number and age of connections that have not completed a handshake. Rejecting new connections at the limit would let
+ * an attacker lock all others out. Instead, the address with the most connections loses its oldest one.
+ */
+export class PendingConnections {
+  readonly #limits: PendingLimits;
+  readonly #entries = new Map<Socket, { readonly address: string; readonly timer: NodeJS.Timeout }>();
+  readonly #byAddress = new Map<string, Set<Socket>>();
+
+  constructor(limits: PendingLimits) {
+    this.#limits = limits;
+  }
+
+  add(socket: Socket): void {
+    const address = remoteAddressOf(socket);
+    const timer = setTimeout(() => this.#close(socket, 'time', address), this.#limits.timeoutMs);
+    this.#entries.set(socket, { address, timer });
+    this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Set<Socket>()).add(socket));
+    socket.on('error', () => undefined);
+    socket.once('close', () => this.remove(socket));
+    if (this.#entries.size > this.#limits.countMax) this.#evict();
+  }
+
+  /** Releases a connection from the limits. */
+  remove(socket: Socket): void {
+    const entry = this.#entries.get(socket);
+    if (entry === undefined) return;
+    clearTimeout(entry.timer);
+    this.#entries.delete(socket);
+    const sockets = this.#byAddress.get(entry.address);
+    sockets?.delete(socket);
+    if (sockets?.size === 0) this.#byAddress.delete(entry.address);
+  }
+
+  closeAll(): void {
+    for (const socket of this.#entries.keys()) socket.destroy();
+  }
+
+  #evict(): void {
+    const [address, [oldest]] = [...this.#byAddress].reduce((most, next) =>
+      next[1].size > most[1].size ? next : most,
+    );
+    if (oldest !== undefined) this.#close(oldest, 'count', address);
+  }
+
+  #close(socket: Socket, limit: 'count' | 'time', address: string): void {
+    this.remove(socket);
+    socket.destroy();
+    this.#limits.exceeded(limit, address);
+  }
+}

@@ -1,0 +1,137 @@
+import type { X509Certificate } from 'node:crypto';
+import type { Socket } from 'node:net';
+import type { Server, TLSSocket } from 'node:tls';
+import type { ClientAuth } from '../../config/tls-settings.ts';
+import { PendingConnections } from '../tcp/pending-connections.ts';
+import { remoteAddressOf } from '../tcp/sockets.ts';
+import type { TlsContext } from './context.ts';
+import type { Remote } from './failures.ts';
+import { nodeTls } from './node-tls.ts';
+import { problemOf, type TlsProblem } from './problems.ts';
+import type { Stores } from './stores.ts';
+
+/** The first byte of TLS (RFC 8446, section 5.1). No plaintext protocol of this server starts with it. */
+const HANDSHAKE_RECORD = 0x16;
+
+/** Enough for the clients of a failed member, which all reconnect at once. */
+const PENDING_MAX = 1024;
+
+/** How a port uses TLS. */
+export interface AcceptorOptions {
+  /** The name of the port in the log and in `/status`. */
+  readonly port: string;
+  /** True for a unified port. */
+  readonly allowsPlaintext: boolean;
+  readonly clientAuth: ClientAuth;
+  /** The most unfinished handshakes. */
+  readonly pendingMax?: number;
+}
+
+/** Takes over a connection, and must start to read or pause it before it returns. The certificate is verified, except for its names. */
+export type Accepted = (socket: Socket, certificate: X509Certificate | undefined) => void;
+
+/** Performs the TLS handshakes of one port. */
+export class TlsAcceptor {
+  readonly #context: TlsContext;
+  readonly #options: AcceptorOptions;
+  readonly #accepted: Accepted;
+  readonly #pending: PendingConnections;
+  /** TCP sockets by {@link endpointsOf}: Node does not tell which of them a TLS socket wraps. */
+  readonly #handshakes = new Map<string, Socket>();
+  /** Never listens, and only gets the connections that start with TLS. */
+  readonly #server: Server;
+  #stores: Stores;
+
+  constructor(context: TlsContext, options: AcceptorOptions, accepted: Accepted) {
+    this.#context = context;
+    this.#options = options;
+    this.#accepted = accepted;
+    this.#stores = context.stores;
+    const countMax = options.pendingMax ?? PENDING_MAX;
+    const timeoutMs = context.config.handshakeTimeoutMs;
+    const problems = {
+      count: {
+        reason: 'tooManyHandshakes',
+        detail: `${countMax} handshakes are unfinished, and this address has the most`,
+      },
+      time: { reason: 'handshakeTimeout', detail: `it did not complete a handshake within ${timeoutMs} ms` },
+    } as const;
+    this.#pending = new PendingConnections({
+      countMax,
+      timeoutMs,
+      exceeded: (limit, address) => context.failures.add(this.#remote(address), problems[limit]),
+    });
+    this.#server = nodeTls().createServer({
+      ...this.#stores.options,
+      requestCert: options.clientAuth !== 'none',
+      // TlsContext.admit rejects instead. Node would close the connection without a word about the certificate.
+      rejectUnauthorized: false,
+    });
+    this.#server.on('secureConnection', (socket) => this.#onHandshake(socket));
+    this.#server.on('tlsClientError', (error, socket) => this.#reject(socket, problemOf(error)));
+  }
+
+  /** Takes a new TCP connection. */
+  accept(socket: Socket): void {
+    this.#pending.add(socket);
+    socket.setNoDelay(true);
+    socket.once('data', (chunk: Buffer) => {
+      socket.pause().unshift(chunk);
+      if (chunk[0] === HANDSHAKE_RECORD) this.#startHandshake(socket);
+      else this.#onPlaintext(socket);
+    });
+  }
+
+  /** Closes the connections that are not passed on yet. */
+  stop(): void {
+    this.#pending.closeAll();
+  }
+
+  #onPlaintext(socket: Socket): void {
+    if (!this.#options.allowsPlaintext) {
+      this.#reject(socket, { reason: 'plaintext', detail: 'it sent plaintext to a TLS port: enable TLS there' });
+      return;
+    }
+    this.#pending.remove(socket);
+    // Data flows only from the next tick on.
+    this.#accepted(socket.resume(), undefined);
+  }
+
+  #startHandshake(socket: Socket): void {
+    if (this.#stores !== this.#context.stores) {
+      this.#stores = this.#context.stores;
+      this.#server.setSecureContext(this.#stores.options);
+    }
+    const endpoints = endpointsOf(socket);
+    this.#handshakes.set(endpoints, socket);
+    socket.once('close', () => this.#handshakes.delete(endpoints));
+    this.#server.emit('connection', socket);
+  }
+
+  #onHandshake(socket: TLSSocket): void {
+    const remote = this.#remote(remoteAddressOf(socket));
+    const admission = this.#context.admit(socket, remote, this.#options.clientAuth === 'need');
+    const endpoints = endpointsOf(socket);
+    const tcp = this.#handshakes.get(endpoints);
+    this.#handshakes.delete(endpoints);
+    if (admission.problem !== undefined || tcp === undefined) {
+      this.#reject(socket, admission.problem);
+      return;
+    }
+    this.#pending.remove(tcp);
+    this.#accepted(socket, admission.certificate);
+  }
+
+  #reject(socket: Socket, problem: TlsProblem | undefined): void {
+    if (problem !== undefined) this.#context.failures.add(this.#remote(remoteAddressOf(socket)), problem);
+    socket.destroy();
+  }
+
+  #remote(address: string): Remote {
+    return { port: this.#options.port, direction: 'in', address };
+  }
+}
+
+function endpointsOf(socket: Socket): string {
+  return [socket.remoteAddress, socket.remotePort, socket.localAddress, socket.localPort].join(' ');
+}

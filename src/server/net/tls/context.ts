@@ -1,0 +1,153 @@
+import type { X509Certificate } from 'node:crypto';
+import type { TLSSocket } from 'node:tls';
+import { CodedError } from '../../../common/errors.ts';
+import type { TlsStoreStatus } from '../../../common/tls-status.ts';
+import type { Logger } from '../../../common/types.ts';
+import type { TlsConfig } from '../../config/tls-settings.ts';
+import { anchorOf, certificateInfo, peerChain } from './certificates.ts';
+import type { Remote, TlsFailures } from './failures.ts';
+import { problemOf, untrusted, validityProblem, type TlsProblem } from './problems.ts';
+import { loadStores, storesVersion, type Stores } from './stores.ts';
+
+/** An open connection whose certificate was verified. */
+interface Authenticated {
+  readonly remote: Remote;
+  readonly certificate: X509Certificate;
+  readonly anchor: X509Certificate;
+}
+
+/** The result of {@link TlsContext.admit}. */
+type Admission =
+  | { readonly problem: TlsProblem }
+  | { readonly problem?: undefined; readonly certificate: X509Certificate | undefined };
+
+/** A key store and a trust store that can be reloaded, and the connections that they have authenticated. */
+export class TlsContext {
+  readonly config: TlsConfig;
+  readonly failures: TlsFailures;
+  readonly #name: string;
+  readonly #logger: Logger;
+  readonly #authenticated = new Map<TLSSocket, Authenticated>();
+  #stores: Stores;
+  #version: string | undefined;
+  #reloadError: string | undefined;
+  #isValid = true;
+
+  /** @throws CodedError ZK_CONFIG_INVALID if the files cannot be used. An expired certificate is only logged. */
+  constructor(name: string, config: TlsConfig, failures: TlsFailures, logger: Logger) {
+    this.#name = name;
+    this.config = config;
+    this.failures = failures;
+    this.#logger = logger;
+    this.#stores = loadStores(config);
+    this.#logLoaded();
+    this.#checkValidity();
+  }
+
+  /** For new connections. */
+  get stores(): Stores {
+    return this.#stores;
+  }
+
+  status(): TlsStoreStatus {
+    return {
+      certificate: certificateInfo(this.#stores.certificate),
+      trusted: this.#stores.trusted.map(certificateInfo),
+      ...(this.#reloadError === undefined ? {} : { reloadError: this.#reloadError }),
+    };
+  }
+
+  /**
+   * Checks the certificate of a connection after its handshake, except for its names. The caller closes the connection if there is a
+   * problem. Otherwise it stays open until it violates TLS or its CA leaves the trust store.
+   */
+  admit(socket: TLSSocket, remote: Remote, needsCertificate: boolean): Admission {
+    socket.disableRenegotiation();
+    socket.on('error', (error: Error) => {
+      const problem = problemOf(error);
+      if (problem !== undefined) this.failures.add(remote, problem);
+      // Node leaves the connection open after an error of TLS.
+      socket.destroy();
+    });
+    const chain = peerChain(socket);
+    const [certificate] = chain;
+    if (certificate === undefined) {
+      const detail = 'it presented no certificate: give it one of a CA in the trust store';
+      return needsCertificate ? { problem: { reason: 'certificateMissing', detail } } : { certificate };
+    }
+    if (!socket.authorized) {
+      const outdated = chain.map(validityProblem).find((problem) => problem !== undefined);
+      return { problem: outdated ?? untrusted(certificate, String(socket.authorizationError)) };
+    }
+    // OpenSSL used the trust store from the start of the handshake, and Node adds the CAs of a PKCS12 key store to it.
+    const anchor = anchorOf(chain, this.#stores.trusted);
+    if (anchor === undefined) return { problem: untrusted(certificate, 'its CA is not in the trust store') };
+    this.#authenticated.set(socket, { remote, certificate, anchor });
+    socket.once('close', () => this.#authenticated.delete(socket));
+    return { certificate };
+  }
+
+  /** Loads the files if they have changed. If they cannot be used, the previous ones stay in use, and the next call tries again. */
+  async reload(): Promise<void> {
+    const version = await storesVersion(this.config);
+    if (version !== this.#version || this.#reloadError !== undefined) {
+      this.#reloadError = this.#load();
+      if (this.#reloadError !== undefined && version !== this.#version) {
+        const fields = { store: this.#name, reason: this.#reloadError };
+        this.#logger.error('cannot reload the TLS certificates, keeping the previous ones', fields);
+      }
+      this.#version = version;
+    }
+    this.#checkValidity();
+  }
+
+  /** Returns why the files are not loaded. */
+  #load(): string | undefined {
+    const previous = this.#stores;
+    try {
+      const next = loadStores(this.config);
+      const problem = validityProblem(next.certificate);
+      if (problem !== undefined && validityProblem(previous.certificate) === undefined) return problem.detail;
+      this.#stores = next;
+    } catch (error) {
+      if (error instanceof CodedError) return error.message;
+      throw error;
+    }
+    if (fingerprints(previous) !== fingerprints(this.#stores)) {
+      this.#logLoaded();
+      this.#closeUntrusted();
+    }
+    return undefined;
+  }
+
+  /** Removing a CA is the only way to revoke a stolen key, so it must also end the connections of that key. */
+  #closeUntrusted(): void {
+    for (const [socket, { remote, certificate, anchor }] of this.#authenticated) {
+      // A renewed CA has a new certificate for the same key.
+      if (this.#stores.trusted.some(({ publicKey }) => publicKey.equals(anchor.publicKey))) continue;
+      // No failure: this is the last step of every CA rotation, after which the remote end reconnects with its new certificate.
+      const { subject, issuer } = certificateInfo(certificate);
+      this.#logger.info('closing a connection whose CA is no longer trusted', { ...remote, subject, issuer });
+      socket.destroy();
+    }
+  }
+
+  #checkValidity(): void {
+    const problem = validityProblem(this.#stores.certificate);
+    if (problem !== undefined && this.#isValid) {
+      const fields = { store: this.#name, reason: problem.reason, detail: problem.detail };
+      this.#logger.error('the TLS certificate of this server is not valid, so new connections fail', fields);
+    }
+    this.#isValid = problem === undefined;
+  }
+
+  #logLoaded(): void {
+    const { subject, serialNumber, notAfter } = certificateInfo(this.#stores.certificate);
+    const trustedCas = this.#stores.trusted.length;
+    this.#logger.info('loaded TLS certificates', { store: this.#name, subject, serialNumber, notAfter, trustedCas });
+  }
+}
+
+function fingerprints({ certificate, trusted }: Stores): string {
+  return [certificate, ...trusted].map(({ fingerprint256 }) => fingerprint256).join();
+}
