@@ -78,7 +78,7 @@ function addBackupCommand(program: Command): void {
       `
 The backup is compressed if the location ends in .gz.
 --server needs the admin port of the members, which is 8080 by default.
---auth needs a user with all permissions on /.
+--auth needs the super user. For Apache ZooKeeper, all permissions on / are enough.
 ${examples(
   'export ZABCTL_AUTH=digest:super:password',
   'zabctl backup --server zoo1:8080,zoo2:8080,zoo3:8080 today.gz',
@@ -86,12 +86,12 @@ ${examples(
 )}`,
     )
     .action(async (location: string, options: BackupArguments) => {
-      const { server: servers = '127.0.0.1:8080', auth, timeoutMs: idleTimeoutMs } = readGlobalOptions(program);
+      const { server: servers = '127.0.0.1:8080', auth, tls, timeoutMs: idleTimeoutMs } = readGlobalOptions(program);
       const { resume = false } = options;
       const waitTimeoutMs = parseWaitMs(options.wait);
       await abortOnSignal(async (signal) => {
         const store = await openStore(location, s3Options(options), signal);
-        const backupOptions = { servers, auth, idleTimeoutMs, resume, waitTimeoutMs, onWait: printWait, signal };
+        const backupOptions = { servers, auth, tls, idleTimeoutMs, resume, waitTimeoutMs, onWait: printWait, signal };
         const fields = backupFields(store.location, await takeBackup(store, backupOptions));
         await store.writeMetadata(fields);
         writeResultFile(options, fields);

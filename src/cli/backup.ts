@@ -1,9 +1,10 @@
-import { once } from 'node:events';
-import { request, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { PassThrough, pipeline } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createGzip } from 'node:zlib';
+import { adminRequest } from '../client/admin-request.ts';
+import type { ClientTls } from '../client/tls.ts';
 import { CodedError } from '../common/errors.ts';
 import { formatZxid } from '../common/zxid.ts';
 import { idleTimeoutError, withIdleTimeout } from './idle-timeout.ts';
@@ -17,6 +18,8 @@ export interface BackupOptions {
   readonly servers: string;
   /** `scheme:credentials`, for example `digest:user:password`. */
   readonly auth: string | undefined;
+  /** Undefined for plaintext. */
+  readonly tls?: ClientTls | undefined;
   /** How long a member may send nothing before the next one is asked, or the backup fails. */
   readonly idleTimeoutMs: number;
   /** Accept a complete backup that an earlier attempt stored, and remove its incomplete files. */
@@ -127,7 +130,7 @@ async function requestFromEach(
   gzip: boolean,
 ): Promise<SnapshotResponse | CodedError[]> {
   const errors: CodedError[] = [];
-  for (const source of await rankSnapshotSources(addresses)) {
+  for (const source of await rankSnapshotSources(addresses, options.tls)) {
     try {
       return { response: await requestFrom(source.address, options, gzip), source };
     } catch (error) {
@@ -141,7 +144,7 @@ async function requestFromEach(
 
 async function requestFrom(
   address: string,
-  { auth, idleTimeoutMs, signal }: BackupOptions,
+  { auth, tls, idleTimeoutMs, signal }: BackupOptions,
   gzip: boolean,
 ): Promise<IncomingMessage> {
   const headers = {
@@ -149,24 +152,22 @@ async function requestFrom(
     // ZooKeeper's admin server expects `scheme credentials`, with a blank.
     ...(auth === undefined ? {} : { authorization: auth.replace(':', ' ') }),
   };
-  const url = `http://${address}/commands/snapshot?streaming=true`;
-  const outgoing = request(url, { headers, timeout: idleTimeoutMs, signal });
-  outgoing.on('timeout', () => outgoing.destroy(idleTimeoutError(idleTimeoutMs)));
-  // Errors after the response has started are handled where its body is read.
-  outgoing.on('error', () => undefined);
+  const idle = new AbortController();
+  const timer = setTimeout(() => idle.abort(idleTimeoutError(idleTimeoutMs)), idleTimeoutMs);
   try {
-    const [response] = (await once(outgoing.end(), 'response')) as [IncomingMessage];
-    if (response.statusCode === 200 && response.headers['content-type'] === 'application/octet-stream') {
-      outgoing.setTimeout(0);
-      return response;
-    }
+    const response = await adminRequest(address, '/commands/snapshot?streaming=true', {
+      tls,
+      headers,
+      signal: signal === undefined ? idle.signal : AbortSignal.any([signal, idle.signal]),
+    });
+    if (response.statusCode === 200 && response.headers['content-type'] === 'application/octet-stream') return response;
     throw rejectionError(address, response, await text(response));
   } catch (error) {
     if (error instanceof CodedError) throw error;
-    throw backupFailed(
-      `no answer from ${address} (${String(error)}); use the admin address of a running member`,
-      error,
-    );
+    const remedy = `use the admin address of a running member${tls === undefined ? '' : ', and check the --tls options'}`;
+    throw backupFailed(`no answer from ${address} (${String(idle.signal.reason ?? error).trim()}); ${remedy}`, error);
+  } finally {
+    clearTimeout(timer);
   }
 }
 
@@ -174,7 +175,7 @@ async function requestFrom(
 function rejectionError(address: string, { statusCode = 0, headers }: IncomingMessage, body: string): CodedError {
   const remedies: Readonly<Record<number, string>> = {
     401: 'set --auth digest:user:password',
-    403: 'the user of --auth needs all permissions on /',
+    403: '--auth needs the super user, and a port with TLS needs --tls-ca and --tls-cert',
     404: 'use the admin address of a server with the snapshot command: zabkeeper, or ZooKeeper 3.9',
     429: `try again in ${headers['retry-after'] ?? 'some'} seconds (--wait does that), or use another member`,
     503: 'use another member',

@@ -52,7 +52,12 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
   },
   operationTimeout: {
     meaning: 'No member accepted a connection in time.',
-    remedy: 'Check --server, and that a quorum of the members is running. Members without a quorum accept no clients.',
+    remedy:
+      'Check --server and the --tls options, and that a quorum of the members is running. Members without a quorum accept no clients.',
+  },
+  quotaExceeded: {
+    meaning: 'The write exceeds a quota, or the limit for all data of the ensemble.',
+    remedy: 'Delete znodes, or raise the limit that the log of the leader names.',
   },
   reconfigDisabled: {
     meaning: 'The ensemble does not accept changes of its members.',

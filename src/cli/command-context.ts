@@ -26,11 +26,12 @@ export interface Client {
 }
 
 /** Connects in the background and logs in. */
-export function openClient({ server = '127.0.0.1:2181', auth, timeoutMs }: GlobalOptions): Client {
+export function openClient({ server = '127.0.0.1:2181', auth, timeoutMs, tls }: GlobalOptions): Client {
   const identity = auth === undefined ? undefined : parseIdentity(auth);
   const expiry = new AbortController();
   const zk = new ZooKeeper(server, {
     requestTimeoutMs: timeoutMs,
+    tls,
     onState: (state) => {
       if (state === 'expired') expiry.abort(new ZooKeeperError('sessionExpired', ''));
     },

@@ -1,5 +1,7 @@
 import { Option, type Command } from 'commander';
+import type { ClientTls } from '../client/tls.ts';
 import { parseIdentity, parseTimeoutMs } from './arguments.ts';
+import { addTlsOptions, readTlsOptions } from './tls-options.ts';
 
 /** The options that every command accepts. */
 export interface GlobalOptions {
@@ -8,6 +10,8 @@ export interface GlobalOptions {
   /** `scheme:credentials` */
   readonly auth: string | undefined;
   readonly timeoutMs: number;
+  /** Undefined for plaintext. */
+  readonly tls?: ClientTls | undefined;
 }
 
 export function addGlobalOptions(program: Command): void {
@@ -15,6 +19,7 @@ export function addGlobalOptions(program: Command): void {
     .option('-s, --server <addresses>', 'members to connect to, as host:port,host:port/chroot (default: this host)')
     .option('-t, --timeout <seconds>', 'how long to wait for an answer of a member', '10')
     .addOption(authOption());
+  addTlsOptions(program);
 }
 
 /** The option `--auth`. */
@@ -29,5 +34,5 @@ export function authOption(): Option {
 export function readGlobalOptions(program: Command): GlobalOptions {
   const { server, auth, timeout } = program.opts<{ server?: string; auth?: string; timeout: string }>();
   if (auth !== undefined) parseIdentity(auth);
-  return { server, auth, timeoutMs: parseTimeoutMs(timeout) };
+  return { server, auth, timeoutMs: parseTimeoutMs(timeout), tls: readTlsOptions(program) };
 }

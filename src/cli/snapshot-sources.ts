@@ -1,3 +1,6 @@
+import { json } from 'node:stream/consumers';
+import { adminRequest } from '../client/admin-request.ts';
+import type { ClientTls } from '../client/tls.ts';
 import { CodedError } from '../common/errors.ts';
 import type { Zxid } from '../common/zxid.ts';
 
@@ -45,9 +48,12 @@ export function parseAdminAddresses(servers: string): string[] {
  * Sorts members by how suitable they are as the source of a backup: followers and observers first, because the leader has the most work;
  * among them the one with the newest zxid. Members that are not serving, or did not answer, come last.
  */
-export async function rankSnapshotSources(addresses: readonly string[]): Promise<SnapshotSource[]> {
+export async function rankSnapshotSources(
+  addresses: readonly string[],
+  tls: ClientTls | undefined,
+): Promise<SnapshotSource[]> {
   const members = await Promise.all(
-    addresses.map(async (address) => ({ address, status: await fetchStatus(address) })),
+    addresses.map(async (address) => ({ address, status: await fetchStatus(address, tls) })),
   );
   return members
     .toSorted((a, b) => rankOf(a.status) - rankOf(b.status) || (b.status?.zxid ?? 0) - (a.status?.zxid ?? 0))
@@ -61,11 +67,11 @@ function rankOf(status: MemberStatus | undefined): number {
 }
 
 /** Undefined if the member does not answer, or has no `/status`, as Apache ZooKeeper. It may still return a snapshot. */
-async function fetchStatus(address: string): Promise<MemberStatus | undefined> {
+async function fetchStatus(address: string, tls: ClientTls | undefined): Promise<MemberStatus | undefined> {
   try {
-    const response = await fetch(`http://${address}/status`, { signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) });
-    if (!response.ok) return undefined;
-    const { state, serving, version, lastZxid } = (await response.json()) as Record<string, unknown>;
+    const response = await adminRequest(address, '/status', { tls, signal: AbortSignal.timeout(STATUS_TIMEOUT_MS) });
+    const { state, serving, version, lastZxid } = (await json(response)) as Record<string, unknown>;
+    if (response.statusCode !== 200) return undefined;
     return { state: String(state), serving: serving === true, version: String(version), zxid: Number(lastZxid) };
   } catch {
     return undefined;

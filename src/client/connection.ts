@@ -1,4 +1,3 @@
-import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { readConnectResponse, writeConnectRequest } from '../server/protocol/client/connect.ts';
 import type { ConnectRequest, ConnectResponse } from '../server/protocol/client/connect.ts';
@@ -9,8 +8,8 @@ import { JuteWriter } from '../server/protocol/jute-writer.ts';
 import { OpCode, ReplyCode, SpecialXid } from '../server/protocol/opcodes.ts';
 import { readWatcherEvent } from '../server/protocol/client/responses.ts';
 import type { WatcherEvent } from '../server/protocol/client/responses.ts';
-import type { ServerAddress } from './connect-string.ts';
 import { ZooKeeperError, replyError } from './errors.ts';
+import { describeSocketError } from './tls.ts';
 
 /** A request, with callbacks for its result. */
 export interface Request {
@@ -56,10 +55,9 @@ export class Connection {
   #heartbeatTimer: NodeJS.Timeout | undefined;
 
   /** @param timeoutMs Time limit for the TCP connection and the handshake together. */
-  constructor(server: ServerAddress, handshake: ConnectRequest, timeoutMs: number, events: ConnectionEvents) {
+  constructor(socket: Socket, handshake: ConnectRequest, timeoutMs: number, events: ConnectionEvents) {
     this.#events = events;
     this.#timeoutMs = timeoutMs;
-    const socket = connect({ host: server.host, port: server.port });
     this.#socket = socket;
     const splitter = new FrameSplitter(
       { frame: (frame) => this.#receive(frame), fourLetterWord: () => undefined },
@@ -67,7 +65,9 @@ export class Connection {
       false,
     );
     socket.setNoDelay(true);
-    socket.on('connect', () => this.#send((writer) => writeConnectRequest(writer, handshake)));
+    socket.on('encrypted' in socket ? 'secureConnect' : 'connect', () =>
+      this.#send((writer) => writeConnectRequest(writer, handshake)),
+    );
     socket.on('data', (chunk) => {
       try {
         if (typeof chunk !== 'string') splitter.push(chunk);
@@ -75,7 +75,7 @@ export class Connection {
         this.close(`the reply of the server is malformed: ${String(error)}`);
       }
     });
-    socket.on('error', (error) => this.close(error.message));
+    socket.on('error', (error) => this.close(describeSocketError(error)));
     socket.on('close', () => this.close('the server closed the connection'));
     this.#checkHeartbeat();
   }
@@ -103,7 +103,9 @@ export class Connection {
     if (this.#closed) return;
     this.#closed = true;
     clearTimeout(this.#heartbeatTimer);
-    this.#socket.destroySoon();
+    // An unfinished TLS handshake would delay the end forever.
+    if (this.#open) this.#socket.destroySoon();
+    else this.#socket.destroy();
     for (const { request } of this.#pending.splice(0)) {
       request.fail(new ZooKeeperError('connectionLoss', request.path, reason));
     }

@@ -8,6 +8,7 @@ import type { ServerAddress } from './connect-string.ts';
 import { Connection } from './connection.ts';
 import type { Request } from './connection.ts';
 import { ZooKeeperError } from './errors.ts';
+import { openSocket, type ClientTls } from './tls.ts';
 import type { WatchEvent, WatchKind, Watcher } from './watches.ts';
 import { Watches } from './watches.ts';
 
@@ -22,6 +23,7 @@ export interface SessionOptions {
   readonly sessionTimeoutMs: number;
   /** How long a request may wait for a connection. */
   readonly requestTimeoutMs: number;
+  readonly tls: ClientTls | undefined;
   onState(state: SessionState): void;
 }
 
@@ -159,7 +161,7 @@ export class Session {
   }
 
   #connect(): void {
-    const { servers, sessionTimeoutMs } = this.#options;
+    const { servers, sessionTimeoutMs, tls } = this.#options;
     const server = this.#servers[this.#attempts % servers.length] ?? servers[0];
     this.#attempts++;
     const handshake = {
@@ -172,7 +174,7 @@ export class Session {
     };
     // A server that does not answer must leave time to try the others before the session expires.
     const timeoutMs = Math.max(Math.floor(sessionTimeoutMs / servers.length), 1000);
-    this.#connection = new Connection(server, handshake, timeoutMs, {
+    this.#connection = new Connection(openSocket(server, tls), handshake, timeoutMs, {
       opened: (response) => this.#opened(response),
       watchFired: ({ type, path }) => this.#dispatchWatchEvent(type, path),
       zxidSeen: (zxid) => void (this.#lastZxid = Math.max(this.#lastZxid, zxid)),

@@ -11,6 +11,7 @@ import { parseConnectString } from './connect-string.ts';
 import { ZooKeeperError, isFailure, replyError } from './errors.ts';
 import { Session } from './session.ts';
 import type { RequestedWatch, SessionState } from './session.ts';
+import type { ClientTls } from './tls.ts';
 import type { WatchKind, Watcher } from './watches.ts';
 
 export interface ZooKeeperOptions {
@@ -18,6 +19,8 @@ export interface ZooKeeperOptions {
   readonly sessionTimeoutMs?: number;
   /** How long an operation waits for a connection before it fails with `operationTimeout`. Default 30,000. */
   readonly requestTimeoutMs?: number;
+  /** Default: plaintext. */
+  readonly tls?: ClientTls | undefined;
   /** Called whenever the session's state changes. */
   readonly onState?: (state: SessionState) => void;
 }
@@ -80,7 +83,7 @@ export class ZooKeeper {
     const { servers, chroot } = parseConnectString(connectString);
     const { sessionTimeoutMs = 10_000, requestTimeoutMs = 30_000, onState = () => undefined } = options;
     this.#chroot = chroot;
-    this.#session = new Session({ servers, sessionTimeoutMs, requestTimeoutMs, onState });
+    this.#session = new Session({ servers, sessionTimeoutMs, requestTimeoutMs, tls: options.tls, onState });
   }
 
   get state(): SessionState {

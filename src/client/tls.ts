@@ -1,0 +1,26 @@
+import { connect, isIP, type Socket } from 'node:net';
+import type { ServerAddress } from './connect-string.ts';
+
+/** How a client uses TLS. Certificates and the key are PEM text. The server's certificate and name are always verified. */
+export interface ClientTls {
+  /** The authorities to trust. Default: the public ones. */
+  readonly ca?: string | undefined;
+  /** The client's own certificate, for servers that ask for one. */
+  readonly cert?: string | undefined;
+  readonly key?: string | undefined;
+  /** The name that the server's certificate must have. Default: the host of its address. */
+  readonly servername?: string | undefined;
+}
+
+/** Starts to connect. With TLS, the event `secureConnect` follows when the server's certificate is verified. */
+export function openSocket({ host, port }: ServerAddress, tls: ClientTls | undefined): Socket {
+  if (tls === undefined) return connect({ host, port });
+  // Gateways route by the server name (SNI), which must not be an IP address (RFC 6066, section 3).
+  const servername = tls.servername ?? (isIP(host) === 0 ? host : undefined);
+  return process.getBuiltinModule('node:tls').connect({ ...tls, host, port, servername });
+}
+
+/** Why a connection failed, without the file names and line numbers that OpenSSL adds to its messages. */
+export function describeSocketError(error: Error): string {
+  return 'library' in error && 'reason' in error ? `TLS failed: ${String(error.reason)}` : error.message;
+}
