@@ -1,3 +1,4 @@
+import { equalsInConstantTime } from '../../../common/constant-time.ts';
 import { hashCredentials, type HashFunction } from '../../../common/digest-auth.ts';
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import type { AuthPacket } from '../../protocol/client/requests.ts';
@@ -30,11 +31,4 @@ export function authenticate(
   const { hash, superDigest } = digestAuth;
   const digest: Identity = { scheme: 'digest', id: hashCredentials(decodeUtf8(packet.auth), hash) };
   return superDigest !== undefined && equalsInConstantTime(digest.id, superDigest) ? [SUPER, digest] : [digest];
-}
-
-/** Takes the same time for every `given` of the same length, so that the duration reveals nothing about `expected`. */
-function equalsInConstantTime(given: string, expected: string): boolean {
-  let difference = given.length ^ expected.length;
-  for (let i = 0; i < expected.length; i++) difference |= expected.charCodeAt(i) ^ given.charCodeAt(i);
-  return difference === 0;
 }

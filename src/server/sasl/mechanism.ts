@@ -1,0 +1,19 @@
+/** The result of one step of a SASL exchange. `token` is for the other side, and may be empty. */
+export type SaslStep =
+  | { readonly state: 'continue'; readonly token: Uint8Array }
+  | { readonly state: 'done'; readonly token: Uint8Array; readonly user: string }
+  /** The reason is for the log. The other side must not receive it: it tells which users exist. */
+  | { readonly state: 'failed'; readonly reason: string };
+
+/** One side of one SASL exchange (RFC 4422). */
+export interface SaslMechanism {
+  /** Processes a token of the other side. Invalid input never throws. After `done` and `failed`, every step fails. */
+  step(token: Uint8Array): SaslStep;
+}
+
+/** The cryptography that mechanisms need from the platform. */
+export interface SaslCrypto {
+  md5(bytes: Uint8Array): Uint8Array;
+  /** Returns unpredictable text. */
+  nonce(): string;
+}
