@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help install up down clean test check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench build \
-  interop-full generate docs docs-dev format engine cluster image load deploy release release-pins release-page release-test
+  e2e-long interop-full generate docs docs-dev format engine cluster image load deploy release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
@@ -16,18 +16,19 @@ reporters = $(if $(TAP),--test-reporter=spec --test-reporter-destination=stdout 
 node_test = node --test $(reporters)
 
 # The names of the end-to-end suites in e2e/suites tell how they run: *.alone.test.ts one at a time, because they change nodes, the API
-# server or the deployed operator; *.timed.test.ts with nothing else running, because they measure; all others in parallel, each in its
-# own namespaces.
+# server or the deployed operator; *.timed.test.ts with nothing else running, because they measure; *.long.test.ts one at a time and
+# not in `make test`; all others in parallel, each in its own namespaces.
 suites := $(wildcard e2e/suites/*.test.ts)
 alone := $(filter %.alone.test.ts,$(suites))
 timed := $(filter %.timed.test.ts,$(suites))
-together := $(filter-out $(alone) $(timed),$(suites))
+long := $(filter %.long.test.ts,$(suites))
+together := $(filter-out $(alone) $(timed) $(long),$(suites))
 # Suites that run their own operator use these namespaces, which the deployed operator ignores.
 OWN_OPERATOR := e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes
 on_cluster = $(kind)/with-tools.sh $(node_test)
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^([a-z0-9]+|interop-full):.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^([a-z0-9]+|interop-full|e2e-long):.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 install: node_modules/.package-lock.json ## install the npm packages, which include Node
 node_modules/.package-lock.json: package-lock.json package.json
@@ -73,7 +74,7 @@ interop-full: install build ## run other projects' whole test suites and applica
 e2e: e2e-prepare ## run the end-to-end tests on a kind cluster [TESTS=glob]
 	@$(if $(TESTS),$(on_cluster) --test-concurrency=1 '$(TESTS)',.ci/parts 'e2e-alone e2e-together e2e-timed')
 
-e2e e2e-prepare e2e-alone: export IGNORE_NAMESPACES := $(OWN_OPERATOR)
+e2e e2e-prepare e2e-alone e2e-long: export IGNORE_NAMESPACES := $(OWN_OPERATOR)
 e2e-prepare: cluster load deploy ## prepare a cluster for the end-to-end tests: images, operator, helm
 	@$(kind)/helm.sh
 
@@ -85,6 +86,9 @@ e2e-alone: ## run the suites that change nodes, the API server or the deployed o
 
 e2e-timed: ## run the suites that measure times
 	@$(on_cluster) --test-concurrency=1 $(timed)
+
+e2e-long: e2e-prepare ## run the end-to-end tests that take too long for `make test`
+	@$(on_cluster) --test-concurrency=1 $(long)
 
 # Without the compile cache, as on a user's machine.
 bench: export NODE_COMPILE_CACHE =
