@@ -1,30 +1,32 @@
 #!/bin/bash
-# Builds the image of the project, or of another version of it in FOLDER. Usage: [IMAGE=zabkeeper:dev] build-image.sh [FOLDER]
+# Builds the image of the project, or of another version of it in FOLDER.
+# Usage: [IMAGE=zabkeeper:dev] [BASE=name@sha256:digest] build-image.sh [FOLDER]
 source "$(dirname "$0")/lib.sh"
 image=${IMAGE:-zabkeeper:dev}
 sources=$(realpath "${1:-$project}")
-published_base=node:26-bookworm-slim
+PATH=$project/node_modules/.bin:$PATH
 here=$project/e2e/kind
 "$here/docker-engine.sh"
 acquire_lock image
 cd "$project"
 
 choose_base() { # sets base
-  base=zabkeeper-base:$(content_hash "$here/build-base-image.sh" src/release/base-root.sh node_modules/node/package.json)
-  docker image inspect "$base" >/dev/null 2>&1 && return
-  if docker image inspect "$published_base" >/dev/null 2>&1 || timeout 10 docker manifest inspect "$published_base" >/dev/null 2>&1; then
-    base=$published_base
+  base=${BASE:-}
+  if [ -n "$base" ]; then
+    [[ $base = *@sha256:* ]] || die "BASE=$base has no digest, so its content can change." "Write it as name@sha256:digest."
     return
   fi
-  step "building a base image, because $published_base cannot be pulled"
-  command -v apt-get dpkg-deb >/dev/null || die "no base image: $published_base cannot be pulled, and building one requires Debian or Ubuntu." \
-    "Allow access to an image registry, or copy the image here with docker save and docker load."
+  base=zabkeeper-base:$(content_hash "$here/build-base-image.sh" src/release/{base-root.sh,elf.ts,remove-translations.ts} node_modules/node/package.json)
+  docker image inspect "$base" >/dev/null 2>&1 && return
+  step "base image"
+  command -v apt-get dpkg-deb >/dev/null || die "building the base image requires Debian or Ubuntu." \
+    "Name an image with Node 26 instead: BASE=node:26-bookworm-slim@sha256:DIGEST (docker pull prints the digest)."
   "$here/build-base-image.sh" "$base"
 }
 
 choose_base
 before=$(docker image inspect -f '{{.Id}}' "$image" 2>/dev/null || true)
-PATH=$project/node_modules/.bin:$PATH node "$sources/src/build.ts"
+node "$sources/src/build.ts"
 docker build -q -t "$image" --build-arg "BASE=$base" "$sources" >/dev/null 2>"$cache/image.log" || {
   cat "$cache/image.log" >&2
   die "docker could not build $image."

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { mkdtempSync } from 'node:fs';
-import { rm } from 'node:fs/promises';
+import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
@@ -10,12 +10,15 @@ import { ClientPod } from '../suites/support/client-pod.ts';
 import { ClusterUnderTest } from '../suites/support/cluster.ts';
 import { verifyRollingUpdate } from '../suites/support/rolling-update.ts';
 import { runProgram } from '../support/run-program.ts';
+import { writeAdvisoryDatabase } from './advisory-database.ts';
+import { verifyAdHocSignature } from './mach-o.ts';
 import { Registry } from './registry.ts';
 
 // Releases the last commit twice, as 1.0.0 and 1.1.0, and uses the results with the commands of the documentation. Each test
 // continues where the one before has ended.
 
 const REPOSITORIES = ['zabkeeper', 'downloads', 'zabkeeper-bundle', 'charts/zabkeeper-operator'];
+const IMAGE_BYTES_MAX = 120_000_000;
 const VERIFY = '--key cosign.pub --insecure-ignore-tlog';
 const RELEASE = 'make -C sources release VERSION=1.0.0';
 
@@ -88,6 +91,18 @@ describe('make release', () => {
     assert.equal(await sh(`crane catalog ${registry.host}`), '');
   });
 
+  test('the audit stops a release with a vulnerable package, and no other', async () => {
+    const auditWithFixIn = (version: string): Promise<string> => {
+      writeAdvisoryDatabase(join(folder, `${version}.db`), 'pino', version);
+      return sh(
+        `export GRYPE_DB_CACHE_DIR=$PWD/grype-${version}; grype db import ${version}.db; ${RELEASE} AUDIT=required`,
+      );
+    };
+    registry.rejects = () => true;
+    await assert.rejects(auditWithFixIn('999.0.0'), /pino .*GHSA-test[^]*The audit failed/);
+    await assert.rejects(auditWithFixIn('0.0.1'), /No vulnerabilities found[^]*Cannot find out whether/);
+  });
+
   test('sets no tag if the registry rejects the login or the last artifact', async () => {
     registry.rejects = () => true;
     await assert.rejects(sh(RELEASE), /Cannot find out whether .* exists/);
@@ -158,7 +173,17 @@ describe('the artifacts', () => {
       const sbom = await attestation('spdxjson', image);
       for (const name of ['deb/debian/libc6', 'generic/node', 'npm/pino'])
         assert.ok(sbom.includes(`pkg:${name}@`), name);
-      t.diagnostic(`unpacked: ${await sh(`du --summarize --apparent-size --si ${architecture}`)}`);
+      const bytes = Number(await sh(`crane export ${image} | wc --bytes`));
+      t.diagnostic(`unpacked: ${bytes} bytes`);
+      assert.ok(bytes < IMAGE_BYTES_MAX);
+      const tokyo = `'new Date(0).toLocaleString("en-US", { timeZone: "Asia/Tokyo" })'`;
+      assert.match(await sh(`${emulator} ${architecture}/usr/local/bin/node --print ${tokyo}`), /9:00:00/);
+    });
+
+    test(`${architecture}: the executable for macOS contains the programs, and its signature covers them`, async () => {
+      await sh(`mkdir mac-${architecture}; tar -xf zabctl-1.0.0-darwin-${architecture}.tar.gz -C mac-${architecture}`);
+      const signed = verifyAdHocSignature(await readFile(join(folder, `mac-${architecture}/zabctl`)));
+      assert.ok(signed.includes('kubectl zab'));
     });
 
     test(`${architecture}: the single executable is zabctl and the plugin`, async () => {

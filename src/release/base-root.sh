@@ -17,6 +17,7 @@ for package in "$@"; do
 done
 
 "${STRIP:-strip}" -o "$root/usr/local/bin/node" "$node/bin/node"
+node "$(dirname "$0")/remove-translations.ts" "$root/usr/local/bin/node"
 chmod 755 "$root/usr/local/bin/node"
 cp "$node/LICENSE" "$root/usr/share/doc/node/"
 wanted=(-name 'ld-linux*' -o -name copyright -o -name os-release)

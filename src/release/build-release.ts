@@ -7,7 +7,7 @@ import { buildChart, installManifest } from './manifests.ts';
 import { OciLayout } from './oci-layout.ts';
 import { buildOlmBundle } from './olm-bundle.ts';
 import { repositoryOf, type ArtifactName, type Release } from './release.ts';
-import { ARCHITECTURE_NAMES, createBaseRoot, readPins, type Architecture } from './runtime.ts';
+import { ARCHITECTURE_NAMES, createBaseRoot, readPins, SYSTEMS, type Architecture } from './runtime.ts';
 import { report, sha256, writeFile } from './tools.ts';
 
 /** The content of `release.json`. Beside it are `provenance.json`, `files/`, and an OCI layout `oci/NAME` for each artifact. */
@@ -64,8 +64,11 @@ async function buildArtifacts(release: Release, output: string, emptyFolder: () 
     [`zabkeeper-operator-${version}.tgz`, chart.archive],
     [`zabctl-${version}.tgz`, await buildNpmPackage(release, emptyFolder())],
   ]);
-  for (const [architecture, root] of roots) {
-    files.set(`zabctl-${version}-linux-${architecture}.tar.gz`, await buildExecutable(root, emptyFolder()));
+  for (const system of SYSTEMS) {
+    for (const architecture of ARCHITECTURE_NAMES) {
+      const archive = await buildExecutable(system, architecture, emptyFolder());
+      files.set(`zabctl-${version}-${system}-${architecture}.tar.gz`, archive);
+    }
   }
   for (const { architecture, sbom } of image.platforms) files.set(sbomFile(architecture), sbom);
   files.set('checksums.txt', [...files].map(([name, content]) => `${sha256(content)}  ${name}\n`).join(''));

@@ -4,6 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { readProjectFile } from '../operator/generated-files.ts';
 import { bundle } from './bundle.ts';
 import type { Release } from './release.ts';
+import { ARCHITECTURES, unpackNode, type Architecture, type System } from './runtime.ts';
 import { run, tar, writeFile } from './tools.ts';
 
 // Packages zabctl and the kubectl plugin for the machines of users.
@@ -30,22 +31,26 @@ export async function buildNpmPackage({ version }: Release, work: string): Promi
 /**
  * A .tar.gz file with `zabctl` as a single executable (https://nodejs.org/api/single-executable-applications.html), and
  * `kubectl-zab` as a link to it.
- * @param baseRoot The result of `createBaseRoot`, whose Node becomes part of the executable.
  */
-export async function buildExecutable(baseRoot: string, work: string): Promise<Buffer> {
+export async function buildExecutable(system: System, architecture: Architecture, work: string): Promise<Buffer> {
+  const node = unpackNode(system, architecture, work);
+  const executable = join(node, 'bin/node');
+  if (system === 'linux') run('Cannot strip Node.', [ARCHITECTURES[architecture].strip, executable]);
   const folder = join(work, 'archive');
   await bundle(folder, INTERPRETER, { zabctl: 'release/executable-main.ts' });
   renameSync(join(folder, 'zabctl.mjs'), join(work, 'zabctl.mjs'));
   const config = {
     main: 'zabctl.mjs',
     mainFormat: 'module',
-    executable: join(baseRoot, 'usr/local/bin/node'),
+    executable,
     output: join(folder, 'zabctl'),
     disableExperimentalSEAWarning: true,
   };
   writeFile(join(work, 'sea.json'), JSON.stringify(config));
   run('Cannot build the single executable.', [process.execPath, '--build-sea=sea.json'], { cwd: work });
+  // Adding the program invalidates Node's signature, and macOS on arm64 starts no executable without one.
+  if (system === 'darwin') run('Cannot sign the executable for macOS.', ['quill', 'sign', '--ad-hoc', config.output]);
   symlinkSync('zabctl', join(folder, 'kubectl-zab'));
-  copyFileSync(join(baseRoot, 'usr/share/doc/node/LICENSE'), join(folder, 'third-party/node.LICENSE'));
+  copyFileSync(join(node, 'LICENSE'), join(folder, 'third-party/node.LICENSE'));
   return gzipSync(tar(folder, readdirSync(folder)));
 }
