@@ -222,7 +222,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: volume.claimName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
-                              description: A PersistentVolumeClaim of this namespace that user 65532 can write to.
+                              description: A PersistentVolumeClaim of this namespace that the user of the members can write to.
                             path:
                               description: "A directory on the volume. Default: its root."
                               x-kubernetes-validations:

@@ -1224,6 +1224,758 @@ spec:
                     type: string
                     maxLength: 4096
                   maxProperties: 64
+                env:
+                  description: Additional environment variables of the server, such as LOG_LEVEL.
+                  maxItems: 64
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 128
+                        pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
+                        description: The name of the variable.
+                      value:
+                        description: Its value.
+                        type: string
+                        maxLength: 32768
+                      valueFrom:
+                        description: Where its value comes from.
+                        type: object
+                        properties:
+                          secretKeyRef:
+                            description: A key of a Secret.
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 253
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                description: The name of the object, in this namespace.
+                              key:
+                                type: string
+                                maxLength: 253
+                                description: The key.
+                              optional:
+                                description: The pod also starts if it does not exist.
+                                type: boolean
+                            required:
+                              - name
+                              - key
+                          configMapKeyRef:
+                            description: A key of a ConfigMap.
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 253
+                                pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                description: The name of the object, in this namespace.
+                              key:
+                                type: string
+                                maxLength: 253
+                                description: The key.
+                              optional:
+                                description: The pod also starts if it does not exist.
+                                type: boolean
+                            required:
+                              - name
+                              - key
+                          fieldRef:
+                            description: A field of the pod.
+                            type: object
+                            properties:
+                              fieldPath:
+                                type: string
+                                maxLength: 512
+                                description: Its path, such as status.podIP.
+                            required:
+                              - fieldPath
+                        x-kubernetes-validations:
+                          - rule: "[has(self.secretKeyRef), has(self.configMapKeyRef), has(self.fieldRef)].filter(isSet, isSet).size() == 1"
+                            message: valueFrom must have exactly one of secretKeyRef (a Secret), configMapKeyRef (a ConfigMap) and fieldRef (a field of the pod)
+                    required:
+                      - name
+                    x-kubernetes-validations:
+                      - rule: "!has(self.value) || !has(self.valueFrom)"
+                        message: "a variable must not have both value and valueFrom: remove one"
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  x-kubernetes-validations:
+                    - rule: self.all(one, one.name != 'POD_UID' && !one.name.startsWith('ZABKEEPER_') && !one.name.startsWith('ZABCTL_'))
+                      message: "env must not set POD_UID, ZABKEEPER_* or ZABCTL_*: they belong to the operator"
+                    - rule: self.all(one, one.name != 'LOG_LEVEL' || has(one.value) && one.value in ['debug', 'info', 'warn', 'error'])
+                      message: "env: the value of LOG_LEVEL must be debug, info, warn or error"
+                volumes:
+                  description: Additional volumes of the pods.
+                  maxItems: 16
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 57
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        description: The name for volumeMounts. In the pod it has the prefix extra-.
+                      configMap:
+                        description: A ConfigMap.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            description: The name of the object, in this namespace.
+                          items:
+                            description: "The keys to mount. Default: all."
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                key:
+                                  type: string
+                                  maxLength: 253
+                                  description: The key.
+                                path:
+                                  type: string
+                                  maxLength: 256
+                                  description: The name of its file.
+                              required:
+                                - key
+                                - path
+                          defaultMode:
+                            description: The permissions of the files.
+                            type: integer
+                            minimum: 0
+                            maximum: 511
+                          optional:
+                            description: The pod also starts if it does not exist.
+                            type: boolean
+                        required:
+                          - name
+                      secret:
+                        description: A Secret.
+                        type: object
+                        properties:
+                          secretName:
+                            type: string
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            description: The name of the object, in this namespace.
+                          items:
+                            description: "The keys to mount. Default: all."
+                            maxItems: 64
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                key:
+                                  type: string
+                                  maxLength: 253
+                                  description: The key.
+                                path:
+                                  type: string
+                                  maxLength: 256
+                                  description: The name of its file.
+                              required:
+                                - key
+                                - path
+                          defaultMode:
+                            description: The permissions of the files.
+                            type: integer
+                            minimum: 0
+                            maximum: 511
+                          optional:
+                            description: The pod also starts if it does not exist.
+                            type: boolean
+                        required:
+                          - secretName
+                      emptyDir:
+                        description: A directory that lasts as long as the pod.
+                        type: object
+                        properties:
+                          medium:
+                            description: Memory for a tmpfs.
+                            type: string
+                            enum:
+                              - ""
+                              - Memory
+                          sizeLimit:
+                            description: Its maximum size.
+                            x-kubernetes-int-or-string: true
+                      persistentVolumeClaim:
+                        description: A claim that all members share.
+                        type: object
+                        properties:
+                          claimName:
+                            type: string
+                            maxLength: 253
+                            pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                            description: The name of the object, in this namespace.
+                          readOnly:
+                            description: Mounts it read-only.
+                            type: boolean
+                        required:
+                          - claimName
+                    required:
+                      - name
+                    x-kubernetes-validations:
+                      - rule: "[has(self.configMap), has(self.secret), has(self.emptyDir), has(self.persistentVolumeClaim)].filter(isSet, isSet).size() == 1"
+                        message: a volume must have exactly one of configMap (a ConfigMap), secret (a Secret), emptyDir (a temporary directory) and persistentVolumeClaim (a claim)
+                      - rule: self.name != 'data'
+                        message: "a volume must not be named data, which is the volume of the member: choose another name"
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                volumeMounts:
+                  description: Additional mounts of the server, preferably below /mnt.
+                  maxItems: 16
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 57
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        description: A volume of spec.volumes, or data for the volume of the member.
+                      mountPath:
+                        type: string
+                        maxLength: 256
+                        pattern: ^\/[^:]+$
+                        description: The absolute path in the container.
+                      subPath:
+                        description: Mounts only this path of the volume.
+                        type: string
+                        maxLength: 256
+                      readOnly:
+                        description: Mounts it read-only.
+                        type: boolean
+                    required:
+                      - name
+                      - mountPath
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - mountPath
+                  x-kubernetes-validations:
+                    - rule: self.all(one, !one.mountPath.matches('^/(data|txnlog|etc/zabkeeper[^/]*)(/|$)|//|/[.][.]?(/|$)'))
+                      message: "volumeMounts must be plain paths outside /data, /txnlog and /etc/zabkeeper*, which belong to the operator: use one below /mnt"
+                sidecars:
+                  description: Containers that run beside the server. A member is ready only while they run.
+                  maxItems: 8
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 57
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        description: The name of the container.
+                      image:
+                        type: string
+                        maxLength: 512
+                        pattern: ^\S+$
+                        description: Its image.
+                      imagePullPolicy:
+                        description: When a node pulls the image.
+                        type: string
+                        enum:
+                          - Always
+                          - IfNotPresent
+                          - Never
+                      command:
+                        description: Replaces the entrypoint of the image.
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 32768
+                      args:
+                        description: The arguments.
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 32768
+                      workingDir:
+                        description: The working directory.
+                        type: string
+                        maxLength: 256
+                      env:
+                        description: Environment variables.
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 128
+                              pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
+                              description: The name of the variable.
+                            value:
+                              description: Its value.
+                              type: string
+                              maxLength: 32768
+                            valueFrom:
+                              description: Where its value comes from.
+                              type: object
+                              properties:
+                                secretKeyRef:
+                                  description: A key of a Secret.
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      description: The name of the object, in this namespace.
+                                    key:
+                                      type: string
+                                      maxLength: 253
+                                      description: The key.
+                                    optional:
+                                      description: The pod also starts if it does not exist.
+                                      type: boolean
+                                  required:
+                                    - name
+                                    - key
+                                configMapKeyRef:
+                                  description: A key of a ConfigMap.
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      description: The name of the object, in this namespace.
+                                    key:
+                                      type: string
+                                      maxLength: 253
+                                      description: The key.
+                                    optional:
+                                      description: The pod also starts if it does not exist.
+                                      type: boolean
+                                  required:
+                                    - name
+                                    - key
+                                fieldRef:
+                                  description: A field of the pod.
+                                  type: object
+                                  properties:
+                                    fieldPath:
+                                      type: string
+                                      maxLength: 512
+                                      description: Its path, such as status.podIP.
+                                  required:
+                                    - fieldPath
+                              x-kubernetes-validations:
+                                - rule: "[has(self.secretKeyRef), has(self.configMapKeyRef), has(self.fieldRef)].filter(isSet, isSet).size() == 1"
+                                  message: valueFrom must have exactly one of secretKeyRef (a Secret), configMapKeyRef (a ConfigMap) and fieldRef (a field of the pod)
+                          required:
+                            - name
+                          x-kubernetes-validations:
+                            - rule: "!has(self.value) || !has(self.valueFrom)"
+                              message: "a variable must not have both value and valueFrom: remove one"
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - name
+                      volumeMounts:
+                        description: The volumes to mount.
+                        maxItems: 16
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 57
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              description: A volume of spec.volumes, or data for the volume of the member.
+                            mountPath:
+                              type: string
+                              maxLength: 256
+                              pattern: ^\/[^:]+$
+                              description: The absolute path in the container.
+                            subPath:
+                              description: Mounts only this path of the volume.
+                              type: string
+                              maxLength: 256
+                            readOnly:
+                              description: Mounts it read-only.
+                              type: boolean
+                          required:
+                            - name
+                            - mountPath
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - mountPath
+                      ports:
+                        description: The ports on which it listens. Open them with a NetworkPolicy of your own.
+                        maxItems: 8
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              description: The name of the port.
+                              type: string
+                              maxLength: 15
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            containerPort:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                              description: Its number.
+                            protocol:
+                              description: Its protocol.
+                              type: string
+                              enum:
+                                - TCP
+                                - UDP
+                          required:
+                            - containerPort
+                      resources:
+                        description: CPU and memory.
+                        type: object
+                        properties:
+                          requests:
+                            description: What a node must have free.
+                            type: object
+                            additionalProperties:
+                              x-kubernetes-int-or-string: true
+                          limits:
+                            description: What it may use at most.
+                            type: object
+                            additionalProperties:
+                              x-kubernetes-int-or-string: true
+                      securityContext:
+                        description: Its user and file system. It never has capabilities or privileges.
+                        type: object
+                        properties:
+                          runAsUser:
+                            description: "Its user. Default: that of the pod."
+                            type: integer
+                            minimum: 1
+                            maximum: 2147483647
+                          readOnlyRootFilesystem:
+                            description: "Whether the files of the image are read-only. Default: true."
+                            type: boolean
+                    required:
+                      - name
+                      - image
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  x-kubernetes-validations:
+                    - rule: self.all(one, !(one.name in ['server', 'restore']))
+                      message: "the containers server and restore belong to the operator: choose another name"
+                initContainers:
+                  description: Containers that run one after the other before the server starts.
+                  maxItems: 8
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 57
+                        pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                        description: The name of the container.
+                      image:
+                        type: string
+                        maxLength: 512
+                        pattern: ^\S+$
+                        description: Its image.
+                      imagePullPolicy:
+                        description: When a node pulls the image.
+                        type: string
+                        enum:
+                          - Always
+                          - IfNotPresent
+                          - Never
+                      command:
+                        description: Replaces the entrypoint of the image.
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 32768
+                      args:
+                        description: The arguments.
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 32768
+                      workingDir:
+                        description: The working directory.
+                        type: string
+                        maxLength: 256
+                      env:
+                        description: Environment variables.
+                        maxItems: 64
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 128
+                              pattern: ^[-._a-zA-Z][-._a-zA-Z0-9]*$
+                              description: The name of the variable.
+                            value:
+                              description: Its value.
+                              type: string
+                              maxLength: 32768
+                            valueFrom:
+                              description: Where its value comes from.
+                              type: object
+                              properties:
+                                secretKeyRef:
+                                  description: A key of a Secret.
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      description: The name of the object, in this namespace.
+                                    key:
+                                      type: string
+                                      maxLength: 253
+                                      description: The key.
+                                    optional:
+                                      description: The pod also starts if it does not exist.
+                                      type: boolean
+                                  required:
+                                    - name
+                                    - key
+                                configMapKeyRef:
+                                  description: A key of a ConfigMap.
+                                  type: object
+                                  properties:
+                                    name:
+                                      type: string
+                                      maxLength: 253
+                                      pattern: ^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$
+                                      description: The name of the object, in this namespace.
+                                    key:
+                                      type: string
+                                      maxLength: 253
+                                      description: The key.
+                                    optional:
+                                      description: The pod also starts if it does not exist.
+                                      type: boolean
+                                  required:
+                                    - name
+                                    - key
+                                fieldRef:
+                                  description: A field of the pod.
+                                  type: object
+                                  properties:
+                                    fieldPath:
+                                      type: string
+                                      maxLength: 512
+                                      description: Its path, such as status.podIP.
+                                  required:
+                                    - fieldPath
+                              x-kubernetes-validations:
+                                - rule: "[has(self.secretKeyRef), has(self.configMapKeyRef), has(self.fieldRef)].filter(isSet, isSet).size() == 1"
+                                  message: valueFrom must have exactly one of secretKeyRef (a Secret), configMapKeyRef (a ConfigMap) and fieldRef (a field of the pod)
+                          required:
+                            - name
+                          x-kubernetes-validations:
+                            - rule: "!has(self.value) || !has(self.valueFrom)"
+                              message: "a variable must not have both value and valueFrom: remove one"
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - name
+                      volumeMounts:
+                        description: The volumes to mount.
+                        maxItems: 16
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              type: string
+                              maxLength: 57
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                              description: A volume of spec.volumes, or data for the volume of the member.
+                            mountPath:
+                              type: string
+                              maxLength: 256
+                              pattern: ^\/[^:]+$
+                              description: The absolute path in the container.
+                            subPath:
+                              description: Mounts only this path of the volume.
+                              type: string
+                              maxLength: 256
+                            readOnly:
+                              description: Mounts it read-only.
+                              type: boolean
+                          required:
+                            - name
+                            - mountPath
+                        x-kubernetes-list-type: map
+                        x-kubernetes-list-map-keys:
+                          - mountPath
+                      ports:
+                        description: The ports on which it listens. Open them with a NetworkPolicy of your own.
+                        maxItems: 8
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            name:
+                              description: The name of the port.
+                              type: string
+                              maxLength: 15
+                              pattern: ^[a-z0-9]([-a-z0-9]*[a-z0-9])?$
+                            containerPort:
+                              type: integer
+                              minimum: 1
+                              maximum: 65535
+                              description: Its number.
+                            protocol:
+                              description: Its protocol.
+                              type: string
+                              enum:
+                                - TCP
+                                - UDP
+                          required:
+                            - containerPort
+                      resources:
+                        description: CPU and memory.
+                        type: object
+                        properties:
+                          requests:
+                            description: What a node must have free.
+                            type: object
+                            additionalProperties:
+                              x-kubernetes-int-or-string: true
+                          limits:
+                            description: What it may use at most.
+                            type: object
+                            additionalProperties:
+                              x-kubernetes-int-or-string: true
+                      securityContext:
+                        description: Its user and file system. It never has capabilities or privileges.
+                        type: object
+                        properties:
+                          runAsUser:
+                            description: "Its user. Default: that of the pod."
+                            type: integer
+                            minimum: 1
+                            maximum: 2147483647
+                          readOnlyRootFilesystem:
+                            description: "Whether the files of the image are read-only. Default: true."
+                            type: boolean
+                    required:
+                      - name
+                      - image
+                  x-kubernetes-list-type: map
+                  x-kubernetes-list-map-keys:
+                    - name
+                  x-kubernetes-validations:
+                    - rule: self.all(one, !(one.name in ['server', 'restore']))
+                      message: "the containers server and restore belong to the operator: choose another name"
+                serviceAccount:
+                  description: "The ServiceAccount of the members. Default: the namespace's default, without its token."
+                  type: object
+                  properties:
+                    name:
+                      description: "An existing ServiceAccount. Default: the operator creates NAME-member."
+                      type: string
+                      maxLength: 253
+                      x-kubernetes-validations:
+                        - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: serviceAccount.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                    annotations:
+                      description: Annotations of the ServiceAccount that the operator creates, such as a cloud identity.
+                      type: object
+                      additionalProperties:
+                        type: string
+                        maxLength: 4096
+                      maxProperties: 64
+                    automountToken:
+                      default: false
+                      description: "Mounts its token in all containers. The server does not need it. Default: false."
+                      type: boolean
+                  x-kubernetes-validations:
+                    - rule: "!has(self.name) || !has(self.annotations)"
+                      message: "serviceAccount must not have both name and annotations: annotate the existing ServiceAccount yourself, or remove name"
+                podSecurityContext:
+                  description: Overrides single fields of the security context of members and Jobs. User and groups are 65532 by default; on OpenShift, the namespace assigns them.
+                  type: object
+                  properties:
+                    runAsUser:
+                      description: The user of the containers; not root.
+                      type: integer
+                      minimum: 1
+                      maximum: 2147483647
+                    runAsGroup:
+                      description: Their primary group.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    fsGroup:
+                      description: The group that owns the volumes.
+                      type: integer
+                      minimum: 0
+                      maximum: 2147483647
+                    fsGroupChangePolicy:
+                      description: "When Kubernetes gives the files to fsGroup. Default: Always if runAsUser is set, otherwise OnRootMismatch."
+                      type: string
+                      enum:
+                        - OnRootMismatch
+                        - Always
+                    supplementalGroups:
+                      description: Further groups.
+                      maxItems: 32
+                      type: array
+                      items:
+                        type: integer
+                        minimum: 0
+                        maximum: 2147483647
+                    runAsNonRoot:
+                      description: Always true.
+                      x-kubernetes-validations:
+                        - rule: self
+                          message: "podSecurityContext.runAsNonRoot must be true: no container of a member runs as root"
+                      type: boolean
+                    seLinuxOptions:
+                      description: The SELinux context.
+                      type: object
+                      properties:
+                        level:
+                          type: string
+                          maxLength: 256
+                          description: The level, such as s0:c26,c5.
+                      required:
+                        - level
+                    seccompProfile:
+                      description: "The seccomp profile. Default: RuntimeDefault."
+                      type: object
+                      properties:
+                        type:
+                          type: string
+                          enum:
+                            - RuntimeDefault
+                            - Localhost
+                          description: The kind of profile.
+                        localhostProfile:
+                          description: The file of the profile, for Localhost.
+                          type: string
+                          maxLength: 256
+                      required:
+                        - type
                 clusterDomain:
                   default: cluster.local
                   description: "The DNS domain of the Kubernetes cluster. It is part of the addresses of the members, and cannot be changed once the ensemble is formed. Default: cluster.local."
@@ -1331,7 +2083,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: volume.claimName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
-                              description: A PersistentVolumeClaim of this namespace that user 65532 can write to.
+                              description: A PersistentVolumeClaim of this namespace that the user of the members can write to.
                             path:
                               description: "A directory on the volume. Default: its root."
                               x-kubernetes-validations:
@@ -1602,7 +2354,7 @@ spec:
                               x-kubernetes-validations:
                                 - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                   message: volume.claimName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
-                              description: A PersistentVolumeClaim of this namespace that user 65532 can write to.
+                              description: A PersistentVolumeClaim of this namespace that the user of the members can write to.
                             path:
                               description: "A directory on the volume. Default: its root."
                               x-kubernetes-validations:
@@ -1745,6 +2497,12 @@ spec:
             - rule: "('minSessionTimeout' in self.spec.config && string(self.spec.config['minSessionTimeout']).matches(r'^-?\\d{1,10}$') ? int(string(self.spec.config['minSessionTimeout'])) : 2 * self.spec.tickTimeMs) <= ('maxSessionTimeout' in self.spec.config && string(self.spec.config['maxSessionTimeout']).matches(r'^-?\\d{1,10}$') ? int(string(self.spec.config['maxSessionTimeout'])) : 20 * self.spec.tickTimeMs)"
               message: config.minSessionTimeout (default 2 * tickTimeMs) must not be above config.maxSessionTimeout (default 20 * tickTimeMs)
               fieldPath: .spec.config
+            - rule: (!has(self.spec.volumeMounts) || self.spec.volumeMounts.all(m, m.name == 'data' || has(self.spec.volumes) && self.spec.volumes.exists(v, v.name == m.name))) && (!has(self.spec.sidecars) || self.spec.sidecars.all(c, (!has(c.volumeMounts) || c.volumeMounts.all(m, m.name == 'data' || has(self.spec.volumes) && self.spec.volumes.exists(v, v.name == m.name))))) && (!has(self.spec.initContainers) || self.spec.initContainers.all(c, (!has(c.volumeMounts) || c.volumeMounts.all(m, m.name == 'data' || has(self.spec.volumes) && self.spec.volumes.exists(v, v.name == m.name)))))
+              message: "volumeMounts must name data or a volume of spec.volumes: add the volume, or correct the name"
+              fieldPath: .spec.volumes
+            - rule: "!has(self.spec.sidecars) || !has(self.spec.initContainers) || self.spec.sidecars.all(a, self.spec.initContainers.all(b, a.name != b.name))"
+              message: "a sidecar and an init container must not have the same name: rename one"
+              fieldPath: .spec.sidecars
             - rule: "!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated"
               message: "hibernated cannot be changed while paused is set: set paused to false first"
               fieldPath: .spec.hibernated

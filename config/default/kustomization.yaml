@@ -5,6 +5,7 @@ resources:
   - namespace.yaml
   - ../../crds
   - ../user-roles
+  - ../admission
   - ../rbac
   - ../manager
 labels:

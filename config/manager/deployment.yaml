@@ -21,10 +21,9 @@ spec:
     spec:
       serviceAccountName: zabkeeper-operator
       terminationGracePeriodSeconds: 30
+      # Without ids: the image has a numeric user, and OpenShift assigns its own.
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       affinity:

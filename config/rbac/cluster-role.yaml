@@ -26,10 +26,22 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, list, watch, create, patch, delete]
-  # One per ensemble, with the super user's credentials. It is created once and read by name; the operator never lists Secrets.
+  # No Secrets here. The operator binds secrets-role.yaml, which config/admission allows only beside a CoordinationCluster.
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [rolebindings]
+    verbs: [create]
+  - apiGroups: [rbac.authorization.k8s.io]
+    resources: [clusterroles]
+    resourceNames: [zabkeeper-operator-secrets]
+    verbs: [bind]
+  # For spec.serviceAccount.
   - apiGroups: [""]
-    resources: [secrets]
-    verbs: [get, create]
+    resources: [serviceaccounts]
+    verbs: [get, create, patch]
+  # An annotation tells whether OpenShift assigns the user ids.
+  - apiGroups: [""]
+    resources: [namespaces]
+    verbs: [get]
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]

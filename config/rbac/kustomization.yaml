@@ -4,3 +4,5 @@ resources:
   - service-account.yaml
   - cluster-role.yaml
   - lease-role.yaml
+  - key-role.yaml
+  - secrets-role.yaml

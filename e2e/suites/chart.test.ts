@@ -42,14 +42,25 @@ test('Helm keeps the CRDs when it uninstalls the chart, and crds.install=false l
   assert.ok(!kinds.includes('CustomResourceDefinition'));
 });
 
-test('an operator that watches one namespace has no permissions in others', async () => {
-  const chart = await renderChart(['watchNamespace=books']);
+test('an operator that watches a list of namespaces has no permissions in others', async () => {
+  const chart = await renderChart(['watchNamespaces={books,films}']);
   assert.ok(!chart.some(({ kind }) => kind === 'ClusterRoleBinding'));
   const namespaces = chart.filter(({ kind }) => kind === 'RoleBinding').map(({ metadata }) => metadata.namespace);
-  assert.deepEqual(new Set(namespaces), new Set(['books', 'zabkeeper-system']));
+  assert.deepEqual(new Set(namespaces), new Set(['books', 'films', 'zabkeeper-system']));
+});
+
+test('kustomize installs for a list of namespaces with RoleBindings only', async () => {
+  assert.ok(!(await renderKustomize('namespaced')).some(({ kind }) => kind === 'ClusterRoleBinding'));
+  const bindings = (await renderKustomize('managed-namespace')).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
+  assert.deepEqual(bindings, ['RoleBinding zabkeeper-operator', 'RoleBinding zabkeeper-operator-secrets']);
+});
+
+test('an operator for all namespaces cannot be installed without its admission policy', async () => {
+  await assert.rejects(renderChart(['admissionPolicy.enabled=false']), /could enter any namespace/);
 });
 
 test('Helm rejects unknown values', async () => {
+  await assert.rejects(renderChart(['restrictions.image={a}']), /'image'/);
   await assert.rejects(renderChart(['replica=3']), /additional properties 'replica' not allowed/);
 });
 

@@ -96,7 +96,7 @@ const s3 = z
 const volume = z
   .object({
     claimName: objectName('volume.claimName').describe(
-      'A PersistentVolumeClaim of this namespace that user 65532 can write to.',
+      'A PersistentVolumeClaim of this namespace that the user of the members can write to.',
     ),
     path: z
       .string()

@@ -8,6 +8,8 @@ export const BACKUP_REASONS = {
   ClusterHibernated:
     'A snapshot needs a running member. The backup starts when spec.hibernated of the cluster is false.',
   ClusterNotAvailable: 'The cluster has no quorum. The backup starts when it is available.',
+  NotAllowed:
+    "The destination names something that the operator's restrictions do not allow. The message says what is allowed.",
   Running: 'A Job takes the snapshot and stores it.',
   PodCannotStart: 'The pod of the Job cannot start. The message says why; the Job continues once that is corrected.',
   ResultLost: 'The pod of a complete Job is gone before its result was read. Another Job verifies what was stored.',
@@ -29,6 +31,7 @@ export const SCHEDULE_REASONS = {
   Scheduled: 'Backups are created as the schedule says.',
   Suspended: 'spec.suspend is true: no backup is created.',
   ScheduleInvalid: 'spec.schedule or spec.timeZone cannot be used. The message says why.',
+  NotAllowed: BACKUP_REASONS.NotAllowed,
   StepRejected: BACKUP_REASONS.StepRejected,
 } as const;
 

@@ -41,6 +41,10 @@ export const CLUSTER_REASONS = {
   Hibernated: suspended('Hibernated', 'spec.hibernated is true. No member runs, all volumes are kept.'),
 
   // The manifest cannot be carried out.
+  NotAllowed: blocked(
+    'Blocked',
+    "The manifest names something that the operator's restrictions do not allow, or combines its own code with a credential. Running members keep serving, but the operator changes nothing until the manifest or the restrictions are changed.",
+  ),
   NameConflict: blocked(
     'Blocked',
     'Something else has an object with a name that this cluster needs; the message names it with its owner. Create the cluster again under another name, or delete the object if nothing needs it. If only observers need the name, the voters are not affected.',
@@ -51,7 +55,7 @@ export const CLUSTER_REASONS = {
   ),
   SecretDamaged: blocked(
     'Blocked',
-    'The Secret NAME-operator has no password. Delete it; the operator creates a new one and restarts the members one at a time.',
+    'The Secret NAME-operator has no password. Delete it; the operator creates it again.',
   ),
   HibernationBlocked: blocked(
     'Blocked',

@@ -4,6 +4,7 @@ import { immutable, rule, validated } from './cel.ts';
 import { conditionList, uniqueItems, objectName, quantity, timestamp } from './common-schemas.ts';
 import { memberConfig } from './member-config.ts';
 import type { KubeObject, ResourceType } from './objects.ts';
+import { podExtensions } from './pod-extensions.ts';
 import { podAnnotations, podLabels, podResources } from './pods.ts';
 import { scheduling } from './scheduling.ts';
 
@@ -169,6 +170,7 @@ export const coordinationClusterSpec = z.object({
   scheduling: scheduling.prefault({}).describe('Where the pods may run.'),
   podLabels,
   podAnnotations,
+  ...podExtensions,
   clusterDomain: z
     .string()
     .max(200)

@@ -21,6 +21,7 @@ import {
   SCHEDULE_NAME_LENGTH_MAX,
 } from './coordination-backup-schedule.ts';
 import { sessionTimeoutRule } from './member-config.ts';
+import { podExtensionRules } from './pod-extensions.ts';
 import type { ResourceDefinition } from './custom-resource-definition.ts';
 
 /** In CEL: the ensemble has not been formed yet. */
@@ -62,6 +63,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
         '.spec.clusterDomain',
       ),
       sessionTimeoutRule,
+      ...podExtensionRules,
       rule(
         '!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated',
         'hibernated cannot be changed while paused is set: set paused to false first',

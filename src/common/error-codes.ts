@@ -101,6 +101,11 @@ export const ERROR_CODES = {
     meaning: 'The Kubernetes API server did not answer, or its answer broke off. The operator tries again.',
     remedy: 'If it continues, check the API server and the network between it and the operator.',
   },
+  ZK_OPERATOR_KEY_INVALID: {
+    meaning:
+      "The Secret `zabkeeper-operator-key` in the operator's namespace has no usable key. No cluster is reconciled.",
+    remedy: 'Delete the Secret. The operator creates a new one, and existing ensembles keep their passwords.',
+  },
   ZK_API_STALE: {
     meaning: 'The Kubernetes API server returned an older state than before. The operator ignores it and reads again.',
     remedy: 'If it continues, check that all API servers and etcd members are in sync.',

@@ -1,5 +1,7 @@
 import { hostname } from 'node:os';
 import { Command, InvalidArgumentError, Option } from 'commander';
+import { z } from 'zod';
+import { restrictions, type Restrictions } from '../api/restrictions.ts';
 import { VERSION } from '../common/version.ts';
 
 /** The command line options of the operator. */
@@ -9,6 +11,7 @@ export interface OperatorArguments {
   readonly ignoreNamespaces?: readonly string[];
   readonly identity: string;
   readonly serverImage: string;
+  readonly restrictions?: Restrictions;
   readonly httpPort: number;
   readonly logLevel: string;
   readonly context?: string;
@@ -53,6 +56,11 @@ export function createProgram(): Command {
         .default('zabkeeper:dev'),
     )
     .addOption(
+      new Option('--restrictions <json>', 'what manifests may name, like the value restrictions of the Helm chart')
+        .env('RESTRICTIONS')
+        .argParser(parseRestrictions),
+    )
+    .addOption(
       new Option('--http-port <port>', 'port of /livez, /readyz and /metrics; 0 chooses a free port')
         .argParser(parsePort)
         .default(8080),
@@ -67,6 +75,15 @@ export function createProgram(): Command {
 
 function parseList(text: string): string[] {
   return [...new Set(text.split(/[\s,]+/).filter((item) => item !== ''))];
+}
+
+function parseRestrictions(text: string): Restrictions {
+  try {
+    return restrictions.parse(JSON.parse(text));
+  } catch (error) {
+    const why = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
+    throw new InvalidArgumentError(`Write lists of patterns, such as {"images": ["registry.example/*"]}. ${why}`);
+  }
 }
 
 function parsePort(text: string): number {

@@ -7,6 +7,8 @@ import { listFolder, readProjectFile, writeOrCheck } from './generated-files.ts'
 
 const CHART = 'config/helm/zabkeeper-operator';
 const NAMESPACE = 'zabkeeper-system';
+const OPERATOR = 'zabkeeper-operator';
+const RBAC = 'rbac.authorization.k8s.io';
 const LABELS_LINE = '{{- include "zabkeeper.labels" . | nindent 4 }}';
 /** Placeholder that the include of the chart's labels replaces, since YAML cannot contain it. */
 const LABELS_KEY = 'x-labels';
@@ -14,6 +16,7 @@ const LABELS_KEY = 'x-labels';
 interface Manifest {
   readonly kind: string;
   readonly metadata: Readonly<Record<string, unknown>>;
+  readonly rules?: readonly { readonly apiGroups: readonly string[] }[];
 }
 
 /** Reads the objects of a Kustomize base, in the order of its kustomization. */
@@ -56,22 +59,49 @@ function renderIf(condition: string, text: string): string {
   return `{{- if ${condition} }}\n${text}{{- end }}\n`;
 }
 
-/** With `watchNamespace`, the ClusterRole and its binding become a Role and a RoleBinding in that namespace. */
+/** With `watchNamespaces`, each of them gets a Role and a RoleBinding instead of the ClusterRoles and their binding. */
 function rbacTemplate(): string {
-  return joinDocuments(
-    ...readBase('config/rbac').map((object) => {
-      const text = toTemplate(object);
-      if (!object.kind.startsWith('Cluster')) return text;
-      const kind = '{{ if .Values.watchNamespace }}Role{{ else }}ClusterRole{{ end }}';
-      const name = '  name: zabkeeper-operator\n';
-      return text
-        .replaceAll('kind: ClusterRole', `kind: ${kind}`)
-        .replace(
-          `metadata:\n${name}`,
-          `metadata:\n${name}  {{- with .Values.watchNamespace }}\n  namespace: {{ . }}\n  {{- end }}\n`,
-        );
-    }),
-  );
+  const objects = readBase('config/rbac');
+  const clusterWide = objects.filter(({ kind }) => kind.startsWith('Cluster'));
+  const metadata = { name: OPERATOR, namespace: 'WATCHED' };
+  // The Role includes Secrets, so the operator binds nothing itself.
+  const rules = clusterWide.flatMap((role) => role.rules ?? []).filter(({ apiGroups }) => !apiGroups.includes(RBAC));
+  const role = { apiVersion: `${RBAC}/v1`, kind: 'Role', metadata, rules };
+  const binding = {
+    ...clusterWide.find(({ kind }) => kind === 'ClusterRoleBinding'),
+    kind: 'RoleBinding',
+    metadata,
+    roleRef: { apiGroup: RBAC, kind: 'Role', name: OPERATOR },
+  };
+  return [
+    documents(objects.filter((object) => !clusterWide.includes(object))),
+    '{{- range $watched := .Values.watchNamespaces }}\n{{- with $ }}\n',
+    documents([role, binding]).replaceAll(metadata.namespace, () => '{{ $watched | quote }}'),
+    '{{- end }}\n{{- else }}\n',
+    documents(clusterWide),
+    '{{- end }}\n',
+  ].join('');
+}
+
+/** Several releases with `watchNamespaces` can share a cluster, so each has a policy for its own ServiceAccount. */
+function admissionTemplate(): string {
+  const objects = readBase('config/admission');
+  const ofRelease = documents(objects.filter(({ metadata }) => metadata['name'] === OPERATOR))
+    .replaceAll(`ame: ${OPERATOR}\n`, `ame: ${OPERATOR}-{{ .Release.Namespace }}\n`)
+    .replace(':[^:]+:', ':{{ .Release.Namespace }}:');
+  return [
+    '{{- if .Values.watchNamespaces }}\n',
+    renderIf('.Values.admissionPolicy.enabled', ofRelease),
+    '{{- else if .Values.admissionPolicy.enabled }}\n',
+    documents(objects),
+    '{{- else }}\n',
+    '{{- fail "Without the admission policy, the operator could enter any namespace. Enable it, or set watchNamespaces." }}\n',
+    '{{- end }}\n',
+  ].join('');
+}
+
+function documents(objects: readonly Manifest[]): string {
+  return joinDocuments('', ...objects.map((object) => toTemplate(object)));
 }
 
 /** Cluster-scoped objects that belong to the resources and not to one operator. They stay when the chart is uninstalled. */
@@ -96,6 +126,7 @@ const templates = {
   'crds.yaml': keptTemplate('crds'),
   'user-roles.yaml': keptTemplate('config/user-roles'),
   'rbac.yaml': rbacTemplate(),
+  'admission.yaml': admissionTemplate(),
   'monitoring.yaml': renderIf(
     '.Values.monitoring.enabled',
     joinDocuments(...readBase('config/prometheus').map((object) => toTemplate(object)), dashboardMap),

@@ -12,6 +12,7 @@ interface Manifest {
   readonly kind: string;
   readonly metadata: { readonly name: string; readonly labels?: object; readonly annotations?: object };
   readonly spec?: object;
+  readonly subjects?: readonly { readonly kind: string; readonly name: string }[] | undefined;
   readonly rules?: readonly object[];
 }
 
@@ -30,6 +31,12 @@ const OPERATOR = 'zabkeeper-operator';
 /** Objects that are files of the bundle. OLM creates namespace, ServiceAccount, bindings and the roles of users itself. */
 const COPIED_KINDS = new Set(['CustomResourceDefinition', 'PodDisruptionBudget']);
 
+/**
+ * Roles and bindings that are files too. OLM would grant the permissions of a ClusterServiceVersion in all namespaces. It cannot install
+ * admission policies; docs/guide/install.md says how to add them.
+ */
+const COPIED_ROLES = new Set([`${OPERATOR}-secrets`, `${OPERATOR}-key`]);
+
 const ANNOTATIONS = {
   'operators.operatorframework.io.bundle.mediatype.v1': 'registry+v1',
   'operators.operatorframework.io.bundle.manifests.v1': 'manifests/',
@@ -47,7 +54,7 @@ export function buildOlmBundle(release: Release, image: string, folder: string, 
   const objects = parseAllDocuments(installManifest(image)).map((document) =>
     withoutNamespace(document.toJS() as Manifest),
   );
-  const copied = objects.filter(({ kind }) => COPIED_KINDS.has(kind));
+  const copied = objects.filter(({ kind, metadata }) => COPIED_KINDS.has(kind) || COPIED_ROLES.has(metadata.name));
   for (const object of [clusterServiceVersion(release, image, objects), ...copied]) {
     const file = `${object.metadata.name}.${object.kind.toLowerCase()}.yaml`;
     // Kubernetes reads YAML 1.1, in which words such as `no` need quotes.
@@ -122,5 +129,6 @@ function describeFields(schema: Schema | undefined): object[] {
 
 function withoutNamespace(object: Manifest): Manifest {
   const metadata = { ...object.metadata, namespace: undefined };
-  return { ...object, metadata };
+  // A ServiceAccount without a namespace is in that of its RoleBinding.
+  return { ...object, metadata, subjects: object.subjects?.map(({ kind, name }) => ({ kind, name })) };
 }

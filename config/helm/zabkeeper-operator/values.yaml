@@ -17,12 +17,20 @@ resources:
   limits:
     memory: 512Mi
 
-# The only namespace to watch; the operator then has permissions in that namespace only. Defaults to all namespaces.
-watchNamespace: ""
+# The only namespaces to watch; the operator then has Roles in these, and no ClusterRole. Defaults to all namespaces.
+watchNamespaces: []
 # Namespaces to ignore, for example because another operator manages them.
 ignoreNamespaces: []
 # debug, info, warn or error.
 logLevel: info
+
+# What manifests may name, as lists of patterns: {images: ["registry.example/*"], serviceAccounts: []}. The guide "Restrict the operator
+# and its users" has all keys.
+restrictions: {}
+
+admissionPolicy:
+  # Limits the operator's writes to its own objects. Can be disabled only with watchNamespaces.
+  enabled: true
 
 podAnnotations: {}
 nodeSelector: {}

@@ -119,16 +119,17 @@ async function assertIgnored(namespace: string): Promise<void> {
   }
 }
 
-/** The permissions of the deployed operator, and those for a Lease in its own namespace. */
+/** The permissions of the deployed operator, and those for a Lease and a key in its own namespace. */
 function permissions(namespace: string): object[] {
   const apiVersion = 'rbac.authorization.k8s.io/v1';
   const subjects = [{ kind: 'ServiceAccount', name: NAME, namespace }];
   const roleRef = (kind: string, name: string): object => ({ apiGroup: 'rbac.authorization.k8s.io', kind, name });
   const metadata = { name: NAME, namespace };
   const leases = { apiGroups: ['coordination.k8s.io'], resources: ['leases'], verbs: ['create', 'get', 'update'] };
+  const key = { apiGroups: [''], resources: ['secrets'], verbs: ['create', 'get'] };
   return [
     { apiVersion: 'v1', kind: 'ServiceAccount', metadata },
-    { apiVersion, kind: 'Role', metadata, rules: [leases] },
+    { apiVersion, kind: 'Role', metadata, rules: [leases, key] },
     { apiVersion, kind: 'RoleBinding', metadata, roleRef: roleRef('Role', NAME), subjects },
     {
       apiVersion,

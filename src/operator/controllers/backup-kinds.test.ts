@@ -282,7 +282,11 @@ describe('the retention of a schedule', () => {
         return { items: clusters };
       },
     } as unknown as KubeClient;
-    const kind = scheduleKind(client, watchedNamespace === undefined ? undefined : [watchedNamespace]);
+    const kind = scheduleKind(
+      client,
+      { defaultImage: 'zabkeeper:test' },
+      watchedNamespace === undefined ? undefined : [watchedNamespace],
+    );
     const { steps, status } = kind.plan(schedule, await kind.observe(schedule));
     return { deleted: steps.flatMap((step) => (step.do === 'delete' ? [step.name] : [])), status, clusterLists };
   }

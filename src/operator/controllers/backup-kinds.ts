@@ -30,6 +30,7 @@ import { isTerminating } from '../plan/shared/objects.ts';
 import { backupJobName, backupLabels, removalJobName } from '../resources/backup/backup-jobs.ts';
 import { KINDS, type Job, type Pod } from '../resources/kubernetes.ts';
 import { BACKUP_FINALIZER, labelSelector, scheduleLabels } from '../resources/names.ts';
+import { hasAssignedIds } from './assigned-ids.ts';
 import { parseResource } from './parse-resource.ts';
 import { jobPodCreationError } from './pod-creation-errors.ts';
 import type { ControlledKind } from './resource-controller.ts';
@@ -58,13 +59,14 @@ export function backupKind(
 /** How CoordinationBackupSchedules are reconciled. */
 export function scheduleKind(
   client: Reader,
+  settings: PlanSettings,
   watchedNamespaces: WatchedNamespaces,
 ): ControlledKind<CoordinationBackupSchedule, ObservedSchedule, CoordinationBackupScheduleStatus> {
   return {
     type: COORDINATION_BACKUP_SCHEDULE,
     parse: parseCoordinationBackupSchedule,
     observe: async (schedule) => await observeSchedule(schedule, client, watchedNamespaces),
-    plan: planSchedule,
+    plan: (schedule, observed) => planSchedule(schedule, observed, settings),
   };
 }
 
@@ -88,6 +90,7 @@ async function observeBackup(
   return {
     now: toWholeSeconds(client.now()),
     ...parseCluster(cluster),
+    hasAssignedIds: await hasAssignedIds(namespace, client),
     job,
     removalJob,
     pods,

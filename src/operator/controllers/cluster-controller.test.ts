@@ -15,6 +15,7 @@ import { KINDS, type PersistentVolumeClaim, type Pod } from '../resources/kubern
 import { ClusterController } from './cluster-controller.ts';
 import type { CachedKind } from './observe.ts';
 import { fakeCaches } from './testing/fake-caches.ts';
+import { fakeKey } from './testing/fake-key.ts';
 
 /** A cluster whose next reconcile restarts a member, because its image was changed. */
 function clusterBeforeRestart(): FakeCluster {
@@ -72,7 +73,7 @@ function recordingController(cluster: FakeCluster, { listed = [], applyError }: 
       void deleted.push({ name, ...preconditions }),
   } as unknown as KubeClient;
   const controller = new ClusterController({
-    sources: { client, caches: fakeCaches(cached), readMembers: async () => reports },
+    sources: { client, key: fakeKey, caches: fakeCaches(cached), readMembers: async () => reports },
     client,
     resource: {
       setStatus: async (_, status) => (statuses.push(status), '2'),

@@ -6,6 +6,7 @@ import {
 } from '../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../api/objects.ts';
 import { isConflict } from '../kube/client/errors.ts';
+import type { KubeClient } from '../kube/client/kube-client.ts';
 import { splitKey } from '../kube/informer/object-cache.ts';
 import type { WorkResult } from '../kube/queue/workers.ts';
 import type { Observed, Plan, PlanSettings, Reconfiguration } from '../plan/model.ts';
@@ -18,11 +19,12 @@ import { parseOrReport } from './parse-resource.ts';
 import { ReconfigAttempts } from './reconfig-attempts.ts';
 import type { Reconfigure, ReconfigureOutcome } from './reconfigure.ts';
 import { REJECTED_RETRY_MS, type ControllerOptions } from './resource-controller.ts';
+import { withSecretAccess } from './secret-access.ts';
 import { writeStatus } from './write-status.ts';
 
 /** What a {@link ClusterController} works with. */
 export interface ClusterControllerOptions extends ControllerOptions<CoordinationCluster, CoordinationClusterStatus> {
-  readonly sources: ObservationSources;
+  readonly sources: ObservationSources & { readonly client: Pick<KubeClient, 'create'> };
   readonly reconfigure: Reconfigure;
   readonly settings: PlanSettings;
 }
@@ -75,7 +77,8 @@ export class ClusterController {
 
   /** Plans on caches; if that leads to a destructive step, plans once more on what the API server has now. */
   async #plan(cluster: CoordinationCluster): Promise<{ observed: Observed; plan: Plan }> {
-    const { sources, settings } = this.#options;
+    const { settings, events, sources: shared } = this.#options;
+    const sources = { ...shared, client: withSecretAccess(shared.client, cluster, events) };
     const cached = await observe(cluster, sources, 'cache');
     const plan = planCluster(cluster, cached, settings);
     if (!plan.steps.some((step) => isDestructive(step, cached.existing))) return { observed: cached, plan };

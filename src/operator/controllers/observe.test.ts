@@ -8,6 +8,7 @@ import { KINDS } from '../resources/kubernetes.ts';
 import { selectorLabels } from '../resources/names.ts';
 import { observe, type ObservationSources } from './observe.ts';
 import { fakeCaches } from './testing/fake-caches.ts';
+import { fakeKey } from './testing/fake-key.ts';
 
 type Client = ObservationSources['client'];
 
@@ -28,7 +29,7 @@ async function observeCluster(
   const caches = fakeCaches(
     (kind) => new Map(cached.filter((one) => one.kind === kind).map((one) => [`default/${one.metadata.name}`, one])),
   );
-  return await observe(resource, { client, caches, readMembers: async () => new Map() }, 'cache');
+  return await observe(resource, { client, key: fakeKey, caches, readMembers: async () => new Map() }, 'cache');
 }
 
 function namesOf({ existing }: Observed): string[] {
@@ -65,7 +66,7 @@ test('without permission to read a backup of another namespace, the observation 
     },
     list: async () => ({ items: [], resourceVersion: '1' }),
   } as unknown as Client;
-  const sources = { client, caches: fakeCaches(() => new Map()), readMembers: async () => new Map() };
+  const sources = { client, key: fakeKey, caches: fakeCaches(() => new Map()), readMembers: async () => new Map() };
   const { restoreBackup, isRestoreBackupForbidden } = await observe(resource, sources, 'cache');
   assert.deepEqual([restoreBackup, isRestoreBackupForbidden], [undefined, true]);
 });

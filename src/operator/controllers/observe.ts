@@ -1,4 +1,3 @@
-import { randomBytes } from 'node:crypto';
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../api/objects.ts';
 import type { KubeClient } from '../kube/client/kube-client.ts';
@@ -28,23 +27,24 @@ import {
   statefulSetName,
 } from '../resources/names.ts';
 import { superUser, type SuperUser } from '../resources/operator-secret.ts';
+import { ownServiceAccount } from '../resources/service-account.ts';
+import { hasAssignedIds } from './assigned-ids.ts';
 import type { MemberReader } from './member-reader.ts';
 import { observeRestore } from './observe-restore.ts';
+import type { OperatorKey } from './operator-key.ts';
 import { podCreationErrors } from './pod-creation-errors.ts';
 import { withCurrentLimits } from './quota-limits.ts';
 import { observeUnusableClaims } from './volume-affinity.ts';
 
 /** The kinds that are read from caches. */
-export type CachedKind = Exclude<Kind, 'StatefulSet' | 'Secret' | 'Job' | 'CoordinationBackup'>;
-
-/** Length of a new password: its SHA-1 digest is readable in zoo.cfg, so it must be too long to guess. */
-const PASSWORD_BYTES = 24;
+export type CachedKind = Exclude<Kind, 'StatefulSet' | 'Secret' | 'ServiceAccount' | 'Job' | 'CoordinationBackup'>;
 
 /** What {@link observe} reads with. */
 export interface ObservationSources {
   readonly client: Pick<KubeClient, 'get' | 'list' | 'now'>;
   readonly caches: Readonly<Record<CachedKind, ReadableCache<KubeObject>>>;
   readonly readMembers: MemberReader;
+  readonly key: Pick<OperatorKey, 'derive'>;
 }
 
 /** Where pods and volumes are read from: the caches, which may be stale, or the API server. */
@@ -71,6 +71,8 @@ export async function observe(
     Promise.all(namesOfCachedKinds(cluster).map(([kind, name]) => findObject(cluster, kind, name, sources))),
     readMembers(pods),
   ]);
+  const wantedAccount = ownServiceAccount(cluster);
+  const account = wantedAccount && (await client.get(KINDS.ServiceAccount, namespace, wantedAccount.metadata.name));
   const sets = [statefulSet, observerSet].filter((set) => set !== undefined);
   const ownSets = sets.filter((set) => isOwnedBy(cluster, set));
   const isPodMissing = pods.length < ownSets.reduce((sum, { spec }) => sum + spec.replicas, 0);
@@ -81,9 +83,10 @@ export async function observe(
     now: client.now().toISOString(),
     statefulSet,
     observerSet,
-    existing: [...sets, secret, ...others, ...configMaps].filter((object) => object !== undefined),
+    existing: [...sets, secret, account, ...others, ...configMaps].filter((object) => object !== undefined),
     superUser: readSuperUser(secret),
-    newPassword: randomBytes(PASSWORD_BYTES).toString('base64url'),
+    derivedSecrets: await sources.key.derive(cluster),
+    hasAssignedIds: await hasAssignedIds(namespace, client),
     pods,
     podCreationErrors: isPodMissing
       ? await withCurrentLimits(await podCreationErrors(cluster, ownSets, client), namespace, client)

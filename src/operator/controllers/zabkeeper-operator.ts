@@ -24,6 +24,7 @@ import { ClusterController } from './cluster-controller.ts';
 import { addGauges } from './gauges.ts';
 import { readMembers } from './member-reader.ts';
 import type { CachedKind } from './observe.ts';
+import { OperatorKey } from './operator-key.ts';
 import { OwnWrites } from './own-writes.ts';
 import { reconfigureWithHooks } from './reconfigure.ts';
 import { ResourceController, type ControllerOptions, type ResourceWriter } from './resource-controller.ts';
@@ -71,7 +72,7 @@ export interface ZabkeeperOperatorOptions {
   readonly watchNamespaces?: readonly string[] | undefined;
   /** Namespaces that other operators manage. */
   readonly ignoreNamespaces?: readonly string[] | undefined;
-  /** The namespace of the Lease. */
+  /** The namespace of the Lease and of the operator's key. */
   readonly leaseNamespace: string;
   /** Unique to this process: the name of its pod. */
   readonly identity: string;
@@ -198,7 +199,13 @@ export class ZabkeeperOperator extends ResilientOperator {
     return {
       CoordinationCluster: new ClusterController({
         ...optionsFor(COORDINATION_CLUSTER),
-        sources: { client, caches, readMembers },
+        // Creating the key and the RoleBinding is idempotent, so it needs no lease.
+        sources: {
+          client: this.client,
+          key: new OperatorKey(this.client, this.#options.leaseNamespace),
+          caches,
+          readMembers,
+        },
         reconfigure: reconfigureWithHooks(this.writeHooks),
         settings,
       }),
@@ -207,7 +214,7 @@ export class ZabkeeperOperator extends ResilientOperator {
         optionsFor(COORDINATION_BACKUP),
       ),
       CoordinationBackupSchedule: new ResourceController(
-        scheduleKind(client, watchNamespaces),
+        scheduleKind(client, settings, watchNamespaces),
         optionsFor(COORDINATION_BACKUP_SCHEDULE),
       ),
     };

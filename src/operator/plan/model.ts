@@ -3,8 +3,9 @@ import type { ClusterReason, EventReason, HealthyReason } from '../../api/cluste
 import type { CoordinationBackup } from '../../api/coordination-backup.ts';
 import type { CoordinationClusterStatus } from '../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../api/objects.ts';
+import type { Restrictions } from '../../api/restrictions.ts';
 import type { Job, Kind, PersistentVolumeClaim, Pod, StatefulSet } from '../resources/kubernetes.ts';
-import type { SuperUser } from '../resources/operator-secret.ts';
+import type { DerivedSecrets, SuperUser } from '../resources/operator-secret.ts';
 
 /** What a member reports about itself on its admin port (`GET /status`). */
 export interface MemberReport {
@@ -46,8 +47,10 @@ export interface Observed {
   readonly existing: readonly KubeObject[];
   /** The super user in the operator's Secret; undefined if there is no Secret, or no password in it. */
   readonly superUser?: SuperUser | undefined;
-  /** Random for each reconcile; used where a super user is yet to be created. */
-  readonly newPassword: string;
+  /** What the Secret is created with if it does not exist. */
+  readonly derivedSecrets: DerivedSecrets;
+  /** The namespace assigns user and group ids to pods, as on OpenShift. */
+  readonly hasAssignedIds?: boolean;
   /** The CoordinationBackup that `spec.bootstrap.restore` names; only read before the ensemble is bootstrapped. */
   readonly restoreBackup?: CoordinationBackup | undefined;
   /** What of that backup does not match the schema of this operator; `restoreBackup` is undefined then. */
@@ -81,6 +84,8 @@ export interface Observed {
 export interface PlanSettings {
   /** The server's image for clusters that name none. */
   readonly defaultImage: string;
+  /** What manifests may name. */
+  readonly restrictions?: Restrictions | undefined;
 }
 
 /** Why a goal is not reached yet. */

@@ -2,12 +2,13 @@ import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../api/coordi
 import type { ObjectMeta } from '../../api/objects.ts';
 import { namespaceOf, objectLabels, type SetSizes } from './names.ts';
 import { ownerReference } from './owner-reference.ts';
+import type { PodIdentity } from './security-context.ts';
 
 /**
  * A CoordinationCluster and the decisions of the plan about it: everything that its Kubernetes objects are generated
  * from.
  */
-export interface Ensemble {
+export interface Ensemble extends PodIdentity {
   readonly cluster: CoordinationCluster;
   /**
    * Pods per role. During scaling this differs from the spec, because it follows the configuration that the ensemble

@@ -1,6 +1,7 @@
 import type { CoordinationClusterSpec } from '../../api/coordination-cluster.ts';
 import { COORDINATION_BACKUP } from '../../api/coordination-backup.ts';
 import type { KubeObject, ObjectMeta, ResourceType } from '../../api/objects.ts';
+import type { ExtraContainer, ExtraMount, ExtraVariable } from '../../api/pod-extensions.ts';
 
 // The parts of Kubernetes' own resources that the operator writes or reads, as JSON. The types are defined here instead
 // of imported from the client library, because the plan and these resources must not depend on it.
@@ -10,6 +11,7 @@ export const KINDS = {
   Service: { group: '', version: 'v1', plural: 'services', kind: 'Service' },
   ConfigMap: { group: '', version: 'v1', plural: 'configmaps', kind: 'ConfigMap' },
   Secret: { group: '', version: 'v1', plural: 'secrets', kind: 'Secret' },
+  ServiceAccount: { group: '', version: 'v1', plural: 'serviceaccounts', kind: 'ServiceAccount' },
   Pod: { group: '', version: 'v1', plural: 'pods', kind: 'Pod' },
   PersistentVolumeClaim: { group: '', version: 'v1', plural: 'persistentvolumeclaims', kind: 'PersistentVolumeClaim' },
   StatefulSet: { group: 'apps', version: 'v1', plural: 'statefulsets', kind: 'StatefulSet' },
@@ -69,20 +71,7 @@ export interface PodDisruptionBudget extends KubeObject {
  * An environment variable of a container. Kubernetes resolves references to Secrets and ConfigMaps whenever the
  * container starts.
  */
-export type EnvVar =
-  | { readonly name: string; readonly value: string }
-  | { readonly name: string; readonly valueFrom: { readonly fieldRef: { readonly fieldPath: string } } }
-  | {
-      readonly name: string;
-      readonly valueFrom: { readonly secretKeyRef: KeyReference } | { readonly configMapKeyRef: KeyReference };
-    };
-
-/** One key of a Secret or ConfigMap. If it is optional and missing, the variable is not set. */
-interface KeyReference {
-  readonly name: string;
-  readonly key: string;
-  readonly optional?: boolean;
-}
+export type EnvVar = Readonly<ExtraVariable>;
 
 /** A Job of batch/v1. */
 export interface Job extends KubeObject {
@@ -129,7 +118,7 @@ export interface Container {
     readonly capabilities: { readonly drop: readonly string[] };
   };
   readonly terminationMessagePolicy: 'File' | 'FallbackToLogsOnError';
-  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly?: boolean }[];
+  readonly volumeMounts: readonly Readonly<ExtraMount>[];
 }
 
 /** A container that must end with exit code 0 before the next one starts. */
@@ -148,6 +137,10 @@ export interface InitContainer extends Pick<
   readonly command: readonly string[];
 }
 
+/** A sidecar or init container of the manifest, as it is in the pod. */
+export type AddedContainer = Omit<ExtraContainer, 'args' | 'env'> &
+  Pick<Container, 'args' | 'env' | 'terminationMessagePolicy'>;
+
 /** The pod template of a StatefulSet. */
 export interface PodTemplate {
   readonly metadata: Pick<ObjectMeta, 'labels' | 'annotations'>;
@@ -163,13 +156,13 @@ export interface PodTemplate {
     readonly topologySpreadConstraints: CoordinationClusterSpec['scheduling']['topologySpreadConstraints'];
     readonly priorityClassName?: string;
     readonly imagePullSecrets?: readonly { readonly name: string }[];
-    readonly initContainers?: readonly InitContainer[];
-    readonly containers: readonly Container[];
+    readonly initContainers?: readonly (InitContainer | AddedContainer)[];
+    readonly containers: readonly [server: Container, ...sidecars: AddedContainer[]];
     /** Each volume has exactly one source. */
     readonly volumes: readonly {
       readonly name: string;
-      readonly configMap?: { readonly name: string };
-      readonly persistentVolumeClaim?: { readonly claimName: string };
+      readonly configMap?: { readonly name: string } | undefined;
+      readonly persistentVolumeClaim?: { readonly claimName: string } | undefined;
     }[];
   };
 }
@@ -208,7 +201,7 @@ export interface StatefulSet extends KubeObject {
 export interface Pod extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string;
-    readonly volumes?: readonly { readonly configMap?: { readonly name?: string } }[];
+    readonly volumes?: readonly { readonly configMap?: { readonly name?: string } | undefined }[];
     /** With restart policy `Always`, an init container is a sidecar and keeps running. */
     readonly initContainers?: readonly { readonly name: string; readonly restartPolicy?: string }[];
   };

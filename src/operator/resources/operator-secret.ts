@@ -14,6 +14,26 @@ export interface SuperUser {
   readonly password: string;
 }
 
+/** What the operator derives for an ensemble from its own key. */
+export interface DerivedSecrets {
+  /** The password of the super user. */
+  readonly password: string;
+  /** Makes the passwords of sessions impossible to guess. */
+  readonly sessionSecret: string;
+}
+
+/** Where members find the session secret. */
+export const SESSION_SECRET_MOUNT = { name: 'session', mountPath: '/etc/zabkeeper-session', readOnly: true } as const;
+
+/** The value of `sessionPassword.secretFile`. */
+export const SESSION_SECRET_FILE = `${SESSION_SECRET_MOUNT.mountPath}/secret`;
+
+/** The volume with the session secret, and without the super user's password. */
+export function sessionSecretVolume(cluster: CoordinationCluster) {
+  const items = [{ key: 'sessionSecret', path: 'secret' }];
+  return { name: SESSION_SECRET_MOUNT.name, secret: { secretName: operatorSecretName(cluster), items } };
+}
+
 const USERNAME = 'super';
 
 export function superUser(password: string): SuperUser {
@@ -22,7 +42,7 @@ export function superUser(password: string): SuperUser {
 
 /**
  * The value of `DigestAuthenticationProvider.superDigest` in the cluster's zoo.cfg. It protects only passwords that
- * cannot be guessed; therefore the operator generates the password from random bytes.
+ * cannot be guessed; therefore the operator derives the password from a random key.
  */
 export function superDigest({ spec }: CoordinationCluster, { username, password }: SuperUser): string {
   const algorithm = spec.config['DigestAuthenticationProvider.digestAlg']?.toString() ?? '';
@@ -30,16 +50,16 @@ export function superDigest({ spec }: CoordinationCluster, { username, password 
 }
 
 /**
- * The Secret with the super user's credentials. It is created once and never changed, because the members know only
- * this password.
+ * The Secret with the super user's credentials and the session secret. It is created once and never changed, because
+ * running members know only these values.
  */
-export function operatorSecret(cluster: CoordinationCluster, { username, password }: SuperUser): Secret {
+export function operatorSecret(cluster: CoordinationCluster, secrets: DerivedSecrets): Secret {
   return {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: ownedMetadata(cluster, operatorSecretName(cluster)),
     type: 'Opaque',
-    stringData: { username, password },
+    stringData: { username: USERNAME, ...secrets },
     immutable: true,
   };
 }

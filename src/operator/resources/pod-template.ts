@@ -18,7 +18,9 @@ import {
   TEMPLATE_HASH_ANNOTATION,
   type MemberRole,
 } from './names.ts';
-import { CONTAINER_SECURITY_CONTEXT, POD_SECURITY_CONTEXT } from './security-context.ts';
+import { SESSION_SECRET_MOUNT, sessionSecretVolume } from './operator-secret.ts';
+import { withExtensions } from './pod-extensions.ts';
+import { CONTAINER_SECURITY_CONTEXT, podSecurityContext } from './security-context.ts';
 import { CONFIG_DIRECTORY, DATA_DIRECTORY, zooCfg, zooCfgKeys } from './zoo-cfg.ts';
 
 /**
@@ -76,7 +78,7 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
   const { cluster } = ensemble;
   const { spec } = cluster;
   const { nodeSelector, tolerations, priorityClassName } = spec.scheduling;
-  return {
+  const template: PodTemplate = {
     metadata: {
       labels: { ...spec.podLabels, ...objectLabels(cluster), ...roleLabels(role), ...unhashed.labels },
       annotations: {
@@ -89,7 +91,7 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
       terminationGracePeriodSeconds: TERMINATION_GRACE_SECONDS,
       automountServiceAccountToken: false,
       enableServiceLinks: false,
-      securityContext: POD_SECURITY_CONTEXT,
+      securityContext: podSecurityContext(ensemble),
       ...(nodeSelector === undefined ? {} : { nodeSelector }),
       ...(tolerations === undefined ? {} : { tolerations }),
       ...(priorityClassName === undefined ? {} : { priorityClassName }),
@@ -97,9 +99,10 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
       affinity: spec.scheduling.affinity ?? preferOtherNodes(cluster),
       topologySpreadConstraints: spec.scheduling.topologySpreadConstraints ?? spread(cluster),
       containers: [serverContainer(ensemble, unhashed.initialize)],
-      volumes: [{ name: 'config', configMap: { name: unhashed.configMap } }],
+      volumes: [{ name: 'config', configMap: { name: unhashed.configMap } }, sessionSecretVolume(cluster)],
     },
   };
+  return withExtensions(template, cluster);
 }
 
 function serverContainer({ cluster, image }: Ensemble, initialize: boolean): Container {
@@ -127,6 +130,7 @@ function serverContainer({ cluster, image }: Ensemble, initialize: boolean): Con
     volumeMounts: [
       { name: DATA_CLAIM, mountPath: DATA_DIRECTORY },
       { name: 'config', mountPath: CONFIG_DIRECTORY, readOnly: true },
+      SESSION_SECRET_MOUNT,
     ],
   };
 }

@@ -5,7 +5,7 @@ import { parseCoordinationCluster } from '../../api/coordination-cluster.ts';
 import { digestIdentity } from '../../common/digest-hashes.ts';
 import { parseStopDelayMs } from '../../server/config/stop-delay.ts';
 import { parseZooCfg } from '../../server/config/zoo-cfg.ts';
-import { mayBootstrap, withoutRestore, withRestore } from './backup/restore.ts';
+import { mayBootstrap, withRestore } from './backup/restore.ts';
 import { configMap } from './config-map.ts';
 import { disruptionBudget } from './disruption-budget.ts';
 import type { Ensemble } from './ensemble.ts';
@@ -21,7 +21,7 @@ import {
   statefulSetName,
   TEMPLATE_HASH_ANNOTATION,
 } from './names.ts';
-import { operatorSecret, superUser } from './operator-secret.ts';
+import { operatorSecret } from './operator-secret.ts';
 import { podTemplate, templateFingerprint } from './pod-template.ts';
 import { clientService, peerService } from './services.ts';
 import { statefulSet } from './stateful-set.ts';
@@ -62,6 +62,7 @@ describe('zoo.cfg', () => {
         'metricsProvider.httpPort=7000',
         'quorumListenOnAllIPs=true',
         'reconfigEnabled=true',
+        'sessionPassword.secretFile=/etc/zabkeeper-session/secret',
         'snapCount=1000',
         'standaloneEnabled=false',
         'syncLimit=5',
@@ -170,13 +171,12 @@ describe('pods', () => {
 
   test('of a restore read it in both containers, and keep their template hash afterwards', () => {
     const source = { s3: { bucket: 'backups', key: 'today.gz', credentialsSecretRef: { name: 'keys' } } };
-    const made = statefulSet(ensemble(), 'participant', { initialize: false, claims: { size: '1Gi' } });
-    const during = withRestore(made, source, ensemble());
+    const after = statefulSet(ensemble(), 'participant', { initialize: false, claims: { size: '1Gi' } });
+    const during = withRestore(after, source, ensemble());
     const readsBootstrapped = ({ spec: { template } }: StatefulSet) =>
       [...(template.spec.initContainers ?? []), ...template.spec.containers].map(({ env }) =>
         env.some((variable) => canonicalJson(variable) === canonicalJson(bootstrapped)),
       );
-    const after = withoutRestore(made, source);
     assert.deepEqual([readsBootstrapped(during), readsBootstrapped(after)], [[true, true], [false]]);
     assert.deepEqual(
       [during, after].map(({ spec }) => mayBootstrap(spec.template)),
@@ -276,7 +276,7 @@ test('every object has the cluster as its owner and names its manager', () => {
     configMap(input),
     bootstrappedConfigMap(input.cluster),
     disruptionBudget(input.cluster),
-    operatorSecret(input.cluster, superUser('secret')),
+    operatorSecret(input.cluster, { password: 'secret', sessionSecret: 'another secret' }),
     statefulSet(input, 'participant', { initialize: false, claims: { size: '1Gi' } }),
   ];
   assert.deepEqual(
@@ -315,7 +315,7 @@ function derivedNames(name: string): string[] {
     clientService(cluster, true),
     bootstrappedConfigMap(cluster),
     disruptionBudget(cluster),
-    operatorSecret(cluster, superUser('secret')),
+    operatorSecret(cluster, { password: 'secret', sessionSecret: 'another secret' }),
   ].map(({ kind, metadata }) => `${kind} ${metadata.name}`);
   const sets = (['participant', 'observer'] as const).map((role) => `StatefulSet ${statefulSetName(cluster, role)}`);
   const members = allMemberSlots(cluster).flatMap(({ podName, claimName }) => [`Pod ${podName}`, `Claim ${claimName}`]);

@@ -25,10 +25,9 @@ spec:
     spec:
       serviceAccountName: zabkeeper-operator
       terminationGracePeriodSeconds: 30
+      # Without ids: the image has a numeric user, and OpenShift assigns its own.
       securityContext:
         runAsNonRoot: true
-        runAsUser: 65532
-        runAsGroup: 65532
         seccompProfile:
           type: RuntimeDefault
       {{- with .Values.imagePullSecrets }}
@@ -80,9 +79,13 @@ spec:
                   fieldPath: metadata.namespace
             - name: SERVER_IMAGE
               value: {{ .Values.serverImage | default (include "zabkeeper.image" .) | quote }}
-            {{- with .Values.watchNamespace }}
+            {{- with .Values.watchNamespaces }}
             - name: WATCH_NAMESPACE
-              value: {{ . | quote }}
+              value: {{ join "," . | quote }}
+            {{- end }}
+            {{- with .Values.restrictions }}
+            - name: RESTRICTIONS
+              value: {{ toJson . | quote }}
             {{- end }}
             {{- with .Values.ignoreNamespaces }}
             - name: IGNORE_NAMESPACES

@@ -12,6 +12,7 @@ import { fingerprint } from '../../resources/fingerprint.ts';
 import { KINDS, type Kind, type Secret } from '../../resources/kubernetes.ts';
 import { ClusterController } from '../cluster-controller.ts';
 import { fakeCaches } from './fake-caches.ts';
+import { fakeKey } from './fake-key.ts';
 import type { CachedKind } from '../observe.ts';
 
 /** The outcome of a write: done, rejected with an HTTP status, done without an answer, or interrupted by a crash of the operator. */
@@ -68,6 +69,7 @@ export class FakeClusterApi {
     return new ClusterController({
       sources: {
         client,
+        key: fakeKey,
         caches: fakeCaches((kind) => this.#caches.get(kind) ?? new Map()),
         // A pod that is gone does not answer.
         readMembers: async (pods) => {

@@ -15,7 +15,12 @@ type BackupPlan = ResourcePlan<CoordinationBackupStatus>;
 const KEEP_SNAPSHOT = 'set spec.deletionPolicy to Retain to keep the snapshot';
 
 /** Removes the stored snapshot of a deleted backup where `spec.deletionPolicy` says so, then the finalizer. */
-export function planRemoval(backup: CoordinationBackup, observed: ObservedBackup, settings: PodSettings): BackupPlan {
+export function planRemoval(
+  backup: CoordinationBackup,
+  observed: ObservedBackup,
+  settings: PodSettings,
+  violation: string | undefined,
+): BackupPlan {
   const finalizers = backup.metadata.finalizers ?? [];
   if (!finalizers.includes(BACKUP_FINALIZER)) return { steps: [], events: [] };
   const { job, removalJob: removal, pods, podCreationError, now } = observed;
@@ -32,6 +37,8 @@ export function planRemoval(backup: CoordinationBackup, observed: ObservedBackup
     if (pods.length > 0) return removing(backup, now, waitingForJob());
     const need = stillNeeded(backup, observed.restoringClusters);
     if (need !== undefined) return removing(backup, now, { reason: 'StillNeeded', message: need });
+    if (violation !== undefined)
+      return removing(backup, now, { reason: 'NotAllowed', message: `${violation}, or ${KEEP_SNAPSHOT}` });
     const object = removalJob(backup, settings);
     return {
       ...removing(backup, now, { message: 'A Job removes the stored snapshot', isExpected: true }, [

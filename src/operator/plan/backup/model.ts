@@ -21,6 +21,8 @@ export interface ObservedBackup {
   readonly cluster?: CoordinationCluster | undefined;
   /** Why the cluster does not match the schema of this operator; `cluster` is undefined then. */
   readonly clusterSchemaErrors?: string | undefined;
+  /** The namespace assigns user and group ids to pods, as on OpenShift. */
+  readonly hasAssignedIds?: boolean;
   /** The Job that takes the backup. */
   readonly job?: Job | undefined;
   /** The Job that removes what it stored. */

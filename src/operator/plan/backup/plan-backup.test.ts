@@ -179,6 +179,7 @@ describe('the pod that takes a backup', () => {
     cluster.run(3, 'cannot start');
     const jobUid = (): string | undefined => cluster.job?.metadata.uid;
     const before = jobUid();
+    cluster.restrictions = { trustedImages: ['zabkeeper:*'] };
     cluster.clusterImage = 'zabkeeper:corrected';
     cluster.reconcile();
     assert.equal(jobUid(), undefined);

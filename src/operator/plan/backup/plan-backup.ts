@@ -1,10 +1,10 @@
 import type { CoordinationBackup, CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
-import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { backupJob, backupSnapshotAccess } from '../../resources/backup/backup-jobs.ts';
 import { hasSameTemplate, type PodSettings } from '../../resources/backup/snapshot-job.ts';
 import type { Job } from '../../resources/kubernetes.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
 import { REQUEUE, type PlanSettings, type Step } from '../model.ts';
+import { destinationViolation, trustedImage } from '../restrictions/violations.ts';
 import { deleteByUid } from '../shared/deletions.ts';
 import {
   describeFailures,
@@ -28,10 +28,14 @@ type BackupPlan = ResourcePlan<CoordinationBackupStatus>;
  * between any two steps finds the Job, its result, or what it stored.
  */
 export function planBackup(backup: CoordinationBackup, observed: ObservedBackup, settings: PlanSettings): BackupPlan {
-  if (isTerminating(backup)) return planRemoval(backup, observed, podSettings(observed.cluster, settings));
+  const violation = destinationViolation(backup, backup.spec.destination, settings);
+  if (isTerminating(backup)) return planRemoval(backup, observed, podSettings(observed, settings), violation);
   const { phase } = backup.status ?? {};
   if (phase === 'Complete' || phase === 'Failed') return { steps: [], events: [], status: backup.status };
   const { job } = observed;
+  if (job === undefined && violation !== undefined) {
+    return conclude(backup, observed.now, { phase: 'Pending', reason: 'NotAllowed', message: violation }, []);
+  }
   return job === undefined ? startJob(backup, observed, settings) : followJob(backup, job, observed, settings);
 }
 
@@ -42,7 +46,7 @@ function startJob(backup: CoordinationBackup, observed: ObservedBackup, settings
     const finding = obstacle ?? { phase: 'Pending', reason: 'ClusterNotFound', message: '' };
     return conclude(backup, now, finding, addFinalizer(backup), REQUEUE.waitingMs);
   }
-  const object = backupJob(backup, cluster, podSettings(cluster, settings));
+  const object = backupJob(backup, cluster, podSettings(observed, settings));
   const steps: readonly Step[] = [...addFinalizer(backup), { do: 'create', kind: 'Job', object }];
   return {
     ...conclude(backup, now, { ...RUNNING, startedAt: startTime(backup, now) }, steps),
@@ -165,12 +169,13 @@ function startTime({ status }: CoordinationBackup, now: string, job?: Job): stri
 function waitForPod(
   backup: CoordinationBackup,
   job: Job,
-  { cluster, pods, now }: ObservedBackup,
+  observed: ObservedBackup,
   settings: PlanSettings,
   problem: Diagnosis,
 ): BackupPlan {
+  const { cluster, pods, now } = observed;
   const finding = { phase: 'Running', reason: 'PodCannotStart', podProblem: problem } as const;
-  if (cluster !== undefined && !hasSameTemplate(job, backupJob(backup, cluster, podSettings(cluster, settings)))) {
+  if (cluster !== undefined && !hasSameTemplate(job, backupJob(backup, cluster, podSettings(observed, settings)))) {
     const message = `The pod could not start: ${explainBriefly(problem)}. The manifest of the cluster has changed: another Job is created from it`;
     return replaceJob(backup, job, now, { ...finding, message });
   }
@@ -196,10 +201,11 @@ function conclude(
   return { steps, events: backupEvents(backup.status, status), status, requeueAfterMs };
 }
 
-function podSettings(cluster: CoordinationCluster | undefined, settings: PlanSettings): PodSettings {
+function podSettings({ cluster, hasAssignedIds }: ObservedBackup, settings: PlanSettings): PodSettings {
   return {
     cluster,
-    image: cluster?.spec.image ?? settings.defaultImage,
+    hasAssignedIds,
+    image: trustedImage(cluster, settings),
     imagePullPolicy: cluster?.spec.imagePullPolicy ?? 'IfNotPresent',
   };
 }

@@ -39,7 +39,11 @@ function plan(
   observed: Partial<ObservedSchedule> = {},
 ): SchedulePlan {
   const nothing = { backups: [], unsupportedBackups: [], restoringClusters: [] };
-  return planSchedule(resource, { now, times: everyTenMinutes(now), ...nothing, ...observed });
+  return planSchedule(
+    resource,
+    { now, times: everyTenMinutes(now), ...nothing, ...observed },
+    { defaultImage: 'zabkeeper:test' },
+  );
 }
 
 /** The schedule with the status that a plan recorded. */

@@ -9,7 +9,8 @@ import {
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { apiVersionOf } from '../../../api/objects.ts';
 import { scheduleLabels } from '../../resources/names.ts';
-import type { PlannedEvent, Step } from '../model.ts';
+import type { PlannedEvent, PlanSettings, Step } from '../model.ts';
+import { destinationViolation } from '../restrictions/violations.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import { isTerminating } from '../shared/objects.ts';
 import type { ResourcePlan } from './model.ts';
@@ -60,15 +61,19 @@ const REQUEUE_MARGIN_MS = 50;
 export function planSchedule(
   schedule: CoordinationBackupSchedule,
   observed: ObservedSchedule,
+  settings: PlanSettings,
 ): ResourcePlan<CoordinationBackupScheduleStatus> {
   if (isTerminating(schedule)) return { steps: [], events: [] };
   const { times, backups, unsupportedBackups, restoringClusters, now } = observed;
-  if ('error' in times) {
-    const active = inactive('ScheduleInvalid', times.error);
+  const stop = (reason: ScheduleReason, why: string): ResourcePlan<CoordinationBackupScheduleStatus> => {
+    const active = inactive(reason, why);
     const record = { ...schedule.status, nextScheduleTime: undefined, message: active.message };
     const status = scheduleStatus(schedule, observed, record, active);
     return { steps: [], events: changeEvents(schedule, active), status };
-  }
+  };
+  if ('error' in times) return stop('ScheduleInvalid', times.error);
+  const violation = destinationViolation(schedule, schedule.spec.backupTemplate.destination, settings);
+  if (violation !== undefined) return stop('NotAllowed', violation);
   const effectiveSchedule = currentSchedule(schedule, now);
   const last = lastDecidedTime(schedule, times);
   const due = newlyDue(times, effectiveSchedule.since, last);

@@ -5,8 +5,9 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { hibernationBlocker } from './terminating-claims.ts';
 
-/** Stops everything while other objects in the namespace conflict with a valid manifest. */
+/** Stops everything while the installer's restrictions or other objects in the namespace conflict with a valid manifest. */
 export function checkPreconditions(state: ClusterState): DutyResult {
+  if (state.violation !== undefined) return { report: { reason: 'NotAllowed', message: state.violation } };
   const report =
     nameConflict(state.cluster, state.observed.existing) ?? damagedSecret(state) ?? hibernationBlocker(state);
   return report === undefined ? NOTHING_TO_DO : { report };
@@ -17,6 +18,6 @@ function damagedSecret({ cluster, observed }: ClusterState): Report | undefined 
   const name = operatorSecretName(cluster);
   const exists = observed.existing.some(({ kind, metadata }) => kind === 'Secret' && metadata.name === name);
   if (!exists || observed.superUser !== undefined) return undefined;
-  const message = `Secret ${name} has no password. Delete it: the operator creates a new one and restarts the members one at a time`;
+  const message = `Secret ${name} has no password. Delete it: the operator creates it again`;
   return { reason: 'SecretDamaged', message };
 }

@@ -88,9 +88,19 @@ export function diagnosePod(pod: Pod | undefined, context: DiagnosisContext): Di
   if (isPodReady(pod)) return undefined;
   return (
     diagnoseContainer(pod, container) ??
+    diagnoseSidecars(pod) ??
     diagnoseScheduling(pod) ??
     (unchangedMs(pod, now) >= NOT_READY_TIMEOUT_MS ? diagnosis('NotReady') : undefined)
   );
+}
+
+/** A pod is not ready while any of its containers fails. */
+function diagnoseSidecars(pod: Pod): Diagnosis | undefined {
+  for (const { name } of pod.status?.containerStatuses ?? []) {
+    const found = diagnoseContainer(pod, name);
+    if (found !== undefined) return diagnosis(found.problem, `container ${name}: ${found.detail}`);
+  }
+  return undefined;
 }
 
 /** Why the container of a pod that is not ready cannot start, or ended with an error; undefined if it did neither. */

@@ -1,3 +1,4 @@
+import type { RestoreSource } from '../../../api/bootstrap.ts';
 import type { BootstrapLatch, ClusterOperation, CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
@@ -6,6 +7,7 @@ import { allMemberSlots, memberSlots, type MemberRole, type SetSizes } from '../
 import { superDigest, superUser, type SuperUser } from '../../resources/operator-secret.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
 import type { Observed, PlanSettings } from '../model.ts';
+import { clusterViolation } from '../restrictions/violations.ts';
 import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isOfEarlierCluster, isOrphaned, isOwnedBy } from '../shared/ownership.ts';
@@ -32,6 +34,8 @@ export interface ClusterState extends Members {
   readonly superUser: SuperUser;
   /** How the ensemble was bootstrapped, or is being bootstrapped; undefined before that is decided. */
   readonly latch: BootstrapLatch | undefined;
+  /** Why the installer's restrictions do not allow the manifest; undefined if they do. */
+  readonly violation: string | undefined;
   /** How the ensemble is to be bootstrapped. Only set while it has no objects that an earlier decision created. */
   readonly bootstrapDecision: BootstrapDecision | undefined;
   /** What `spec.bootstrap.restore` names; undefined if it is not set. */
@@ -56,10 +60,16 @@ export interface ClusterState extends Members {
 export function deriveState(cluster: CoordinationCluster, all: Observed, settings: PlanSettings): ClusterState {
   const { observed, foreignObserverSet } = separateForeignSet(cluster, all);
   const image = cluster.spec.image ?? settings.defaultImage;
-  const administrator = observed.superUser ?? superUser(observed.newPassword);
+  const administrator = observed.superUser ?? superUser(observed.derivedSecrets.password);
   const latch = bootstrapLatch(cluster);
   const currentSizes = sizesOf(cluster, latch, observed);
-  const ensemble = { cluster, sizes: currentSizes, image, superDigest: superDigest(cluster, administrator) };
+  const ensemble = {
+    cluster,
+    sizes: currentSizes,
+    image,
+    superDigest: superDigest(cluster, administrator),
+    hasAssignedIds: observed.hasAssignedIds,
+  };
   const members = deriveMembers(ensemble, latch, observed);
   const sizes = { currentSizes, requiredSizes: sizesFor(cluster, members.membership) };
   const restore = restoreSource(cluster, observed);
@@ -78,6 +88,7 @@ export function deriveState(cluster: CoordinationCluster, all: Observed, setting
     image,
     superUser: administrator,
     latch,
+    violation: clusterViolation(cluster, snapshotsToRead(latch, restore), settings),
     bootstrapDecision,
     restore,
     snapshotCheck: check,
@@ -89,8 +100,21 @@ export function deriveState(cluster: CoordinationCluster, all: Observed, setting
 }
 
 /** What the Kubernetes objects of the cluster are built from. @param sizes How many pods the StatefulSets are to have. */
-export function ensembleOf({ cluster, image, superUser }: ClusterState, sizes: SetSizes): Ensemble {
-  return { cluster, sizes, image, superDigest: superDigest(cluster, superUser) };
+export function ensembleOf({ cluster, image, superUser, observed }: ClusterState, sizes: SetSizes): Ensemble {
+  return {
+    cluster,
+    sizes,
+    image,
+    superDigest: superDigest(cluster, superUser),
+    hasAssignedIds: observed.hasAssignedIds,
+  };
+}
+
+/** The latch keeps its source even if the CoordinationBackup that the manifest names is deleted or replaced. */
+function snapshotsToRead(latch: BootstrapLatch | undefined, restore: RestoreSourceState | undefined): RestoreSource[] {
+  if (latch?.phase === 'Completed') return [];
+  const named = restore !== undefined && 'source' in restore ? restore.source : undefined;
+  return [latch?.restoreFrom, named].filter((source) => source !== undefined);
 }
 
 function separateForeignSet(

@@ -36,7 +36,7 @@ export function snapshotCheck(
   observed: Observed,
 ): SnapshotCheck {
   const { jobs, pods, creationError } = observed.restoreCheck ?? { jobs: [], pods: [] };
-  const wantedJob = restoreCheckJob(cluster, source, image);
+  const wantedJob = restoreCheckJob(cluster, source, image, observed.hasAssignedIds);
   const job = jobs.find(({ metadata }) => metadata.name === wantedJob.metadata.name);
   const obsoleteJobs = jobs.filter((one) => one !== job);
   const known = { source, wantedJob, job, obsoleteJobs };

@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../api/objects.ts';
-import { withoutRestore, withRestore } from '../../resources/backup/restore.ts';
+import { withRestore } from '../../resources/backup/restore.ts';
 import { bootstrappedConfigMap } from '../../resources/bootstrapped.ts';
 import { configMap } from '../../resources/config-map.ts';
 import { disruptionBudget } from '../../resources/disruption-budget.ts';
@@ -7,6 +7,7 @@ import type { Ensemble } from '../../resources/ensemble.ts';
 import type { Service, StatefulSet } from '../../resources/kubernetes.ts';
 import { CLIENT_TRAFFIC_LABEL, clientServiceName, DATA_CLAIM, OBSERVER_LABEL } from '../../resources/names.ts';
 import { clientService, peerService } from '../../resources/services.ts';
+import { ownServiceAccount } from '../../resources/service-account.ts';
 import { statefulSet, type ClaimOptions } from '../../resources/stateful-set.ts';
 import type { Step } from '../model.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
@@ -19,10 +20,12 @@ import type { ClusterState } from '../state/cluster-state.ts';
  */
 export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonly Step[] {
   const { cluster, latch, observed } = state;
+  const account = ownServiceAccount(cluster);
   const isBootstrapped = latch?.phase === 'Completed';
   return [
     { do: 'apply', kind: 'Service', object: peerService(cluster) },
     { do: 'apply', kind: 'ConfigMap', object: configMap(ensemble) },
+    ...(account === undefined ? [] : [{ do: 'apply', kind: 'ServiceAccount', object: account } as const]),
     { do: 'apply', kind: 'PodDisruptionBudget', object: disruptionBudget(cluster) },
     ...(isBootstrapped ? [{ do: 'apply', kind: 'ConfigMap', object: bootstrappedConfigMap(cluster) } as const] : []),
     { do: 'apply', kind: 'StatefulSet', object: onlyOver(observed.statefulSet, voterSet(state, ensemble)) },
@@ -55,8 +58,7 @@ function voterSet({ cluster, latch, observed }: ClusterState, ensemble: Ensemble
     initialize: isBootstrapping && restoreFrom === undefined,
     claims,
   });
-  if (restoreFrom === undefined) return set;
-  return isBootstrapping ? withRestore(set, restoreFrom, ensemble) : withoutRestore(set, restoreFrom);
+  return isBootstrapping && restoreFrom !== undefined ? withRestore(set, restoreFrom, ensemble) : set;
 }
 
 /** The StatefulSet of the observers exists while there are any. */

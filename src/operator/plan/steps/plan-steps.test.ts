@@ -69,9 +69,20 @@ describe('the Secret of the super user', () => {
     assert.ok(zooCfgs(cluster).some((text) => text.includes(`superDigest=${digest}\n`)));
   });
 
-  test('is created again with another password when it is deleted, and each member restarts once', () => {
+  test("keeps its password if either it or the operator's key is lost, and no member restarts", () => {
+    const cluster = readyCluster();
+    const password = passwordOf(cluster);
+    cluster.deleteSecret();
+    cluster.run(5);
+    cluster.operatorKey = 'another key';
+    cluster.run(5);
+    assert.deepEqual([passwordOf(cluster), cluster.restarted], [password, []]);
+  });
+
+  test('gets another password if both are lost, and each member restarts once', () => {
     const cluster = readyCluster();
     const before = digestOf(cluster);
+    cluster.operatorKey = 'another key';
     cluster.deleteSecret();
     cluster.run(20);
     assert.notEqual(digestOf(cluster), before);

@@ -26,12 +26,12 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   );
   const sizes = outcomes.findLast(({ result }) => result.sizes !== undefined)?.result.sizes ?? state.currentSizes;
   const ensemble = ensembleOf(state, sizes);
-  const { cluster, observed, superUser } = state;
+  const { cluster, observed } = state;
   return [
     ...addFinalizer(cluster),
     ...first.flatMap(stepsOf),
     ...(observed.superUser === undefined
-      ? [{ do: 'create', kind: 'Secret', object: operatorSecret(cluster, superUser) } as const]
+      ? [{ do: 'create', kind: 'Secret', object: operatorSecret(cluster, observed.derivedSecrets) } as const]
       : []),
     ...clusterObjects(state, ensemble),
     ...deleteUnusedConfigMaps(state, ensemble),

@@ -6,6 +6,7 @@ import {
   type CoordinationBackupStatus,
 } from '../../../api/coordination-backup.ts';
 import { parseCoordinationCluster, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { Restrictions } from '../../../api/restrictions.ts';
 import { backupJobName, removalJobName } from '../../resources/backup/backup-jobs.ts';
 import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
 import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
@@ -29,6 +30,8 @@ export class FakeBackupCluster {
   /** What of the cluster does not match the schema of the operator. */
   clusterSchemaErrors: string | undefined;
   clusterImage = 'zabkeeper:test';
+  /** What the installer allows. */
+  restrictions: Restrictions = {};
   podCreationError: string | undefined;
   /** How many snapshots were stored in all, and whether one is there now. */
   stored = { count: 0, isPresent: false };
@@ -162,7 +165,7 @@ export class FakeBackupCluster {
       podCreationError,
       restoringClusters,
     };
-    return planBackup(this.resource, observed, { defaultImage: 'zabkeeper:test' });
+    return planBackup(this.resource, observed, { defaultImage: 'zabkeeper:test', restrictions: this.restrictions });
   }
 
   #record(event: PlannedEvent): void {

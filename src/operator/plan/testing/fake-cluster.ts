@@ -7,6 +7,7 @@ import {
   type CoordinationCluster,
   type CoordinationClusterStatus,
 } from '../../../api/coordination-cluster.ts';
+import type { Restrictions } from '../../../api/restrictions.ts';
 import { KUBECTL_RESTART_ANNOTATION, ORPHAN_FINALIZER } from '../../resources/names.ts';
 import { superUser } from '../../resources/operator-secret.ts';
 import type { Observed, Plan, PlannedEvent, Step } from '../model.ts';
@@ -34,6 +35,10 @@ export class FakeCluster extends FaultyCluster {
   lostReconfigurations = 0;
   /** Names of pods that the operator cannot reach, although others can. */
   readonly unreachable = new Set<string>();
+  /** Stands for the key from which the operator derives secrets. */
+  operatorKey = 'the first key';
+  /** What the installer allows. */
+  restrictions: Restrictions = {};
   #resource: CoordinationCluster | undefined;
   #override = (observed: Observed): Observed => observed;
 
@@ -153,7 +158,7 @@ export class FakeCluster extends FaultyCluster {
       statefulSet: this.statefulSet,
       observerSet: kubernetes.statefulSet('test-observer'),
       superUser: secret === undefined ? undefined : superUser(secret.stringData?.['password'] ?? ''),
-      newPassword: `password of ${this.now}`,
+      derivedSecrets: { password: `password of ${this.operatorKey}`, sessionSecret: `secret of ${this.operatorKey}` },
       existing: [...this.objects.values()],
       pods: [...this.pods.values()],
       podCreationErrors: new Map(kubernetes.podCreationErrors),
@@ -171,7 +176,7 @@ export class FakeCluster extends FaultyCluster {
   }
 
   plan(observed: Observed = this.observe()): Plan {
-    return planCluster(this.resource, observed, { defaultImage: 'zabkeeper:test' });
+    return planCluster(this.resource, observed, { defaultImage: 'zabkeeper:test', restrictions: this.restrictions });
   }
 
   /**

@@ -38,8 +38,8 @@ export function startContainers(
 /** Kubernetes resolves the reference of an environment variable each time the container starts. */
 function isBootstrapped({ env = [] }: FakeContainer, objects: ReadonlyMap<string, KubeObject>): boolean {
   return env.some((variable) => {
-    if (variable.name !== BOOTSTRAPPED_VARIABLE || !('valueFrom' in variable)) return false;
-    if (!('configMapKeyRef' in variable.valueFrom)) return false;
+    if (variable.name !== BOOTSTRAPPED_VARIABLE) return false;
+    if (variable.valueFrom?.configMapKeyRef === undefined) return false;
     const { name, key } = variable.valueFrom.configMapKeyRef;
     const configMap = objects.get(`ConfigMap/${name}`) as ConfigMap | undefined;
     return configMap?.data[key] === 'true';

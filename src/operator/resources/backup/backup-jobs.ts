@@ -76,11 +76,14 @@ export function backupJob(backup: CoordinationBackup, cluster: CoordinationClust
 /** The Job that removes the stored snapshot of a backup. */
 export function removalJob(backup: CoordinationBackup, settings: PodSettings): Job {
   const snapshot = backupSnapshotAccess(backup);
-  return buildJob(backup, removalJobName(backup), settings, {
+  const job = buildJob(backup, removalJobName(backup), settings, {
     snapshot,
     args: ['remove-backup', snapshot.zabctlLocation, ...snapshot.zabctlOptions],
     env: [],
   });
+  // The cluster may be gone. With this label, the admission policy requires a backup in the namespace instead.
+  const labels = { ...job.metadata.labels, 'zabkeeper.dev/task': 'remove' };
+  return { ...job, metadata: { ...job.metadata, labels } };
 }
 
 function buildJob(

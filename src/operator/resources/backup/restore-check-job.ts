@@ -26,11 +26,16 @@ export function restoreCheckLabels({ metadata }: CoordinationCluster): Record<st
  * Its name contains a hash of its spec: the same manifest never creates a second Job, and a corrected manifest creates
  * a new one.
  */
-export function restoreCheckJob(cluster: CoordinationCluster, source: RestoreSource, image: string): Job {
+export function restoreCheckJob(
+  cluster: CoordinationCluster,
+  source: RestoreSource,
+  image: string,
+  hasAssignedIds = false,
+): Job {
   const snapshot = snapshotAccess(source);
   const { imagePullPolicy } = cluster.spec;
   const identity = { name: '', labels: restoreCheckLabels(cluster), ownerType: COORDINATION_CLUSTER };
-  const settings = { image, imagePullPolicy, cluster };
+  const settings = { image, imagePullPolicy, cluster, hasAssignedIds };
   const job = snapshotJob(cluster, identity, settings, {
     snapshot,
     args: ['inspect', snapshot.zabctlLocation, '--result-file', '/dev/termination-log', ...snapshot.zabctlOptions],

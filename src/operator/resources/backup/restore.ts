@@ -22,13 +22,14 @@ export function withRestore(set: StatefulSet, source: RestoreSource, { image, cl
   const { template } = set.spec;
   const snapshot = snapshotAccess(source);
   const bootstrapped = bootstrappedVariable(cluster);
+  const [server, ...sidecars] = template.spec.containers;
   const checksum = source.sha256 === undefined ? [] : ['--sha256', source.sha256];
   const spec: PodTemplate['spec'] = {
     ...template.spec,
     // A ServiceAccount applies to the whole pod, although only the restore needs it. Later pods run without it.
     ...snapshot.serviceAccount,
     // The server gets the variable too, like in every pod that may bootstrap, but never --initialize.
-    containers: template.spec.containers.map((container) => ({ ...container, env: [...container.env, bootstrapped] })),
+    containers: [{ ...server, env: [...server.env, bootstrapped] }, ...sidecars],
     initContainers: [
       {
         name: RESTORE_CONTAINER,
@@ -51,25 +52,15 @@ export function withRestore(set: StatefulSet, source: RestoreSource, { image, cl
         terminationMessagePolicy: 'FallbackToLogsOnError',
         volumeMounts: [{ name: DATA_CLAIM, mountPath: DATA_DIRECTORY }, ...snapshot.volumeMounts],
       },
+      ...(template.spec.initContainers ?? []),
     ],
     volumes: [...template.spec.volumes, ...snapshot.volumes],
   };
   return { ...set, spec: { ...set.spec, template: { ...template, spec } } };
 }
 
-/**
- * The StatefulSet after the restore. If the restore used a ServiceAccount, it names `default` explicitly, because
- * Kubernetes keeps the old name when an update leaves it out.
- */
-export function withoutRestore(set: StatefulSet, source: RestoreSource): StatefulSet {
-  if (snapshotAccess(source).serviceAccount.serviceAccountName === undefined) return set;
-  const { template } = set.spec;
-  const spec = { ...template.spec, serviceAccountName: 'default' };
-  return { ...set, spec: { ...set.spec, template: { ...template, spec } } };
-}
-
 /** Whether a pod of this template may bootstrap an ensemble, with an empty tree or from a snapshot. */
 export function mayBootstrap({ spec }: PodTemplate): boolean {
-  const initializes = spec.containers.some(({ args }) => args.includes(INITIALIZE_FLAG));
+  const initializes = spec.containers[0].args.includes(INITIALIZE_FLAG);
   return initializes || (spec.initContainers?.some(({ name }) => name === RESTORE_CONTAINER) ?? false);
 }

@@ -4,14 +4,14 @@ import { fingerprint } from '../fingerprint.ts';
 import type { EnvVar, Job } from '../kubernetes.ts';
 import { MANAGER, namespaceOf, TEMPLATE_HASH_ANNOTATION } from '../names.ts';
 import { ownerReference } from '../owner-reference.ts';
-import { CONTAINER_SECURITY_CONTEXT, POD_SECURITY_CONTEXT } from '../security-context.ts';
+import { CONTAINER_SECURITY_CONTEXT, podSecurityContext, type PodIdentity } from '../security-context.ts';
 import { escapeVariables, type SnapshotAccess } from './snapshot-access.ts';
 
 /** The container that runs `zabctl`. Its termination message is the result of the Job. */
 export const SNAPSHOT_CONTAINER = 'zabctl';
 
 /** Settings of a Job's pods that do not depend on the snapshot. */
-export interface PodSettings {
+export interface PodSettings extends PodIdentity {
   readonly image: string;
   readonly imagePullPolicy: 'Always' | 'IfNotPresent' | 'Never';
   /** The cluster whose scheduling and imagePullSecrets apply, if it exists. */
@@ -67,7 +67,7 @@ export function hasSameTemplate(a: Job, b: Job): boolean {
 
 function podTemplate(
   labels: Record<string, string>,
-  { image, imagePullPolicy, cluster }: PodSettings,
+  { image, imagePullPolicy, cluster, hasAssignedIds }: PodSettings,
   { snapshot, args, env }: SnapshotTask,
 ): Job['spec']['template'] {
   const { imagePullSecrets, scheduling } = cluster?.spec ?? {};
@@ -78,7 +78,7 @@ function podTemplate(
       automountServiceAccountToken: false,
       ...snapshot.serviceAccount,
       enableServiceLinks: false,
-      securityContext: POD_SECURITY_CONTEXT,
+      securityContext: podSecurityContext({ cluster, hasAssignedIds }),
       ...(imagePullSecrets === undefined ? {} : { imagePullSecrets }),
       ...(scheduling?.nodeSelector === undefined ? {} : { nodeSelector: scheduling.nodeSelector }),
       ...(scheduling?.tolerations === undefined ? {} : { tolerations: scheduling.tolerations }),

@@ -1,0 +1,81 @@
+import type { BackupDestination } from '../../../api/backup-destination.ts';
+import type { CoordinationCluster, CoordinationClusterSpec } from '../../../api/coordination-cluster.ts';
+import type { ExtraVariable } from '../../../api/pod-extensions.ts';
+import type { RestrictedKind } from '../../../api/restrictions.ts';
+import { serviceAccountName } from '../../resources/service-account.ts';
+
+/** Something outside a resource that its manifest names. */
+export interface Reference {
+  readonly kind: RestrictedKind;
+  /** The field of the manifest, for messages. */
+  readonly field: string;
+  readonly name: string;
+  /** It gives the pod an identity or data that the author of the manifest may have no right to. */
+  readonly isCredential: boolean;
+}
+
+/** What a destination without `s3.endpoint` counts as. */
+const AMAZON_S3 = 'https://s3.amazonaws.com';
+
+/** What a cluster names, except the snapshot that it restores. */
+export function clusterReferences(cluster: CoordinationCluster): Reference[] {
+  const { spec } = cluster;
+  return [
+    ...named('images', 'spec.image', spec.image),
+    // Only the kubelet reads them.
+    ...(spec.imagePullSecrets ?? []).flatMap(({ name }) => named('secrets', 'spec.imagePullSecrets', name)),
+    ...named('priorityClasses', 'spec.scheduling.priorityClassName', spec.scheduling.priorityClassName),
+    ...entries('annotations', 'spec.podAnnotations', spec.podAnnotations),
+    ...entries('labels', 'spec.podLabels', spec.podLabels),
+    ...credential('serviceAccounts', 'spec.serviceAccount', spec.serviceAccount && serviceAccountName(cluster)),
+    ...entries('annotations', 'spec.serviceAccount.annotations', spec.serviceAccount?.annotations),
+    ...extensionReferences(spec),
+  ];
+}
+
+/** What the destination of a backup or the source of a restore names. */
+export function storeReferences(field: string, { s3, volume }: BackupDestination): Reference[] {
+  return [
+    ...named('endpoints', field, s3 && (s3.endpoint?.replace(/\/$/, '') ?? AMAZON_S3)),
+    ...credential('secrets', field, s3?.credentialsSecretRef?.name),
+    ...credential('serviceAccounts', field, s3?.serviceAccountName),
+    ...credential('volumeClaims', field, volume?.claimName),
+  ];
+}
+
+function extensionReferences(spec: CoordinationClusterSpec): Reference[] {
+  return [
+    ...variableReferences('spec.env', spec.env),
+    ...(spec.volumes ?? []).flatMap(({ secret, configMap, persistentVolumeClaim }) =>
+      credential('secrets', 'spec.volumes', secret?.secretName).concat(
+        credential('volumeClaims', 'spec.volumes', persistentVolumeClaim?.claimName),
+        named('configMaps', 'spec.volumes', configMap?.name),
+      ),
+    ),
+    ...(['sidecars', 'initContainers'] as const).flatMap((field) =>
+      (spec[field] ?? []).flatMap(({ image, env }) =>
+        named('images', `spec.${field}`, image).concat(variableReferences(`spec.${field}`, env)),
+      ),
+    ),
+  ];
+}
+
+function variableReferences(field: string, variables: readonly ExtraVariable[] = []): Reference[] {
+  return variables.flatMap(({ valueFrom }) =>
+    credential('secrets', field, valueFrom?.secretKeyRef?.name).concat(
+      named('configMaps', field, valueFrom?.configMapKeyRef?.name),
+    ),
+  );
+}
+
+function entries(kind: RestrictedKind, field: string, map: Readonly<Record<string, string>> = {}): Reference[] {
+  return Object.entries(map).flatMap(([key, value]) => named(kind, field, `${key}=${value}`));
+}
+
+function named(kind: RestrictedKind, field: string, name: string | undefined): Reference[] {
+  return name === undefined ? [] : [{ kind, field, name, isCredential: false }];
+}
+
+function credential(kind: RestrictedKind, field: string, name: string | undefined): Reference[] {
+  return name === undefined ? [] : [{ kind, field, name, isCredential: true }];
+}

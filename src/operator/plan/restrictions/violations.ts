@@ -1,0 +1,100 @@
+import type { BackupDestination } from '../../../api/backup-destination.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { KubeObject } from '../../../api/objects.ts';
+import { namespaceOf } from '../../resources/names.ts';
+import type { PlanSettings } from '../model.ts';
+import { allows, matches } from './patterns.ts';
+import { clusterReferences, storeReferences, type Reference } from './references.ts';
+
+// The operator creates pods for users who may have no right to create pods or to read Secrets. These checks keep them from borrowing its
+// rights. They run in every reconcile, so they also cover resources that are older than a restriction.
+
+/** Variables with which Node, the C library or OpenSSL load further code or files. */
+const LOADER_VARIABLE = /^(NODE_|LD_|OPENSSL_|SSL_|GLIBC_|GCONV_|PATH$|HOME$)/;
+
+/** A mount elsewhere could replace a program or a library. */
+const DATA_MOUNTS = '/mnt/';
+
+/** Why a cluster is not allowed, with the remedy; undefined if it is. @param restores The snapshots that its pods may still read. */
+export function clusterViolation(
+  cluster: CoordinationCluster,
+  restores: readonly BackupDestination[],
+  settings: PlanSettings,
+): string | undefined {
+  const references = [
+    ...clusterReferences(cluster),
+    ...restores.flatMap((source) => storeReferences('spec.bootstrap.restore', source)),
+  ];
+  return firstNotAllowed(cluster, references, settings) ?? exposedCredential(cluster, references, settings);
+}
+
+/** Why a backup or schedule may not use its destination, with the remedy; undefined if it may. */
+export function destinationViolation(
+  owner: KubeObject,
+  destination: BackupDestination,
+  settings: PlanSettings,
+): string | undefined {
+  return firstNotAllowed(owner, storeReferences('The destination', destination), settings);
+}
+
+/** The image for pods with credentials: the cluster's if the installer trusts it, otherwise the operator's. */
+export function trustedImage(
+  cluster: CoordinationCluster | undefined,
+  { defaultImage, restrictions }: PlanSettings,
+): string {
+  const image = cluster?.spec.image;
+  if (cluster === undefined || image === undefined) return defaultImage;
+  const isListed = (patterns: readonly string[]): boolean =>
+    patterns.some((pattern) => matches(pattern, image, namespaceOf(cluster)));
+  return isListed(restrictions?.trustedImages ?? []) && isListed(restrictions?.images ?? ['*']) ? image : defaultImage;
+}
+
+function firstNotAllowed(
+  owner: KubeObject,
+  references: readonly Reference[],
+  { defaultImage, restrictions }: PlanSettings,
+): string | undefined {
+  for (const reference of references) {
+    const { kind, field, name } = reference;
+    const patterns = restrictions?.[kind];
+    if (patterns === undefined || (field === 'spec.image' && name === defaultImage)) continue;
+    if (patterns.some((pattern) => allows(pattern, reference, namespaceOf(owner)))) continue;
+    return (
+      `${field} names ${name}, but the operator's restrictions.${kind} allow ${patterns.length === 0 ? 'none' : `only ${patterns.join(', ')}`}. ` +
+      'Use what is allowed, or ask the administrator of the operator'
+    );
+  }
+  return undefined;
+}
+
+/** Applies to the whole pod: its containers share the ServiceAccount, the network and the member's volume. */
+function exposedCredential(
+  cluster: CoordinationCluster,
+  references: readonly Reference[],
+  settings: PlanSettings,
+): string | undefined {
+  const namespace = namespaceOf(cluster);
+  if (settings.restrictions?.trustedNamespaces?.some((pattern) => matches(pattern, namespace, namespace)) === true)
+    return undefined;
+  const credential = references.find(({ isCredential }) => isCredential);
+  const code = ownCode(cluster, settings);
+  if (credential === undefined || code === undefined) return undefined;
+  return (
+    `${code} could run the manifest's own code with the credential ${credential.name} of ${credential.field}. Remove one of the two, or ask ` +
+    'the administrator of the operator for an entry in restrictions.trustedImages (spec.image only) or restrictions.trustedNamespaces'
+  );
+}
+
+/** The first part of the manifest that decides which code runs in the pods. */
+function ownCode(cluster: CoordinationCluster, settings: PlanSettings): string | undefined {
+  const { image, sidecars = [], initContainers = [], env = [], volumeMounts = [] } = cluster.spec;
+  if (image !== undefined && image !== trustedImage(cluster, settings)) return `Image ${image}`;
+  return [
+    // Even with a trusted image, because the manifest chooses the command.
+    ...[...sidecars, ...initContainers].map(({ name }) => `Container ${name}`),
+    ...env.filter(({ name }) => LOADER_VARIABLE.test(name)).map(({ name }) => `Variable ${name}`),
+    ...volumeMounts
+      .filter(({ mountPath }) => !mountPath.startsWith(DATA_MOUNTS))
+      .map(({ mountPath }) => `The mount at ${mountPath}, outside ${DATA_MOUNTS},`),
+  ][0];
+}
