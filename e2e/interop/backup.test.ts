@@ -3,6 +3,7 @@ import { mkdir, readFile, readdir, truncate, writeFile } from 'node:fs/promises'
 import { basename, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { gzipSync } from 'node:zlib';
+import { digestIdentity } from '../../src/common/digest-hashes.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import type { Member, Settings } from '../support/member.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -14,8 +15,8 @@ import { readSnapshotWithApache, storedFiles } from './support/apache-tools.ts';
 import { createSampleTree, openOwnerSession } from './support/sample-tree.ts';
 
 const authentication = ['--auth', 'digest:owner:secret'];
-/** Allows a snapshot at any time. The default is one in five minutes. */
-const unlimited = { 'admin.rateLimiterIntervalInMS': 0 };
+/** Allows the owner a snapshot at any time. The default is one in five minutes. */
+const unlimited = { 'admin.rateLimiterIntervalInMS': 0, 'DigestAuthenticationProvider.superDigest': digestIdentity('owner:secret', 'SHA-1') };
 /** A member with an empty disk does not vote. A restored member does. */
 const restored = { ...unlimited, 'db.autocreate': false };
 
@@ -191,7 +192,7 @@ describe('backup and restore', () => {
   }
 
   it('a rejected backup or restore leaves no files', { timeout: 60_000 }, async () => {
-    const ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 1 });
+    const ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 1, settings: { 'admin.trustRootAcl': true } });
     const target = await Ensemble.prepare({ kind: 'zabkeeper', size: 1 });
     try {
       const member = ensemble.member(1);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
+import { digestIdentity } from '../../src/common/digest-hashes.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { fourLetterWord, type ServerMode } from '../support/four-letter.ts';
 import type { Member } from '../support/member.ts';
@@ -14,7 +15,7 @@ const MODES: readonly ServerMode[] = ['standalone', 'leader', 'follower', 'obser
 /** The resets come last, because they change the other replies. */
 const WORDS = 'ruok isro envi gtmk stmk srvr stat mntr conf cons wchs wchc wchp dump dirs hash crst srst'.split(' ');
 
-/** Those that only answer with an Authorization header are tested in `backup.test.ts`. */
+/** `snapshot` and `restore` are tested in `backup.test.ts`. */
 const ADMIN_COMMANDS =
   'configuration connections dirs dump environment get_trace_mask hash initial_configuration is_read_only last_snapshot leader monitor observers ruok server_stats set_trace_mask stats system_properties voting_view watch_summary watches watches_by_path zabstate connection_stat_reset observer_connection_stat_reset stat_reset'.split(
     ' ',
@@ -36,7 +37,12 @@ describe('replies to monitoring tools, compared with Apache ZooKeeper in the sam
 
   before(async () => {
     for (const kind of ['apache', 'zabkeeper'] as const) {
-      const settings = { 'digest.enabled': true, 'admin.enableServer': true, maxSessionTimeout: SESSION_TIMEOUT_MS };
+      const settings = {
+        'DigestAuthenticationProvider.superDigest': digestIdentity('super:secret', 'SHA-1'),
+        'digest.enabled': true,
+        'admin.enableServer': true,
+        maxSessionTimeout: SESSION_TIMEOUT_MS,
+      };
       const byMode = new Map<ServerMode, Member>();
       for (const [size, observers] of [
         [1, 0],
@@ -92,7 +98,9 @@ describe('replies to monitoring tools, compared with Apache ZooKeeper in the sam
 
     it(`${mode}: admin commands have the same fields and types`, () =>
       compare(mode, ADMIN_COMMANDS, async ({ spec }, command) => {
-        const response = await fetch(`http://127.0.0.1:${spec.ports.admin}/commands/${command}`);
+        const response = await fetch(`http://127.0.0.1:${spec.ports.admin}/commands/${command}`, {
+          headers: { authorization: 'digest super:secret' },
+        });
         return shapeOfJson((await response.json()) as Json);
       }));
 

@@ -67,6 +67,10 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
     meaning: 'Another change of the members is not complete yet.',
     remedy: 'Try again in a few seconds.',
   },
+  sessionClosedRequireSaslAuth: {
+    meaning: 'This port requires a login, and the client has no valid one.',
+    remedy: 'Check --auth digest:user:password, or present a certificate with --tls-cert.',
+  },
   sessionExpired: {
     meaning: 'The ensemble ended the session, because it received nothing from this client for too long.',
     remedy: 'Run the command again.',

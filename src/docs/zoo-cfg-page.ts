@@ -1,4 +1,5 @@
 import { CONFIGURABLE_KEYS, KEYS_WITH_A_FIELD, SUPER_DIGEST_KEY } from '../api/zoo-cfg-keys.ts';
+import { LISTENER_KEYS } from '../server/config/access-keys.ts';
 import { KEY_FAMILIES, knownKeys, ruleOf, type KeyRule } from '../server/config/keys.ts';
 import type { KeyInfo } from '../server/config/key-info.ts';
 import { USED_KEYS } from '../server/config/used-keys.ts';
@@ -38,6 +39,16 @@ export function zooCfgPage(): string {
         items.map(([key, info]) => [code(key), defaultText(info), info.help + javaNote(info) + kubernetesNote(key)]),
       ),
     ]),
+    '### Listeners',
+    'Each `NAME` is a further port for clients. A listener with the number of the client port configures that port. Apache ZooKeeper does not have these keys. On Kubernetes: `spec.listeners`.',
+    table(
+      ['Key', 'Default', 'Description'],
+      Object.entries(LISTENER_KEYS).map(([field, info]) => [
+        code(`listener.NAME.${field}`),
+        defaultText(info),
+        info.help,
+      ]),
+    ),
     '### Members of the ensemble',
     'The servers of an ensemble are listed with the keys `server.N`, `group.N` and `weight.N`, as in ZooKeeper. On Kubernetes, the operator writes them.',
     '## Ignored keys',

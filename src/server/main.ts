@@ -88,6 +88,11 @@ async function main(): Promise<void> {
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
   const podUid = process.env['POD_UID'];
   const server = await ZooServer.start({ config, own, logger, auditLog, podUid, failed: fail });
+  if (config.sessionPasswords?.apache !== 'reject') {
+    logger.warn(
+      'the id of a session is enough to take it over: once no member is Apache ZooKeeper, set sessionPassword.secretFile and sessionPassword.apache=reject',
+    );
+  }
   logger.info('listening', server.ports);
   auditLog?.serverStarted('success');
   running = { server, logger, stopDelayMs };

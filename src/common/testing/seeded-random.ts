@@ -9,8 +9,12 @@ export class SeededRandom implements Random {
   private b: number;
   private c: number;
   private d: number;
+  private readonly seed: number;
+  /** A sequence of its own, so that drawing an id does not change the decisions that follow. */
+  private bytes: SeededRandom | undefined;
 
   constructor(seed: number) {
+    this.seed = seed;
     let state = seed >>> 0;
     const splitmix = (): number => {
       state = (state + 0x9e3779b9) >>> 0;
@@ -43,7 +47,8 @@ export class SeededRandom implements Random {
   }
 
   fill(bytes: Uint8Array): void {
-    for (let index = 0; index < bytes.length; index++) bytes[index] = this.uint32() & 0xff;
+    this.bytes ??= new SeededRandom(~this.seed);
+    for (let index = 0; index < bytes.length; index++) bytes[index] = this.bytes.uint32() & 0xff;
   }
 
   /** Returns a uniformly distributed integer from `low` to `high`, both included. */

@@ -130,7 +130,7 @@ test('restoring removes sessions and ephemeral znodes, and always gives the same
 function isEphemeral(source: Database, path: string): boolean {
   if (path === '') return false;
   const owner = source.znode(path)?.storedEphemeralOwner ?? 0n;
-  return source.ephemerals(owner).has(path) || isEphemeral(source, path.slice(0, path.lastIndexOf('/')));
+  return [...source.ephemerals(owner)].includes(path) || isEphemeral(source, path.slice(0, path.lastIndexOf('/')));
 }
 
 test('restoring removes the configuration of the old ensemble', () => {

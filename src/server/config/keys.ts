@@ -91,28 +91,20 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'observerMaster.sizeLimit',
     'request.timeout',
   ],
-  [NO_TLS_IN_USE]: [
-    'portUnification',
-    'client.portUnification',
-    'admin.portUnification',
-    'fips-mode',
-    'X509AuthenticationProvider.superUser',
-  ],
+  [NO_TLS_IN_USE]: ['portUnification', 'fips-mode'],
   [NO_SASL_IN_USE]: [
     'quorum.auth.learner.saslLoginContext',
     'quorum.auth.server.saslLoginContext',
     'quorum.auth.kerberos.servicePrincipal',
-    'allowSaslFailedClients',
-    'superUser',
-    'SASLAuthenticationProvider.superPassword',
-    'letAnySaslUserDoX',
     'jaasLoginRenew',
-    'sasl.serverconfig',
     'kerberos.removeHostFromPrincipal',
     'kerberos.removeRealmFromPrincipal',
     'kerberos.canonicalizeHostNames',
   ],
-  'ZooKeeper only uses it with an authentication plugin': ['enforce.auth.schemes'],
+  'no name of a SASL user has a special meaning here, use superUser instead': [
+    'SASLAuthenticationProvider.superPassword',
+    'letAnySaslUserDoX',
+  ],
   [EVENT_LOOP_BATCHES]: ['flushDelay', 'maxBatchSize', 'maxWriteQueuePollTime'],
   'a stopping server does not accept further requests': ['request_throttler.shutdownTimeout'],
   'a running server cannot restore a snapshot, use zabctl restore instead': ['admin.restore.enabled'],
@@ -142,29 +134,18 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
 const NO_TLS = 'this server does not implement TLS yet. Remove the key, and protect the traffic by other means';
 const NO_SASL = 'this server does not implement SASL yet. Remove the key, and protect access by other means';
 const NO_AUTH_PLUGIN =
-  'this server has no authentication plugins. Remove the key, and use the schemes world, digest and ip in ACLs';
+  'this server has no authentication plugins. Remove the key, and use the schemes world, digest, ip, sasl and x509 in ACLs';
 
 /**
  * The unsupported keys by the reason that the error gives. Only those that switch a protection on: keys that merely configure it are
  * ignored, because ZooKeeper starts without the protection too.
  */
 const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
-  [NO_TLS]: [
-    'secureClientPort',
-    'secureClientPortAddress',
-    'sslQuorum',
-    'admin.needClientAuth',
-    'admin.forceHttps',
-    'metricsProvider.httpsPort',
-  ],
-  [NO_SASL]: [
-    'quorum.auth.enableSasl',
-    'quorum.auth.learnerRequireSasl',
-    'quorum.auth.serverRequireSasl',
-    'sessionRequireClientSASLAuth',
+  [NO_TLS]: ['sslQuorum', 'metricsProvider.httpsPort'],
+  [NO_SASL]: ['quorum.auth.enableSasl', 'quorum.auth.learnerRequireSasl', 'quorum.auth.serverRequireSasl'],
+  'ZooKeeper ignores this key and serves every client. Write sessionRequireClientSASLAuth=true, or remove the key': [
     'requireClientAuthScheme',
   ],
-  [NO_AUTH_PLUGIN]: ['enforce.auth.enabled'],
   'this server does not check whether certificates are revoked. Remove the key, and revoke by replacing the CA': [
     'ssl.crl',
     'ssl.ocsp',
@@ -186,6 +167,9 @@ export function authProviderClass(scheme: string): string {
 
 /** The rules for all keys that start with a prefix. */
 export const KEY_FAMILIES: readonly (readonly [string, KeyRule])[] = [
+  ['listener.', { effect: 'used' }],
+  ['superUser.', { effect: 'used' }],
+  ['ssl.authProvider', { effect: 'unsupported', reason: NO_AUTH_PLUGIN, harmlessValues: ['x509'] }],
   ['ssl.', { effect: 'ignored', reason: 'only the TLS implementation of Java has this setting' }],
   ['metricsProvider.ssl', { effect: 'ignored', reason: NO_TLS_IN_USE }],
   ['metricsProvider.keyStore', { effect: 'ignored', reason: NO_TLS_IN_USE }],
@@ -195,7 +179,7 @@ export const KEY_FAMILIES: readonly (readonly [string, KeyRule])[] = [
     {
       effect: 'unsupported',
       reason: NO_AUTH_PLUGIN,
-      harmlessValues: ['digest', 'ip', 'ensemble'].map(authProviderClass),
+      harmlessValues: ['digest', 'ip', 'ensemble', 'sasl', 'x509'].map(authProviderClass),
     },
   ],
   ['quorum.auth.', { effect: 'unsupported', reason: NO_SASL, harmlessValues: ['false'] }],

@@ -50,9 +50,17 @@ export function withEnsembleEntry(own: OwnServer, ensemble: Ensemble): OwnServer
   return entry === undefined ? own : { ...own, entry, client: entry.client ?? own.client };
 }
 
-function clientAddressOf({ clientAddress }: ZooConfig, entry: ServerEntry | undefined, file: string): HostPort {
+function clientAddressOf(
+  { clientAddress, clientPorts }: ZooConfig,
+  entry: ServerEntry | undefined,
+  file: string,
+): HostPort {
   if (entry?.client === undefined) {
-    return clientAddress ?? throwInvalidConfig(`${file}: clientPort`, 'is missing: write clientPort=2181');
+    return (
+      clientAddress ??
+      clientPorts.listeners[0] ??
+      throwInvalidConfig(`${file}: clientPort`, 'is missing: write clientPort=2181')
+    );
   }
   // Two hosts can be names of the same address. Like ZooKeeper, this server uses the one of the server line.
   if (clientAddress !== undefined && clientAddress.port !== entry.client.port) {
@@ -77,7 +85,10 @@ function rejectPortConflicts(config: ZooConfig, entry: ServerEntry | undefined, 
     }
     claimed.push({ host, port, purpose });
   };
-  claim(client, 'the client port');
+  const { listeners } = config.clientPorts;
+  // A listener with the number of the client port configures that port.
+  if (!listeners.some(({ port }) => port === client.port)) claim(client, 'the client port');
+  for (const listener of listeners) claim(listener, listener.key);
   if (config.admin.enabled && config.admin.isPortConfigured) claim(config.admin, 'admin.serverPort');
   if (config.metrics.enabled && config.metrics.isPortConfigured) claim(config.metrics, 'metricsProvider.httpPort');
   if (config.standalone || entry === undefined) return;

@@ -7,7 +7,7 @@ import { parsePort } from './servers.ts';
 import type { KeyInfo } from './key-info.ts';
 import { USED_KEYS, type KeyOfType, type NoDefault, type UsedKey } from './used-keys.ts';
 
-/** The keys that ZooKeeper parses strictly. It does not start with an invalid value, and neither does this server. */
+/** With an invalid value the server does not start: because ZooKeeper does not either, or because a protection would be off. */
 const STRICT_KEYS: ReadonlySet<UsedKey> = new Set<UsedKey>([
   'tickTime',
   'initLimit',
@@ -15,6 +15,10 @@ const STRICT_KEYS: ReadonlySet<UsedKey> = new Set<UsedKey>([
   'minSessionTimeout',
   'maxSessionTimeout',
   'clientPort',
+  'sessionRequireClientSASLAuth',
+  'enforce.auth.enabled',
+  'admin.forceHttps',
+  'admin.needClientAuth',
   'clientPortListenBacklog',
   'maxClientCnxns',
   'autopurge.snapRetainCount',
@@ -31,6 +35,14 @@ const STRICT_KEYS: ReadonlySet<UsedKey> = new Set<UsedKey>([
  * still protected, so it must be here too.
  */
 const EXACT_WORDS: Readonly<Partial<Record<UsedKey, string>>> = { skipACL: 'yes', forceSync: 'no' };
+
+/** A key whose name is not fixed, with its value. */
+export interface Setting {
+  readonly key: string;
+  readonly value: string;
+  /** See {@link Settings.where}. */
+  readonly where: string;
+}
 
 /** Typed access to the keys of a zoo.cfg. */
 export class Settings {
@@ -59,6 +71,13 @@ export class Settings {
     return [...this.#properties].some(
       ([key, { value }]) => key.startsWith('authProvider.') && value.toLowerCase() === authProviderClass(scheme),
     );
+  }
+
+  /** The keys that start with a prefix, unless their value is empty. */
+  withPrefix(prefix: string): Setting[] {
+    return [...this.#properties]
+      .filter(([key, { value }]) => key.startsWith(prefix) && value !== '')
+      .map(([key, { value, line }]) => ({ key, value, where: `${this.#file} line ${line}: ${key}` }));
   }
 
   isZero(key: KeyOfType<'integer'>): boolean {
@@ -167,6 +186,25 @@ export class Settings {
       throwInvalidConfig(where, `is not supported: ${rule.reason}`);
     }
   }
+}
+
+/** @throws CodedError ZK_CONFIG_INVALID unless the value is one of the choices. */
+export function parseChoice<const Choice extends string>(
+  { value, where }: Omit<Setting, 'key'>,
+  choices: readonly Choice[],
+): Choice {
+  return (
+    choices.find((choice) => choice === value) ??
+    throwInvalidConfig(where, `has the value '${value}': write one of ${choices.join(', ')}`)
+  );
+}
+
+/** Like {@link parseChoice}, for one or more values with commas between them. */
+export function parseChoices<const Choice extends string>(
+  { value, where }: Omit<Setting, 'key'>,
+  choices: readonly Choice[],
+): Choice[] {
+  return value.split(',').map((item) => parseChoice({ value: item.trim(), where }, choices));
 }
 
 const BOOLEANS: ReadonlyMap<string, boolean> = new Map([

@@ -1,6 +1,5 @@
 import { throwInvalidConfig } from './invalid-config.ts';
 import type { Settings } from './settings.ts';
-import type { UsedKey } from './used-keys.ts';
 
 /** What a port accepts. A unified port accepts both plaintext and TLS. */
 export type TlsMode = 'plain' | 'unified' | 'tls';
@@ -42,13 +41,13 @@ const DEFAULT_CIPHERS = [
 
 /**
  * Reads the settings of a port that uses TLS.
- * @param neededBy The key that switches TLS on, for error messages.
+ * @param neededBy Where the key is that switches TLS on, for error messages.
  * @throws CodedError ZK_CONFIG_INVALID
  */
-export function readTls(settings: Settings, prefix: Prefix, neededBy: UsedKey): TlsConfig {
+export function readTls(settings: Settings, prefix: Prefix, neededBy: string): TlsConfig {
   const location =
     settings.text(`${prefix}.keyStore.location`) ??
-    throwInvalidConfig(settings.where(neededBy), `needs a TLS certificate: write ${prefix}.keyStore.location=FILE`);
+    throwInvalidConfig(neededBy, `needs a TLS certificate: write ${prefix}.keyStore.location=FILE`);
   storeType(settings, `${prefix}.trustStore`, ['PEM']);
   return {
     keyStore: {

@@ -1,3 +1,4 @@
+import { ACCESS_KEYS, ADMIN_ACCESS_KEYS } from './access-keys.ts';
 import { boolean, integer, port, text, type KeyInfo } from './key-info.ts';
 import { THROTTLE_KEYS } from './throttle-keys.ts';
 import { TLS_KEYS } from './tls-keys.ts';
@@ -111,6 +112,11 @@ export const USED_KEYS = {
     'The maximum of memory for the watches of all clients, in MiB. Above it, the client with the most watches cannot add any. Apache ZooKeeper does not have this key.',
     { min: 1, max: 2 ** 20, defaultText: 'an eighth of the memory' },
   ),
+  dataMebibytesMax: integer(
+    undefined,
+    'The maximum of memory for all znodes with their paths, data and ACLs, in MiB. Above it, writes that add to it fail with the error QuotaExceeded. The value of the leader applies. `0` is unlimited. Apache ZooKeeper does not have this key.',
+    { isLowValueInvalid: true, defaultText: 'a quarter of the memory' },
+  ),
   extendedTypesEnabled: boolean(false, 'Allow znodes with a time to live (TTL).'),
   clickHouseKeeperEnabled: boolean(
     false,
@@ -174,6 +180,7 @@ export const USED_KEYS = {
     false,
     'Use the first address in the header `X-Forwarded-For` of HTTP requests for ACLs with the scheme `ip`. Only safe behind a proxy that sets it.',
   ),
+  ...ACCESS_KEYS,
 
   // Ensemble.
   standaloneEnabled: boolean(
@@ -209,6 +216,7 @@ export const USED_KEYS = {
   'admin.enableServer': boolean(true, 'Start the HTTP server for administrators.'),
   'admin.serverAddress': text('0.0.0.0', 'The address of the HTTP server for administrators.'),
   'admin.serverPort': port(8080, 'The port of the HTTP server for administrators.'),
+  ...ADMIN_ACCESS_KEYS,
   'admin.commandURL': text('/commands', 'The path of the commands.'),
   'admin.snapshot.enabled': boolean(true, 'Allow administrators to download a snapshot. Backups need it.'),
   'admin.rateLimiterIntervalInMS': integer(

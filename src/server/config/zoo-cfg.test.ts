@@ -219,10 +219,10 @@ test('a security feature that this server lacks is rejected, unless the key disa
   assertInvalid('dataDir=/data\nsslQuorum=true', 'TLS');
   assertInvalid('dataDir=/data\nquorum.auth.enableSasl=true', 'SASL');
   assertInvalid(
-    'dataDir=/data\nauthProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+    'dataDir=/data\nauthProvider.1=org.apache.zookeeper.server.auth.KeyAuthenticationProvider',
     'authentication',
   );
-  assertInvalid('dataDir=/data\nsessionRequireClientSASLAuth=true', 'SASL');
+  assertInvalid('dataDir=/data\nrequireClientAuthScheme=sasl', 'SASL');
   const { warnings } = parse(
     'dataDir=/data\nsslQuorum=false\nquorum.auth.enableSasl=false\nsessionRequireClientSASLAuth=false',
   );
@@ -282,6 +282,8 @@ test('the admin and metrics servers can be moved and disabled', () => {
     host: '0.0.0.0',
     port: 9090,
     isPortConfigured: true,
+    tls: undefined,
+    trustsRootAcl: false,
     commandUrl: '/zk',
     snapshotsEnabled: true,
     usesForwardedAddress: false,

@@ -2,6 +2,8 @@ import { DIGEST_ALGORITHMS, digestAlgorithmOf, type DigestAlgorithm } from '../.
 import { readEnsembleSettings } from './ensemble-settings.ts';
 import type { Ensemble } from './ensemble.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
+import { readLogins, readSessionPasswords, type LoginConfig, type SessionPasswordConfig } from './login-settings.ts';
+import { readAdminTls, readClientPorts, type AdminTls, type ClientPortsConfig } from './port-settings.ts';
 import { parseProperties, withoutDuplicates } from './properties.ts';
 import type { MembershipRules } from './reconfiguration.ts';
 import { parseRole } from './servers.ts';
@@ -25,6 +27,7 @@ export interface ZooConfig {
   readonly createDirectories: boolean;
   /** The address for clients (clientPort, clientPortAddress); undefined if only the `server.N` line has it. */
   readonly clientAddress: HostPort | undefined;
+  readonly clientPorts: ClientPortsConfig;
   /** How many connections the kernel queues until they are accepted (clientPortListenBacklog); undefined for Node's default. */
   readonly clientBacklog: number | undefined;
   /** The most client connections from one IP address (maxClientCnxns); 0 for no limit. */
@@ -58,6 +61,8 @@ export interface ZooConfig {
   readonly frameBytesMax: number;
   /** The most memory for the watches of all clients (watchMebibytesMax); undefined for a fraction of the available memory. */
   readonly watchBytesMax: number | undefined;
+  /** The same for all znodes (dataMebibytesMax); 0 for no limit. */
+  readonly sizeBytesMax: number | undefined;
   /** The size by which log files are extended (preAllocSize). */
   readonly logPreallocationBytes: number;
   /** False to acknowledge transactions before they are on disk (forceSync=no). A power failure can then lose them. */
@@ -76,6 +81,11 @@ export interface ZooConfig {
   readonly reconfigEnabled: boolean;
   readonly membershipRules: MembershipRules;
   readonly skipAcl: boolean;
+  readonly logins: LoginConfig;
+  /** java.security.auth.login.config */
+  readonly jaasFile: string | undefined;
+  /** Undefined without a secret. */
+  readonly sessionPasswords: SessionPasswordConfig | undefined;
   /** The settings of the `digest` scheme (DigestAuthenticationProvider.*); undefined if it is disabled. */
   readonly digestAuth: DigestAuthConfig | undefined;
   /** The names that the `ensemble` scheme accepts (ensembleAuthName): empty for any, undefined if it is disabled. */
@@ -130,6 +140,10 @@ export interface HttpConfig extends HostPort {
 }
 
 export interface AdminConfig extends HttpConfig {
+  /** Undefined for plaintext. */
+  readonly tls: AdminTls | undefined;
+  /** Whether the ACL of `/` names further administrators (admin.trustRootAcl). */
+  readonly trustsRootAcl: boolean;
   /** The path of the admin commands (admin.commandURL), by default `/commands`. */
   readonly commandUrl: string;
   /** Whether administrators may download snapshots (admin.snapshot.enabled). */
@@ -177,7 +191,6 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
   const dataDir =
     settings.text('dataDir') ?? throwInvalidConfig(`${file}: dataDir`, 'is missing: write dataDir=/var/lib/zookeeper');
   const snapSizeLimitKib = settings.integer('snapSizeLimitInKb');
-  const watchMebibytesMax = settings.integer('watchMebibytesMax');
   const observerMasterPort = settings.integer('observerMasterPort');
   const config: ZooConfig = {
     redactedProperties: properties.map(({ key, value }) => [key, SECRET.test(key) ? '***' : value]),
@@ -188,6 +201,7 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     dataLogDir: settings.text('dataLogDir') ?? dataDir,
     createDirectories: settings.boolean('datadir.autocreate'),
     clientAddress: clientAddress(settings),
+    clientPorts: readClientPorts(settings),
     clientBacklog: settings.integer('clientPortListenBacklog'),
     connectionsPerAddressMax: settings.integer('maxClientCnxns'),
     sessionlessTimeoutMs: settings.integer('nio.sessionlessCnxnTimeout'),
@@ -205,7 +219,8 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     committedLogEntries: settings.integer('commitLogCount'),
     outstandingRequestsMax: settings.integer('globalOutstandingLimit'),
     frameBytesMax: settings.integer('jute.maxbuffer'),
-    watchBytesMax: watchMebibytesMax === undefined ? undefined : watchMebibytesMax * KIB * KIB,
+    watchBytesMax: mebibytes(settings.integer('watchMebibytesMax')),
+    sizeBytesMax: mebibytes(settings.integer('dataMebibytesMax')),
     logPreallocationBytes: settings.integer('preAllocSize') * KIB,
     forceSync: settings.boolean('forceSync'),
     slowSyncMs: settings.integer('fsync.warningthresholdms'),
@@ -219,6 +234,9 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     },
     reconfigEnabled: settings.boolean('reconfigEnabled'),
     skipAcl: settings.boolean('skipACL'),
+    logins: readLogins(settings),
+    jaasFile: settings.text('java.security.auth.login.config'),
+    sessionPasswords: readSessionPasswords(settings),
     digestAuth: digestAuth(settings),
     ensembleNames: ensembleNames(settings),
     extendedTypesEnabled: settings.boolean('extendedTypesEnabled'),
@@ -241,6 +259,8 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
       host: settings.text('admin.serverAddress'),
       port: settings.port('admin.serverPort'),
       isPortConfigured: settings.has('admin.serverPort'),
+      tls: readAdminTls(settings),
+      trustsRootAcl: settings.boolean('admin.trustRootAcl'),
       commandUrl: commandUrl(settings),
       snapshotsEnabled: settings.boolean('admin.snapshot.enabled'),
       usesForwardedAddress: settings.boolean('IPAuthenticationProvider.usexforwardedfor'),
@@ -256,6 +276,10 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     },
   };
   return { config, warnings };
+}
+
+function mebibytes(count: number | undefined): number | undefined {
+  return count === undefined ? undefined : count * KIB * KIB;
 }
 
 /** -1 stands for the default, as in ZooKeeper. */

@@ -8,6 +8,7 @@ import { TransactionApplier } from './transaction-applier.ts';
 import type { DataTree, TreeOptions } from './tree/data-tree.ts';
 import { NO_NODE, type NodeId, walkSubtree } from './tree/node-records.ts';
 import { PathKey } from './tree/path-key.ts';
+import { ZNODE_BYTES } from './tree/size-estimate.ts';
 import { TreeZnode } from './tree/znode.ts';
 import type { ApplyResult, Database, DatabaseSnapshot, Quota, SnapshotLoader, WatchSink, Znode } from './types.ts';
 import { ClientWatches } from './watches/client-watches.ts';
@@ -63,6 +64,10 @@ class TreeDatabase implements Database {
     return this.#tree.pathAndDataBytes;
   }
 
+  get sizeBytes(): number {
+    return this.dataBytes + this.znodeCount * ZNODE_BYTES + this.#tree.acls.bytes;
+  }
+
   get sessions(): ReadonlyMap<SessionId, number> {
     return this.#state.sessions;
   }
@@ -96,10 +101,9 @@ class TreeDatabase implements Database {
     return this.#state.quotas.all();
   }
 
-  ephemerals(session: SessionId): ReadonlySet<string> {
-    const paths = new Set<string>();
-    for (const id of this.#tree.owners.ephemerals(session)) paths.add(this.#tree.paths.pathOf(id));
-    return paths;
+  *ephemerals(session: SessionId): Generator<string> {
+    const { owners, paths } = this.#tree;
+    for (const id of owners.ephemerals(session)) yield paths.pathOf(id);
   }
 
   containers(): Iterable<Znode> {

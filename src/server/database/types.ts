@@ -18,6 +18,8 @@ export interface Database {
   readonly ephemeralCount: number;
   /** The length of all paths and all data in bytes, like ZooKeeper's `approximate_data_size`. */
   readonly dataBytes: number;
+  /** The estimated memory of all znodes, with their paths, data and ACLs. */
+  readonly sizeBytes: number;
   /** Session id -> negotiated timeout in milliseconds. */
   readonly sessions: ReadonlyMap<SessionId, number>;
   readonly watches: Watches;
@@ -40,8 +42,8 @@ export interface Database {
   quota(path: string): Quota | undefined;
   /** All quotas. */
   quotas(): Iterable<Quota>;
-  /** The paths of a session's ephemeral znodes, as a new set. */
-  ephemerals(session: SessionId): ReadonlySet<string>;
+  /** The paths of a session's ephemeral znodes. Transactions may be applied while they are read. */
+  ephemerals(session: SessionId): Generator<string>;
   /**
    * All containers, and all TTL znodes, for the leader to delete those that have expired. Valid until the next `apply`.
    */
@@ -196,8 +198,10 @@ export interface Watches {
   has(type: WatcherType, path: string, watcher: Watcher): boolean;
   /** @returns whether there was such a watch. */
   remove(type: WatcherType, path: string, watcher: Watcher): boolean;
-  /** The paths on which a watcher has watches. */
-  pathsOf(watcher: Watcher): readonly string[];
+  /** The paths on which a watcher has watches. Watches may change while they are read; those may be missing. */
+  pathsOf(watcher: Watcher): Generator<string>;
+  /** Each watched path with its watchers. A path whose watches change while they are read may be missing or repeated. */
+  byPath(): Generator<readonly [string, readonly Watcher[]]>;
   /** The number of watched paths. */
   readonly pathCount: number;
   readonly watcherCount: number;

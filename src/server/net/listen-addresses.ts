@@ -5,13 +5,13 @@ import type { OwnServer } from '../config/own-server.ts';
 import { formatHostPort } from '../config/servers.ts';
 import type { HostPort, ServerEntry } from '../config/servers.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
-import type { ClientListener } from './client-port/client-listener.ts';
+import type { ClientPorts } from './client-port/client-ports.ts';
 import type { ElectionTransport } from './peer-ports/election-transport.ts';
 import type { LearnerListener } from './peer-ports/learner-listener.ts';
 
 /** The listeners whose addresses {@link ListenAddresses} controls. */
 export interface Listeners {
-  readonly clients: Pick<ClientListener, 'listen' | 'move'>;
+  readonly clients: Pick<ClientPorts, 'listen' | 'move'>;
   readonly learners: Pick<LearnerListener, 'listen'>;
   readonly election: Pick<ElectionTransport, 'listen'>;
   /** Called if the server cannot listen on any of its addresses. */

@@ -1,10 +1,13 @@
 import { hash } from 'node:crypto';
+import type { Logger } from '../../common/types.ts';
 import { membershipOf } from '../config/membership.ts';
 import type { OwnServer } from '../config/own-server.ts';
 import { changeMembership, readMembership } from '../config/reconfiguration.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
 import type { ChangeMembership } from '../pipeline/prepare/prepare-context.ts';
 import type { MemberConfig } from '../pipeline/types.ts';
+import { loadSessionPasswords } from './auth/session-secrets.ts';
+import { loadUsers } from './auth/users.ts';
 import { logBytesMax } from './data-directory.ts';
 import { memoryBytes } from './process-limits.ts';
 
@@ -14,11 +17,14 @@ import { memoryBytes } from './process-limits.ts';
  */
 const WATCH_MEMORY_FRACTION = 1 / 8;
 
+/** The same for znodes (dataMebibytesMax). A member holds them twice while it receives a snapshot. */
+const DATA_MEMORY_FRACTION = 1 / 4;
+
 /** A server without a quorum becomes read-only after a tick, but not before this time. An election is usually faster. */
 const READ_ONLY_AFTER_MIN_MS = 2000;
 
 /** Converts the settings of zoo.cfg into those of the member, and chooses the ones that depend on the machine. */
-export function memberConfig(config: ZooConfig, own: OwnServer): MemberConfig {
+export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger): MemberConfig {
   const { ensemble, reconfigEnabled, standalone, membershipRules, digestAuth } = config;
   const change: ChangeMembership = (current, request, version) =>
     changeMembership(current, request, version, membershipRules);
@@ -43,6 +49,11 @@ export function memberConfig(config: ZooConfig, own: OwnServer): MemberConfig {
     snapshotEveryTransactions: config.snapshotEveryTransactions,
     snapshotEveryBytes: Math.min(config.snapshotEveryBytes, logBytesMax(config)),
     watchBytesMax: config.watchBytesMax ?? memoryBytes() * WATCH_MEMORY_FRACTION,
+    sizeBytesMax:
+      config.sizeBytesMax === 0 ? undefined : (config.sizeBytesMax ?? Math.floor(memoryBytes() * DATA_MEMORY_FRACTION)),
+    logins: { ...config.logins, users: loadUsers(config, logger) },
+    sessionPasswords: config.sessionPasswords && loadSessionPasswords(config.sessionPasswords),
+    trustsRootAcl: config.admin.trustsRootAcl,
     skipAcl: config.skipAcl,
     digestAuth: digestAuth && {
       hash: (bytes) => hash(digestAuth.algorithm, bytes, 'buffer'),

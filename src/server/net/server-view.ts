@@ -3,6 +3,8 @@ import type { OwnServer } from '../config/own-server.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
 import type { DatabaseSnapshot } from '../database/types.ts';
 import type { AdminAccess } from '../pipeline/auth/admin-access.ts';
+import type { Origin } from '../pipeline/auth/authenticate.ts';
+import type { ConnectionSecurity } from '../pipeline/auth/login-settings.ts';
 import type { ClientId, ClientInfo, Inspection, EnsembleStatus, MemberStatus, ZxidDigest } from '../pipeline/types.ts';
 import type { StorageMetrics } from '../storage/counters.ts';
 import type { LearnerConnection, LearnerStatus } from '../zab/types.ts';
@@ -50,7 +52,7 @@ export interface ServerView {
   /** Closes the connections of all clients. Their sessions stay. */
   disconnectClients(): void;
   /** See {@link Member.checkAdminAccess}. */
-  checkAdminAccess(authorization: string | undefined, address: string): AdminAccess;
+  checkAdminAccess(authorization: string | undefined, origin: Origin): AdminAccess;
 }
 
 /**
@@ -92,6 +94,9 @@ export interface ConnectionsView {
 
 /** An open client connection. */
 export interface ConnectionInfo {
+  readonly address: string;
+  readonly isEncrypted: boolean;
+  readonly security: ConnectionSecurity;
   /** The remote port. */
   readonly port: number;
   /** Wall clock time. */

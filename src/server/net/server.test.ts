@@ -13,6 +13,7 @@ import { ZooKeeper } from '../../client/zookeeper.ts';
 import { BOOTSTRAPPED_VARIABLE, STOP_DELAY_VARIABLE } from '../../common/environment-variables.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
 import { freePorts } from './testing/free-ports.ts';
+import { SUPER_USER } from './testing/secured-server.ts';
 import { until } from './testing/until.ts';
 
 const MAIN = fileURLToPath(new URL('../main.ts', import.meta.url));
@@ -41,6 +42,7 @@ async function prepare(lines: readonly string[] = []) {
     'metricsProvider.httpHost=127.0.0.1',
     `metricsProvider.httpPort=${metricsPort}`,
     '4lw.commands.whitelist=*',
+    SUPER_USER.zooCfg,
   ];
   await writeFile(file, [...own, ...lines].join('\n'));
   return { directory, file, clientPort, adminPort, metricsPort };
@@ -64,7 +66,7 @@ async function exitCodeOf(child: ChildProcess): Promise<number | null> {
 /** The response to a GET request; undefined while the port is closed. */
 async function get(port: number, path: string): Promise<{ status: number; text: string } | undefined> {
   try {
-    const response = await fetch(`http://127.0.0.1:${port}${path}`);
+    const response = await fetch(`http://127.0.0.1:${port}${path}`, { headers: SUPER_USER.headers });
     return { status: response.status, text: await response.text() };
   } catch {
     return undefined;
@@ -197,7 +199,7 @@ test('an invalid zoo.cfg is reported in one line, with exit code 2', async () =>
   assert.equal(await exitCodeOf(server), 2);
   assert.match(
     server.output(),
-    /^ZK_CONFIG_INVALID: .*zoo\.cfg line 10: tickTime is 'fast': write a whole number from 1 to 2147483647 \(default 3000\)\n$/,
+    /^ZK_CONFIG_INVALID: .*zoo\.cfg line 11: tickTime is 'fast': write a whole number from 1 to 2147483647 \(default 3000\)\n$/,
   );
   const missing = start('/nowhere/zoo.cfg');
   assert.equal(await exitCodeOf(missing), 2);

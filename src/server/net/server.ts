@@ -18,12 +18,14 @@ import type { InstanceLock } from '../storage/node/instance-lock.ts';
 import { openStorage } from '../storage/node/open.ts';
 import type { Storage } from '../storage/types.ts';
 import type { ZabRole } from '../zab/types.ts';
+import { acceptTls } from './admin/admin-tls.ts';
 import { answerOrReject, logRejectedRequests } from './admin/rejected-requests.ts';
 import { DEFAULT_TRACE_MASK } from './admin/trace-mask.ts';
 import { StatBaselines } from './admin/stat-baselines.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { mayVoteAtStart, recordBootstrapped } from './bootstrap.ts';
 import { ClientListener } from './client-port/client-listener.ts';
+import { ClientPorts } from './client-port/client-ports.ts';
 import { prepareDirectories } from './data-directory.ts';
 import { Driver } from './driver.ts';
 import { writeDynamicConfiguration } from './dynamic-configuration.ts';
@@ -39,6 +41,7 @@ import { LearnerListener } from './peer-ports/learner-listener.ts';
 import { RejectionLog } from './rejection-log.ts';
 import type { ServerView, StatsKind } from './server-view.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
+import type { TlsAcceptor } from './tls/acceptor.ts';
 import { ServerTls } from './tls/server-tls.ts';
 
 /** The time limit for a graceful stop. After it the server closes its connections as they are. No acknowledged write is lost. */
@@ -68,6 +71,7 @@ export class ZooServer {
   readonly #storage: Storage;
   readonly #driver: Driver;
   readonly #clients: ClientListener;
+  readonly #clientPorts: ClientPorts;
   readonly #learners: LearnerListener;
   readonly #leader: LeaderLink;
   readonly #election: ElectionTransport;
@@ -78,6 +82,7 @@ export class ZooServer {
   readonly #tls: ServerTls;
   /** The HTTP servers that are listening. */
   readonly #httpServers = new Map<'admin' | 'metrics', HttpServer>();
+  #adminAcceptor: TlsAcceptor | undefined;
   readonly #stopped = Promise.withResolvers<undefined>();
   readonly #meter = new MemberMeter(performance.now());
   readonly #stateMeter = new StateMeter();
@@ -111,7 +116,7 @@ export class ZooServer {
     this.#rejections = new RejectionLog(logger);
     this.#tls = new ServerTls(logger, this.#rejections);
     this.#peers = new PeerDirectory(config.ensemble);
-    this.#member = createMember(memberConfig(config, own), random, this.#stateMeter, options.auditLog);
+    this.#member = createMember(memberConfig(config, own, logger), random, this.#stateMeter, options.auditLog);
     this.#storage = this.#openStorage();
     this.#clients = new ClientListener(
       {
@@ -121,16 +126,18 @@ export class ZooServer {
         sessionlessTimeoutMs: config.sessionlessTimeoutMs,
       },
       {
-        connected: (client, address) => this.#driver.push({ type: 'clientConnected', client, address }),
+        connected: (client, address, security) =>
+          this.#driver.push({ type: 'clientConnected', client, address, security }),
         frame: (client, frame) => this.#driver.push({ type: 'clientFrame', client, frame }),
         drained: (client) => this.#driver.push({ type: 'clientDrained', client }),
         closed: (client) => this.#driver.push({ type: 'clientClosed', client }),
-        fourLetterWord: (word, address, argument) =>
-          answerOrReject(word, argument, address, this.#view, this.#rejections),
+        fourLetterWord: (word, connection, argument) =>
+          answerOrReject(word, argument, connection, this.#view, this.#rejections),
       },
       logger,
       this.#rejections,
     );
+    this.#clientPorts = new ClientPorts(config.clientPorts, own.client.port, this.#clients, this.#tls);
     this.#learners = new LearnerListener(
       {
         connected: (connection) => this.#driver.push({ type: 'learnerConnected', connection }),
@@ -168,7 +175,7 @@ export class ZooServer {
       own,
       config,
       {
-        clients: this.#clients,
+        clients: this.#clientPorts,
         learners: this.#learners,
         election: this.#election,
         failed: (error) => options.failed(error),
@@ -222,8 +229,10 @@ export class ZooServer {
     this.#tls.stop();
     // Otherwise stopListening would wait until running snapshot downloads are complete.
     for (const server of this.#httpServers.values()) server.closeAllConnections();
+    this.#adminAcceptor?.stop();
+    this.#clients.closeAll();
     await Promise.all([
-      this.#clients.stop(),
+      this.#clientPorts.stop(),
       this.#learners.stop(),
       this.#election.stop(),
       ...[...this.#httpServers.values()].map((server) => stopListening(server)),
@@ -248,6 +257,7 @@ export class ZooServer {
     await setImmediate();
     await this.#startHttp('admin', config.admin, async () => {
       const server = (await import('./admin/admin-server.ts')).createAdminServer(this.#view);
+      this.#adminAcceptor = config.admin.tls && acceptTls(server, config.admin.tls, this.#tls);
       logRejectedRequests(server, this.#rejections);
       return server;
     });
@@ -327,7 +337,7 @@ export class ZooServer {
       digests: () => this.#member.digests(),
       transferLeadership: (to) => this.#driver.push({ type: 'transferLeadership', to }),
       disconnectClients: () => this.#driver.push({ type: 'disconnectClients' }),
-      checkAdminAccess: (authorization, address) => this.#member.checkAdminAccess(authorization, address),
+      checkAdminAccess: (authorization, origin) => this.#member.checkAdminAccess(authorization, origin),
     };
   }
 

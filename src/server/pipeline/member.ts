@@ -1,11 +1,12 @@
 import { assert } from '../../common/errors.ts';
-import type { Random, ServerId } from '../../common/types.ts';
+import type { Random, ServerId, SessionId } from '../../common/types.ts';
 import { createDatabase } from '../database/database.ts';
 import type { Database, DatabaseSnapshot } from '../database/types.ts';
 import { createZabPeer } from '../zab/peer.ts';
 import type { LearnerStatus, ZabInput, ZabOutput, ZabPeer } from '../zab/types.ts';
 import { createAccess, type Access } from './auth/access.ts';
 import { checkAdminAccess, type AdminAccess } from './auth/admin-access.ts';
+import type { Origin } from './auth/authenticate.ts';
 import { Clients } from './clients/clients.ts';
 import { ReplyBuffer } from './clients/reply-buffer.ts';
 import { WriteResponder } from './clients/write-responder.ts';
@@ -25,6 +26,7 @@ import { readStoredConfig, Recovery } from './snapshots/recovery.ts';
 import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import { Step } from './step.ts';
 import type {
+  ClientId,
   ClientInfo,
   Inspection,
   EnsembleStatus,
@@ -103,7 +105,7 @@ class ZabMember implements Member {
       observer,
     );
     const writes = new WriteResponder(this.#database, replies);
-    const sessionIds = new SessionIds(config.zab.serverId);
+    const sessionIds = new SessionIds(config.zab.serverId, random);
     this.#clients = new Clients(
       config,
       this.#database,
@@ -176,6 +178,8 @@ class ZabMember implements Member {
       ephemerals: database.ephemeralCount,
       watches: database.watches.count,
       dataBytes: database.dataBytes,
+      sizeBytes: database.sizeBytes,
+      sizeBytesMax: this.#config.sizeBytesMax,
       sessions: database.sessions.size,
       clients: this.#clients.count,
       outstandingRequests: this.#clients.outstandingRequests,
@@ -197,11 +201,15 @@ class ZabMember implements Member {
   }
 
   inspect(): Inspection {
+    const sessionOf = (client: ClientId): SessionId => this.#clients.get(client)?.sessionId ?? 0n;
     const database = this.#database;
     return {
       sessions: database.sessions,
       ephemerals: (session) => database.ephemerals(session),
       watchedPaths: (client) => database.watches.pathsOf(client),
+      *watchesByPath() {
+        for (const [path, clients] of database.watches.byPath()) yield [path, clients.map(sessionOf)];
+      },
       watchedPathCount: database.watches.pathCount,
       watcherCount: database.watches.watcherCount,
       localSessionCount: () => this.#role.localSessionCount,
@@ -222,8 +230,9 @@ class ZabMember implements Member {
     return this.#clients.serving ? this.#database.snapshot() : undefined;
   }
 
-  checkAdminAccess(authorization: string | undefined, address: string): AdminAccess {
-    return checkAdminAccess(authorization, address, this.#database, this.#access, this.#config.digestAuth);
+  checkAdminAccess(authorization: string | undefined, origin: Origin): AdminAccess {
+    const administrators = this.#config.trustsRootAcl === true ? this.#database.znode('/')?.acl : [];
+    return checkAdminAccess(authorization, origin, this.#config, administrators);
   }
 
   #handleInput(input: MemberInput): void {
@@ -232,7 +241,7 @@ class ZabMember implements Member {
         this.#start(input.acceptedEpoch, input.currentEpoch, input.mayVote);
         break;
       case 'clientConnected':
-        this.#clients.handleConnect(input.client, input.address);
+        this.#clients.handleConnect(input.client, input.address, input.security);
         break;
       case 'clientFrame':
         this.#clients.handleFrame(input.client, input.frame);

@@ -18,6 +18,7 @@ export class Step {
     requestsThrottled: 0,
     requestsDropped: 0,
     largeRequestsRejected: 0,
+    dataSizeRejections: 0,
     quotaRejections: new Map(),
   };
 

@@ -6,10 +6,12 @@ import type { Identity } from '../protocol/records.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 import type { LearnerConnection, LearnerStatus, Ticket, ZabConfig, ZabRole } from '../zab/types.ts';
 import type { AdminAccess } from './auth/admin-access.ts';
-import type { DigestAuth } from './auth/authenticate.ts';
+import type { DigestAuth, Origin } from './auth/authenticate.ts';
+import type { ConnectionSecurity, LoginSettings } from './auth/login-settings.ts';
 import type { ConnectionThrottleConfig, LargeRequestConfig, RequestThrottleConfig } from './clients/throttle-config.ts';
 import type { ChangeMembership } from './prepare/prepare-context.ts';
 import type { ContainerSettings } from './services/container-reaper.ts';
+import type { SessionPasswords } from './sessions/session-password.ts';
 
 /** Identifies a client connection. Never reused. */
 export type ClientId = number;
@@ -52,7 +54,15 @@ export interface MemberConfig {
    * undefined.
    */
   readonly watchBytesMax?: number;
+  /** As the leader, this member rejects writes that would raise {@link MemberStatus.sizeBytes} above this. Unlimited if undefined. */
+  readonly sizeBytesMax?: number | undefined;
   readonly skipAcl: boolean;
+  /** By default, there is no SASL and no login is required. */
+  readonly logins?: LoginSettings;
+  /** By default, ZooKeeper's passwords. */
+  readonly sessionPasswords?: SessionPasswords | undefined;
+  /** Whether the ACL of `/` names further administrators (`admin.trustRootAcl`). Default: false. */
+  readonly trustsRootAcl?: boolean;
   /** Undefined if the `digest` scheme is disabled (`DigestAuthenticationProvider.enabled`). */
   readonly digestAuth: DigestAuth | undefined;
   /** The names that the `ensemble` scheme accepts (`ensembleAuthName`): empty for any, undefined if it is disabled. */
@@ -110,6 +120,7 @@ export type CloseCode =
   | 'sessionMoved'
   | 'clientSilent'
   | 'authenticationFailed'
+  | 'authenticationRequired'
   | 'tooManyWatches'
   | 'tooManyConnect'
   | 'tooManyLargeRequests'
@@ -135,7 +146,12 @@ export type MemberInput =
     }
   | { readonly type: 'tick' }
   /* clients */
-  | { readonly type: 'clientConnected'; readonly client: ClientId; readonly address: string }
+  | {
+      readonly type: 'clientConnected';
+      readonly client: ClientId;
+      readonly address: string;
+      readonly security?: ConnectionSecurity;
+    }
   /** A frame without its length prefix. The member may keep the bytes, so the driver must not reuse their memory. */
   | { readonly type: 'clientFrame'; readonly client: ClientId; readonly frame: Uint8Array }
   | { readonly type: 'clientClosed'; readonly client: ClientId }
@@ -255,6 +271,9 @@ export interface MemberStatus {
   readonly ephemerals: number;
   readonly watches: number;
   readonly dataBytes: number;
+  /** The estimated memory of all znodes, and its limit if there is one. */
+  readonly sizeBytes: number;
+  readonly sizeBytesMax: number | undefined;
   readonly sessions: number;
   readonly clients: number;
   readonly outstandingRequests: number;
@@ -391,6 +410,8 @@ export interface MemberCounts {
   requestsDropped: number;
   /** Requests that were rejected because too many large ones were in progress. */
   largeRequestsRejected: number;
+  /** Writes that this member rejected as the leader because of the limit for all data. */
+  dataSizeRejections: number;
   /** Writes that this member rejected as the leader because of a quota, by the first name of the quota's path. */
   readonly quotaRejections: Map<string, number>;
 }
@@ -401,16 +422,18 @@ export interface ZxidDigest {
   readonly digest: bigint;
 }
 
-/** Read access to sessions and watches, for administrative commands. Valid until the next step. */
+/** Read access to sessions and watches, for administrative commands. Its iterators can be read over several steps. */
 export interface Inspection {
   /** The sessions that only this member knows. */
   localSessionCount(): number;
   /** Session id to session timeout in milliseconds. */
   readonly sessions: ReadonlyMap<SessionId, number>;
   /** The paths of the ephemeral znodes of a session. */
-  readonly ephemerals: (session: SessionId) => ReadonlySet<string>;
+  readonly ephemerals: (session: SessionId) => Generator<string>;
   /** The paths that a client watches. */
-  readonly watchedPaths: (client: ClientId) => readonly string[];
+  readonly watchedPaths: (client: ClientId) => Generator<string>;
+  /** Each watched path with the sessions that watch it. */
+  readonly watchesByPath: () => Generator<readonly [string, readonly SessionId[]]>;
   /** Number of watched paths, and of clients with watches. */
   readonly watchedPathCount: number;
   readonly watcherCount: number;
@@ -448,5 +471,5 @@ export interface Member {
    */
   snapshot(): DatabaseSnapshot | undefined;
   /** Checks whether an HTTP request with this Authorization header may run administrative commands. */
-  checkAdminAccess(authorization: string | undefined, address: string): AdminAccess;
+  checkAdminAccess(authorization: string | undefined, origin: Origin): AdminAccess;
 }

@@ -50,7 +50,7 @@ export const READ_ONLY_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'pipeline/clients/handshake.ts',
-        'if (isSessionPassword(sessionId, password, isReadOnly)) return undefined;',
+        'if (isSessionPassword(sessionId, password, isReadOnly, sessionPasswords)) return undefined;',
         'if (isSessionPassword(sessionId, password, isReadOnly) || isSessionPassword(sessionId, password, !isReadOnly)) {\n    return undefined;\n  }',
       ),
     ],
@@ -64,8 +64,8 @@ export const READ_ONLY_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'pipeline/clients/clients.ts',
-        'if (!client.isReadOnly || isLocal) writeHandshakeReply(client, false, this.#replies);',
-        'writeHandshakeReply(client, false, this.#replies);',
+        'if (!client.isReadOnly || isLocal) writeHandshakeReply(client, false, this.#replies, this.#config);',
+        'writeHandshakeReply(client, false, this.#replies, this.#config);',
       ),
     ],
   },

@@ -116,8 +116,8 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'pipeline/prepare/preparer.ts',
-        'if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;\n    const version = configuration',
-        'const version = configuration',
+        'if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;\n    if (!this.#sizeLimit.reserve(path, dataLength',
+        'if (!this.#sizeLimit.reserve(path, dataLength',
       ),
     ],
   },

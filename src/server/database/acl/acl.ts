@@ -16,19 +16,28 @@ interface Scheme {
   compile(entries: readonly Acl[]): (clientId: string) => number;
 }
 
-const SCHEMES: ReadonlyMap<string, Scheme> = new Map<string, Scheme>([
-  [
-    'digest',
-    {
-      isAuthenticated: true,
-      isValid: (id) => javaPartCount(id) === 2,
-      compile: (entries) => {
-        const perms = new Map<string, number>();
-        for (const entry of entries) perms.set(entry.id, (perms.get(entry.id) ?? 0) | entry.perms);
-        return (clientId) => perms.get(clientId) ?? 0;
-      },
+/** `user`, `user@REALM` or `user/host@REALM`, as ZooKeeper's KerberosName accepts them. */
+const SASL_NAME = /^(?:[^@]*|[^/@]*(?:\/[^/@]*)?@[^/@]*)$/;
+/** The beginning of a distinguished name. It detects the usual mistake, a name without `CN=`. */
+const X509_NAME = /^[\w.]+=/;
+
+/** A scheme in which an id stands for exactly one user. */
+function userScheme(isValidId: Scheme['isValid']): Scheme {
+  return {
+    isAuthenticated: true,
+    isValid: isValidId,
+    compile: (entries) => {
+      const perms = new Map<string, number>();
+      for (const entry of entries) perms.set(entry.id, (perms.get(entry.id) ?? 0) | entry.perms);
+      return (clientId) => perms.get(clientId) ?? 0;
     },
-  ],
+  };
+}
+
+const SCHEMES: ReadonlyMap<string, Scheme> = new Map<string, Scheme>([
+  ['digest', userScheme((id) => javaPartCount(id) === 2)],
+  ['sasl', userScheme((id) => SASL_NAME.test(id))],
+  ['x509', userScheme((id) => X509_NAME.test(id))],
   [
     'ip',
     {

@@ -30,6 +30,11 @@ export class RecordPool {
     return this.#size;
   }
 
+  /** All records are below this number. */
+  get end(): number {
+    return this.#nextUnused;
+  }
+
   int(record: number, field: number): number {
     return this.#ints.get(record * this.#length + field);
   }

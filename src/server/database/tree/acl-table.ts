@@ -1,5 +1,6 @@
 import { Perm } from '../../protocol/opcodes.ts';
 import type { Acl } from '../../protocol/records.ts';
+import { aclBytes } from './size-estimate.ts';
 
 /** An index into an {@link AclTable}. */
 export type AclIndex = number;
@@ -35,6 +36,12 @@ export class AclTable {
   #maxId = 0;
   /** The last acquired ACL. The next znode usually has the same, which saves building its key. */
   #recent: AclIndex = OPEN_ACL_INDEX;
+  #bytes = 0;
+
+  /** The estimated memory of all ACLs. */
+  get bytes(): number {
+    return this.#bytes;
+  }
 
   get(index: AclIndex): readonly Acl[] {
     return this.#entry(index).acl;
@@ -115,12 +122,14 @@ export class AclTable {
   #insert(entry: Entry): AclIndex {
     const index = this.#free.pop() ?? this.#entries.length;
     this.#entries[index] = entry;
+    this.#bytes += aclBytes(entry.acl);
     this.#maxId = Math.max(this.#maxId, entry.id);
     return index;
   }
 
   #remove(index: AclIndex, entry: Entry): void {
     this.#entries[index] = undefined;
+    this.#bytes -= aclBytes(entry.acl);
     this.#free.push(index);
     if (entry.acl !== NO_ACCESS_ACL) this.#byKey.delete(entry.key);
   }

@@ -179,7 +179,7 @@ test('the watched paths of a watcher are listed, each once', () => {
   watches.add('children', '/é', 7);
   watches.add('data', '/other', 8);
   assert.deepEqual([...watches.pathsOf(7)].toSorted(), ['/', '/a/b', '/é']);
-  assert.deepEqual(watches.pathsOf(9), []);
+  assert.deepEqual([...watches.pathsOf(9)], []);
   assert.deepEqual([watches.pathCount, watches.watcherCount], [4, 2]);
 });
 

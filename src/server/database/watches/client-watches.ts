@@ -64,7 +64,11 @@ export class ClientWatches implements Watches {
     this.#table.removeWatcher(watcher);
   }
 
-  pathsOf(watcher: Watcher): string[] {
+  byPath(): Generator<readonly [string, readonly Watcher[]]> {
+    return this.#table.byPath();
+  }
+
+  pathsOf(watcher: Watcher): Generator<string> {
     return this.#table.pathsOf(watcher);
   }
 

@@ -135,19 +135,26 @@ export class WatchTable {
     }
   }
 
-  pathsOf(watcher: Watcher): string[] {
-    const paths: string[] = [];
+  /** See `Watches.pathsOf`. */
+  *pathsOf(watcher: Watcher): Generator<string> {
     const index = this.#watcherIndexes.get(watcher);
-    if (index === undefined) return paths;
+    if (index === undefined) return;
     const watches = this.#watches;
-    for (let w = this.#watcherAt(index).firstWatch; w !== 0; w = watches.int(w, WatchField.nextOfWatcher)) {
-      const path = watches.int(w, WatchField.path);
-      const block = this.#paths.int(path, PathField.block);
-      const start = this.#blocks.offset(block);
-      const length = this.#paths.int(path, PathField.length);
-      paths.push(length === 0 ? '/' : decodeUtf8(this.#blocks.memory(block), start, start + length));
+    for (const watch of this.#list(this.#watcherAt(index).firstWatch, WatchField.nextOfWatcher)) {
+      // Since the list was copied, the record may have been freed or reused.
+      if (watches.int(watch, WatchField.modes) === 0 || this.#watcherOf(watch) !== watcher) continue;
+      yield this.#pathText(watches.int(watch, WatchField.path));
     }
-    return paths;
+  }
+
+  /** See `Watches.byPath`. */
+  *byPath(): Generator<readonly [string, readonly Watcher[]]> {
+    const { end } = this.#paths;
+    for (let path = 1; path < end; path++) {
+      const first = this.#paths.int(path, PathField.firstWatch);
+      if (first === 0) continue;
+      yield [this.#pathText(path), this.#list(first, WatchField.nextOfPath).map((watch) => this.#watcherOf(watch))];
+    }
   }
 
   /**
@@ -342,6 +349,24 @@ export class WatchTable {
     this.#pathBytes -= this.#paths.int(path, PathField.length);
     this.#blocks.free(this.#paths.int(path, PathField.block));
     this.#paths.free(path);
+  }
+
+  /** Copies a linked list of watches. */
+  #list(first: number, nextField: number): number[] {
+    const list: number[] = [];
+    for (let watch = first; watch !== 0; watch = this.#watches.int(watch, nextField)) list.push(watch);
+    return list;
+  }
+
+  #pathText(path: number): string {
+    const block = this.#paths.int(path, PathField.block);
+    const start = this.#blocks.offset(block);
+    const length = this.#paths.int(path, PathField.length);
+    return length === 0 ? '/' : decodeUtf8(this.#blocks.memory(block), start, start + length);
+  }
+
+  #watcherOf(watch: number): Watcher {
+    return this.#watcherAt(this.#watches.int(watch, WatchField.watcher)).watcher;
   }
 
   #watcherAt(index: number): WatcherEntry {

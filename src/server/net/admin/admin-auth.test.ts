@@ -11,7 +11,7 @@ function createAuth(usesForwardedAddress = false) {
   const addresses: string[] = [];
   const view: Partial<ServerView> = {
     config: { admin: { usesForwardedAddress } } as ServerView['config'],
-    checkAdminAccess: (authorization, address) => {
+    checkAdminAccess: (authorization, { address }) => {
       asked.push(authorization);
       addresses.push(address);
       if (authorization === undefined) return 'missing';

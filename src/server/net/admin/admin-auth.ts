@@ -1,6 +1,8 @@
 import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
+import { subjectOf } from '../auth/subject.ts';
 import type { ServerView } from '../server-view.ts';
 import { ACCESS_ERRORS, type AdminError } from './admin-response.ts';
+import { certificateOf } from './admin-tls.ts';
 
 /** After this many failures within {@link FAILURE_WINDOW_MS}, an address is rejected until the window ends. */
 const FAILURES_MAX = 10;
@@ -33,7 +35,9 @@ export class AdminAuth {
     const address = socket.remoteAddress ?? '';
     const failures = this.#failuresOf(address);
     if (failures !== undefined && failures.count >= FAILURES_MAX) return this.#rateLimited(failures);
-    const access = this.#view.checkAdminAccess(headers.authorization, this.#clientAddress(headers, address));
+    const certificate = certificateOf(socket);
+    const origin = { address: this.#clientAddress(headers, address), subject: certificate && subjectOf(certificate) };
+    const access = this.#view.checkAdminAccess(headers.authorization, origin);
     if (access === 'allowed') return undefined;
     // A request without credentials is no attempt to guess them.
     if (access !== 'missing') this.#recordFailure(address, failures ?? { sinceMs: this.#nowMs(), count: 0 });

@@ -1,4 +1,3 @@
-import type { SessionId } from '../../../common/types.ts';
 import { FULL_VERSION } from '../../version.ts';
 import { directoryBytes, newestSnapshot } from '../data-directory.ts';
 import { monitorValues } from '../monitoring/monitor-values.ts';
@@ -9,8 +8,9 @@ import type { ServerView, StatsKind } from '../server-view.ts';
 import { jsonInteger, NOT_SERVING } from './admin-response.ts';
 import { connectionFields } from './connection-report.ts';
 import { leader, observers, votingView, zabState } from './ensemble-report.ts';
+import { LazyObject } from './lazy-json.ts';
 import { configuration, DIGESTS_DISABLED, environment } from './server-info.ts';
-import { ephemeralsBySession, groupByExpiry, watchesByPath, watchesBySession } from './session-report.ts';
+import { ephemeralsBySession, groupByExpiry, watchesBySession } from './session-report.ts';
 import { setTraceMaskFromQuery } from './trace-mask.ts';
 
 /** The version of the digest algorithm (ZooKeeper's DigestCalculator.DIGEST_VERSION). */
@@ -71,12 +71,12 @@ const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['watches', 'wchc'],
     needsServing: true,
-    run: (view) => ({ session_id_to_watched_paths: bySession(watchesBySession(view)) }),
+    run: (view) => ({ session_id_to_watched_paths: new LazyObject(watchesBySession(view)) }),
   },
   {
     names: ['watches_by_path', 'wchp'],
     needsServing: true,
-    run: (view) => ({ path_to_session_ids: sessionsByPath(view) }),
+    run: (view) => ({ path_to_session_ids: new LazyObject(view.inspect().watchesByPath().map(withLazyItems)) }),
   },
   {
     names: ['watch_summary', 'wchs'],
@@ -87,6 +87,34 @@ const COMMANDS: readonly AdminCommand[] = [
 ];
 
 const BY_NAME = new Map(COMMANDS.flatMap((command) => command.names.map((name) => [name, command] as const)));
+
+/**
+ * The commands for monitoring, which need no administrator. All others change something, or reveal clients, sessions, paths
+ * or all of zoo.cfg.
+ */
+const OPEN_COMMANDS: ReadonlySet<string | undefined> = new Set([
+  'configuration',
+  'dirs',
+  'environment',
+  'get_trace_mask',
+  'hash',
+  'is_read_only',
+  'last_snapshot',
+  'leader',
+  'monitor',
+  'observers',
+  'ruok',
+  'server_stats',
+  'voting_view',
+  'watch_summary',
+  'zabstate',
+]);
+
+/** Whether a command exists and is only for administrators. */
+export function needsAdministrator(name: string): boolean {
+  const command = BY_NAME.get(name);
+  return command !== undefined && !OPEN_COMMANDS.has(command.names[0]);
+}
 
 /** The names that `/commands` lists. */
 export const ADMIN_COMMANDS: readonly string[] = COMMANDS.map(({ names: [name = ''] }) => name);
@@ -154,20 +182,15 @@ function resetStats(view: ServerView, of: StatsKind): Fields {
   return {};
 }
 
-function bySession(groups: ReadonlyMap<SessionId, readonly string[]>): Fields {
-  return Object.fromEntries([...groups].map(([session, paths]) => [String(session), paths]));
-}
-
-function sessionsByPath(view: ServerView): Fields {
-  return Object.fromEntries([...watchesByPath(view)].map(([path, sessions]) => [path, sessions.map(jsonInteger)]));
+function withLazyItems<Key>([key, items]: readonly [Key, readonly unknown[]]): readonly [Key, Iterator<unknown>] {
+  return [key, items.values()];
 }
 
 function dump(view: ServerView): Fields {
   const expiries = view.inspect().sessionExpiries() ?? [];
-  const byExpiry = groupByExpiry(expiries).map(([timeMs, ids]) => [timeMs, ids.map(jsonInteger)] as const);
   return {
-    expiry_time_to_session_ids: Object.fromEntries(byExpiry),
-    session_id_to_ephemeral_paths: bySession(ephemeralsBySession(view)),
+    expiry_time_to_session_ids: new LazyObject(groupByExpiry(expiries).map(withLazyItems)),
+    session_id_to_ephemeral_paths: new LazyObject(ephemeralsBySession(view)),
   };
 }
 

@@ -1,5 +1,12 @@
 import type { OutgoingHttpHeaders, ServerResponse } from 'node:http';
 import type { AdminAccess } from '../../pipeline/auth/admin-access.ts';
+import { sendText } from '../tcp/send-text.ts';
+import { jsonPieces, LazyObject } from './lazy-json.ts';
+
+const JSON_HEADERS = { 'content-type': 'application/json', 'cache-control': 'no-store' };
+
+/** A client that reads nothing of a long response for this time is disconnected. */
+const STALL_TIMEOUT_MS = 30_000;
 
 /** An error response of an admin command. */
 export interface AdminError {
@@ -34,9 +41,16 @@ export function sendJson(
   body: unknown,
   headers: OutgoingHttpHeaders = {},
 ): void {
-  response.writeHead(status, { 'content-type': 'application/json', 'cache-control': 'no-store', ...headers });
+  response.writeHead(status, { ...JSON_HEADERS, ...headers });
   // For a HEAD request, Node leaves the body out.
   response.end(`${JSON.stringify(body)}\n`);
+}
+
+/** Sends a successful response whose fields may be lazy, see {@link jsonPieces}. */
+export async function streamJson(response: ServerResponse, fields: Record<string, unknown>): Promise<void> {
+  response.setTimeout(STALL_TIMEOUT_MS).writeHead(200, JSON_HEADERS);
+  await sendText(response, jsonPieces(new LazyObject(Object.entries(fields))));
+  response.end('\n');
 }
 
 /** Sends an error in the form of ZooKeeper's AdminServer. */

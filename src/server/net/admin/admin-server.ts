@@ -6,8 +6,9 @@ import { DiskSpace } from '../monitoring/disk-space.ts';
 import { isServing, isServingReads, serverState } from '../server-view.ts';
 import type { ServerView } from '../server-view.ts';
 import { AdminAuth } from './admin-auth.ts';
-import { ADMIN_COMMANDS, runAdminCommand } from './admin-commands.ts';
-import { sendJson } from './admin-response.ts';
+import { ADMIN_COMMANDS, needsAdministrator, runAdminCommand } from './admin-commands.ts';
+import { sendError, sendJson, streamJson } from './admin-response.ts';
+import { checkTransport } from './admin-tls.ts';
 import { answerDisconnectClients, DISCONNECT_CLIENTS } from './disconnect-clients-command.ts';
 import { rejectRestore } from './restore-command.ts';
 import { SnapshotCommand } from './snapshot-command.ts';
@@ -18,6 +19,9 @@ const { createServer } = process.getBuiltinModule('node:http');
 
 /** Clients that connect and send nothing are disconnected after this time. */
 const REQUEST_TIMEOUT_MS = 5000;
+
+/** Answered on every connection. */
+const PROBES: ReadonlySet<string | undefined> = new Set(['/livez', '/readyz']);
 
 const POST_COMMANDS = [TRANSFER_LEADERSHIP, DISCONNECT_CLIENTS, 'restore'];
 
@@ -56,9 +60,11 @@ export function createAdminServer(view: ServerView): Server {
     // Not every request target is a URL: `GET //` is none.
     const url = URL.parse(request.url ?? '/', 'http://admin');
     const handler = url === null ? undefined : routes.get(`${method} ${url.pathname}`);
+    const denial = PROBES.has(url?.pathname) ? undefined : checkTransport(request.socket, view.config.admin.tls);
     if (url === null) sendJson(response, 400, { error: 'the request has no valid path' });
+    else if (denial !== undefined) sendJson(response, 403, { error: denial });
     else if (handler !== undefined) handler(request, url.searchParams, response);
-    else if (method === 'GET' || method === 'HEAD') answerRead(url, view, space, response);
+    else if (method === 'GET' || method === 'HEAD') void answerRead(url, view, auth, space, response);
     else sendJson(response, 405, { error: `only GET is allowed, and POST for ${POST_COMMANDS.join(', ')}` });
   });
   server.headersTimeout = REQUEST_TIMEOUT_MS;
@@ -66,21 +72,37 @@ export function createAdminServer(view: ServerView): Server {
   return server;
 }
 
-/**
- * Answers a read-only request. An exception must not end the server: the JSON of all watches can exceed the longest string of Node,
- * and directories cannot be read while clients use all file descriptors.
- */
-function answerRead(url: URL, view: ServerView, space: DiskSpace, response: ServerResponse): void {
+/** Answers a GET request. An exception must not end the server: directories cannot be read while clients use all file descriptors. */
+async function answerRead(
+  { pathname: path, searchParams }: URL,
+  view: ServerView,
+  auth: AdminAuth,
+  space: DiskSpace,
+  response: ServerResponse,
+): Promise<void> {
+  const prefix = `${view.config.admin.commandUrl}/`;
+  const command = path.startsWith(prefix) ? path.slice(prefix.length) : '';
   try {
-    const { status, body } = answerGet(url, view, space);
-    sendJson(response, status, body);
+    const denial = needsAdministrator(command) ? auth.authorize(response.req) : undefined;
+    if (denial !== undefined) {
+      sendError(response, command, denial);
+      return;
+    }
+    const fields = runAdminCommand(command, searchParams, view);
+    if (fields === undefined) {
+      const { status, body } = answerGet(path, view, space);
+      sendJson(response, status, body);
+    } else {
+      await streamJson(response, fields);
+    }
   } catch (error) {
-    view.logger.warn('cannot answer a request at the admin port', { path: url.pathname, reason: String(error) });
-    sendJson(response, 500, { error: `cannot answer ${url.pathname}: ${String(error)}` });
+    view.logger.warn('cannot answer a request at the admin port', { path, reason: String(error) });
+    if (response.headersSent) response.destroy();
+    else sendJson(response, 500, { error: `cannot answer ${path}: ${String(error)}` });
   }
 }
 
-function answerGet({ pathname: path, searchParams }: URL, view: ServerView, space: DiskSpace): Answer {
+function answerGet(path: string, view: ServerView, space: DiskSpace): Answer {
   const { commandUrl } = view.config.admin;
   if (path === '/livez') return { status: 200, body: { alive: true, mode: serverState(view) } };
   if (path === '/readyz') return readiness(view);
@@ -90,10 +112,6 @@ function answerGet({ pathname: path, searchParams }: URL, view: ServerView, spac
       status: 200,
       body: { commands: [...ADMIN_COMMANDS, ...POST_COMMANDS, 'snapshot'].toSorted() },
     };
-  }
-  if (path.startsWith(`${commandUrl}/`)) {
-    const body = runAdminCommand(path.slice(commandUrl.length + 1), searchParams, view);
-    if (body !== undefined) return { status: 200, body };
   }
   return { status: 404, body: { error: `${path} does not exist: try /livez, /readyz, /status or ${commandUrl}` } };
 }
@@ -127,6 +145,7 @@ function statusOf(view: ServerView, { fullest }: DiskSpace): Record<string, unkn
     znodes: status.znodes,
     sessions: status.sessions,
     bytesData: status.dataBytes,
+    dataSize: { bytes: status.sizeBytes, bytesMax: status.sizeBytesMax },
     ...(fullest === undefined ? {} : { volume: fullest }),
     ...ensembleOf(view),
     tls: view.tls.status(),

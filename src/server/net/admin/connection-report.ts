@@ -44,13 +44,14 @@ const OPERATION_NAMES = new Map<number, string>([
 ]);
 
 /** The lines of `cons` or, if `isBrief`, of `stat`. */
-export function connectionLines(view: ServerView, isBrief: boolean): string {
+export function* connectionLines(view: ServerView, isBrief: boolean): Generator<string> {
   const describe = (client: ClientInfo, connection: ConnectionInfo): string => {
     const { address, outstanding, received, sent, sessionId } = client;
     const details = isBrief || sessionId === 0n ? '' : `,${sessionText(client, connection)}`;
     return ` /${address}:${connection.port}[${INTEREST_OPS}](queued=${outstanding},recved=${received},sent=${sent}${details})\n`;
   };
-  return openConnections(view, describe).join('');
+  for (const [client, connection] of openConnections(view)) yield describe(client, connection);
+  yield '\n';
 }
 
 function sessionText({ sessionId, timeoutMs, lastCxid, lastZxid }: ClientInfo, connection: ConnectionInfo): string {
@@ -80,7 +81,11 @@ export function connectionFields(view: ServerView, isBrief: boolean): Record<str
     packets_sent: client.sent,
     ...(isBrief ? {} : sessionFields(client, connection)),
   });
-  return { connections: openConnections(view, describe), secure_connections: [] };
+  const list = (isEncrypted: boolean): Iterator<unknown> =>
+    openConnections(view)
+      .filter(([, connection]) => connection.isEncrypted === isEncrypted)
+      .map(([client, connection]) => describe(client, connection));
+  return { connections: list(false), secure_connections: list(true) };
 }
 
 function sessionFields(client: ClientInfo, connection: ConnectionInfo): Record<string, unknown> {
@@ -100,11 +105,11 @@ function sessionFields(client: ClientInfo, connection: ConnectionInfo): Record<s
   };
 }
 
-function openConnections<T>(view: ServerView, describe: (client: ClientInfo, connection: ConnectionInfo) => T): T[] {
-  return view.clients().flatMap((client) => {
+function* openConnections(view: ServerView): Generator<readonly [ClientInfo, ConnectionInfo]> {
+  for (const client of view.clients()) {
     const connection = view.connections.get(client.client);
-    return connection === undefined ? [] : [describe(client, connection)];
-  });
+    if (connection !== undefined) yield [client, connection];
+  }
 }
 
 function lastOperation({ latency: { lastType } }: ConnectionInfo): string {

@@ -12,7 +12,9 @@ import { configuration, DIGESTS_DISABLED, environment } from './server-info.ts';
 import { dumpLines, watchesByPathLines, watchesBySessionLines } from './session-report.ts';
 import { setTraceMaskFromBytes } from './trace-mask.ts';
 
-type Command = (view: ServerView, argument: Uint8Array) => string;
+/** An answer that grows with the number of clients, watches or znodes comes in pieces. */
+type Answer = string | Generator<string>;
+type Command = (view: ServerView, argument: Uint8Array) => Answer;
 
 /** Commands that a server also answers without a quorum. */
 const ALWAYS: Readonly<Record<string, Command>> = {
@@ -25,10 +27,14 @@ const ALWAYS: Readonly<Record<string, Command>> = {
 
 const WHILE_SERVING: Readonly<Record<string, Command>> = {
   srvr: (view) => `${versionLines(view)}${serverLines(view)}`,
-  stat: (view) => `${versionLines(view)}Clients:\n${connectionLines(view, true)}\n${serverLines(view)}`,
+  *stat(view) {
+    yield `${versionLines(view)}Clients:\n`;
+    yield* connectionLines(view, true);
+    yield serverLines(view);
+  },
   mntr: (view) => monitorText(serverMetrics(view)),
   conf: configurationLines,
-  cons: (view) => `${connectionLines(view, false)}\n`,
+  cons: (view) => connectionLines(view, false),
   wchs: watchSummaryLines,
   wchc: watchesBySessionLines,
   wchp: watchesByPathLines,
@@ -51,7 +57,7 @@ const WHILE_SERVING: Readonly<Record<string, Command>> = {
  * unknown word. Except for `srvr`, only the words in `4lw.commands.whitelist` are answered; and `isro` if read-only mode is enabled,
  * because clients use it to find a server with a quorum.
  */
-export function answerFourLetterWord(word: string, argument: Uint8Array, view: ServerView): string | undefined {
+export function answerFourLetterWord(word: string, argument: Uint8Array, view: ServerView): Answer | undefined {
   const always = Object.hasOwn(ALWAYS, word) ? ALWAYS[word] : undefined;
   const whileServing = Object.hasOwn(WHILE_SERVING, word) ? WHILE_SERVING[word] : undefined;
   if (always === undefined && whileServing === undefined) return undefined;

@@ -1,26 +1,34 @@
 import type { Server } from 'node:http';
 import type { RejectionLog } from '../rejection-log.ts';
-import type { ServerView } from '../server-view.ts';
+import type { ConnectionInfo, ServerView } from '../server-view.ts';
 import { remoteAddressOf } from '../tcp/sockets.ts';
 import { answerFourLetterWord, isWhitelisted } from './four-letter-words.ts';
 
 const LOGGED_URL_LENGTH_MAX = 200;
 
+/** A four-letter word has no login. These are for health checks, and reveal neither clients nor paths. */
+const WORDS_WITHOUT_LOGIN: ReadonlySet<string> = new Set(['ruok', 'isro', 'srvr']);
+
 /** Like {@link answerFourLetterWord}, and logs words that are unknown or not allowed. */
 export function answerOrReject(
   word: string,
   argument: Uint8Array,
-  address: string,
+  { address, security }: ConnectionInfo,
   view: ServerView,
   rejections: RejectionLog,
-): string | undefined {
+): Iterable<string> | undefined {
+  if (security.requiredLogins.length > 0 && !WORDS_WITHOUT_LOGIN.has(word)) {
+    const detail = `${word} is not executed because this port requires a login.`;
+    rejections.add({ of: 'four-letter word', address, reason: 'commandNotAllowed', detail });
+    return [`${detail}\n`];
+  }
   const answer = answerFourLetterWord(word, argument, view);
   if (answer === undefined || !isWhitelisted(word, view)) {
     const detail =
       answer === undefined ? `'${word}' is not a command` : `'${word}' is not in 4lw.commands.whitelist of zoo.cfg`;
     rejections.add({ of: 'four-letter word', address, reason: 'commandNotAllowed', detail });
   }
-  return answer;
+  return typeof answer === 'string' ? [answer] : answer;
 }
 
 /** Logs the requests that an HTTP server answers with an error of the client (status 4xx). */

@@ -34,7 +34,7 @@ export function environment(): Record<string, string> {
 export function configuration({ config, own }: ServerView): Record<string, string | number> {
   return {
     clientPort: own.client.port,
-    secureClientPort: -1,
+    secureClientPort: config.clientPorts.listeners.find(({ tls }) => tls !== undefined)?.port ?? -1,
     dataDir: join(config.dataDir, VERSION_DIRECTORY),
     dataDirSize: directoryBytes(config.dataDir),
     dataLogDir: join(config.dataLogDir, VERSION_DIRECTORY),

@@ -3,71 +3,64 @@ import { formatSessionId } from '../../pipeline/sessions/session-ids.ts';
 import type { ServerView } from '../server-view.ts';
 
 // Which session owns which ephemeral znodes and watches: for `dump`, `wchc` and `wchp`, and for the same commands over HTTP.
+// The answers can have millions of lines, so they are produced while they are sent, and are no snapshot of one moment.
 
-/** The paths that each session watches, without sessions that watch none. Reads all watches of this server's clients. */
-export function watchesBySession(view: ServerView): Map<SessionId, readonly string[]> {
+type PathsOfSession = readonly [session: SessionId, paths: Generator<string>];
+
+/** The paths that each session watches, without sessions that watch none. */
+export function* watchesBySession(view: ServerView): Generator<PathsOfSession> {
   const { watchedPaths } = view.inspect();
-  const watched = view.clients().map(({ client, sessionId }) => [sessionId, watchedPaths(client)] as const);
-  return new Map(watched.filter(([, paths]) => paths.length > 0));
-}
-
-/** The sessions that watch each path. */
-export function watchesByPath(view: ServerView): Map<string, readonly SessionId[]> {
-  const byPath = new Map<string, SessionId[]>();
-  for (const [session, paths] of watchesBySession(view)) {
-    for (const path of paths) {
-      const sessions = byPath.get(path);
-      if (sessions === undefined) byPath.set(path, [session]);
-      else sessions.push(session);
-    }
+  for (const { client, sessionId } of view.clients()) {
+    if (!isEmpty(watchedPaths(client))) yield [sessionId, watchedPaths(client)];
   }
-  return byPath;
 }
 
 /** The ephemeral znodes of each session, without sessions that have none. */
-export function ephemeralsBySession(view: ServerView): Map<SessionId, readonly string[]> {
+export function ephemeralsBySession(view: ServerView): PathsOfSession[] {
   const { sessions, ephemerals } = view.inspect();
-  const owned = [...sessions.keys()].map((session) => [session, [...ephemerals(session)]] as const);
-  return new Map(owned.filter(([, paths]) => paths.length > 0));
+  const owners = [...sessions.keys()].filter((session) => !isEmpty(ephemerals(session)));
+  return owners.map((session) => [session, ephemerals(session)]);
+}
+
+function isEmpty(items: Iterator<unknown>): boolean {
+  return items.next().done === true;
 }
 
 /** The answer to `dump`. */
-export function dumpLines(view: ServerView): string {
+export function* dumpLines(view: ServerView): Generator<string> {
   const { sessions, sessionExpiries } = view.inspect();
+  // Only the leader knows when sessions expire.
   const expiries = sessionExpiries();
+  yield 'SessionTracker dump:\n';
+  if (expiries === undefined) {
+    yield `Global Sessions(${sessions.size}):\n`;
+    for (const [session, timeoutMs] of sessions) yield `${formatSessionId(session)}\t${timeoutMs}ms\n`;
+  } else {
+    yield* expiryLines('Session', [...expiries], formatSessionId);
+  }
   const ephemerals = ephemeralsBySession(view);
-  const connections = view.clients().map(({ client, address, sessionId, expiresMs }) => {
-    const port = view.connections.get(client)?.port ?? 0;
-    return [`ip: /${address}:${port} sessionId: ${formatSessionId(sessionId)}`, expiresMs] as const;
-  });
-  return [
-    'SessionTracker dump:',
-    // Only the leader knows when sessions expire.
-    ...(expiries === undefined
-      ? [
-          `Global Sessions(${sessions.size}):`,
-          ...[...sessions].map(([session, timeoutMs]) => `${formatSessionId(session)}\t${timeoutMs}ms`),
-        ]
-      : expiryLines(
-          'Session',
-          [...expiries].map(([session, expiresMs]) => [formatSessionId(session), expiresMs]),
-        )),
-    'ephemeral nodes dump:',
-    `Sessions with Ephemerals (${ephemerals.size}):`,
-    ...[...ephemerals].map(([session, paths]) => indentBelow(`${formatSessionId(session)}:`, paths)),
-    'Connections dump:',
-    ...expiryLines('Connections', connections),
-    '',
-  ].join('\n');
+  yield `ephemeral nodes dump:\nSessions with Ephemerals (${ephemerals.length}):\n`;
+  for (const [session, paths] of ephemerals) yield* indentBelow(`${formatSessionId(session)}:`, paths);
+  yield 'Connections dump:\n';
+  yield* expiryLines(
+    'Connections',
+    view.clients().map((client) => [client, client.expiresMs] as const),
+    ({ client, address, sessionId }) =>
+      `ip: /${address}:${view.connections.get(client)?.port ?? 0} sessionId: ${formatSessionId(sessionId)}`,
+  );
 }
 
 /** Items that share an expiry time, as ZooKeeper's ExpiryQueue prints them. */
-function expiryLines(title: string, items: readonly (readonly [item: string, expiresMs: number])[]): string[] {
+function* expiryLines<T>(
+  title: string,
+  items: readonly (readonly [item: T, expiresMs: number])[],
+  format: (item: T) => string,
+): Generator<string> {
   const groups = groupByExpiry(items);
-  return [
-    `${title} Sets (${groups.length})/(${items.length}):`,
-    ...groups.map(([expiresMs, members]) => indentBelow(`${members.length} expire at ${dateOf(expiresMs)}:`, members)),
-  ];
+  yield `${title} Sets (${groups.length})/(${items.length}):\n`;
+  for (const [expiresMs, members] of groups) {
+    yield* indentBelow(`${members.length} expire at ${dateOf(expiresMs)}:`, members.values().map(format));
+  }
 }
 
 /** The items of each expiry time, the earliest first. */
@@ -87,17 +80,20 @@ function dateOf(monotonicMs: number): string {
 }
 
 /** The answer to `wchc`. */
-export function watchesBySessionLines(view: ServerView): string {
-  const groups = [...watchesBySession(view)].map(([session, paths]) => indentBelow(formatSessionId(session), paths));
-  return `${groups.join('\n')}\n\n`;
+export function* watchesBySessionLines(view: ServerView): Generator<string> {
+  for (const [session, paths] of watchesBySession(view)) yield* indentBelow(formatSessionId(session), paths);
+  yield '\n';
 }
 
 /** The answer to `wchp`. */
-export function watchesByPathLines(view: ServerView): string {
-  const groups = [...watchesByPath(view)].map(([path, sessions]) => indentBelow(path, sessions.map(formatSessionId)));
-  return `${groups.join('\n')}\n\n`;
+export function* watchesByPathLines(view: ServerView): Generator<string> {
+  for (const [path, sessions] of view.inspect().watchesByPath()) {
+    yield* indentBelow(path, sessions.values().map(formatSessionId));
+  }
+  yield '\n';
 }
 
-function indentBelow(heading: string, lines: readonly string[]): string {
-  return [heading, ...lines.map((line) => `\t${line}`)].join('\n');
+function* indentBelow(heading: string, lines: Iterable<string>): Generator<string> {
+  yield `${heading}\n`;
+  for (const line of lines) yield `\t${line}\n`;
 }

@@ -1,8 +1,10 @@
 import type { Socket } from 'node:net';
+import type { ConnectionSecurity } from '../../pipeline/auth/login-settings.ts';
 import { FrameSplitter } from '../../protocol/client/framing.ts';
 import { ConnectionLatency } from '../monitoring/request-latencies.ts';
 import { rejectionOf } from '../rejection-log.ts';
-import { onBytes, remoteAddressOf } from '../tcp/sockets.ts';
+import { sendText } from '../tcp/send-text.ts';
+import { isEncrypted, onBytes, remoteAddressOf } from '../tcp/sockets.ts';
 
 /** Why a connection ended. The code is undefined if the client or the network ended it, and not this server. */
 export interface ConnectionEnd {
@@ -44,6 +46,7 @@ export class ClientConnection {
   readonly id: number;
   readonly address: string;
   readonly port: number;
+  readonly security: ConnectionSecurity;
   /** Wall clock time. */
   readonly establishedAtMs = Date.now();
   latency = new ConnectionLatency();
@@ -56,10 +59,18 @@ export class ClientConnection {
   #closed = false;
 
   /** @param allPaused See {@link setAllPaused}. */
-  constructor(id: number, socket: Socket, frameBytesMax: number, allPaused: boolean, events: ConnectionEvents) {
+  constructor(
+    id: number,
+    socket: Socket,
+    security: ConnectionSecurity,
+    frameBytesMax: number,
+    allPaused: boolean,
+    events: ConnectionEvents,
+  ) {
     this.id = id;
     this.address = remoteAddressOf(socket);
     this.port = socket.remotePort ?? 0;
+    this.security = security;
     this.#socket = socket;
     this.#events = events;
     this.#allPaused = allPaused;
@@ -81,6 +92,17 @@ export class ClientConnection {
     socket.on('close', () => this.#end({ code: undefined, text: 'the client closed the connection' }));
     socket.on('drain', () => this.#onDrain());
     if (allPaused) socket.pause();
+  }
+
+  get isEncrypted(): boolean {
+    return isEncrypted(this.#socket);
+  }
+
+  /** Sends the answer to a four-letter word. See {@link sendText}. */
+  async sendAnswer(pieces: Iterable<string>, onProgress: () => void): Promise<void> {
+    // Tools such as nc close their side of the connection right after the word.
+    this.#socket.allowHalfOpen = true;
+    await sendText(this.#socket, pieces, onProgress);
   }
 
   /** Queues bytes for the next {@link flush}. */

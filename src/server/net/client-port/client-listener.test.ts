@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { connect } from 'node:net';
-import type { Socket } from 'node:net';
+import { connect, createServer } from 'node:net';
+import type { Server, Socket } from 'node:net';
 import { after, test } from 'node:test';
 import { ClientListener } from './client-listener.ts';
 import type { ClientLimits } from './client-listener.ts';
-import { portOf } from '../tcp/listen.ts';
+import { listen, portOf, stopListening } from '../tcp/listen.ts';
 import { RejectionLog } from '../rejection-log.ts';
 import { SILENT } from '../testing/silent-logger.ts';
 import { until } from '../testing/until.ts';
@@ -18,11 +18,13 @@ const LIMITS: ClientLimits = {
 };
 
 const listeners: ClientListener[] = [];
+const servers: Server[] = [];
 const sockets: Socket[] = [];
 
 after(async () => {
   for (const socket of sockets) socket.destroy();
-  await Promise.all(listeners.map((listener) => listener.stop()));
+  for (const listener of listeners) listener.closeAll();
+  await Promise.all(servers.map(stopListening));
 });
 
 /** Starts a listener that records its events as text. */
@@ -35,14 +37,16 @@ async function startListener(limits: Partial<ClientLimits> = {}) {
       frame: (client, frame) => void events.push(`frame ${client} ${new TextDecoder().decode(frame)}`),
       drained: (client) => void events.push(`drained ${client}`),
       closed: (client) => void events.push(`closed ${client}`),
-      fourLetterWord: (word) => (word === 'ruok' ? 'imok' : undefined),
+      fourLetterWord: (word) => (word === 'ruok' ? ['imok'] : undefined),
     },
     SILENT,
     new RejectionLog(SILENT),
   );
-  await listener.listen({ host: '127.0.0.1', port: 0 }, undefined);
+  const server = createServer((socket) => listener.accept(socket, { subject: undefined, requiredLogins: [] }));
+  await listen(server, { host: '127.0.0.1', port: 0 }, 'clients');
+  servers.push(server);
   listeners.push(listener);
-  return { listener, events, port: portOf(listener.server) };
+  return { listener, events, port: portOf(server) };
 }
 
 async function connectTo(port: number): Promise<Socket> {

@@ -1,27 +1,25 @@
-import { createServer } from 'node:net';
-import type { Server, Socket } from 'node:net';
+import type { Socket } from 'node:net';
 import type { Logger } from '../../../common/types.ts';
-import type { HostPort } from '../../config/servers.ts';
+import type { ConnectionSecurity } from '../../pipeline/auth/login-settings.ts';
 import type { ClientId, CloseCode } from '../../pipeline/types.ts';
-import type { RejectionLog } from '../rejection-log.ts';
+import { rejectionOf, type RejectionLog } from '../rejection-log.ts';
 import { ClientConnection } from './client-connection.ts';
 import type { ConnectionEnd } from './client-connection.ts';
 import { ConnectionLatency, RequestLatencies } from '../monitoring/request-latencies.ts';
 import type { ConnectionCounts, ConnectionInfo, ConnectionsView } from '../server-view.ts';
-import { listen, stopListening } from '../tcp/listen.ts';
 import { remoteAddressOf } from '../tcp/sockets.ts';
 
 /** Callbacks of a {@link ClientListener}. */
 export interface ClientEvents {
   /** A client has sent its first request. Connections without any request are not reported. */
-  connected(client: ClientId, address: string): void;
+  connected(client: ClientId, address: string, security: ConnectionSecurity): void;
   frame(client: ClientId, frame: Uint8Array): void;
   /** Everything sent to the client has left for its socket. Called only while {@link ClientListener.setClientPaused} is on. */
   drained(client: ClientId): void;
   /** The connection ended. Not called after {@link ClientListener.close}. */
   closed(client: ClientId): void;
-  /** Returns the answer to a four-letter word; undefined to close the connection without an answer. */
-  fourLetterWord(word: string, address: string, argument: Uint8Array): string | undefined;
+  /** Returns the answer to a four-letter word in pieces; undefined to close the connection without an answer. */
+  fourLetterWord(word: string, connection: ConnectionInfo, argument: Uint8Array): Iterable<string> | undefined;
 }
 
 export interface ClientLimits {
@@ -50,7 +48,7 @@ const ORDINARY_ENDS: ReadonlySet<string | undefined> = new Set<CloseCode | undef
 ]);
 
 /**
- * Accepts client connections and enforces their limits. All responses of one event loop turn to one client are sent in one write,
+ * Holds the client connections of all ports and enforces their limits. All responses of one event loop turn to one client are sent in one write,
  * by {@link flush}.
  */
 export class ClientListener implements ConnectionsView {
@@ -59,7 +57,6 @@ export class ClientListener implements ConnectionsView {
   readonly #events: ClientEvents;
   readonly #logger: Logger;
   readonly #rejections: RejectionLog;
-  #server: Server;
   readonly #connections = new Map<ClientId, ClientConnection>();
   readonly #countByAddress = new Map<string, number>();
   /** Connections without a complete request so far, oldest first, and the time at which they are closed. */
@@ -75,7 +72,6 @@ export class ClientListener implements ConnectionsView {
     this.#events = events;
     this.#logger = logger;
     this.#rejections = rejections;
-    this.#server = this.#createServer();
   }
 
   /** The number of open connections, including those without a request. */
@@ -85,26 +81,6 @@ export class ClientListener implements ConnectionsView {
 
   get counts(): ConnectionCounts {
     return this.#counts;
-  }
-
-  get server(): Server {
-    return this.#server;
-  }
-
-  /** @throws CodedError ZK_LISTEN_FAILED */
-  async listen(address: HostPort, backlog: number | undefined): Promise<void> {
-    await listen(this.#server, address, 'clients', backlog);
-  }
-
-  /**
-   * Stops listening on the current address and listens on another one. Open connections are kept.
-   * @throws CodedError ZK_LISTEN_FAILED
-   */
-  async move(address: HostPort, backlog: number | undefined): Promise<void> {
-    const previous = this.#server;
-    this.#server = this.#createServer();
-    previous.close();
-    await this.listen(address, backlog);
   }
 
   get(client: ClientId): ConnectionInfo | undefined {
@@ -155,20 +131,15 @@ export class ClientListener implements ConnectionsView {
     this.#connections.get(client)?.setClientPaused(paused);
   }
 
-  /** Stops listening, closes all connections, and resolves when they have ended. */
-  async stop(): Promise<void> {
-    const stopped = stopListening(this.#server);
+  /** Closes all connections, because the server stops. */
+  closeAll(): void {
     for (const client of this.#connections.keys()) {
       this.close(client, { code: 'stopping', text: 'the server is stopping' });
     }
-    await stopped;
   }
 
-  #createServer(): Server {
-    return createServer((socket) => this.#accept(socket));
-  }
-
-  #accept(socket: Socket): void {
+  /** Takes a new connection, after its TLS handshake if there is one. */
+  accept(socket: Socket, security: ConnectionSecurity): void {
     const address = remoteAddressOf(socket);
     const fromAddress = this.#countByAddress.get(address) ?? 0;
     const { frameBytesMax, sessionlessTimeoutMs } = this.#limits;
@@ -179,10 +150,10 @@ export class ClientListener implements ConnectionsView {
       socket.destroy();
       return;
     }
-    const connection = new ClientConnection(this.#nextId++, socket, frameBytesMax, this.#allPaused, {
+    const connection = new ClientConnection(this.#nextId++, socket, security, frameBytesMax, this.#allPaused, {
       received: (bytes) => void (this.#counts.bytesReceived += bytes),
       frame: (from, frame) => this.#frame(from, frame),
-      fourLetterWord: (from, word, argument) => this.#fourLetterWord(from, word, argument),
+      fourLetterWord: (from, word, argument) => void this.#fourLetterWord(from, word, argument),
       drained: ({ id }) => this.#events.drained(id),
       closed: (from, reason) => this.#closed(from, reason),
     });
@@ -207,17 +178,26 @@ export class ClientListener implements ConnectionsView {
   #frame(connection: ClientConnection, frame: Uint8Array): void {
     if (this.#sessionless.delete(connection)) {
       this.#counts.requested++;
-      this.#events.connected(connection.id, connection.address);
+      this.#events.connected(connection.id, connection.address, connection.security);
     } else {
       this.latencies.requestReceived(connection.latency, frame);
     }
     this.#events.frame(connection.id, frame);
   }
 
-  #fourLetterWord(connection: ClientConnection, word: string, argument: Uint8Array): void {
-    const answer = this.#events.fourLetterWord(word, connection.address, argument);
-    if (answer !== undefined) connection.send(new TextEncoder().encode(answer));
-    this.close(connection.id, { code: undefined, text: `the four-letter word ${word} is processed` });
+  async #fourLetterWord(connection: ClientConnection, word: string, argument: Uint8Array): Promise<void> {
+    // A long answer may take any time, as long as the client keeps reading it.
+    const extendDeadline = (): void => {
+      if (!this.#sessionless.delete(connection)) return;
+      this.#sessionless.set(connection, performance.now() + this.#limits.sessionlessTimeoutMs);
+    };
+    try {
+      await connection.sendAnswer(this.#events.fourLetterWord(word, connection, argument) ?? [], extendDeadline);
+      this.close(connection.id, { code: undefined, text: `the four-letter word ${word} is processed` });
+    } catch (error) {
+      const { reason, detail } = rejectionOf(error);
+      connection.destroy({ code: reason, text: detail });
+    }
   }
 
   #closed(connection: ClientConnection, reason: ConnectionEnd): void {

@@ -42,6 +42,14 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
   list.gauge('zabkeeper_serving', Number(serving), '1 if the server is part of a quorum and answers clients, else 0');
   list.gauge('zabkeeper_leading', Number(leading), '1 if the server is the leader of a quorum, else 0');
   list.gauge('zabkeeper_voter', Number(votes), '1 if the server votes, 0 if it is an observer');
+  const { sizeBytes, sizeBytesMax = 0, counts } = view.status();
+  list.gauge('zabkeeper_data_size_bytes', sizeBytes, 'Estimated memory of all znodes with their paths, data and ACLs');
+  list.gauge('zabkeeper_data_size_limit_bytes', sizeBytesMax, 'Limit for the memory of all znodes, or 0 without one');
+  list.counter(
+    'zabkeeper_data_size_rejections_total',
+    counts.dataSizeRejections,
+    'Writes that this server rejected as the leader, because the znodes had reached their limit',
+  );
   const byName = connections.latencies.byName();
   list.distributions('zabkeeper_request_latency', byName, 'Latency of sampled requests in ms, by type of request');
   const { durationMs } = meter.syncs;

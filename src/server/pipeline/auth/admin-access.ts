@@ -1,8 +1,8 @@
 import { encodeUtf8 } from '../../../common/utf8.ts';
-import type { Database } from '../../database/types.ts';
+import { checkAcl } from '../../database/acl/acl.ts';
 import { Perm } from '../../protocol/opcodes.ts';
-import type { Access } from './access.ts';
-import { authenticate, type DigestAuth } from './authenticate.ts';
+import type { Acl } from '../../protocol/records.ts';
+import { authenticate, type AuthSettings, type Origin } from './authenticate.ts';
 
 /** Result of {@link checkAdminAccess}; `missing` means that the request has no Authorization header. */
 export type AdminAccess = 'allowed' | 'missing' | 'notAuthenticated' | 'notAuthorized';
@@ -10,22 +10,27 @@ export type AdminAccess = 'allowed' | 'missing' | 'notAuthenticated' | 'notAutho
 const EVERY_PERMISSION = [Perm.read, Perm.write, Perm.create, Perm.delete, Perm.admin] as const;
 
 /**
- * Checks the Authorization header of an administrative HTTP request, as ZooKeeper's admin server does (AuthRequest).
- * The header holds a scheme and credentials: `digest user:password` or `ip`. The resulting identity needs all five
- * permissions on `/`.
+ * Checks the Authorization header of an administrative HTTP request: `digest user:password`, `x509` or `ip`.
+ *
+ * Super users are administrators. ZooKeeper also accepts all permissions on `/`, but by default every client has them,
+ * and can give them to a user of its own. `skipACL` does not apply here.
+ *
+ * @param administrators Gives all permissions to further administrators. `world:anyone` does not count.
  */
 export function checkAdminAccess(
   authorization: string | undefined,
-  address: string,
-  database: Database,
-  access: Access,
-  digestAuth: DigestAuth | undefined,
+  origin: Origin,
+  settings: AuthSettings,
+  administrators: readonly Acl[] = [],
 ): AdminAccess {
   if (authorization === undefined) return 'missing';
   const [scheme = '', proof, ...more] = authorization.trim().split(/\s+/);
   const auth = proof === undefined ? null : encodeUtf8(proof);
-  const identities = more.length > 0 ? undefined : authenticate({ type: 0, scheme, auth }, address, digestAuth);
+  const identities = more.length > 0 ? undefined : authenticate({ type: 0, scheme, auth }, origin, settings);
   if (identities === undefined) return 'notAuthenticated';
-  const acl = database.znode('/')?.acl ?? [];
-  return EVERY_PERMISSION.every((perm) => access.allows(acl, perm, identities)) ? 'allowed' : 'notAuthorized';
+  if (identities.some((identity) => identity.scheme === 'super')) return 'allowed';
+  const acl = administrators.filter((entry) => entry.scheme !== 'world');
+  // An empty ACL would allow everything.
+  const isListed = acl.length > 0 && EVERY_PERMISSION.every((perm) => checkAcl(acl, perm, identities));
+  return isListed ? 'allowed' : 'notAuthorized';
 }

@@ -4,9 +4,10 @@ import type { Zxid } from '../../../common/zxid.ts';
 import type { ApplyResult } from '../../database/types.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
 import type { Identity } from '../../protocol/records.ts';
+import type { SaslMechanism } from '../../sasl/mechanism.ts';
 import type { Expirable } from '../sessions/expiry-queue.ts';
 import type { TrackedSession } from '../sessions/session-tracker.ts';
-import type { ClientId, CloseReason } from '../types.ts';
+import type { ClientId, ClientInfo, CloseReason } from '../types.ts';
 import type { Dialect } from './dialect.ts';
 
 /**
@@ -14,6 +15,8 @@ import type { Dialect } from './dialect.ts';
  * connect, `opening` until the session is ready, `open`, and `closed`.
  */
 export type ClientPhase = 'new' | 'waiting' | 'opening' | 'open' | 'closed';
+
+const NO_LOGINS: Client['missingLogins'] = [];
 
 /**
  * One client connection. A session has at most one connection per server; a client that reconnects gets a new `Client`.
@@ -28,6 +31,12 @@ export class Client implements Expirable {
    * that was valid when they arrived.
    */
   identities: readonly Identity[];
+  /** The client is not served until it has logged in with one method of each of these lists. */
+  missingLogins: readonly (readonly string[])[] = NO_LOGINS;
+  /** The subject of the client's verified certificate. */
+  subject: string | undefined;
+  /** A connection has at most one SASL exchange. */
+  sasl: SaslMechanism | undefined;
   /** 0 until the ConnectRequest is processed. */
   sessionId: SessionId = 0n;
   timeoutMs = 0;
@@ -83,6 +92,22 @@ export class Client implements Expirable {
     this.address = address;
     this.identities = [{ scheme: 'ip', id: address }];
   }
+}
+
+/** The state of a connection for administrators. */
+export function describeClient(client: Client): ClientInfo {
+  return {
+    client: client.id,
+    address: client.address,
+    sessionId: client.sessionId,
+    timeoutMs: client.timeoutMs,
+    received: client.framesReceived,
+    sent: client.framesSent,
+    outstanding: client.pendingRequests.length,
+    lastCxid: client.lastCxid,
+    lastZxid: client.lastZxid,
+    expiresMs: client.expiresMs,
+  };
 }
 
 /** A frame that waits because its client is paused. */

@@ -1,17 +1,17 @@
 import type { Random, SessionId } from '../../../common/types.ts';
 import type { ApplyResult, Database } from '../../database/types.ts';
-import { writeSaslToken } from '../../protocol/client/requests.ts';
 import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import type { ConnectionSecurity } from '../auth/login-settings.ts';
 import { ExpiryQueue } from '../sessions/expiry-queue.ts';
 import type { SessionIds } from '../sessions/session-ids.ts';
 import { formatSessionId } from '../sessions/session-ids.ts';
 import type { Step } from '../step.ts';
 import type { ClientId, ClientInfo, CloseReason, MemberConfig, MemberObserver } from '../types.ts';
-import { addIdentities, AUTH_ERRORS } from './auth-packet.ts';
 import { ClientBackpressure, REPLY_BYTES_PER_STEP } from './client-backpressure.ts';
 import {
   Client,
   createSessionRequest,
+  describeClient,
   readRequestType,
   readRequestXid,
   REQUEST_HEADER_BYTES,
@@ -21,6 +21,7 @@ import {
 import { typeInDialect } from './dialect.ts';
 import { acceptConnectRequest, checkSessionPassword, writeHandshakeReply } from './handshake.ts';
 import { LimitLog } from './limit-log.ts';
+import { Logins } from './logins.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';
 import { requestKind } from './request-kind.ts';
 import { RequestOrder } from './request-order.ts';
@@ -77,6 +78,7 @@ export class Clients {
   readonly #step: Step;
   readonly #replies: ReplyBuffer;
   readonly #order: RequestOrder;
+  readonly #logins: Logins;
   readonly #limitLog: LimitLog;
   readonly #throttle: RequestThrottle;
   readonly #backpressure: ClientBackpressure;
@@ -107,6 +109,7 @@ export class Clients {
       (client, reason) => this.close(client, reason),
       config.largeRequests,
     );
+    this.#logins = new Logins(config, replies, step.counts, (client, reason) => this.close(client, reason));
     this.#limitLog = new LimitLog(step);
     this.#throttle = new RequestThrottle(config.requestThrottle, this.#order, step, this.#limitLog);
     this.#backpressure = new ClientBackpressure(
@@ -170,22 +173,12 @@ export class Clients {
   }
 
   list(): ClientInfo[] {
-    return [...this.#clients.values()].map((client) => ({
-      client: client.id,
-      address: client.address,
-      sessionId: client.sessionId,
-      timeoutMs: client.timeoutMs,
-      received: client.framesReceived,
-      sent: client.framesSent,
-      outstanding: client.pendingRequests.length,
-      lastCxid: client.lastCxid,
-      lastZxid: client.lastZxid,
-      expiresMs: client.expiresMs,
-    }));
+    return [...this.#clients.values()].map(describeClient);
   }
 
-  handleConnect(id: ClientId, address: string): void {
+  handleConnect(id: ClientId, address: string, security: ConnectionSecurity | undefined): void {
     const client = new Client(id, address);
+    this.#logins.handleConnect(client, security);
     this.#clients.set(id, client);
     this.#expiry.add(client, this.#step.nowMs, SESSIONLESS_TIMEOUT_MS);
     if (this.#isShuttingDown) this.close(client, SHUTTING_DOWN);
@@ -222,7 +215,7 @@ export class Clients {
   /** Replies to the ConnectRequest of a client, once it is known whether its session is valid. */
   completeHandshake(client: Client, isSessionValid: boolean): void {
     if (client.phase !== 'opening') return;
-    writeHandshakeReply(client, isSessionValid, this.#replies);
+    writeHandshakeReply(client, isSessionValid, this.#replies, this.#config);
     if (!isSessionValid) {
       const text = `the client asked to continue session ${formatSessionId(client.sessionId)}, which has expired`;
       this.close(client, { code: 'sessionExpired', text });
@@ -419,7 +412,7 @@ export class Clients {
   }
 
   #openSession(client: Client, service: RequestService): void {
-    client.sessionId = this.#sessionIds.next(this.#step.wallMs, (id) => this.#database.sessions.has(id));
+    client.sessionId = this.#sessionIds.next((id) => this.#database.sessions.has(id));
     this.#bySession.set(client.sessionId, client);
     service.openSession(client, createSessionRequest(client));
   }
@@ -427,12 +420,12 @@ export class Clients {
   #renewSession(client: Client, sessionId: SessionId, password: Uint8Array, service: RequestService): void {
     client.sessionId = sessionId;
     this.#step.counts.sessionsRenewed++;
-    const rejection = checkSessionPassword(client, password);
+    const rejection = checkSessionPassword(client, password, this.#config);
     if (rejection !== undefined) {
       // Without a quorum, this server cannot know that a session of the ensemble has expired. A local session owns nothing, so
       // it ends as in ZooKeeper, and its client can open a read-only one.
       const isLocal = this.#config.localSessions !== undefined && !this.#database.sessions.has(sessionId);
-      if (!client.isReadOnly || isLocal) writeHandshakeReply(client, false, this.#replies);
+      if (!client.isReadOnly || isLocal) writeHandshakeReply(client, false, this.#replies, this.#config);
       this.close(client, rejection);
       return;
     }
@@ -451,12 +444,12 @@ export class Clients {
     const xid = readRequestXid(frame);
     const type = readRequestType(frame);
     this.#expiry.touch(client, this.#step.nowMs, client.timeoutMs);
-    if (type === OpCode.auth) {
-      this.#authenticate(client, xid, frame);
+    if (type === OpCode.auth || type === OpCode.sasl) {
+      this.#logins.handleRequest(client, xid, type, frame);
       return;
     }
-    if (type === OpCode.sasl) {
-      this.#declineSasl(client, xid);
+    if (client.missingLogins.length > 0) {
+      this.#logins.rejectRequest(client, xid);
       return;
     }
     // The session is closing, and its connection will be closed with it. ZooKeeper drops such requests too.
@@ -486,27 +479,6 @@ export class Clients {
     this.#step.counts.largeRequestsRejected++;
     const text = `with a request of ${frame.length} bytes, the large requests in progress exceed largeRequestMaxBytes`;
     this.close(client, { code: 'tooManyLargeRequests', text });
-  }
-
-  #authenticate(client: Client, xid: number, frame: Uint8Array): void {
-    const error = addIdentities(client, frame, this.#config, this.#step.counts);
-    if (error === 'authFailed') this.#step.counts.authFailures++;
-    // After AuthFailed a client gives up, but one that has reached the wrong ensemble should try its next server.
-    if (error !== 'malformed' && error !== 'wrongEnsemble') {
-      // ZooKeeper replies to an auth packet with zxid 0, and does not wait for earlier requests.
-      this.#replies.replyHeader(client, xid, 0, error === undefined ? ReplyCode.ok : ReplyCode.authFailed);
-    }
-    if (error !== undefined) this.close(client, AUTH_ERRORS[error]);
-  }
-
-  /**
-   * Answers like a ZooKeeper server without a JAAS configuration: success without a token. A Java client then reports
-   * AuthFailed. After an error, it would reconnect and try again, forever.
-   */
-  #declineSasl(client: Client, xid: number): void {
-    this.#replies.beginReply(client, xid, 0, ReplyCode.ok);
-    writeSaslToken(this.#replies.writer, { token: null });
-    this.#replies.end();
   }
 
   #deferEarlyFrame(client: Client, frame: Uint8Array): void {

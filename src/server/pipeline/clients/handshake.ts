@@ -71,11 +71,18 @@ function hasSeenDiscardedState({ readOnly, lastZxidSeen }: ConnectRequest, epoch
  *
  * @returns The reason for closing the connection; undefined if the password is right.
  */
-export function checkSessionPassword({ sessionId, isReadOnly }: Client, password: Uint8Array): CloseReason | undefined {
-  if (isSessionPassword(sessionId, password, isReadOnly)) return undefined;
+export function checkSessionPassword(
+  { sessionId, isReadOnly }: Client,
+  password: Uint8Array,
+  { sessionPasswords }: MemberConfig,
+): CloseReason | undefined {
+  if (isSessionPassword(sessionId, password, isReadOnly, sessionPasswords)) return undefined;
   const session = `session ${formatSessionId(sessionId)}`;
-  if (!isSessionPassword(sessionId, password, !isReadOnly)) {
-    return { code: 'wrongSessionPassword', text: `the client sent a wrong password for ${session}` };
+  if (!isSessionPassword(sessionId, password, !isReadOnly, sessionPasswords)) {
+    return {
+      code: 'wrongSessionPassword',
+      text: `the client sent a wrong password for ${session}, or the members differ in sessionPassword.*`,
+    };
   }
   if (isReadOnly) {
     const text = `this server has no quorum, and cannot continue ${session} of the ensemble`;
@@ -85,13 +92,20 @@ export function checkSessionPassword({ sessionId, isReadOnly }: Client, password
 }
 
 /** Writes the reply to a ConnectRequest. Session id 0 and timeout 0 tell the client that its session has expired. */
-export function writeHandshakeReply(client: Client, isSessionValid: boolean, replies: ReplyBuffer): void {
+export function writeHandshakeReply(
+  client: Client,
+  isSessionValid: boolean,
+  replies: ReplyBuffer,
+  { sessionPasswords }: MemberConfig,
+): void {
   replies.beginFrame(client);
   writeConnectResponse(replies.writer, {
     protocolVersion: 0,
     timeoutMs: isSessionValid ? client.timeoutMs : 0,
     sessionId: isSessionValid ? client.sessionId : 0n,
-    password: isSessionValid ? sessionPassword(client.sessionId, client.isReadOnly) : new Uint8Array(PASSWORD_BYTES),
+    password: isSessionValid
+      ? sessionPassword(client.sessionId, client.isReadOnly, sessionPasswords)
+      : new Uint8Array(PASSWORD_BYTES),
     readOnly: client.sentReadOnlyField ? client.isReadOnly : undefined,
   });
   replies.end();

@@ -7,6 +7,7 @@ import type { OpCode } from '../../protocol/opcodes.ts';
 import type { Identity } from '../../protocol/records.ts';
 import type { Txn } from '../../protocol/transactions.ts';
 import type { Membership } from '../../zab/types.ts';
+import type { DataSizeSettings } from './data-size-limit.ts';
 import type { QuotaSettings } from './quota-check.ts';
 
 /** Properties of the request that is being prepared. */
@@ -46,6 +47,8 @@ export interface PrepareSettings extends QuotaSettings {
   readonly extendedTypesEnabled: boolean;
   /** `jute.maxbuffer`. Members of Apache ZooKeeper cannot read a transaction that is much larger. */
   readonly maxFrameBytes: number;
+  /** Undefined for no limit. */
+  readonly dataSize?: DataSizeSettings | undefined;
   /** Undefined if reconfiguration is disabled (`reconfigEnabled=false`). */
   readonly reconfig?: ReconfigContext | undefined;
 }

@@ -1,9 +1,12 @@
+import { utf8LengthMax } from '../../../common/utf8.ts';
 import { CONTAINER_OWNER, TTL_MAX_MS, ttlOwner } from '../../database/tree/ephemeral-owner.ts';
+import { aclBytes, ZNODE_BYTES } from '../../database/tree/size-estimate.ts';
 import type { CreateRequest, CreateTtlRequest } from '../../protocol/client/requests.ts';
 import { CreateMode, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
 import type { Acl } from '../../protocol/records.ts';
 import type { Txn } from '../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
+import type { DataSizeLimit } from './data-size-limit.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
 import { isValidPath, parentPath, sequentialPath } from './paths.ts';
 import { isEphemeralOwner, type Prepared, type PrepareContext, type PrepareSettings } from './prepare-context.ts';
@@ -27,6 +30,7 @@ export function prepareCreate(
   access: Access,
   settings: PrepareSettings,
   quotas: QuotaCheck,
+  sizeLimit: DataSizeLimit,
 ): Prepared {
   const { flags, data } = request;
   const modeCode = checkMode(request, settings.extendedTypesEnabled);
@@ -47,6 +51,8 @@ export function prepareCreate(
   }
   const dataLength = data?.length ?? 0;
   if (!quotas.allows(path, { znodes: 1, bytes: dataLength })) return ReplyCode.quotaExceeded;
+  const bytes = ZNODE_BYTES + utf8LengthMax(path) + dataLength + aclBytes(acl);
+  if (!sizeLimit.reserve(path, bytes, context.zxid)) return ReplyCode.quotaExceeded;
 
   const parentCVersion = (parentRecord.cversion + 1) | 0;
   changes.recordChange(parentRecord, context.zxid);

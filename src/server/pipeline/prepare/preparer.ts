@@ -1,6 +1,7 @@
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { CONFIG_PATH, CONFIG_VERSION } from '../../database/state.ts';
+import { aclBytes } from '../../database/tree/size-estimate.ts';
 import type { Database } from '../../database/types.ts';
 import { readKeeperOperations, type KeeperOperation, type KeeperWrite } from '../../protocol/client/keeper.ts';
 import { readMultiRequest, type MultiOperation } from '../../protocol/client/multi.ts';
@@ -11,6 +12,7 @@ import type { Acl, Identity } from '../../protocol/records.ts';
 import type { Txn } from '../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
 import type { SessionOwner, SessionTracker } from '../sessions/session-tracker.ts';
+import { DataSizeLimit } from './data-size-limit.ts';
 import { flattenParts, KeeperWrites } from './keeper-writes.ts';
 import { OutstandingChanges } from './outstanding-changes.ts';
 import { isValidPath, parentForDelete } from './paths.ts';
@@ -64,6 +66,7 @@ export class Preparer {
   readonly #settings: PrepareSettings;
   readonly #database: Database;
   readonly #quotas: QuotaCheck;
+  readonly #sizeLimit: DataSizeLimit;
   /** The last reconfiguration that this leader has proposed. */
   #lastReconfig: { readonly zxid: Zxid; readonly data: Uint8Array | null } = { zxid: 0, data: null };
 
@@ -74,6 +77,7 @@ export class Preparer {
     this.#settings = settings;
     this.#database = database;
     this.#quotas = new QuotaCheck(database, this.changes.quotaUsage, settings);
+    this.#sizeLimit = new DataSizeLimit(database, settings.dataSize);
   }
 
   /**
@@ -176,7 +180,7 @@ export class Preparer {
     if (isEphemeral(request.flags) && !this.#sessions.canOwnEphemerals(context.sessionId)) {
       return ReplyCode.sessionExpired;
     }
-    return prepareCreate(request, context, this.changes, this.#access, this.#settings, this.#quotas);
+    return prepareCreate(request, context, this.changes, this.#access, this.#settings, this.#quotas, this.#sizeLimit);
   }
 
   #delete(request: requests.PathVersionRequest, context: PrepareContext): Prepared {
@@ -228,6 +232,7 @@ export class Preparer {
       return ReplyCode.quotaExceeded;
     }
     if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;
+    if (!this.#sizeLimit.reserve(path, dataLength - record.dataLength, context.zxid)) return ReplyCode.quotaExceeded;
     const version = configuration === undefined ? nextVersion(record.version) : CONFIG_VERSION;
     this.changes.recordSetData(record, context.zxid, version, dataLength);
     return { type: OpCode.setData, path, data, version };
@@ -243,6 +248,7 @@ export class Preparer {
     if (record === undefined) return ReplyCode.noNode;
     if (!this.#access.allows(record.acl, Perm.admin, context.identities)) return ReplyCode.noAuth;
     if (!versionMatches(record.aversion, request.version)) return ReplyCode.badVersion;
+    if (!this.#sizeLimit.reserve(path, aclBytes(acl), context.zxid)) return ReplyCode.quotaExceeded;
     const version = nextVersion(record.aversion);
     this.changes.recordChange(record, context.zxid);
     record.aversion = version;

@@ -205,9 +205,8 @@ export class ReadResponder implements ReadService {
     const prefix = reader.readString();
     const matchesAll = prefix.trim() === '' || prefix.trim() === '/';
     const paths: string[] = [];
-    const all = this.#database.ephemerals(client.sessionId);
-    client.replyBytes += all.size * VISITED_ZNODE_BYTES;
-    for (const path of all) {
+    for (const path of this.#database.ephemerals(client.sessionId)) {
+      client.replyBytes += VISITED_ZNODE_BYTES;
       if (matchesAll || path.startsWith(prefix)) paths.push(path);
     }
     this.#begin(client, xid).writeStrings(paths);

@@ -27,7 +27,7 @@ import type { Step } from '../step.ts';
 import type { MemberConfig } from '../types.ts';
 import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS } from './container-reaper.ts';
 import { EntryBatch } from './entry-batch.ts';
-import { QuotaReporter } from './quota-reporter.ts';
+import { QuotaReporter, reportedDataSizeLimit } from './quota-reporter.ts';
 import { SyncQueue } from './sync-queue.ts';
 
 /** Sessions closed in one step. The limit keeps a flood of expired sessions from delaying requests and heartbeats. */
@@ -86,7 +86,7 @@ export class LeaderService implements RequestService {
     clients: Clients,
     step: Step,
   ) {
-    const { extendedTypesEnabled, enforceQuota, maxFrameBytes } = config;
+    const { extendedTypesEnabled, enforceQuota, maxFrameBytes, sizeBytesMax } = config;
     const quotaReporter = new QuotaReporter(step);
     this.#database = database;
     this.#clients = clients;
@@ -103,6 +103,7 @@ export class LeaderService implements RequestService {
       extendedTypesEnabled,
       maxFrameBytes,
       reconfig,
+      dataSize: sizeBytesMax === undefined ? undefined : reportedDataSizeLimit(sizeBytesMax, step),
       enforceQuota,
       onQuotaExceeded: (excess) => quotaReporter.report(excess),
     });

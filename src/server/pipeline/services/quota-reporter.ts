@@ -1,4 +1,6 @@
 import type { ErrorCode } from '../../../common/error-codes.ts';
+import { LimitLog } from '../clients/limit-log.ts';
+import type { DataSizeSettings } from '../prepare/data-size-limit.ts';
 import type { QuotaExcess } from '../prepare/quota-check.ts';
 import type { Step } from '../step.ts';
 
@@ -39,4 +41,17 @@ function messageFor({ isHardLimit, isRejected }: QuotaExcess): string {
   if (isRejected) return `rejected a write that exceeds the hard limit of a quota. ${remedy}`;
   if (!isHardLimit) return `a write exceeds the soft limit of a quota. ${remedy}`;
   return `a write exceeds the hard limit of a quota, which is not enforced. Set enforceQuota=true in zoo.cfg to reject such writes.`;
+}
+
+/** A limit for all data that counts and logs the writes that it rejects. */
+export function reportedDataSizeLimit(bytesMax: number, step: Step): DataSizeSettings {
+  const log = new LimitLog(step);
+  const message = 'writes fail with QuotaExceeded because the data has reached its limit: delete znodes, or add memory';
+  return {
+    bytesMax,
+    onExceeded: (path) => {
+      step.counts.dataSizeRejections++;
+      log.report('dataMebibytesMax', message, { path, bytesMax });
+    },
+  };
 }

@@ -2,33 +2,20 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SessionIds } from './session-ids.ts';
 
-test('a session id contains the id and the start time of its server', () => {
-  const ids = new SessionIds(3);
-  assert.equal(
-    ids.next(0x12345, () => false),
-    0x0300_0001_2345_0000n,
-  );
-  assert.equal(
-    ids.next(0x99999, () => false),
-    0x0300_0001_2345_0001n,
-  );
+/** The first id of a server whose random bytes are all 0 at first, then all 1, and so on. */
+function firstId(serverId: number, ...taken: bigint[]): bigint {
+  let byte = 0;
+  const ids = new SessionIds(serverId, { next: () => 0, fill: (bytes) => void bytes.fill(byte++) });
+  return ids.next((id) => taken.includes(id));
+}
+
+test('a session id begins with the id of its server, and is negative from 128 on, as in Java', () => {
+  assert.equal(firstId(3), 0x0300_0000_0000_0000n);
+  assert.equal(firstId(255), -(2n ** 56n));
 });
 
-test('session ids are negative for server ids from 128 on, as in Java', () => {
-  assert.equal(
-    new SessionIds(255).next(0, () => false),
-    -(2n ** 56n),
-  );
-});
-
-test('ids in use and the marker of container znodes are skipped', () => {
-  const taken = new Set([0x0100_0000_0000_0000n, 0x0100_0000_0000_0001n]);
-  assert.equal(
-    new SessionIds(1).next(0, (id) => taken.has(id)),
-    0x0100_0000_0000_0002n,
-  );
-  assert.equal(
-    new SessionIds(128).next(0, () => false),
-    -(2n ** 63n) + 1n,
-  );
+test('0, ids in use and the marker of container znodes are skipped', () => {
+  assert.equal(firstId(0), 0x0001_0101_0101_0101n);
+  assert.equal(firstId(3, 0x0300_0000_0000_0000n), 0x0301_0101_0101_0101n);
+  assert.equal(firstId(128), -(2n ** 63n) + 0x0001_0101_0101_0101n);
 });

@@ -1,36 +1,32 @@
-import type { ServerId, SessionId } from '../../../common/types.ts';
+import type { Random, ServerId, SessionId } from '../../../common/types.ts';
 import { CONTAINER_OWNER } from '../../database/tree/ephemeral-owner.ts';
 
 /**
- * Generates ids for the sessions that one server opens: the server id in the highest byte, 40 bits of milliseconds, and
- * a counter, as in SessionTrackerImpl.initializeNextSessionId. Servers therefore never generate the same id.
+ * Generates ids for the sessions that one server opens. As in ZooKeeper, the highest byte is the server id, so servers
+ * never generate the same id. The other 56 bits are random instead of consecutive: ZooKeeper's session passwords follow
+ * from the id, so a client must not be able to guess the ids of others.
  */
 export class SessionIds {
-  readonly #serverId: ServerId;
-  #next: SessionId | undefined;
+  readonly #random: Random;
+  readonly #id = new DataView(new ArrayBuffer(8));
+  readonly #randomBytes = new Uint8Array(this.#id.buffer, 1);
 
-  constructor(serverId: ServerId) {
-    this.#serverId = serverId;
+  constructor(serverId: ServerId, random: Random) {
+    this.#id.setUint8(0, serverId);
+    this.#random = random;
   }
 
-  /**
-   * Returns a new id. The first id contains the wall clock time, so that a restarted server does not reuse ids.
-   * `isTaken` protects against a clock that was set back.
-   */
-  next(wallMs: number, isTaken: (id: SessionId) => boolean): SessionId {
-    let id = this.#next ?? firstId(this.#serverId, wallMs);
-    while (id === 0n || id === CONTAINER_OWNER || isTaken(id)) id = BigInt.asIntN(64, id + 1n);
-    this.#next = BigInt.asIntN(64, id + 1n);
-    return id;
+  /** Returns a new id. */
+  next(isTaken: (id: SessionId) => boolean): SessionId {
+    for (;;) {
+      this.#random.fill(this.#randomBytes);
+      const id = this.#id.getBigInt64(0);
+      if (id !== 0n && id !== CONTAINER_OWNER && !isTaken(id)) return id;
+    }
   }
 }
 
 /** Formats a session id as ZooKeeper does: `0x1000a2b3c4d0000`. */
 export function formatSessionId(id: SessionId): string {
   return `0x${BigInt.asUintN(64, id).toString(16)}`;
-}
-
-function firstId(serverId: ServerId, wallMs: number): SessionId {
-  const time = BigInt.asUintN(40, BigInt(Math.floor(wallMs))) << 16n;
-  return BigInt.asIntN(64, (BigInt(serverId) << 56n) | time);
 }

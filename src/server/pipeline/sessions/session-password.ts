@@ -1,7 +1,23 @@
+import { equalsInConstantTime } from '../../../common/constant-time.ts';
 import type { SessionId } from '../../../common/types.ts';
 
 /** Length of a session password. */
 export const PASSWORD_BYTES = 16;
+
+/**
+ * Computes the password of a session. No server stores passwords, so every member can check them by itself.
+ *
+ * @param isReadOnly Whether a read-only server has opened the session.
+ */
+export type DerivePassword = (sessionId: SessionId, isReadOnly: boolean) => Uint8Array;
+
+/**
+ * The passwords that a member accepts. Clients receive the first one whenever they connect, also for an existing
+ * session, so a rolling restart moves all sessions to it.
+ */
+export type SessionPasswords = readonly [DerivePassword, ...DerivePassword[]];
+
+const WITHOUT_SECRET: SessionPasswords = [apachePassword];
 
 const SUPER_SECRET = 0xb3415c00n;
 /** With other passwords, servers can tell sessions of read-only servers from those of the ensemble. */
@@ -16,10 +32,8 @@ const LCG_MASK = (1n << 48n) - 1n;
  * password, because a session can move between them.
  *
  * The password protects against mistakes, not against attackers: it follows from the session id.
- *
- * @param isReadOnly Whether a read-only server has opened the session.
  */
-export function sessionPassword(sessionId: SessionId, isReadOnly = false): Uint8Array {
+export function apachePassword(sessionId: SessionId, isReadOnly: boolean): Uint8Array {
   const password = new Uint8Array(PASSWORD_BYTES);
   const view = new DataView(password.buffer);
   const secret = isReadOnly ? READ_ONLY_SECRET : SUPER_SECRET;
@@ -31,11 +45,18 @@ export function sessionPassword(sessionId: SessionId, isReadOnly = false): Uint8
   return password;
 }
 
-/** True if `given` is the password of the session. Session id 0 never has one. */
-export function isSessionPassword(sessionId: SessionId, given: Uint8Array | null, isReadOnly = false): boolean {
+/** The password that the client of a session receives. */
+export function sessionPassword(sessionId: SessionId, isReadOnly = false, [derive] = WITHOUT_SECRET): Uint8Array {
+  return derive(sessionId, isReadOnly);
+}
+
+/** True if `given` is a password of the session. Session id 0 never has one. */
+export function isSessionPassword(
+  sessionId: SessionId,
+  given: Uint8Array | null,
+  isReadOnly = false,
+  passwords = WITHOUT_SECRET,
+): boolean {
   if (sessionId === 0n || given === null || given.length !== PASSWORD_BYTES) return false;
-  const expected = sessionPassword(sessionId, isReadOnly);
-  let difference = 0;
-  for (let i = 0; i < PASSWORD_BYTES; i++) difference |= (expected[i] ?? 0) ^ (given[i] ?? 0);
-  return difference === 0;
+  return passwords.some((derive) => equalsInConstantTime(given.toHex(), derive(sessionId, isReadOnly).toHex()));
 }

@@ -1,5 +1,6 @@
 import { HASHES } from '../../../common/digest-hashes.ts';
 import { assert } from '../../../common/errors.ts';
+import { SeededRandom } from '../../../common/testing/seeded-random.ts';
 import type { Random, ServerId } from '../../../common/types.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
 import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
@@ -408,5 +409,6 @@ export class Ensemble {
 
 /** Returns the same values in every run, so that tests are reproducible. */
 function fixedRandom(): Random {
-  return { next: () => 0.5, fill: (bytes) => void bytes.fill(7) };
+  const seeded = new SeededRandom(0);
+  return { next: () => 0.5, fill: (bytes) => seeded.fill(bytes) };
 }

@@ -1,0 +1,68 @@
+import { throwInvalidConfig } from './invalid-config.ts';
+import { parseChoice, parseChoices, type Settings } from './settings.ts';
+
+/** How clients log in, at all ports. */
+export interface LoginConfig {
+  /** The section of the JAAS file with the users (sasl.serverconfig). */
+  readonly jaasSection: string;
+  /** sasl.usersDirectory */
+  readonly usersDirectory: string | undefined;
+  /** superUser, superUser.* */
+  readonly saslSuperUsers: readonly string[];
+  /** X509AuthenticationProvider.superUser */
+  readonly x509SuperUser: string | undefined;
+  /** allowSaslFailedClients */
+  readonly allowsFailedSasl: boolean;
+  /** Clients need one of these; empty if they need none (enforce.auth.*, sessionRequireClientSASLAuth). */
+  readonly requiredLogins: readonly (typeof ENFORCEABLE_SCHEMES)[number][];
+}
+
+/** The keys `sessionPassword.*`. */
+export interface SessionPasswordConfig {
+  readonly secretFile: string;
+  readonly apache: 'issue' | 'accept' | 'reject';
+}
+
+const ENFORCEABLE_SCHEMES = ['sasl', 'x509', 'digest', 'ip'] as const;
+
+/** @throws CodedError ZK_CONFIG_INVALID */
+export function readLogins(settings: Settings): LoginConfig {
+  const superUsers = [settings.text('superUser'), ...settings.withPrefix('superUser.').map(({ value }) => value)];
+  return {
+    jaasSection: settings.text('sasl.serverconfig'),
+    usersDirectory: settings.text('sasl.usersDirectory'),
+    saslSuperUsers: superUsers.filter((user) => user !== undefined),
+    x509SuperUser: settings.text('X509AuthenticationProvider.superUser'),
+    allowsFailedSasl: settings.boolean('allowSaslFailedClients'),
+    requiredLogins: readRequiredLogins(settings),
+  };
+}
+
+function readRequiredLogins(settings: Settings): LoginConfig['requiredLogins'] {
+  if (settings.boolean('sessionRequireClientSASLAuth')) return ['sasl'];
+  if (!settings.boolean('enforce.auth.enabled')) return [];
+  const where = settings.where('enforce.auth.schemes');
+  const schemes = parseChoices({ where, value: settings.text('enforce.auth.schemes') ?? '' }, ENFORCEABLE_SCHEMES);
+  if (schemes.includes('digest') || schemes.includes('ip')) {
+    settings.warnings.push(
+      `${where} keeps no client out, because digest accepts any password and ip any address: use sasl, x509 or listener.NAME.requireAuth`,
+    );
+  }
+  return schemes;
+}
+
+/**
+ * Returns undefined without a secret.
+ * @throws CodedError ZK_CONFIG_INVALID
+ */
+export function readSessionPasswords(settings: Settings): SessionPasswordConfig | undefined {
+  const key = 'sessionPassword.apache';
+  const where = settings.where(key);
+  const apache = parseChoice({ where, value: settings.text(key) }, ['issue', 'accept', 'reject']);
+  const secretFile = settings.text('sessionPassword.secretFile');
+  if (secretFile !== undefined) return { secretFile, apache };
+  if (settings.has(key) && apache !== 'issue') {
+    throwInvalidConfig(where, 'needs a secret: add sessionPassword.secretFile');
+  }
+  return undefined;
+}

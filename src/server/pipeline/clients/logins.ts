@@ -1,0 +1,155 @@
+import { decodeUtf8 } from '../../../common/utf8.ts';
+import { readAuthPacket, readSaslToken, writeSaslToken, type AuthPacket } from '../../protocol/client/requests.ts';
+import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
+import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import type { Identity } from '../../protocol/records.ts';
+import { authenticate, certificateIdentities, isUserPassword, saslIdentities } from '../auth/authenticate.ts';
+import type { ConnectionSecurity } from '../auth/login-settings.ts';
+import type { MemberConfig, MemberCounts } from '../types.ts';
+import { REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
+import type { ReplyBuffer } from './reply-buffer.ts';
+
+/** Maximum size of a client's identities. Every write carries them, and `auth` in an ACL expands to them. */
+const IDENTITY_BYTES_MAX = 16 * 1024;
+
+/**
+ * Gives clients the identities that they prove with certificates, auth packets and SASL. As in ZooKeeper, identities
+ * belong to the connection, and replies have zxid 0 and do not wait for earlier requests.
+ */
+export class Logins {
+  readonly #config: MemberConfig;
+  readonly #replies: ReplyBuffer;
+  readonly #counts: MemberCounts;
+  readonly #close: CloseClient;
+
+  constructor(config: MemberConfig, replies: ReplyBuffer, counts: MemberCounts, close: CloseClient) {
+    this.#config = config;
+    this.#replies = replies;
+    this.#counts = counts;
+    this.#close = close;
+  }
+
+  /** Sets which logins a new client needs, and gives it the identity of its certificate. */
+  handleConnect(client: Client, security: ConnectionSecurity | undefined): void {
+    for (const methods of [this.#config.logins?.requiredLogins, security?.requiredLogins]) {
+      if (methods !== undefined && methods.length > 0) client.missingLogins = [...client.missingLogins, methods];
+    }
+    recordLogin(client, 'ip');
+    if (security?.subject === undefined) return;
+    client.subject = security.subject;
+    recordLogin(client, 'x509');
+    addIdentities(client, certificateIdentities(security.subject, this.#config));
+  }
+
+  /** Processes a request of the type `auth` or `sasl`. */
+  handleRequest(client: Client, xid: number, type: number, frame: Uint8Array): void {
+    const reader = new JuteReader(frame, REQUEST_HEADER_BYTES);
+    try {
+      if (type === OpCode.auth) this.#handleAuthPacket(client, xid, readAuthPacket(reader));
+      else this.#handleSaslToken(client, xid, readSaslToken(reader).token ?? new Uint8Array(0));
+    } catch (error) {
+      if (!isMalformed(error)) throw error;
+      this.#close(client, { code: 'malformedRequest', text: 'the auth packet is malformed' });
+    }
+  }
+
+  /** Rejects any other request of a client with {@link Client.missingLogins}. */
+  rejectRequest(client: Client, xid: number): void {
+    const methods = client.missingLogins.map((each) => each.join(' or ')).join(', and with ');
+    this.#counts.authFailures++;
+    this.#replies.replyHeader(client, xid, 0, ReplyCode.sessionClosedRequireSaslAuth);
+    const text = `this port requires a login with ${methods}, but the client has no valid one`;
+    this.#close(client, { code: 'authenticationRequired', text });
+  }
+
+  #handleAuthPacket(client: Client, xid: number, packet: AuthPacket): void {
+    const { ensembleNames } = this.#config;
+    if (packet.scheme === 'ensemble' && ensembleNames !== undefined) {
+      this.#checkEnsembleName(client, xid, packet, ensembleNames);
+      return;
+    }
+    const proved = authenticate(packet, client, this.#config);
+    if (proved === undefined) {
+      this.#failAuthPacket(client, xid, 'authentication failed: scheme or credentials are invalid');
+    } else if (maxBytesOf([...client.identities, ...newIdentities(client, proved)]) > IDENTITY_BYTES_MAX) {
+      this.#failAuthPacket(client, xid, `the identities of the client exceed ${IDENTITY_BYTES_MAX} bytes`);
+    } else {
+      addIdentities(client, proved);
+      // Other credentials are no error: clients also send those that only ACLs refer to, in any order.
+      if (client.missingLogins.length > 0 && isUserPassword(packet, this.#config)) recordLogin(client, 'password');
+      this.#replies.replyHeader(client, xid, 0, ReplyCode.ok);
+    }
+  }
+
+  #failAuthPacket(client: Client, xid: number, text: string): void {
+    this.#counts.authFailures++;
+    this.#replies.replyHeader(client, xid, 0, ReplyCode.authFailed);
+    this.#close(client, { code: 'authenticationFailed', text });
+  }
+
+  /** ZooKeeper's EnsembleAuthenticationProvider. It proves no identity, and only detects a connection to the wrong ensemble. */
+  #checkEnsembleName(client: Client, xid: number, { auth }: AuthPacket, names: readonly string[]): void {
+    if (auth === null || auth.length === 0 || names.length === 0) {
+      this.#counts.ensembleNamesSkipped++;
+    } else if (names.includes(decodeUtf8(auth))) {
+      this.#counts.ensembleNamesAccepted++;
+    } else {
+      this.#counts.ensembleNamesRejected++;
+      // No reply: after AuthFailed a client gives up, but this one should try its next server.
+      const text = 'the client expects an ensemble whose name is not in ensembleAuthName';
+      this.#close(client, { code: 'authenticationFailed', text });
+      return;
+    }
+    this.#replies.replyHeader(client, xid, 0, ReplyCode.ok);
+  }
+
+  #handleSaslToken(client: Client, xid: number, token: Uint8Array): void {
+    client.sasl ??= this.#config.logins?.users?.beginSasl();
+    const step = client.sasl?.step(token);
+    if (step?.state === 'failed') {
+      this.#failSasl(client, xid, step.reason);
+      return;
+    }
+    if (step?.state === 'done') addIdentities(client, saslIdentities(step.user, this.#config));
+    // Without SASL, ZooKeeper reports success without a token, and a Java client reports AuthFailed. After an error, it
+    // would reconnect and try again, forever.
+    this.#replySasl(client, xid, ReplyCode.ok, step?.token);
+  }
+
+  #failSasl(client: Client, xid: number, reason: string): void {
+    this.#counts.authFailures++;
+    const isRequired = client.missingLogins.some((methods) => methods.includes('sasl'));
+    if (!isRequired && this.#config.logins?.allowsFailedSasl === true) {
+      this.#replySasl(client, xid, ReplyCode.ok);
+      return;
+    }
+    this.#replySasl(client, xid, isRequired ? ReplyCode.sessionClosedRequireSaslAuth : ReplyCode.authFailed);
+    this.#close(client, { code: 'authenticationFailed', text: `the SASL login failed: ${reason}` });
+  }
+
+  #replySasl(client: Client, xid: number, code: number, token: Uint8Array | null = null): void {
+    this.#replies.beginReply(client, xid, 0, code);
+    writeSaslToken(this.#replies.writer, { token });
+    this.#replies.end();
+  }
+}
+
+function addIdentities(client: Client, proved: readonly Identity[]): void {
+  client.identities = [...client.identities, ...newIdentities(client, proved)];
+  for (const { scheme } of proved) recordLogin(client, scheme);
+}
+
+function newIdentities({ identities }: Client, proved: readonly Identity[]): Identity[] {
+  return proved.filter(({ scheme, id }) => !identities.some((known) => known.scheme === scheme && known.id === id));
+}
+
+/** A super user meets every requirement, so that an administrator can work at every port. */
+function recordLogin(client: Client, method: string): void {
+  if (client.missingLogins.length === 0) return;
+  client.missingLogins = client.missingLogins.filter((methods) => method !== 'super' && !methods.includes(method));
+}
+
+/** An upper limit: UTF-8 needs at most three bytes for each UTF-16 code unit. */
+function maxBytesOf(identities: readonly Identity[]): number {
+  return identities.reduce((sum, { scheme, id }) => sum + 3 * (scheme.length + id.length), 0);
+}
