@@ -1,4 +1,4 @@
-# Permissions in the namespaces of the ensembles. The operator creates no pods; StatefulSets and Jobs do.
+# Permissions in the namespaces of the ensembles.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -61,6 +61,10 @@ rules:
   - apiGroups: [""]
     resources: [persistentvolumeclaims]
     verbs: [get, list, watch, patch, delete]
+  # Only while log volumes are added to a running ensemble, during which a StatefulSet cannot replace its pods.
+  - apiGroups: [""]
+    resources: [pods, persistentvolumeclaims]
+    verbs: [create]
   # To detect local volumes on nodes that no longer exist.
   - apiGroups: [""]
     resources: [persistentvolumes]

@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { resolve } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { apply, kubectl, KubectlError } from './support/kubectl.ts';
+import { apply, kubectl } from './support/kubectl.ts';
 import { recreateNamespace } from './support/namespaces.ts';
+import { isAuthorized } from './support/rights.ts';
 
 const NAMESPACE = 'e2e-installation';
 const CRDS = resolve(import.meta.dirname, '../../crds');
@@ -47,18 +48,7 @@ const PERMISSIONS: Readonly<
 
 /** Whether a member of a group may do something in the namespace. */
 async function isAllowed(group: string, action: string): Promise<boolean> {
-  const [verb = '', resource = '', ...options] = action.split(' ');
-  const user = ['--as=e2e-user', `--as-group=${group}`];
-  try {
-    const answer = await kubectl(
-      ['-n', NAMESPACE, 'auth', 'can-i', verb, `${resource}.zabkeeper.dev`].concat(options, user),
-    );
-    return answer.trim() === 'yes';
-  } catch (error) {
-    // `no` is an exit code other than 0.
-    if (error instanceof KubectlError && error.output.trim() === 'no') return false;
-    throw error;
-  }
+  return isAuthorized('e2e-user', NAMESPACE, `${action} --as-group=${group}`);
 }
 
 describe('a user with a role of Kubernetes has permissions for the custom resources', () => {

@@ -60,6 +60,28 @@ const storage = z
       .describe(
         'The StorageClass of the volumes. Default: the default class of the Kubernetes cluster. Cannot be changed once the ensemble is formed.',
       ),
+    transactionLog: z
+      .object({
+        size: z
+          .string()
+          .max(32)
+          .describe('The size of the volume. Existing volumes grow, but never shrink.')
+          .meta(
+            validated(
+              rule(
+                "isQuantity(self) && quantity(self).compareTo(quantity('64Mi')) >= 0",
+                'storage.transactionLog.size must be an amount of 64Mi or more, such as 2Gi',
+              ),
+            ),
+          ),
+        storageClassName: objectName('storage.transactionLog.storageClassName')
+          .optional()
+          .describe('The StorageClass of new volumes. Default: the default class of the Kubernetes cluster.'),
+      })
+      .optional()
+      .describe(
+        'A second volume of each member for its transaction log (dataLogDir), so that snapshots do not delay writes. Can be added to a running ensemble, but not removed.',
+      ),
     whenDeleted: z
       .enum(['Retain', 'Delete'])
       .default('Retain')

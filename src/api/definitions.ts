@@ -62,6 +62,11 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
         'clusterDomain cannot be changed: it is part of the addresses of the members; create a new cluster',
         '.spec.clusterDomain',
       ),
+      rule(
+        '!has(oldSelf.spec.storage.transactionLog) || has(self.spec.storage.transactionLog)',
+        'storage.transactionLog cannot be removed: its volumes have the newest writes; restore a backup into a new cluster',
+        '.spec.storage.transactionLog',
+      ),
       sessionTimeoutRule,
       ...podExtensionRules,
       rule(

@@ -13,6 +13,7 @@ import { prepareDirectories, readServerId } from './net/data-directory.ts';
 import { applyDynamicConfiguration } from './net/dynamic-configuration.ts';
 import { AuditLog } from './net/audit/audit-log.ts';
 import { createLogs } from './net/logger.ts';
+import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { USAGE } from './usage.ts';
 
@@ -54,6 +55,7 @@ function parseArguments() {
       options: {
         'my-id-from-hostname': { type: 'boolean', default: false },
         initialize: { type: 'boolean', default: false },
+        'move-log': { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
         version: { type: 'boolean', default: false },
       },
@@ -76,6 +78,7 @@ async function main(): Promise<void> {
   const { file, initialize, ...flags } = parseArguments();
   const stopDelayMs = parseStopDelayMs(process.env[STOP_DELAY_VARIABLE]);
   const { config: configured, warnings } = parseZooCfg(readText(file), file, readText);
+  await prepareSeparateLog(configured, flags['move-log']);
   prepareDirectories(configured);
   const id = readServerId(configured.dataDir, flags['my-id-from-hostname']);
   const { config, own } = applyDynamicConfiguration(configured, id, file);

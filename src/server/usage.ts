@@ -7,13 +7,15 @@ const VARIABLES: Readonly<Record<string, string>> = {
 };
 
 /** The command line of the server. The reference documentation contains it. */
-export const USAGE = `usage: zabkeeper server [--my-id-from-hostname] [--initialize] <zoo.cfg>
+export const USAGE = `usage: zabkeeper server [options] <zoo.cfg>
 
   --my-id-from-hostname  take the server id from the number at the end of
                          the host name, plus 1, instead of from dataDir/myid
                          (for the pods of a StatefulSet)
   --initialize           with db.autocreate=false: permit this server to
                          bootstrap an ensemble, unless it has or had data
+  --move-log             move a transaction log that is still in dataDir
+                         to dataLogDir; safe to interrupt and to repeat
   --version              print the version and exit
 
 Environment variables:

@@ -10,6 +10,33 @@ const affinityTo = (operator: string): object => ({
 
 const SPREAD = { topologyKey: 'kubernetes.io/hostname', whenUnsatisfiable: 'DoNotSchedule', maxSkew: 1 };
 
+const EXTENSIONS: InvalidManifests = {
+  'a privileged sidecar': {
+    spec: { sidecars: [{ name: 'a', image: 'a', securityContext: { privileged: true } }] },
+    message: /unknown field .*privileged/,
+  },
+  'a sidecar that mounts a volume of the operator': {
+    spec: { sidecars: [{ name: 'a', image: 'a', volumeMounts: [{ name: 'session', mountPath: '/mnt' }] }] },
+    message: /volumeMounts must name data or a volume of spec.volumes/,
+  },
+  'a mount that leaves /mnt': {
+    spec: { volumeMounts: [{ name: 'data', mountPath: '/mnt/../app' }] },
+    message: /volumeMounts must be plain paths/,
+  },
+  'a variable of the operator': {
+    spec: { env: [{ name: 'ZABKEEPER_BOOTSTRAPPED', value: 'false' }] },
+    message: /env must not set/,
+  },
+  'a log level from another variable': {
+    spec: { env: [{ name: 'LOG_LEVEL', value: '$(SECRET)' }] },
+    message: /LOG_LEVEL must be debug/,
+  },
+  'members that run as root': {
+    spec: { podSecurityContext: { runAsUser: 0 } },
+    message: /runAsUser.*greater than or equal to 1/,
+  },
+};
+
 const SIZE: InvalidManifests = {
   'an even number of voters': { spec: { replicas: 4 }, message: /replicas must be odd/ },
   'too many voters': { spec: { replicas: 11 }, message: /replicas must be 9 or fewer/ },
@@ -280,4 +307,12 @@ const CHANGES: InvalidManifests = {
 };
 
 /** Invalid CoordinationClusters. */
-export const COORDINATION_CLUSTER: InvalidManifests = { ...SIZE, ...NAMES, ...STORAGE, ...CONFIG, ...PODS, ...CHANGES };
+export const COORDINATION_CLUSTER: InvalidManifests = {
+  ...SIZE,
+  ...EXTENSIONS,
+  ...NAMES,
+  ...STORAGE,
+  ...CONFIG,
+  ...PODS,
+  ...CHANGES,
+};

@@ -100,7 +100,13 @@ async function executeStep(
       const { kind, name, uid, resourceVersion } = step;
       logger.info('deleting', { kind, name, namespace, uid });
       const preconditions = { uid, ...(resourceVersion === undefined ? {} : { resourceVersion }) };
-      await client.delete(KINDS[kind], namespace, name, preconditions);
+      await client.delete(
+        KINDS[kind],
+        namespace,
+        name,
+        preconditions,
+        step.keepsDependents === true ? 'Orphan' : 'Background',
+      );
       return undefined;
     }
     case 'expandClaim': {

@@ -101,7 +101,7 @@ export type Step =
   /** Server-side apply of the whole object. With a resource version, only over that version. */
   | { readonly do: 'apply'; readonly kind: Kind; readonly object: KubeObject }
   /** Fails where the object exists: for objects that are written once. */
-  | { readonly do: 'create'; readonly kind: 'Secret' | 'Job' | 'CoordinationBackup'; readonly object: KubeObject }
+  | { readonly do: 'create'; readonly kind: Kind; readonly object: KubeObject }
   | {
       readonly do: 'delete';
       readonly kind: Kind;
@@ -109,6 +109,8 @@ export type Step =
       readonly uid: string;
       /** Where it is set, the deletion fails if the object has changed since. */
       readonly resourceVersion?: string | undefined;
+      /** As `kubectl delete --cascade=orphan`. */
+      readonly keepsDependents?: boolean;
       /** Recorded before the deletion: a crash in between repeats the Event, which Kubernetes merges; otherwise it could be lost. */
       readonly announce?: PlannedEvent;
     }

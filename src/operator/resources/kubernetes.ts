@@ -194,14 +194,17 @@ export interface StatefulSet extends KubeObject {
     readonly volumeClaimTemplates: readonly ClaimTemplate[];
   };
   /** New pods are created from this generation or a later one. */
-  readonly status?: { readonly observedGeneration?: number };
+  readonly status?: { readonly observedGeneration?: number; readonly updateRevision?: string };
 }
 
 /** The observed state of a Pod. */
 export interface Pod extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string;
-    readonly volumes?: readonly { readonly configMap?: { readonly name?: string } | undefined }[];
+    readonly volumes?: readonly {
+      readonly name?: string;
+      readonly configMap?: { readonly name?: string } | undefined;
+    }[];
     /** With restart policy `Always`, an init container is a sidecar and keeps running. */
     readonly initContainers?: readonly { readonly name: string; readonly restartPolicy?: string }[];
   };

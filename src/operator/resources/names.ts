@@ -87,6 +87,17 @@ export const SERVER_CONTAINER = 'server';
 /** Name of the claim template; the claims are called `data-<pod>`. */
 export const DATA_CLAIM = 'data';
 
+/** Name of the claim template of `spec.storage.transactionLog`. */
+export const LOG_CLAIM = 'txnlog';
+
+/** Label of a log claim with the hash of the settings that it was created for. Its spec does not tell, because Kubernetes adds defaults. */
+export const LOG_SETTINGS_LABEL = 'zabkeeper.dev/log-settings';
+
+/** The claim of a member's transaction log, if that has its own volume. */
+export function logClaimName({ podName }: Pick<MemberSlot, 'podName'>): string {
+  return `${LOG_CLAIM}-${podName}`;
+}
+
 /**
  * The role of a member: a voter (`participant`, in ZooKeeper's configuration) or an observer. Each role has its own
  * StatefulSet.
@@ -192,9 +203,8 @@ export function serverLine({ serverId, host, role }: MemberSlot): string {
 
 /** Whether a volume claim belongs to a member of this cluster, also to one that has been removed. */
 export function isMemberClaim(cluster: CoordinationCluster, claimName: string): boolean {
-  return (
-    ordinalIn(cluster, 'participant', claimName) !== undefined ||
-    ordinalIn(cluster, 'observer', claimName) !== undefined
+  return [DATA_CLAIM, LOG_CLAIM].some((template) =>
+    (['participant', 'observer'] as const).some((role) => ordinalIn(cluster, role, claimName, template) !== undefined),
   );
 }
 
@@ -203,8 +213,13 @@ export function ordinalOfClaim(cluster: CoordinationCluster, claimName: string):
   return ordinalIn(cluster, 'participant', claimName);
 }
 
-function ordinalIn(cluster: CoordinationCluster, role: MemberRole, claimName: string): number | undefined {
-  const prefix = `${DATA_CLAIM}-${statefulSetName(cluster, role)}-`;
+function ordinalIn(
+  cluster: CoordinationCluster,
+  role: MemberRole,
+  claimName: string,
+  template = DATA_CLAIM,
+): number | undefined {
+  const prefix = `${template}-${statefulSetName(cluster, role)}-`;
   const rest = claimName.startsWith(prefix) ? claimName.slice(prefix.length) : '';
   return /^\d+$/.test(rest) ? Number(rest) : undefined;
 }

@@ -9,6 +9,7 @@ import {
   CONFIG_HASH_ANNOTATION,
   configMapName,
   DATA_CLAIM,
+  LOG_CLAIM,
   objectLabels,
   PORTS,
   RESTART_ANNOTATION,
@@ -21,7 +22,7 @@ import {
 import { SESSION_SECRET_MOUNT, sessionSecretVolume } from './operator-secret.ts';
 import { withExtensions } from './pod-extensions.ts';
 import { CONTAINER_SECURITY_CONTEXT, podSecurityContext } from './security-context.ts';
-import { CONFIG_DIRECTORY, DATA_DIRECTORY, zooCfg, zooCfgKeys } from './zoo-cfg.ts';
+import { CONFIG_DIRECTORY, DATA_DIRECTORY, LOG_DIRECTORY, zooCfg, zooCfgKeys } from './zoo-cfg.ts';
 
 /**
  * Lets a member with an empty disk vote. Part of the template only until the bootstrap is completed. Pods created
@@ -70,8 +71,14 @@ export function templateFingerprint(ensemble: Ensemble, role: MemberRole): strin
   return fingerprint(buildTemplate(ensemble, role, { initialize: false, annotations: {}, labels: {}, configMap: '' }));
 }
 
-function serverArguments(initialize: boolean): string[] {
-  return ['server', '--my-id-from-hostname', ...(initialize ? [INITIALIZE_FLAG] : []), `${CONFIG_DIRECTORY}/zoo.cfg`];
+function serverArguments(initialize: boolean, hasLogVolume: boolean): string[] {
+  return [
+    'server',
+    '--my-id-from-hostname',
+    ...(initialize ? [INITIALIZE_FLAG] : []),
+    ...(hasLogVolume ? ['--move-log'] : []),
+    `${CONFIG_DIRECTORY}/zoo.cfg`,
+  ];
 }
 
 function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedSettings): PodTemplate {
@@ -107,11 +114,12 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
 
 function serverContainer({ cluster, image }: Ensemble, initialize: boolean): Container {
   const { spec } = cluster;
+  const hasLogVolume = spec.storage.transactionLog !== undefined;
   return {
     name: SERVER_CONTAINER,
     image,
     imagePullPolicy: spec.imagePullPolicy,
-    args: serverArguments(initialize),
+    args: serverArguments(initialize, hasLogVolume),
     env: [
       // The member reports it in `GET /status`, so that the operator knows which pod has answered.
       { name: 'POD_UID', valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } },
@@ -129,6 +137,7 @@ function serverContainer({ cluster, image }: Ensemble, initialize: boolean): Con
     terminationMessagePolicy: 'FallbackToLogsOnError',
     volumeMounts: [
       { name: DATA_CLAIM, mountPath: DATA_DIRECTORY },
+      ...(hasLogVolume ? [{ name: LOG_CLAIM, mountPath: LOG_DIRECTORY }] : []),
       { name: 'config', mountPath: CONFIG_DIRECTORY, readOnly: true },
       SESSION_SECRET_MOUNT,
     ],

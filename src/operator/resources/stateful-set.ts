@@ -1,9 +1,12 @@
 import { ownedMetadata, type Ensemble } from './ensemble.ts';
-import type { StatefulSet } from './kubernetes.ts';
+import { fingerprint } from './fingerprint.ts';
+import type { ClaimTemplate, StatefulSet } from './kubernetes.ts';
 import {
   CLUSTER_UID_LABEL,
   DATA_CLAIM,
   firstOrdinal,
+  LOG_CLAIM,
+  LOG_SETTINGS_LABEL,
   peerServiceName,
   roleLabels,
   selectorLabels,
@@ -45,8 +48,9 @@ export interface ClaimOptions {
  */
 export function statefulSet(ensemble: Ensemble, role: MemberRole, choices: StatefulSetOptions): StatefulSet {
   const { cluster, sizes } = ensemble;
-  const { size, storageClassName } = choices.claims;
+  const log = cluster.spec.storage.transactionLog;
   const labels = { ...selectorLabels(cluster), ...roleLabels(role) };
+  const claimLabels = { ...labels, [CLUSTER_UID_LABEL]: cluster.metadata.uid ?? '' };
   const metadata = ownedMetadata(cluster, statefulSetName(cluster, role));
   return {
     apiVersion: 'apps/v1',
@@ -64,18 +68,26 @@ export function statefulSet(ensemble: Ensemble, role: MemberRole, choices: State
       selector: { matchLabels: labels },
       template: podTemplate(ensemble, role, choices.initialize),
       volumeClaimTemplates: [
-        {
-          metadata: {
-            name: DATA_CLAIM,
-            labels: { ...labels, [CLUSTER_UID_LABEL]: cluster.metadata.uid ?? '' },
-          },
-          spec: {
-            accessModes: ['ReadWriteOnce'],
-            ...(storageClassName === undefined ? {} : { storageClassName }),
-            resources: { requests: { storage: size } },
-          },
-        },
+        claimTemplate(DATA_CLAIM, claimLabels, choices.claims),
+        ...(log === undefined
+          ? []
+          : [claimTemplate(LOG_CLAIM, { ...claimLabels, [LOG_SETTINGS_LABEL]: fingerprint(log) }, log)]),
       ],
+    },
+  };
+}
+
+function claimTemplate(
+  name: string,
+  labels: Record<string, string>,
+  { size, storageClassName }: ClaimOptions,
+): ClaimTemplate {
+  return {
+    metadata: { name, labels },
+    spec: {
+      accessModes: ['ReadWriteOnce'],
+      ...(storageClassName === undefined ? {} : { storageClassName }),
+      resources: { requests: { storage: size } },
     },
   };
 }

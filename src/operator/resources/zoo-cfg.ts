@@ -6,6 +6,9 @@ import { SESSION_SECRET_FILE } from './operator-secret.ts';
 /** Mount path of the volume with the transaction log and the snapshots. */
 export const DATA_DIRECTORY = '/data';
 
+/** Mount path of the volume of `spec.storage.transactionLog`. */
+export const LOG_DIRECTORY = '/txnlog';
+
 /** Mount path of the ConfigMap with zoo.cfg. */
 export const CONFIG_DIRECTORY = '/etc/zabkeeper';
 
@@ -42,6 +45,7 @@ export function zooCfgKeys(ensemble: Ensemble): string[] {
     ...spec.config,
     ...Object.fromEntries(Object.entries(KEYS_WITH_A_FIELD).map(([key, field]) => [key, spec[field]])),
     dataDir: DATA_DIRECTORY,
+    dataLogDir: spec.storage.transactionLog && LOG_DIRECTORY,
     clientPort: PORTS.client,
     standaloneEnabled: 'false',
     reconfigEnabled: 'true',

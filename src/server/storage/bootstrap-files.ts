@@ -20,7 +20,7 @@ export function recordBootstrapped(disk: Disk, remembersMembership: boolean): vo
 }
 
 /** Creates an empty file durably. Syncs an existing one too, because a killed process may have created it without a sync. */
-function createEmptyFile(disk: Disk, name: string): void {
+export function createEmptyFile(disk: Disk, name: string): void {
   if (!disk.exists(name)) disk.open(name).close();
   disk.syncDirectory();
 }

@@ -166,6 +166,26 @@ spec:
                       x-kubernetes-validations:
                         - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                           message: storage.storageClassName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                    transactionLog:
+                      description: A second volume of each member for its transaction log (dataLogDir), so that snapshots do not delay writes. Can be added to a running ensemble, but not removed.
+                      type: object
+                      properties:
+                        size:
+                          type: string
+                          maxLength: 32
+                          description: The size of the volume. Existing volumes grow, but never shrink.
+                          x-kubernetes-validations:
+                            - rule: isQuantity(self) && quantity(self).compareTo(quantity('64Mi')) >= 0
+                              message: storage.transactionLog.size must be an amount of 64Mi or more, such as 2Gi
+                        storageClassName:
+                          description: "The StorageClass of new volumes. Default: the default class of the Kubernetes cluster."
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: storage.transactionLog.storageClassName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                      required:
+                        - size
                     whenDeleted:
                       default: Retain
                       description: "What happens to the volumes when this resource is deleted. Retain: they stay, and a new cluster of the same name continues with them. Delete: they are deleted. Default: Retain."
@@ -2498,6 +2518,9 @@ spec:
             - rule: "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed' || self.spec.clusterDomain == oldSelf.spec.clusterDomain"
               message: "clusterDomain cannot be changed: it is part of the addresses of the members; create a new cluster"
               fieldPath: .spec.clusterDomain
+            - rule: "!has(oldSelf.spec.storage.transactionLog) || has(self.spec.storage.transactionLog)"
+              message: "storage.transactionLog cannot be removed: its volumes have the newest writes; restore a backup into a new cluster"
+              fieldPath: .spec.storage.transactionLog
             - rule: "('minSessionTimeout' in self.spec.config && string(self.spec.config['minSessionTimeout']).matches(r'^-?\\d{1,10}$') ? int(string(self.spec.config['minSessionTimeout'])) : 2 * self.spec.tickTimeMs) <= ('maxSessionTimeout' in self.spec.config && string(self.spec.config['maxSessionTimeout']).matches(r'^-?\\d{1,10}$') ? int(string(self.spec.config['maxSessionTimeout'])) : 20 * self.spec.tickTimeMs)"
               message: config.minSessionTimeout (default 2 * tickTimeMs) must not be above config.maxSessionTimeout (default 20 * tickTimeMs)
               fieldPath: .spec.config

@@ -221,6 +221,13 @@ rules:
   - apiGroups:
       - ""
     resources:
+      - pods
+      - persistentvolumeclaims
+    verbs:
+      - create
+  - apiGroups:
+      - ""
+    resources:
       - persistentvolumes
     verbs:
       - get
@@ -413,6 +420,13 @@ rules:
       - watch
       - patch
       - delete
+  - apiGroups:
+      - ""
+    resources:
+      - pods
+      - persistentvolumeclaims
+    verbs:
+      - create
   - apiGroups:
       - ""
     resources:

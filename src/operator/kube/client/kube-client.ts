@@ -272,12 +272,13 @@ export class KubeClient {
     namespace: string,
     name: string,
     preconditions: DeletePreconditions,
+    propagationPolicy: 'Background' | 'Orphan' = 'Background',
   ): Promise<void> {
     try {
       await this.#write({
         method: HttpMethod.DELETE,
         path: resourcePath(type, namespace, name),
-        body: { apiVersion: 'v1', kind: 'DeleteOptions', propagationPolicy: 'Background', preconditions },
+        body: { apiVersion: 'v1', kind: 'DeleteOptions', propagationPolicy, preconditions },
       });
     } catch (error) {
       if (!isNotFound(error)) throw error;

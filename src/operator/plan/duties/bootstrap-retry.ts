@@ -1,7 +1,7 @@
 import type { BootstrapLatch, CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { counterOf, epochOf } from '../../../common/zxid.ts';
 import type { PersistentVolumeClaim, StatefulSet } from '../../resources/kubernetes.ts';
-import { DATA_CLAIM, PORTS } from '../../resources/names.ts';
+import { DATA_CLAIM, LOG_CLAIM, PORTS } from '../../resources/names.ts';
 import type { MemberReport, Observed, PlannedEvent } from '../model.ts';
 import { deleteByUid, deleteIfUnchanged, type Deletion } from '../shared/deletions.ts';
 import { isTerminating, listNames } from '../shared/objects.ts';
@@ -49,10 +49,13 @@ export function retryBootstrap(state: ClusterState): DutyResult {
       },
     };
   }
+  const logs = observed.claims.filter(
+    (claim) => claim.metadata.name.startsWith(`${LOG_CLAIM}-`) && isVolumeOf(cluster, claim),
+  );
   const steps = [
     // The pods of the StatefulSet go with it; pods that it left behind do not.
     ...deleteIfUnchanged('StatefulSet', set),
-    ...volumes.flatMap((claim) => deleteIfUnchanged('PersistentVolumeClaim', claim)),
+    ...[...logs, ...volumes].flatMap((claim) => deleteIfUnchanged('PersistentVolumeClaim', claim)),
     ...(set === undefined ? pods.flatMap((pod) => deleteByUid('Pod', pod)) : []),
   ];
   const left = [...pods, ...volumes];

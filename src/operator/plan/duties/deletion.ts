@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
-import { CLUSTER_FINALIZER, DATA_CLAIM, isMemberClaim, ORPHAN_FINALIZER } from '../../resources/names.ts';
+import { CLUSTER_FINALIZER, DATA_CLAIM, isMemberClaim, logClaimName, ORPHAN_FINALIZER } from '../../resources/names.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
 import type { PlannedEvent } from '../model.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -80,7 +80,8 @@ function foreignNames({ cluster, observed, foreignObserverSet }: ClusterState): 
   const names = new Set<string>();
   for (const set of [observed.statefulSet, observed.observerSet, foreignObserverSet]) {
     if (set === undefined || isOwnedBy(cluster, set)) continue;
-    for (const podName of podNames(set, activeReplicas(set))) names.add(podName).add(`${DATA_CLAIM}-${podName}`);
+    for (const podName of podNames(set, activeReplicas(set)))
+      names.add(podName).add(`${DATA_CLAIM}-${podName}`).add(logClaimName({ podName }));
   }
   return names;
 }

@@ -5,6 +5,7 @@ import { routeClients } from './client-traffic.ts';
 import { planDeletion } from './deletion.ts';
 import type { Duty } from './duty.ts';
 import { planHibernation } from './hibernation.ts';
+import { provideLogVolumes, replaceSetsForLog } from './log-volumes.ts';
 import { planPause } from './pause.ts';
 import { retryPodCreation } from './pod-creation.ts';
 import { checkPreconditions } from './preconditions.ts';
@@ -42,6 +43,7 @@ export const DUTIES: readonly DutyEntry[] = [
   { run: planRestore, condition: 'Bootstrapped', runs: 'alone' },
   { run: decideBootstrapOnce, condition: 'Bootstrapped', runs: 'alone' },
   { run: retryBootstrap, condition: 'Bootstrapped', runs: 'alone' },
+  { run: replaceSetsForLog, condition: 'Updated', runs: 'alone' },
   { run: planHibernation, runs: 'members' },
   { run: completeBootstrap, condition: 'Bootstrapped', runs: 'together' },
   { run: planRebuild, condition: 'MembersHealthy', runs: 'members' },
@@ -49,6 +51,7 @@ export const DUTIES: readonly DutyEntry[] = [
   { run: planRollout, condition: 'Updated', runs: 'members' },
   { run: planScaling, condition: 'AtDesiredScale', runs: 'members' },
   { run: retryPodCreation, runs: 'together' },
+  { run: provideLogVolumes, runs: 'together' },
   { run: routeClients, runs: 'together', actsFirst: true },
   { run: planStorage, condition: 'StorageHealthy', runs: 'together', actsFirst: true },
 ];

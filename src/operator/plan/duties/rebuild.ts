@@ -41,10 +41,12 @@ export function dataLoss(member: Member, { claimsOnLostNodes, foreignClaims }: O
   const { slot, claim, pod, report } = member;
   // The member serves: whatever keeps the operator from reaching it says nothing about its data.
   if (report !== undefined || member.isPodReady) return undefined;
-  if (claim?.status?.phase === 'Lost') return `the PersistentVolume of ${slot.claimName} is gone`;
-  if (member.losesVolumeWithPod) return `its volume ${slot.claimName} is marked for deletion`;
-  if (claim !== undefined && claimsOnLostNodes.has(slot.claimName)) {
-    return `its volume ${slot.claimName} is on a node that no longer exists`;
+  for (const { metadata, status } of [claim, member.logClaim].filter((one) => one !== undefined)) {
+    const { name, deletionTimestamp } = metadata;
+    if (status?.phase === 'Lost') return `the PersistentVolume of ${name} is gone`;
+    if (member.losesVolumeWithPod && deletionTimestamp !== undefined)
+      return `its volume ${name} is marked for deletion`;
+    if (claimsOnLostNodes.has(name)) return `its volume ${name} is on a node that no longer exists`;
   }
   // Kubernetes creates no second claim for an existing pod.
   const isClaimGone = claim === undefined && foreignClaims?.has(slot.claimName) !== true;
@@ -83,6 +85,8 @@ function rebuild(member: Member, loss: string, { members, membership, observed, 
     // Kubernetes keeps a deleted claim until its pod is gone.
     steps: [
       ...deleteIfUnchanged('PersistentVolumeClaim', member.claim, announce),
+      // Snapshots and log are usable only together. If a crash leaves one of them, the server rejects it, and is rebuilt again.
+      ...deleteIfUnchanged('PersistentVolumeClaim', member.logClaim),
       ...deleteIfUnchanged('Pod', member.pod),
     ],
     report: { reason: 'RebuildingMember', message },

@@ -1,5 +1,5 @@
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
-import { allMemberSlots, type MemberSlot, type SetSizes } from '../../resources/names.ts';
+import { allMemberSlots, logClaimName, type MemberSlot, type SetSizes } from '../../resources/names.ts';
 import type { Observed, Step } from '../model.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -15,9 +15,12 @@ export function deleteRetiredClaims(state: ClusterState, sizes: SetSizes): reado
   if (cluster.spec.storage.whenScaled !== 'Delete' || cluster.spec.hibernated || !membership.isCurrent) return [];
   return allMemberSlots(cluster).flatMap((slot): readonly Step[] => {
     const isFormer = slot.index >= sizes[slot.role] && !isListed(membership, slot);
-    const claim = observed.claims.find(({ metadata }) => metadata.name === slot.claimName);
-    if (!isFormer || claim === undefined || !hasNoPod(observed, slot)) return [];
-    return deleteVolume(claim, `spec.storage.whenScaled is Delete, and ${slot.podName} has left the ensemble`);
+    if (!isFormer || !hasNoPod(observed, slot)) return [];
+    return observed.claims
+      .filter(({ metadata }) => [slot.claimName, logClaimName(slot)].includes(metadata.name))
+      .flatMap((claim) =>
+        deleteVolume(claim, `spec.storage.whenScaled is Delete, and ${slot.podName} has left the ensemble`),
+      );
   });
 }
 

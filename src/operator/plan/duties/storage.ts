@@ -12,10 +12,15 @@ import { terminatingVolumes } from './terminating-claims.ts';
  * what makes a member fail.
  */
 export function planStorage(state: ClusterState): DutyResult {
-  const { cluster, volumes } = state;
+  const { cluster, volumes, members } = state;
+  const { size, transactionLog } = cluster.spec.storage;
+  const logs = members.flatMap(({ logClaim }) => logClaim ?? []);
   return {
-    steps: volumes.flatMap((claim) => expand(claim, cluster.spec.storage.size)),
-    report: nearlyFull(state) ?? terminatingVolumes(state) ?? expanding(volumes),
+    steps: [
+      ...volumes.flatMap((claim) => expand(claim, size)),
+      ...logs.flatMap((claim) => (transactionLog === undefined ? [] : expand(claim, transactionLog.size))),
+    ],
+    report: nearlyFull(state) ?? terminatingVolumes(state) ?? expanding([...volumes, ...logs]),
   };
 }
 
@@ -26,12 +31,13 @@ function expand({ metadata: { name, uid }, spec, status }: PersistentVolumeClaim
   return isLarger(size, requested) ? [{ do: 'expandClaim', name, uid, size }] : [];
 }
 
-function nearlyFull({ members }: ClusterState): Report | undefined {
+function nearlyFull({ cluster, members }: ClusterState): Report | undefined {
   const affected = members.filter(({ isVolumeNearlyFull }) => isVolumeNearlyFull);
   if (affected.length === 0) return undefined;
   const volumes = affected.length === 1 ? 'The volume of' : 'The volumes of';
+  const fields = `spec.storage.size${cluster.spec.storage.transactionLog === undefined ? '' : ' or transactionLog.size'}`;
   const message =
-    `${volumes} ${listPods(affected)} ${affected.length === 1 ? 'is' : 'are'} nearly full. Raise spec.storage.size (the StorageClass must allow expansion), or delete ` +
+    `${volumes} ${listPods(affected)} ${affected.length === 1 ? 'is' : 'are'} nearly full. Raise ${fields} (the StorageClass must allow expansion), or delete ` +
     'znodes that are not needed';
   return { reason: 'VolumesNearlyFull', message };
 }

@@ -47,7 +47,11 @@ function affectedVoters({ members }: ClusterState): Member[] {
 }
 
 function describeLoss(affected: readonly Member[]): string {
-  const names = affected.map(({ slot }) => slot.claimName).join(', ');
+  const names = affected
+    .map(({ slot, logClaim }) =>
+      logClaim?.metadata.deletionTimestamp === undefined ? slot.claimName : logClaim.metadata.name,
+    )
+    .join(', ');
   return affected.length === 1
     ? `Volume claim ${names} was deleted: its data are lost when the pod ends`
     : `Volume claims ${names} were deleted: their data are lost when the pods end`;

@@ -32,11 +32,11 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
   }
   const bootstrap = { id: cluster.metadata.uid ?? '', replicas, startedAt: observed.now };
   if (claims.length === 0) {
-    const observers = observed.claims.filter(({ metadata: { name } }) => isMemberClaim(cluster, name));
-    return observers.length === 0
+    const others = observed.claims.filter(({ metadata: { name } }) => isMemberClaim(cluster, name));
+    return others.length === 0
       ? { latch: { phase: 'Started', origin: 'Fresh', ...bootstrap } }
       : unusable(
-          `Of an earlier cluster of this name, only volumes of observers exist (${listNames(observers)})`,
+          `Of an earlier cluster of this name, only volumes of observers or logs exist (${listNames(others)})`,
           'Restore the volumes of the voters, or delete these to begin with an empty tree',
         );
   }

@@ -6,6 +6,7 @@ import {
   allMemberSlots,
   configMapName,
   KUBECTL_RESTART_ANNOTATION,
+  logClaimName,
   RESTART_ANNOTATION,
   SERVER_CONTAINER,
   TEMPLATE_HASH_ANNOTATION,
@@ -33,7 +34,9 @@ export interface Member {
   readonly isPodReady: boolean;
   readonly report?: MemberReport | undefined;
   readonly claim?: PersistentVolumeClaim | undefined;
-  /** Its claim is terminating, and only this pod still holds it: volume and data are deleted with the pod. */
+  /** The claim of its transaction log, once that has a volume of its own. */
+  readonly logClaim?: PersistentVolumeClaim | undefined;
+  /** A claim of it is terminating, and only this pod still holds it: volume and data are deleted with the pod. */
   readonly losesVolumeWithPod: boolean;
   /** Little space is left on its volume. */
   readonly isVolumeNearlyFull: boolean;
@@ -141,6 +144,10 @@ function observedMember(
   const pod = observed.pods.find(({ metadata }) => metadata.name === slot.podName);
   const report = observed.reports.get(slot.podName);
   const claim = observed.claims.find(({ metadata }) => metadata.name === slot.claimName);
+  const logClaim = observed.claims.find(
+    ({ metadata, status }) =>
+      metadata.name === logClaimName(slot) && (status?.capacity !== undefined || status?.phase === 'Lost'),
+  );
   const creationError = observed.podCreationErrors?.get(slot.podName);
   return {
     slot,
@@ -148,7 +155,8 @@ function observedMember(
     hasLivePod: pod !== undefined && pod.metadata.deletionTimestamp === undefined,
     isPodReady: pod !== undefined && isPodReady(pod),
     claim,
-    losesVolumeWithPod: holdsTerminatingClaim(pod, claim),
+    logClaim,
+    losesVolumeWithPod: holdsTerminatingClaim(pod, claim) || holdsTerminatingClaim(pod, logClaim),
     diagnosis: diagnosePod(pod, { container: SERVER_CONTAINER, creationError, now: observed.now }),
     report: report !== undefined && isFrom(report, slot, pod) ? report : undefined,
     isVolumeNearlyFull: isNearlyFull(report, wasNearlyFull),

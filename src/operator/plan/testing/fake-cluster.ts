@@ -245,7 +245,7 @@ export class FakeCluster extends FaultyCluster {
         return;
       case 'create':
         assert.ok(!this.objects.has(`${step.kind}/${step.object.metadata.name}`), 'an existing object is not created');
-        this.kubernetes.apply(step.object);
+        this.kubernetes.create(step.object);
         return;
       case 'delete':
         this.#deleteObject(step);

@@ -11,7 +11,13 @@ import type {
   Secret,
   StatefulSet,
 } from '../../resources/kubernetes.ts';
-import { DATA_CLAIM, KUBECTL_RESTART_ANNOTATION, POD_CREATION_RETRY_ANNOTATION } from '../../resources/names.ts';
+import {
+  DATA_CLAIM,
+  LOG_CLAIM,
+  KUBECTL_RESTART_ANNOTATION,
+  POD_CREATION_RETRY_ANNOTATION,
+} from '../../resources/names.ts';
+import { statefulClaims } from '../../resources/stateful-pod.ts';
 import type { Step } from '../model.ts';
 import { assertNoImmutableChange } from './api-validation.ts';
 import { startContainers, type FakeContainers } from './fake-containers.ts';
@@ -149,7 +155,7 @@ export class FakeKubernetes {
     this.objects.set(`StatefulSet/${set.metadata.name}`, applied);
   }
 
-  delete({ kind, name, uid, resourceVersion }: Deletion): void {
+  delete({ kind, name, uid, resourceVersion, keepsDependents = false }: Deletion): void {
     switch (kind) {
       case 'Pod':
         this.#assertUnchanged(this.pods.get(name), name, uid, resourceVersion);
@@ -164,6 +170,7 @@ export class FakeKubernetes {
       }
       case 'StatefulSet':
         this.objects.delete(`StatefulSet/${name}`);
+        if (keepsDependents) return;
         for (const pod of this.pods.keys()) if (statefulSetOf(pod) === name) this.removePod(pod);
         return;
       default:
@@ -232,6 +239,15 @@ export class FakeKubernetes {
     for (const set of this.statefulSets) this.#reconcileStatefulSet(set, onScaleDown);
   }
 
+  /** The operator creates an object. Pods and claims are those of a StatefulSet. */
+  create(object: KubeObject): void {
+    const { name } = object.metadata;
+    const set = this.statefulSets.find(({ metadata }) => statefulSetOf(name).endsWith(metadata.name));
+    if (set !== undefined && object.kind === 'Pod') this.#createPod(set, name, `${DATA_CLAIM}-${name}`);
+    else if (set !== undefined && object.kind === 'PersistentVolumeClaim') this.#createClaim(set, name);
+    else this.apply(object);
+  }
+
   /** The kubelets report the status of the pods. */
   updatePodStatuses(serving: readonly string[]): void {
     for (const pod of this.pods.values()) {
@@ -281,6 +297,11 @@ export class FakeKubernetes {
     }
     for (let ordinal = start; ordinal < start + set.spec.replicas; ordinal++) {
       const podName = `${name}-${ordinal}`;
+      const logClaim = statefulClaims(set, podName)[1]?.metadata.name;
+      const mounted = this.pods.get(podName)?.spec?.volumes?.map((volume) => volume.name);
+      if (logClaim !== undefined && !this.claims.has(logClaim)) this.#createClaim(set, logClaim);
+      // The controller fails to add a volume to a pod, and skips the higher ordinals.
+      if (logClaim !== undefined && mounted?.includes(LOG_CLAIM) === false) return;
       if (this.pods.has(podName) || this.nodesDown.has(ordinal)) continue;
       const claimName = `${DATA_CLAIM}-${podName}`;
       if (!this.claims.has(claimName)) this.#createClaim(set, claimName);
@@ -298,7 +319,7 @@ export class FakeKubernetes {
 
   /** A claim of a StorageClass named `missing...` never gets a volume. */
   #createClaim(set: StatefulSet, name: string): void {
-    const [template] = set.spec.volumeClaimTemplates;
+    const template = set.spec.volumeClaimTemplates.find(({ metadata }) => name.startsWith(metadata.name));
     assert.ok(template);
     const { storageClassName, resources } = template.spec;
     const { storage } = resources.requests;
@@ -343,7 +364,12 @@ export class FakeKubernetes {
         labels: template.metadata.labels ?? {},
         ...(template.metadata.annotations === undefined ? {} : { annotations: template.metadata.annotations }),
       },
-      spec: { volumes: template.spec.volumes },
+      spec: {
+        volumes: [
+          ...template.spec.volumes,
+          ...set.spec.volumeClaimTemplates.map(({ metadata }) => ({ name: metadata.name })),
+        ],
+      },
       claimName,
       process,
       startedAt: this.now,

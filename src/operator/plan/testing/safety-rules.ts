@@ -3,7 +3,7 @@ import { CLUSTER_REASONS, type ClusterReason } from '../../../api/cluster-reason
 import type { CoordinationCluster, CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import type { StatefulSet } from '../../resources/kubernetes.ts';
-import { DATA_CLAIM, isFenced } from '../../resources/names.ts';
+import { DATA_CLAIM, LOG_CLAIM, isFenced } from '../../resources/names.ts';
 import { isLarger } from '../shared/quantity.ts';
 import { majorityOf } from '../state/members.ts';
 import { serverId, type FakePod } from './fake-kubernetes.ts';
@@ -109,6 +109,7 @@ export function checkVolumeDeletion(
   const { metadata, spec, status } = resource;
   // No client has written to it yet.
   if (status?.bootstrap?.phase !== 'Completed') return;
+  if (claimName.startsWith(LOG_CLAIM) && kubernetes.claims.get(claimName)?.status === undefined) return;
   if (metadata.deletionTimestamp !== undefined) {
     assert.equal(spec.storage.whenDeleted, 'Delete', `${claimName} is retained`);
     return;

@@ -6,6 +6,9 @@ import { COUNTER_MAX, EPOCH_MAX, makeZxid, type Zxid } from '../../../common/zxi
  */
 export const MEMBER_FILE = '.member';
 
+/** An empty file in dataDir which records that the log was moved to dataLogDir. */
+export const SEPARATE_LOG_FILE = '.separate-log';
+
 /**
  * An empty file in the data directory: this server may vote although it has no data, to bootstrap an ensemble. Apache ZooKeeper has the
  * same file, for `db.autocreate=false` (ZOOKEEPER-261).

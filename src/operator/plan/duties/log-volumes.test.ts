@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
+
+const transactionLog = { size: '1Gi' };
+const logClaims = ({ claims }: FakeCluster): string[] =>
+  [...claims.keys()].filter((name) => name.startsWith('txnlog-'));
+
+test('log volumes are added with one restart of each member, wherever the operator crashes', () => {
+  for (let writes = 1; writes <= 14; writes++) {
+    const cluster = readyCluster();
+    cluster.edit({ replicas: 5, observers: { replicas: 1 } });
+    cluster.run();
+    cluster.editStorage({ transactionLog });
+    for (let second = 0; second < 25; second++) {
+      cluster.reconcile(writes);
+      cluster.runUnderWrites(1);
+    }
+    assert.deepEqual([cluster.status.phase, cluster.restarted.length, logClaims(cluster).length], ['Ready', 6, 6]);
+  }
+});
+
+test('a claim of a wrong StorageClass is replaced when the manifest is corrected, and the data stay', () => {
+  const cluster = readyCluster();
+  const data = [...cluster.claims.values()];
+  cluster.editStorage({ transactionLog: { ...transactionLog, storageClassName: 'missing' } });
+  cluster.run();
+  cluster.editStorage({ transactionLog });
+  cluster.run();
+  assert.deepEqual(
+    logClaims(cluster).map((name) => cluster.claims.get(name)?.status?.capacity?.storage),
+    ['1Gi', '1Gi', '1Gi'],
+  );
+  for (const claim of data) assert.deepEqual(cluster.claims.get(claim.metadata.name), claim);
+});
+
+test('log volumes grow without a restart, and are deleted like the other volumes', () => {
+  const cluster = readyCluster({
+    replicas: 5,
+    storage: { transactionLog, whenScaled: 'Delete', whenDeleted: 'Delete' },
+  });
+  cluster.editStorage({ transactionLog: { size: '2Gi' } });
+  cluster.run(5);
+  assert.equal(cluster.claims.get('txnlog-test-0')?.spec.resources?.requests?.storage, '2Gi');
+  assert.deepEqual(cluster.restarted, []);
+  cluster.edit({ replicas: 3 });
+  cluster.run();
+  assert.equal(logClaims(cluster).length, 3);
+  cluster.delete();
+  cluster.run(5);
+  assert.equal(cluster.claims.size, 0);
+});
+
+test('no new ensemble is formed on the logs of an earlier one', () => {
+  const cluster = readyCluster({ replicas: 1, storage: { transactionLog } });
+  cluster.delete();
+  cluster.run(5);
+  cluster.claims.delete('data-test-0');
+  cluster.create({ replicas: 1, storage: { transactionLog } });
+  cluster.run(5);
+  assert.equal(cluster.condition('Ready').reason, 'ExistingVolumesUnusable');
+});

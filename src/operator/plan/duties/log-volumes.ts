@@ -1,0 +1,85 @@
+import { fingerprint } from '../../resources/fingerprint.ts';
+import type { Pod, StatefulSet } from '../../resources/kubernetes.ts';
+import { LOG_CLAIM, LOG_SETTINGS_LABEL, logClaimName } from '../../resources/names.ts';
+import { statefulClaims, statefulPod } from '../../resources/stateful-pod.ts';
+import type { Observed, Step } from '../model.ts';
+import { deleteIfUnchanged } from '../shared/deletions.ts';
+import { isTerminating, listNames } from '../shared/objects.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { podNames } from '../state/stateful-sets.ts';
+import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+
+/**
+ * Claim templates are immutable. When `spec.storage.transactionLog` is added or changed, the StatefulSets are therefore deleted without
+ * their pods; a later reconcile creates them again. The rollout then restarts the members, and each moves its own log.
+ */
+export function replaceSetsForLog({ cluster, observed }: ClusterState): DutyResult {
+  const wanted = cluster.spec.storage.transactionLog;
+  if (wanted === undefined) return NOTHING_TO_DO;
+  const outdated = setsOf(observed).filter((set) => logSettings(set) !== fingerprint(wanted));
+  if (outdated.length === 0) return NOTHING_TO_DO;
+  const foreign = [...(observed.foreignClaims ?? [])].filter((name) => name.startsWith(`${LOG_CLAIM}-`));
+  if (foreign.length > 0) {
+    const message = `The claims ${foreign.join(', ')} have the names of the log volumes, and do not belong to this cluster. Delete them if nothing needs them`;
+    return { report: { reason: 'NameConflict', message } };
+  }
+  const message = `Replacing StatefulSet ${listNames(outdated)} for spec.storage.transactionLog. The pods keep running`;
+  const steps = outdated
+    .flatMap((set) => deleteIfUnchanged('StatefulSet', set))
+    .map((step) => ({ ...step, keepsDependents: true }));
+  return { report: { reason: 'Updating', message }, steps };
+}
+
+/** Provides the claims and pods that the StatefulSet controller cannot provide after such a replacement. */
+export function provideLogVolumes({ observed }: ClusterState): DutyResult {
+  const sets = setsOf(observed).filter((set) => logSettings(set) !== undefined && !isTerminating(set));
+  return { steps: sets.flatMap((set) => deleteUnboundClaims(set, observed).concat(createMissing(set, observed))) };
+}
+
+/** A claim with a wrong class or size never gets a volume, so it has no data. It makes room for the corrected one. */
+function deleteUnboundClaims(set: StatefulSet, { claims }: Observed): readonly Step[] {
+  const names = podNames(set).map((podName) => logClaimName({ podName }));
+  return claims.flatMap((claim) => {
+    const { metadata, spec, status } = claim;
+    if (!names.includes(metadata.name) || spec.volumeName !== undefined || status?.capacity !== undefined) return [];
+    const isCurrent = metadata.labels?.[LOG_SETTINGS_LABEL] === logSettings(set);
+    return isCurrent ? [] : deleteIfUnchanged('PersistentVolumeClaim', claim);
+  });
+}
+
+/**
+ * The controller tries to add the volume to a running pod, fails, and skips the higher ordinals (`slowStartBatch` in
+ * stateful_set_control.go). Until the last such pod is gone, a member that restarts would therefore not come back.
+ */
+function createMissing(set: StatefulSet, { pods, claims }: Observed): readonly Step[] {
+  const slots = podNames(set).map((name) => ({ name, pod: pods.find(({ metadata }) => metadata.name === name) }));
+  if (!slots.some(({ pod }) => lacksLogVolume(pod))) return [];
+  return slots.flatMap(({ name, pod }): readonly Step[] => {
+    if (lacksLogVolume(pod)) return [];
+    const wanted = statefulClaims(set, name);
+    const existing = wanted.map((one) => claims.find(({ metadata }) => metadata.name === one.metadata.name));
+    if (existing.some((claim) => claim !== undefined && isTerminating(claim))) return [];
+    const steps = wanted
+      .filter((_, index) => existing[index] === undefined)
+      .map((object): Step => ({ do: 'create', kind: 'PersistentVolumeClaim', object }));
+    if (pod === undefined) steps.push({ do: 'create', kind: 'Pod', object: statefulPod(set, name) });
+    return pod?.status?.phase === 'Failed' || pod?.status?.phase === 'Succeeded'
+      ? deleteIfUnchanged('Pod', pod)
+      : steps;
+  });
+}
+
+function lacksLogVolume(pod: Pod | undefined): boolean {
+  return pod !== undefined && pod.spec?.volumes?.some(({ name }) => name === LOG_CLAIM) !== true;
+}
+
+function setsOf({ statefulSet, observerSet }: Observed): StatefulSet[] {
+  return [statefulSet, observerSet].filter((set) => set !== undefined);
+}
+
+/** The hash of `spec.storage.transactionLog` that a StatefulSet was created for; undefined if it has no log volumes. */
+function logSettings({ spec }: StatefulSet): string | undefined {
+  return spec.volumeClaimTemplates.find(({ metadata }) => metadata.name === LOG_CLAIM)?.metadata.labels?.[
+    LOG_SETTINGS_LABEL
+  ];
+}
