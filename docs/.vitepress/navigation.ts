@@ -27,7 +27,9 @@ export const sidebar: DefaultTheme.Sidebar = [
   group(
     'Operate',
     'guide/install',
+    'guide/restrict',
     'guide/configure',
+    'guide/pods',
     'guide/scale',
     'guide/upgrade',
     'guide/backup',

@@ -254,6 +254,7 @@ describe('observers', () => {
   test('leave after an update, since members with an old super user password would reject the reconfiguration', () => {
     const cluster = readyCluster({ replicas: 3, observers: { replicas: 1 } });
     cluster.deleteSecret();
+    cluster.operatorKey = 'another key';
     cluster.edit({ observers: { replicas: 0 } });
     for (let second = 0; second < 60; second++) {
       const isReconfigured = cluster.plan().steps.some((step) => step.do === 'reconfigure');
