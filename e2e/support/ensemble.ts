@@ -91,6 +91,15 @@ export class Ensemble {
     return replacement;
   }
 
+  /** Overrides settings of one stopped member. Returns the member, not yet started. */
+  configure(id: number, settings: Settings): Member {
+    const { spec, isRunning } = this.member(id);
+    if (isRunning) throw new Error(`member ${id} is still running; stop it first`);
+    const replacement = new Member({ ...spec, settings: { ...spec.settings, ...settings } });
+    this.#members[id - 1] = replacement;
+    return replacement;
+  }
+
   /** Prepares and starts an ensemble, and waits until every member serves clients. */
   static async start(options: EnsembleOptions): Promise<Ensemble> {
     const ensemble = await Ensemble.prepare(options);

@@ -41,6 +41,11 @@ export const ERROR_CODES = {
       'A write exceeds a limit of a quota. It is rejected if the limit is a hard one and `enforceQuota` is `true`. There is one log line every 10 seconds at most.',
     remedy: 'Delete znodes below the path of the quota, or raise the limit with the command `setquota` of `zkCli.sh`.',
   },
+  ZK_PEER_NOT_AUTHENTICATED: {
+    meaning: 'TLS or the SASL login between two members failed. The connection is closed, and the members try again.',
+    remedy:
+      'Correct the certificate, trust store or JAAS file that the message names. The log of the other member can say more.',
+  },
   ZK_PROTOCOL_VIOLATION: {
     meaning: 'A peer violated the ZAB protocol, for example by skipping a proposal. The connection is closed.',
     remedy:

@@ -1,3 +1,6 @@
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { Ensemble } from '../../e2e/support/ensemble.ts';
 import { waitFor } from '../../e2e/support/wait-for.ts';
 import { parseCoordinationBackupSchedule } from '../api/coordination-backup-schedule.ts';
@@ -6,6 +9,7 @@ import type { KubeObject } from '../api/objects.ts';
 import { ZooKeeper } from '../client/zookeeper.ts';
 import { addGauges } from '../operator/controllers/gauges.ts';
 import { Metrics } from '../operator/kube/metrics.ts';
+import { createAuthority } from '../operator/pki/issue.ts';
 
 /** What `/metrics` answers, in the text format of Prometheus. */
 export interface ExportedMetrics {
@@ -16,12 +20,26 @@ export interface ExportedMetrics {
 
 /** Starts an ensemble and the metrics of an operator, and reads them once every metric has a value. */
 export async function readExportedMetrics(): Promise<ExportedMetrics> {
-  const ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 3, settings: { enforceQuota: true } });
+  const directory = await mkdtemp(join(tmpdir(), 'zabkeeper-metrics-'));
+  const settings = { enforceQuota: true, ...(await tlsSettings(join(directory, 'store.pem'))) };
+  const ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 3, settings });
   try {
     return { leader: await readLeader(ensemble), operator: await readOperator() };
   } finally {
     await ensemble.stop();
+    await rm(directory, { recursive: true });
   }
+}
+
+/** The metrics of certificates exist only if one is loaded. No connection uses it. */
+async function tlsSettings(file: string) {
+  const { key, certificate } = await createAuthority({
+    commonName: 'metrics',
+    notBefore: new Date(NOON),
+    notAfter: new Date(),
+  });
+  await writeFile(file, `${key}\n${certificate}`);
+  return { portUnification: true, 'ssl.quorum.keyStore.location': file, 'ssl.quorum.trustStore.location': file };
 }
 
 async function readLeader(ensemble: Ensemble): Promise<string> {

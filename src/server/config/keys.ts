@@ -91,10 +91,8 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'observerMaster.sizeLimit',
     'request.timeout',
   ],
-  [NO_TLS_IN_USE]: ['portUnification', 'fips-mode'],
+  [NO_TLS_IN_USE]: ['fips-mode'],
   [NO_SASL_IN_USE]: [
-    'quorum.auth.learner.saslLoginContext',
-    'quorum.auth.server.saslLoginContext',
     'quorum.auth.kerberos.servicePrincipal',
     'jaasLoginRenew',
     'kerberos.removeHostFromPrincipal',
@@ -131,8 +129,6 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
   ],
 };
 
-const NO_TLS = 'this server does not implement TLS yet. Remove the key, and protect the traffic by other means';
-const NO_SASL = 'this server does not implement SASL yet. Remove the key, and protect access by other means';
 const NO_AUTH_PLUGIN =
   'this server has no authentication plugins. Remove the key, and use the schemes world, digest, ip, sasl and x509 in ACLs';
 
@@ -141,8 +137,7 @@ const NO_AUTH_PLUGIN =
  * ignored, because ZooKeeper starts without the protection too.
  */
 const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
-  [NO_TLS]: ['sslQuorum', 'metricsProvider.httpsPort'],
-  [NO_SASL]: ['quorum.auth.enableSasl', 'quorum.auth.learnerRequireSasl', 'quorum.auth.serverRequireSasl'],
+  'this server exports metrics only in plaintext. Remove the key, and restrict access to the port': ['metricsProvider.httpsPort'],
   'ZooKeeper ignores this key and serves every client. Write sessionRequireClientSASLAuth=true, or remove the key': [
     'requireClientAuthScheme',
   ],
@@ -182,7 +177,6 @@ export const KEY_FAMILIES: readonly (readonly [string, KeyRule])[] = [
       harmlessValues: ['digest', 'ip', 'ensemble', 'sasl', 'x509'].map(authProviderClass),
     },
   ],
-  ['quorum.auth.', { effect: 'unsupported', reason: NO_SASL, harmlessValues: ['false'] }],
 ];
 
 const RULES = new Map<string, KeyRule>([

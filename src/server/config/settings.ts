@@ -28,6 +28,11 @@ const STRICT_KEYS: ReadonlySet<UsedKey> = new Set<UsedKey>([
   'quorumListenOnAllIPs',
   'multiAddress.enabled',
   'electionAlg',
+  'sslQuorum',
+  'portUnification',
+  'quorum.auth.enableSasl',
+  'quorum.auth.learnerRequireSasl',
+  'quorum.auth.serverRequireSasl',
 ]);
 
 /**

@@ -1,5 +1,6 @@
 import { ACCESS_KEYS, ADMIN_ACCESS_KEYS } from './access-keys.ts';
 import { boolean, integer, port, text, type KeyInfo } from './key-info.ts';
+import { PEER_SECURITY_KEYS } from './peer-security-keys.ts';
 import { THROTTLE_KEYS } from './throttle-keys.ts';
 import { TLS_KEYS } from './tls-keys.ts';
 
@@ -155,6 +156,7 @@ export const USED_KEYS = {
   ),
   ...THROTTLE_KEYS,
   ...TLS_KEYS,
+  ...PEER_SECURITY_KEYS,
 
   // Access.
   skipACL: boolean(false, 'Ignore all access control lists.'),

@@ -3,6 +3,7 @@ import { readEnsembleSettings } from './ensemble-settings.ts';
 import type { Ensemble } from './ensemble.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
 import { readLogins, readSessionPasswords, type LoginConfig, type SessionPasswordConfig } from './login-settings.ts';
+import { readPeerSecurity, type PeerSecurityConfig } from './peer-security-settings.ts';
 import { readAdminTls, readClientPorts, type AdminTls, type ClientPortsConfig } from './port-settings.ts';
 import { parseProperties, withoutDuplicates } from './properties.ts';
 import type { MembershipRules } from './reconfiguration.ts';
@@ -47,6 +48,7 @@ export interface ZooConfig {
   readonly observerMasterPort: number | undefined;
   /** The time limit for connecting to a peer (cnxTimeout). */
   readonly peerConnectTimeoutMs: number;
+  readonly peerSecurity: PeerSecurityConfig;
   /** How many transactions to log before the next snapshot (snapCount). */
   readonly snapshotEveryTransactions: number;
   /** The same limit in bytes of the log (snapSizeLimitInKb); Infinity for none. */
@@ -213,6 +215,7 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     listenOnAllAddresses: settings.boolean('quorumListenOnAllIPs'),
     observerMasterPort: observerMasterPort > 0 ? observerMasterPort : undefined,
     peerConnectTimeoutMs: settings.integer('cnxTimeout'),
+    peerSecurity: readPeerSecurity(settings),
     snapshotEveryTransactions: settings.integer('snapCount'),
     snapshotEveryBytes: snapSizeLimitKib > 0 ? snapSizeLimitKib * KIB : Infinity,
     snapshotCompression: snapshotCompression(settings),

@@ -43,11 +43,30 @@ export class PeerDirectory {
     return entry && electionAddresses(entry);
   }
 
+  /** The hosts of all servers that this one knows. */
+  get hosts(): string[] {
+    return hostsIn([...this.#members, ...this.#configured.servers]);
+  }
+
+  /** The hosts of a member; empty for a server that joins or was removed. */
+  hostsOf(server: ServerId): string[] {
+    return hostsIn(this.#members.filter(({ id }) => id === server));
+  }
+
+  get #members(): ServerEntry[] {
+    const isPending = this.#next !== undefined && this.#next.version > this.#current.version;
+    return [...this.#current.servers, ...(isPending ? (this.#next?.servers ?? []) : [])];
+  }
+
   /** A server that joins or that was removed is missing in the current ensemble. */
   #find(server: ServerId): ServerEntry | undefined {
     const entries = [...this.#current.servers, ...(this.#next?.servers ?? []), ...this.#configured.servers];
     return entries.find(({ id }) => id === server);
   }
+}
+
+function hostsIn(servers: readonly ServerEntry[]): string[] {
+  return [...new Set(servers.flatMap(({ addresses }) => addresses.map(({ host }) => host)))];
 }
 
 export function electionAddresses({ addresses }: ServerEntry): HostPort[] {

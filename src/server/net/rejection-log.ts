@@ -9,7 +9,7 @@ const LINES_MAX = 20;
 
 /** A connection or request that this server rejected. */
 export interface Rejection {
-  /** `client`, `learner`, `election peer` or `admin`. */
+  /** What was rejected, such as `client` or `learner`. */
   readonly of: string;
   readonly address: string;
   /** A stable code for log queries. */

@@ -38,6 +38,7 @@ import { electionAddresses, PeerDirectory } from './peer-directory.ts';
 import { ElectionTransport } from './peer-ports/election-transport.ts';
 import { LeaderLink } from './peer-ports/leader-link.ts';
 import { LearnerListener } from './peer-ports/learner-listener.ts';
+import { PeerSecurity } from './peer-ports/peer-security.ts';
 import { RejectionLog } from './rejection-log.ts';
 import type { ServerView, StatsKind } from './server-view.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
@@ -116,6 +117,11 @@ export class ZooServer {
     this.#rejections = new RejectionLog(logger);
     this.#tls = new ServerTls(logger, this.#rejections);
     this.#peers = new PeerDirectory(config.ensemble);
+    const peerPorts = {
+      serverId: own.id,
+      security: new PeerSecurity(config.peerSecurity, this.#tls, this.#peers),
+      connectTimeoutMs: config.peerConnectTimeoutMs,
+    };
     this.#member = createMember(memberConfig(config, own, logger), random, this.#stateMeter, options.auditLog);
     this.#storage = this.#openStorage();
     this.#clients = new ClientListener(
@@ -145,6 +151,7 @@ export class ZooServer {
         progress: (connection) => this.#driver.push({ type: 'learnerProgress', connection }),
         closed: (connection) => this.#driver.push({ type: 'learnerClosed', connection }),
       },
+      peerPorts,
       logger,
       this.#rejections,
     );
@@ -155,17 +162,16 @@ export class ZooServer {
         snapshot: (bytes, end) => this.#driver.push({ type: 'leaderSnapshot', bytes, end }),
         closed: (reason) => this.#driver.push({ type: 'leaderClosed', reason }),
       },
-      config.peerConnectTimeoutMs,
+      peerPorts,
     );
     this.#election = new ElectionTransport(
       {
-        serverId: own.id,
+        ...peerPorts,
         ownAddresses: () => {
           const { entry } = this.#listenAddresses.own;
           return entry === undefined ? [] : electionAddresses(entry);
         },
         addressesOf: (server) => this.#peers.electionAddressesOf(server),
-        connectTimeoutMs: config.peerConnectTimeoutMs,
         vote: (from, notification) => this.#driver.push({ type: 'vote', from, notification }),
       },
       logger,

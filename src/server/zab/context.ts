@@ -3,6 +3,7 @@ import type { ServerId } from '../../common/types.ts';
 import { PeerState, type Notification, type QuorumPacket } from '../protocol/quorum/messages.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 import { History } from './history.ts';
+import { throwViolation } from './protocol-violation.ts';
 import { parseReconfigEntry } from './reconfig-entry.ts';
 import { isVoter, votersOf } from './membership.ts';
 import { NO_PROPOSAL, type Vote } from './vote.ts';
@@ -15,6 +16,7 @@ import type {
   Ticket,
   ZabConfig,
   ZabOutput,
+  ZabRole,
 } from './types.ts';
 
 /** The next role of a peer. A role requests it during a step; the peer changes roles at the end of that step. */
@@ -90,6 +92,10 @@ export class PeerContext {
   unresponsiveLeader: ServerId | undefined;
   /** True from `truncateAndReload` to `reloaded`. The contents of the log are unknown meanwhile. */
   isReloading = false;
+  /** Since when this server has been without a quorum; Infinity while it serves. */
+  notServingSinceMs = Number.POSITIVE_INFINITY;
+  /** When this server, as a serving leader, last stepped down for a voter with a newer accepted epoch. */
+  epochStepDownAtMs = Number.NEGATIVE_INFINITY;
   nowMs = 0;
   roleChange: RoleChange | undefined;
   #outputs: ZabOutput[] = [];
@@ -215,6 +221,7 @@ export class PeerContext {
 
   /** @throws CodedError ZK_PROTOCOL_VIOLATION if the entry does not continue the log. */
   append(entry: LogEntry): void {
+    this.checkZxid(entry.zxid);
     this.history.append(entry);
     const text = parseReconfigEntry(entry);
     const membership = text === undefined ? undefined : this.readMembership(text);
@@ -224,6 +231,12 @@ export class PeerContext {
     // now.
     if (previous !== undefined && previous.version < membership.version) this.activate(previous);
     this.#setNextMembership(membership);
+  }
+
+  /** @throws CodedError ZK_PROTOCOL_VIOLATION for data of a later epoch, which would be the accepted one after a restart. */
+  checkZxid(zxid: Zxid): void {
+    if (epochOf(zxid) > this.acceptedEpoch)
+      throwViolation(`zxid ${formatZxid(zxid)} is after epoch ${this.acceptedEpoch}`);
   }
 
   /** Puts a committed configuration in force. Ignores versions that are not newer than the current one. */
@@ -253,6 +266,12 @@ export class PeerContext {
 
   emit(output: ZabOutput): void {
     this.#outputs.push(output);
+  }
+
+  reportRole(role: ZabRole): void {
+    const isServing = role.state !== 'looking' && role.serving;
+    this.notServingSinceMs = isServing ? Number.POSITIVE_INFINITY : Math.min(this.notServingSinceMs, this.nowMs);
+    this.emit({ type: 'role', role });
   }
 
   persist(operations: readonly PersistOperation[]): Ticket {

@@ -1,8 +1,9 @@
 import type { ServerId } from '../../common/types.ts';
-import { formatZxid } from '../../common/zxid.ts';
+import { epochOf, formatZxid } from '../../common/zxid.ts';
 import { PeerState, type Notification } from '../protocol/quorum/messages.ts';
 import type { Membership } from './types.ts';
 import type { PeerContext, Role } from './context.ts';
+import { isPlausibleEpoch } from './epoch-bounds.ts';
 import { QuorumSet } from './quorum-tracker.ts';
 import { isBetterVote, isSameVote, NON_VOTING_ZXID, NO_PROPOSAL, toVote, type Vote } from './vote.ts';
 
@@ -50,6 +51,8 @@ export class Election implements Role {
   readonly #roundVotes = new Map<ServerId, Vote>();
   /** The last vote of each server that already follows or leads, in any round. */
   readonly #establishedVotes = new Map<ServerId, Vote>();
+  /** The servers whose ignored votes are already logged. */
+  readonly #implausibleVoters = new Set<ServerId>();
   readonly #joinAtMs: number;
   #proposal: Vote;
   /** When the proposal is elected if no better vote arrives; Infinity while it has no quorum. */
@@ -120,6 +123,7 @@ export class Election implements Role {
   #receiveLookingVote(from: ServerId, vote: Vote): void {
     const { round } = this.#context;
     if (!this.#canVote || vote.zxid === NON_VOTING_ZXID) return;
+    if (!this.#isPlausible(from, vote)) return;
     if (vote.electionEpoch < round) {
       this.#context.sendVote(from, this.#proposal);
       return;
@@ -136,6 +140,17 @@ export class Election implements Role {
     }
     this.#roundVotes.set(from, vote);
     this.#checkQuorum();
+  }
+
+  #isPlausible(from: ServerId, { peerEpoch, zxid }: Vote): boolean {
+    const epoch = Math.max(peerEpoch, epochOf(zxid));
+    if (isPlausibleEpoch(this.#context, epoch)) return true;
+    if (!this.#implausibleVoters.has(from)) {
+      const fields = { server: from, epoch, acceptedEpoch: this.#context.acceptedEpoch };
+      this.#context.log('warn', 'ignoring votes with an epoch far ahead; is their data from another ensemble?', fields);
+    }
+    this.#implausibleVoters.add(from);
+    return false;
   }
 
   #isBetter(candidate: Vote, current: Vote): boolean {

@@ -4,6 +4,7 @@ import { epochOf, formatZxid } from '../../common/zxid.ts';
 import { PeerState, type Notification, type QuorumPacket } from '../protocol/quorum/messages.ts';
 import { PeerContext, type LearnerMaster } from './context.ts';
 import { Election } from './election.ts';
+import { isPlausibleEpoch } from './epoch-bounds.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
 import { MasterRotation } from './learner/master-rotation.ts';
@@ -205,8 +206,11 @@ class Peer implements ZabPeer {
   #receiveEarly(input: LeaderInput): void {
     const { connection } = input;
     if (input.type === 'learnerClosed') this.#earlyConnections.delete(connection);
-    else if (input.type === 'learnerPacket') this.#earlyConnections.get(connection)?.packets.push(input.packet);
-    else if (input.type === 'learnerConnected') {
+    else if (input.type === 'learnerPacket') {
+      const count = this.#earlyConnections.get(connection)?.packets.push(input.packet) ?? 0;
+      // A learner waits for the answer to its first packet.
+      if (count > 1) this.#rejectLearner(connection);
+    } else if (input.type === 'learnerConnected') {
       if (this.#role instanceof Election) {
         this.#earlyConnections.set(connection, { sinceMs: this.#context.nowMs, packets: [] });
       } else this.#rejectLearner(connection);
@@ -278,7 +282,7 @@ class Peer implements ZabPeer {
       context.startElection('another server has a newer configuration');
       return true;
     }
-    if (context.notePeerConfig(nextConfig)) {
+    if (this.#isPlausibleConfig(nextConfig) && context.notePeerConfig(nextConfig)) {
       context.startElection('another server has logged a newer configuration');
       return true;
     }
@@ -291,8 +295,15 @@ class Peer implements ZabPeer {
     if (config === '' || config === context.membership.text) return false;
     const membership = context.readMembership(config);
     if (membership === undefined || membership.version <= context.membership.version) return false;
+    if (!isPlausibleEpoch(context, epochOf(membership.version))) return false;
     context.activate(membership);
     return true;
+  }
+
+  /** The version of a configuration is a zxid. No reconfiguration could replace one from a far later epoch. */
+  #isPlausibleConfig(config: string): boolean {
+    const membership = config === '' ? undefined : this.#context.readMembership(config);
+    return membership !== undefined && isPlausibleEpoch(this.#context, epochOf(membership.version));
   }
 
   /** Answers the vote of a server in an election with this server's state and vote. */
@@ -310,7 +321,7 @@ class Peer implements ZabPeer {
       reason,
       lastLoggedZxid: formatZxid(context.history.lastLoggedZxid),
     });
-    context.emit({ type: 'role', role: { state: 'looking' } });
+    context.reportRole({ state: 'looking' });
     // A vote covers the whole log, committed or not, so the state must contain all of it before this server can lead.
     context.deliver(context.history.lastLoggedZxid, false);
     const election = new Election(context, hasSyncFailed ? context.nowMs + REJOIN_DELAY_MS : context.nowMs);

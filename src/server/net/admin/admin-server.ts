@@ -160,6 +160,7 @@ function statusOf(view: ServerView, { fullest }: DiskSpace): Record<string, unkn
 function ensembleOf(view: ServerView): Record<string, unknown> {
   const { config, own } = view;
   const { servers, version } = config.ensemble;
+  const { sslQuorum, portUnification } = config.peerSecurity;
   const { voting, learners } = view.ensemble();
   const synced = learners && { synced: [own.id, ...learners.map(({ id }) => id)].toSorted((a, b) => a - b), learners };
   return {
@@ -168,6 +169,7 @@ function ensembleOf(view: ServerView): Record<string, unknown> {
       servers: servers.map((server) => ({ id: server.id, address: formatServer(server), role: server.role })),
     },
     voting,
+    quorumTls: { sslQuorum, portUnification },
     ...synced,
   };
 }

@@ -7,6 +7,7 @@ import type { HostPort } from '../../config/servers.ts';
 import { encodeElectionHandshake, encodeNotification } from '../../protocol/quorum/election-codec.ts';
 import type { Notification } from '../../protocol/quorum/messages.ts';
 import { ElectionTransport } from './election-transport.ts';
+import { plainSecurity } from './testing/plain-security.ts';
 import { portOf } from '../tcp/listen.ts';
 import { freePorts } from '../testing/free-ports.ts';
 import { RejectionLog } from '../rejection-log.ts';
@@ -43,6 +44,7 @@ function network() {
     const transport = new ElectionTransport(
       {
         serverId,
+        security: plainSecurity(),
         ownAddresses: () => [{ host: '127.0.0.1', port: 1 }],
         addressesOf: (id) => {
           const address = addresses.get(id);

@@ -1,24 +1,30 @@
 import type { Server, Socket } from 'node:net';
 import type { Logger, ServerId } from '../../../common/types.ts';
-import { formatHostPort, SERVER_ID_MAX } from '../../config/servers.ts';
+import { formatHostPort } from '../../config/servers.ts';
 import type { HostPort } from '../../config/servers.ts';
-import { ElectionStream, encodeElectionHandshake, encodeNotification } from '../../protocol/quorum/election-codec.ts';
-import type { ElectionHandshake } from '../../protocol/quorum/election-codec.ts';
+import {
+  decodeElectionHandshake,
+  ElectionStream,
+  encodeElectionHandshake,
+  encodeNotification,
+} from '../../protocol/quorum/election-codec.ts';
 import { PeerState, type Notification } from '../../protocol/quorum/messages.ts';
-import { rejectionOf, type Rejection, type RejectionLog } from '../rejection-log.ts';
+import { throwViolation } from '../../zab/protocol-violation.ts';
+import { rejectionOf, type RejectionLog } from '../rejection-log.ts';
 import { dial, resolver } from '../tcp/dial.ts';
 import type { Dial } from '../tcp/dial.ts';
-import { onBytes, remoteAddressOf } from '../tcp/sockets.ts';
+import { onBytes } from '../tcp/sockets.ts';
+import { PeerAdmission, type PeerPortOptions } from './peer-admission.ts';
 import { PeerListener } from './peer-listener.ts';
+import type { IncomingPeer } from './peer-security.ts';
+import { readMessage } from './read-message.ts';
 
-export interface ElectionOptions {
-  readonly serverId: ServerId;
+/** `connectTimeoutMs` also limits the wait for any answer while this server is looking for a leader. */
+export interface ElectionOptions extends PeerPortOptions {
   /** The election addresses of this server, which its handshake advertises. */
   ownAddresses(): readonly HostPort[];
   /** The election addresses of a server; undefined if no known configuration contains it. */
   addressesOf(server: ServerId): readonly HostPort[] | undefined;
-  /** The time limit for connecting, for the handshake, and for any answer to a message of a server that is looking for a leader. */
-  readonly connectTimeoutMs: number;
   /** Called with each message of another server, and with this server's messages to itself. */
   vote(from: ServerId, notification: Notification): void;
 }
@@ -27,8 +33,8 @@ export interface ElectionOptions {
 const RETRY_FIRST_MS = 100;
 const RETRY_MAX_MS = 5000;
 
-/** The most connections without a completed handshake. More than this do not come from an ensemble. */
-const UNIDENTIFIED_CONNECTIONS_MAX = 64;
+/** With more unsent bytes, the other server does not read its answers, and is disconnected. */
+const UNSENT_BYTES_MAX = 64 * 1024;
 
 /** The state of the exchange with one other server. */
 interface Peer {
@@ -59,18 +65,16 @@ interface Peer {
 export class ElectionTransport {
   readonly #options: ElectionOptions;
   readonly #logger: Logger;
-  readonly #rejections: RejectionLog;
+  readonly #admission: PeerAdmission;
   readonly #listener: PeerListener;
   readonly #peers = new Map<ServerId, Peer>();
-  /** Accepted connections without a completed handshake. */
-  readonly #unidentified = new Set<Socket>();
   #stopped = false;
 
   constructor(options: ElectionOptions, logger: Logger, rejections: RejectionLog) {
     this.#options = options;
     this.#logger = logger;
-    this.#rejections = rejections;
-    this.#listener = new PeerListener('elections', (socket) => this.#accept(socket), logger);
+    this.#admission = new PeerAdmission('election', options, rejections, (incoming) => this.#open(incoming));
+    this.#listener = new PeerListener('elections', this.#admission, logger);
   }
 
   get servers(): readonly Server[] {
@@ -116,7 +120,6 @@ export class ElectionTransport {
       peer.dial?.cancel();
       peer.socket?.destroy();
     }
-    for (const socket of this.#unidentified) socket.destroy();
     await stopped;
   }
 
@@ -154,19 +157,21 @@ export class ElectionTransport {
   #dial(id: ServerId, peer: Peer): void {
     if (peer.dial !== undefined || this.#stopped) return;
     clearTimeout(peer.retry);
-    peer.dial = dial(
-      this.#addressesOf(id, peer),
-      this.#options.connectTimeoutMs,
-      (socket) => {
+    const { serverId, security, connectTimeoutMs } = this.#options;
+    const handshake = encodeElectionHandshake({ serverId, addresses: this.#options.ownAddresses() });
+    peer.dial = dial(this.#addressesOf(id, peer), {
+      timeoutMs: connectTimeoutMs,
+      prepare: (socket, { host }) => security.connect(socket, 'election', host, handshake),
+      connected: (socket) => {
         peer.dial = undefined;
         this.#onDialled(id, peer, socket);
       },
-      (reason) => {
+      failed: (reason) => {
         peer.dial = undefined;
         this.#logUnreachable(id, peer, reason);
         this.#retryLater(id, peer);
       },
-    );
+    });
   }
 
   /**
@@ -197,9 +202,7 @@ export class ElectionTransport {
   }
 
   #onDialled(id: ServerId, peer: Peer, socket: Socket): void {
-    const { serverId } = this.#options;
-    socket.write(encodeElectionHandshake({ serverId, addresses: this.#options.ownAddresses() }));
-    if (id > serverId) {
+    if (id > this.#options.serverId) {
       // The other server has the larger id: after this handshake it opens the connection that both will use.
       socket.on('error', () => undefined);
       socket.end();
@@ -207,73 +210,23 @@ export class ElectionTransport {
       this.#retryLater(id, peer);
       return;
     }
-    const stream = new ElectionStream(
-      {
-        handshake: () => undefined,
-        notification: (notification) => this.#receive(id, socket, notification),
-      },
-      false,
-    );
-    onBytes(socket, (chunk) => this.#push(stream, socket, chunk));
     this.#adopt(id, peer, socket);
   }
 
-  #accept(socket: Socket): void {
-    if (this.#unidentified.size >= UNIDENTIFIED_CONNECTIONS_MAX) {
-      const detail = `${UNIDENTIFIED_CONNECTIONS_MAX} connections have not completed their handshake`;
-      this.#reject(socket, { reason: 'tooManyConnections', detail });
-      return;
-    }
-    socket.setNoDelay(true);
-    socket.setKeepAlive(true);
-    this.#unidentified.add(socket);
-    const { connectTimeoutMs } = this.#options;
-    const timer = setTimeout(
-      () =>
-        this.#reject(socket, { reason: 'noHandshake', detail: `no handshake arrived within ${connectTimeoutMs} ms` }),
-      connectTimeoutMs,
-    );
-    let from: ServerId | undefined;
-    const stream = new ElectionStream(
-      {
-        handshake: (handshake) => {
-          clearTimeout(timer);
-          this.#unidentified.delete(socket);
-          if (this.#onHandshake(handshake, socket)) from = handshake.serverId;
-        },
-        notification: (notification) => {
-          if (from !== undefined) this.#receive(from, socket, notification);
-        },
-      },
-      true,
-    );
-    onBytes(socket, (chunk) => this.#push(stream, socket, chunk));
-    socket.on('error', () => undefined);
-    socket.on('close', () => {
-      clearTimeout(timer);
-      this.#unidentified.delete(socket);
-    });
-  }
-
-  /** Returns whether the accepted connection is kept. */
-  #onHandshake({ serverId: id, addresses }: ElectionHandshake, socket: Socket): boolean {
-    const own = this.#options.serverId;
-    if (this.#stopped) {
-      socket.destroy();
-      return false;
-    }
-    // Each id may have one connection, so the range of ids limits the number of connections.
-    if (id === own || id < 0 || id > SERVER_ID_MAX) {
-      const detail = id === own ? `it has server id ${id}, like this server` : `its server id ${id} is invalid`;
-      this.#reject(socket, { reason: 'invalidServerId', detail: `${detail}: correct its myid file` });
-      return false;
-    }
+  async #open(incoming: IncomingPeer): Promise<void> {
+    const { serverId: own, security } = this.#options;
+    const { socket, address } = incoming;
+    const handshake = await readMessage(socket, decodeElectionHandshake);
+    if (handshake === undefined) return;
+    await security.sasl?.verifyLogin(socket);
+    const id = handshake.serverId;
+    if (this.#stopped || !this.#admission.identify(incoming, id)) return;
     const peer = this.#peer(id);
-    peer.advertised = addresses;
-    for (const { host } of this.#options.addressesOf(id) ?? []) resolver.noteSource(host, remoteAddressOf(socket));
+    peer.advertised = security.permittedAddresses(incoming, handshake.addresses);
+    for (const { host } of this.#options.addressesOf(id) ?? []) resolver.noteSource(host, address);
     if (id > own) {
-      this.#adopt(id, peer, socket);
-      return true;
+      if (!socket.destroyed) this.#adopt(id, peer, socket);
+      return;
     }
     // The other server only connects if it has restarted or given up the shared connection, so ours is broken.
     socket.destroy();
@@ -281,7 +234,6 @@ export class ElectionTransport {
     peer.socket = undefined;
     peer.retryMs = RETRY_FIRST_MS;
     this.#dial(id, peer);
-    return false;
   }
 
   /** Makes a connection the one that both servers use. */
@@ -298,12 +250,21 @@ export class ElectionTransport {
     socket.on('close', () => {
       if (peer.socket === socket) peer.socket = undefined;
     });
+    const stream = new ElectionStream((notification) => this.#receive(id, socket, notification));
+    onBytes(socket.resume(), (chunk) => this.#push(stream, socket, chunk));
     // The previous connection may have lost this message. Receiving it twice is harmless.
     this.#sendLatest(peer, socket);
   }
 
   #sendLatest(peer: Peer, socket: Socket): void {
     if (peer.latest === undefined) return;
+    if (socket.writableLength > UNSENT_BYTES_MAX) {
+      this.#admission.reject(socket, {
+        reason: 'notReading',
+        detail: 'it sends votes faster than it reads the answers',
+      });
+      return;
+    }
     peer.hasUnsent = false;
     socket.write(peer.latest);
   }
@@ -312,6 +273,7 @@ export class ElectionTransport {
   #receive(id: ServerId, socket: Socket, notification: Notification): void {
     const peer = this.#peers.get(id);
     if (peer?.socket !== socket) return;
+    checkRound(id, notification.electionEpoch);
     peer.unansweredSinceMs = undefined;
     this.#options.vote(id, notification);
   }
@@ -320,12 +282,15 @@ export class ElectionTransport {
     try {
       if (!socket.destroyed) stream.push(chunk);
     } catch (error) {
-      this.#reject(socket, rejectionOf(error));
+      this.#admission.reject(socket, rejectionOf(error));
     }
   }
+}
 
-  #reject(socket: Socket, reason: Pick<Rejection, 'reason' | 'detail'>): void {
-    this.#rejections.add({ of: 'election peer', address: remoteAddressOf(socket), ...reason });
-    socket.destroy();
-  }
+/**
+ * Servers adopt the highest round and count on from it, so one vote at a fixed limit would push all later ones beyond it. A limit on
+ * jumps would exclude restarted servers, which begin at 0. The clock in milliseconds is a limit that grows faster than rounds do.
+ */
+function checkRound(from: ServerId, round: number): void {
+  if (round > Date.now()) throwViolation(`server ${from} voted in the impossible round ${round}: restart it`);
 }

@@ -5,6 +5,7 @@ import { encodeQuorumPacket } from '../../protocol/quorum/packet-codec.ts';
 import { QuorumPacketStream } from '../../protocol/quorum/packet-stream.ts';
 import { dial } from '../tcp/dial.ts';
 import { closeGracefully, onBytes } from '../tcp/sockets.ts';
+import type { PeerPortOptions } from './peer-admission.ts';
 
 /** Callbacks of a {@link LeaderLink}. */
 export interface LeaderEvents {
@@ -19,30 +20,29 @@ export interface LeaderEvents {
 /** The learner's end of the quorum port: the connection to the current leader. */
 export class LeaderLink {
   readonly #events: LeaderEvents;
-  readonly #timeoutMs: number;
+  readonly #options: PeerPortOptions;
   /** Closes the current connection, or aborts the current attempt. */
   #closeCurrent: (() => void) | undefined;
   #socket: Socket | undefined;
   #corked = false;
 
-  /** @param timeoutMs The time limit for connecting. */
-  constructor(events: LeaderEvents, timeoutMs: number) {
+  constructor(events: LeaderEvents, options: PeerPortOptions) {
     this.#events = events;
-    this.#timeoutMs = timeoutMs;
+    this.#options = options;
   }
 
   /** Connects to a leader, after closing the previous connection without a `closed` event. */
   connect(addresses: readonly HostPort[]): void {
     this.disconnect();
-    const attempt = dial(
-      addresses,
-      this.#timeoutMs,
-      (socket) => this.#open(socket),
-      (reason) => {
+    const attempt = dial(addresses, {
+      timeoutMs: this.#options.connectTimeoutMs,
+      prepare: (socket, { host }) => this.#options.security.connect(socket, 'quorum', host),
+      connected: (socket) => this.#open(socket),
+      failed: (reason) => {
         this.#closeCurrent = undefined;
         this.#events.closed(`cannot connect: ${reason}`);
       },
-    );
+    });
     this.#closeCurrent = () => attempt.cancel();
   }
 
@@ -89,7 +89,7 @@ export class LeaderLink {
     );
     this.#socket = socket;
     this.#closeCurrent = () => closeGracefully(socket);
-    onBytes(socket, (chunk) => {
+    onBytes(socket.resume(), (chunk) => {
       try {
         if (isCurrent()) stream.push(chunk);
       } catch (error) {

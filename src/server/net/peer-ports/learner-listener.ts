@@ -1,19 +1,23 @@
-import type { Server, Socket } from 'node:net';
-import type { Logger } from '../../../common/types.ts';
+import type { Server } from 'node:net';
+import type { Logger, ServerId } from '../../../common/types.ts';
 import type { HostPort } from '../../config/servers.ts';
 import type { StateSnapshot } from '../../pipeline/types.ts';
+import { throwMalformed } from '../../protocol/jute-reader.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import { encodeQuorumPacket } from '../../protocol/quorum/packet-codec.ts';
+import { decodeLearnerInfo, encodeQuorumPacket } from '../../protocol/quorum/packet-codec.ts';
 import { QuorumPacketStream } from '../../protocol/quorum/packet-stream.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
 import { rejectionOf, type RejectionLog } from '../rejection-log.ts';
 import type { LearnerConnectionInfo } from '../server-view.ts';
+import { PeerAdmission, type PeerPortOptions } from './peer-admission.ts';
 import { PeerListener } from './peer-listener.ts';
+import type { IncomingPeer } from './peer-security.ts';
 import { LearnerSender } from './learner-sender.ts';
-import { closeGracefully, onBytes, remoteAddressOf } from '../tcp/sockets.ts';
+import { closeGracefully, onBytes } from '../tcp/sockets.ts';
 
 /** Callbacks of a {@link LearnerListener}. */
 export interface LearnerEvents {
+  /** A learner has proved its server id. The packet with that id follows. */
   connected(connection: LearnerConnection): void;
   packet(connection: LearnerConnection, packet: QuorumPacket): void;
   /** A chunk of the snapshot for this learner was written to its socket. */
@@ -25,11 +29,12 @@ export interface LearnerEvents {
 /** More connections than an ensemble has servers. Without a limit, any program that reaches the port could open any number. */
 const CONNECTIONS_MAX = 512;
 
-interface Learner {
-  readonly socket: Socket;
+/** Until it is up to date, a learner only sends its id and acknowledgements. */
+const HANDSHAKE_PACKET_BYTES_MAX = 1024;
+
+interface Learner extends IncomingPeer {
   readonly sender: LearnerSender;
-  /** For log messages: a closed socket no longer has its remote address. */
-  readonly address: string;
+  stage: 'unidentified' | 'identified' | 'upToDate';
   readonly port: number;
   readonly establishedAtMs: number;
   packetsReceived: number;
@@ -41,17 +46,20 @@ interface Learner {
 export class LearnerListener {
   readonly #events: LearnerEvents;
   readonly #logger: Logger;
-  readonly #rejections: RejectionLog;
+  readonly #admission: PeerAdmission;
   readonly #ports: PeerListener;
   readonly #learners = new Map<LearnerConnection, Learner>();
   readonly #unflushed = new Set<LearnerSender>();
   #nextConnection = 1;
 
-  constructor(events: LearnerEvents, logger: Logger, rejections: RejectionLog) {
+  constructor(events: LearnerEvents, options: PeerPortOptions, logger: Logger, rejections: RejectionLog) {
     this.#events = events;
     this.#logger = logger;
-    this.#rejections = rejections;
-    this.#ports = new PeerListener('learners', (socket) => this.#accept(socket), logger);
+    this.#admission = new PeerAdmission('quorum', options, rejections, async (peer) => {
+      await options.security.sasl?.verifyLogin(peer.socket);
+      if (!peer.socket.destroyed) this.#open(peer);
+    });
+    this.#ports = new PeerListener('learners', this.#admission, logger);
   }
 
   get servers(): readonly Server[] {
@@ -73,6 +81,7 @@ export class LearnerListener {
       const learner = this.#learners.get(connection);
       if (learner === undefined) continue;
       learner.packetsSent++;
+      if (packet.type === PacketType.upToDate) learner.stage = 'upToDate';
       learner.sender.send(bytes);
       this.#unflushed.add(learner.sender);
     }
@@ -120,17 +129,14 @@ export class LearnerListener {
     await stopped;
   }
 
-  #accept(socket: Socket): void {
-    const address = remoteAddressOf(socket);
+  #open(peer: IncomingPeer): void {
+    const { socket } = peer;
     if (this.#learners.size >= CONNECTIONS_MAX) {
       const detail = `the quorum port has ${CONNECTIONS_MAX} connections, more than an ensemble needs`;
-      this.#rejections.add({ of: 'learner', address, reason: 'tooManyConnections', detail });
-      socket.destroy();
+      this.#admission.reject(socket, { reason: 'tooManyConnections', detail });
       return;
     }
     const connection = this.#nextConnection++;
-    socket.setNoDelay(true);
-    socket.setKeepAlive(true);
     const sender = new LearnerSender(socket, {
       progress: () => this.#events.progress(connection),
       overflow: (unsentBytes) => this.#lost(connection, `the learner reads too slowly (${unsentBytes} bytes unsent)`),
@@ -145,23 +151,34 @@ export class LearnerListener {
     );
     const counts = { packetsReceived: 0, packetsSent: 0, requestsReceived: 0 };
     const port = socket.remotePort ?? 0;
-    this.#learners.set(connection, { socket, sender, address, port, establishedAtMs: Date.now(), ...counts });
-    onBytes(socket, (chunk) => {
+    const learner: Learner = { ...peer, sender, port, establishedAtMs: Date.now(), stage: 'unidentified', ...counts };
+    this.#learners.set(connection, learner);
+    onBytes(socket.resume(), (chunk) => {
       try {
         stream.push(chunk);
+        if (learner.stage !== 'upToDate' && stream.bufferedBytes > HANDSHAKE_PACKET_BYTES_MAX) {
+          throwMalformed(`a packet before UPTODATE has more than ${HANDSHAKE_PACKET_BYTES_MAX} bytes`);
+        }
       } catch (error) {
-        this.#rejections.add({ of: 'learner', address, ...rejectionOf(error) });
+        this.#admission.reject(socket, rejectionOf(error));
         this.#drop(connection);
       }
     });
     socket.on('error', (error) => this.#lost(connection, error.message));
     socket.on('close', () => this.#lost(connection, 'the learner closed the connection'));
-    this.#events.connected(connection);
   }
 
   #receive(connection: LearnerConnection, packet: QuorumPacket): void {
     const learner = this.#learners.get(connection);
     if (learner === undefined) return;
+    if (learner.stage === 'unidentified') {
+      if (!this.#admission.identify(learner, claimedServerId(packet))) {
+        this.#drop(connection);
+        return;
+      }
+      learner.stage = 'identified';
+      this.#events.connected(connection);
+    }
     learner.packetsReceived++;
     if (packet.type === PacketType.request) learner.requestsReceived++;
     this.#events.packet(connection, packet);
@@ -170,7 +187,8 @@ export class LearnerListener {
   #lost(connection: LearnerConnection, reason: string): void {
     const learner = this.#learners.get(connection);
     if (learner === undefined) return;
-    this.#logger.info('a learner connection ended', { connection, address: learner.address, reason });
+    const level = learner.stage === 'unidentified' ? 'debug' : 'info';
+    this.#logger[level]('a learner connection ended', { connection, address: learner.address, reason });
     this.#drop(connection);
   }
 
@@ -179,7 +197,7 @@ export class LearnerListener {
     if (learner === undefined) return;
     this.#forget(connection);
     learner.socket.destroy();
-    this.#events.closed(connection);
+    if (learner.stage !== 'unidentified') this.#events.closed(connection);
   }
 
   #forget(connection: LearnerConnection): void {
@@ -187,6 +205,13 @@ export class LearnerListener {
     this.#learners.delete(connection);
     learner?.sender.stop();
   }
+}
+
+function claimedServerId({ type, data }: QuorumPacket): ServerId {
+  if (data === null || (type !== PacketType.followerInfo && type !== PacketType.observerInfo)) {
+    throwMalformed(`the first packet, of type ${type}, is no valid FOLLOWERINFO or OBSERVERINFO`);
+  }
+  return decodeLearnerInfo(data).serverId;
 }
 
 function ignore(): void {

@@ -1,22 +1,23 @@
 import { createServer } from 'node:net';
-import type { Server, Socket } from 'node:net';
+import type { Server } from 'node:net';
 import type { Logger } from '../../../common/types.ts';
 import { formatHostPort } from '../../config/servers.ts';
 import type { HostPort } from '../../config/servers.ts';
 import { listenWithRetry, stopListening } from '../tcp/listen.ts';
+import type { Acceptor } from './peer-security.ts';
 
 /** Accepts connections of other servers on a set of addresses, which a reconfiguration can change. */
 export class PeerListener {
   readonly #purpose: string;
-  readonly #accept: (socket: Socket) => void;
+  readonly #acceptor: Acceptor;
   readonly #logger: Logger;
   /** By `host:port`. */
   readonly #servers = new Map<string, Server>();
 
   /** @param purpose What the port is for, for log and error messages: `learners` or `elections`. */
-  constructor(purpose: string, accept: (socket: Socket) => void, logger: Logger) {
+  constructor(purpose: string, acceptor: Acceptor, logger: Logger) {
     this.#purpose = purpose;
-    this.#accept = accept;
+    this.#acceptor = acceptor;
     this.#logger = logger;
   }
 
@@ -41,11 +42,12 @@ export class PeerListener {
 
   /** Stops listening, and resolves when all open connections have ended. */
   async stop(): Promise<void> {
+    this.#acceptor.stop();
     await Promise.all(this.servers.map((server) => stopListening(server)));
   }
 
   async #add(name: string, address: HostPort): Promise<void> {
-    const server = createServer((socket) => this.#accept(socket));
+    const server = createServer({ noDelay: true, keepAlive: true }, (socket) => this.#acceptor.accept(socket));
     this.#servers.set(name, server);
     const isWanted = (): boolean => this.#servers.get(name) === server;
     try {

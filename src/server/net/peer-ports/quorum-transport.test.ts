@@ -5,8 +5,11 @@ import type { StateSnapshot } from '../../pipeline/types.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import { PacketType } from '../../protocol/quorum/messages.ts';
 import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { encodeQuorumPacket } from '../../protocol/quorum/packet-codec.ts';
+import { packets } from '../../zab/testing/peer-harness.ts';
 import { LeaderLink } from './leader-link.ts';
 import { LearnerListener } from './learner-listener.ts';
+import { plainSecurity } from './testing/plain-security.ts';
 import { portOf } from '../tcp/listen.ts';
 import { RejectionLog } from '../rejection-log.ts';
 import { SILENT } from '../testing/silent-logger.ts';
@@ -14,6 +17,8 @@ import { until } from '../testing/until.ts';
 
 const closing: (() => unknown)[] = [];
 after(() => Promise.all(closing.map((close) => close())));
+
+const INFO = packets.info(2, 0);
 
 const packet = (zxid: number, type: number = PacketType.proposal): QuorumPacket => ({
   type,
@@ -56,13 +61,16 @@ async function leaderAndLearner() {
   const atLeader: string[] = [];
   const atLearner: string[] = [];
   let snapshotBytes = 0;
+  const options = { serverId: 1, security: plainSecurity(), connectTimeoutMs: 30_000 };
   const learners = new LearnerListener(
     {
       connected: (connection) => void atLeader.push(`connected ${connection}`),
-      packet: (connection, { zxid }) => void atLeader.push(`packet ${connection} ${zxid}`),
+      packet: (connection, { type, zxid }) =>
+        void (type === INFO.type || atLeader.push(`packet ${connection} ${zxid}`)),
       progress: () => void (atLeader.at(-1) === 'progress' || atLeader.push('progress')),
       closed: (connection) => void atLeader.push(`closed ${connection}`),
     },
+    options,
     SILENT,
     new RejectionLog(SILENT),
   );
@@ -71,7 +79,11 @@ async function leaderAndLearner() {
   assert.ok(server);
   const leader = new LeaderLink(
     {
-      connected: () => void atLearner.push('connected'),
+      connected: () => {
+        atLearner.push('connected');
+        leader.send(INFO);
+        leader.flush();
+      },
       packet: ({ zxid }) => void atLearner.push(`packet ${zxid}`),
       snapshot: (bytes, end) => {
         snapshotBytes += bytes.length;
@@ -79,7 +91,7 @@ async function leaderAndLearner() {
       },
       closed: (reason) => void atLearner.push(`closed: ${reason}`),
     },
-    2000,
+    { ...options, serverId: 2 },
   );
   closing.push(
     () => learners.stop(),
@@ -169,6 +181,7 @@ test('stopping does not wait for a learner that reads nothing', async () => {
   const { learners, atLeader, addresses } = await leaderAndLearner();
   const frozen = connect({ host: '127.0.0.1', port: addresses[0]?.port ?? 0 }).pause();
   closing.push(() => frozen.destroy());
+  frozen.write(encodeQuorumPacket(INFO));
   await until('the connection', () => atLeader.length === 1);
   // More than the kernel buffers.
   learners.send([1], { ...packet(1), data: new Uint8Array(64 * 1024 * 1024) });
@@ -184,6 +197,7 @@ test('invalid data closes only the connection that sent it', async () => {
   await until('the connection', () => atLeader.length === 1);
   const invalid = connect({ host: '127.0.0.1', port: addresses[0]?.port ?? 0 });
   closing.push(() => invalid.destroy());
+  invalid.write(encodeQuorumPacket(INFO));
   invalid.write(Buffer.alloc(64, 0xfe));
   await until('its connection is closed', () => atLeader.includes('closed 2'));
   learners.send([1], packet(3));

@@ -1,4 +1,4 @@
-import { lookup as resolve } from 'node:dns';
+import { lookup } from 'node:dns';
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
 import { formatHostPort } from '../../config/servers.ts';
@@ -6,7 +6,7 @@ import type { HostPort } from '../../config/servers.ts';
 import { FallbackResolver } from './lookup.ts';
 
 /** One for all connections, so that an address found for one port is known for the other. */
-export const resolver = new FallbackResolver(resolve);
+export const resolver = new FallbackResolver(lookup);
 
 /** A connection attempt in progress. */
 export interface Dial {
@@ -14,60 +14,50 @@ export interface Dial {
   cancel(): void;
 }
 
+/** How to connect, and where to report the result. */
+export interface DialOptions {
+  /** The time limit for each address, including its name resolution and `prepare`. */
+  readonly timeoutMs: number;
+  /** Performs the handshakes on a new TCP connection, and returns it or a socket that wraps it. */
+  prepare(socket: Socket, address: HostPort): Promise<Socket>;
+  /** Called with the prepared connection. */
+  connected(socket: Socket): void;
+  /** Called with the reasons if no address accepts. */
+  failed(reason: string): void;
+}
+
 /**
  * Tries the addresses one after the other, and connects to the first that accepts. Host names are resolved again at every call,
  * because a restarted pod has the same name and another address (ZOOKEEPER-3756).
- * @param timeoutMs The time limit for each address, including its name resolution.
- * @param connected Called with the connection, on which no handlers are registered yet.
- * @param failed Called with the reasons if no address accepts.
  */
-export function dial(
-  addresses: readonly HostPort[],
-  timeoutMs: number,
-  connected: (socket: Socket) => void,
-  failed: (reason: string) => void,
-): Dial {
+export function dial(addresses: readonly HostPort[], options: DialOptions): Dial {
   let cancelled = false;
   let current: Socket | undefined;
   const reasons: string[] = [];
 
   const tryAddress = (index: number): void => {
+    if (cancelled) return;
     const address = addresses[index];
     if (address === undefined) {
-      failed(reasons.join('; '));
+      options.failed(reasons.join('; '));
       return;
     }
-    const socket = connect({ host: address.host, port: address.port, lookup: resolver.lookup });
+    const socket = connect({ ...address, lookup: resolver.lookup, noDelay: true, keepAlive: true });
     current = socket;
-    const giveUp = (reason: string): void => {
-      clearTimeout(timer);
-      socket.removeAllListeners();
-      // A socket destroyed while it connects can still emit an error, which would end the process if unhandled.
-      socket.on('error', () => undefined);
-      socket.destroy();
-      if (cancelled) return;
-      reasons.push(`${formatHostPort(address)}: ${reason}`);
-      tryAddress(index + 1);
-    };
-    const timer = setTimeout(() => giveUp(`no answer within ${timeoutMs} ms`), timeoutMs);
-    socket.once('error', (error: Error) => giveUp(describe(error)));
-    socket.once('connect', () => {
-      clearTimeout(timer);
-      socket.removeAllListeners();
-      if (cancelled) {
+    whenPrepared(socket, address, options).then(
+      (prepared) => {
+        if (!cancelled) options.connected(prepared);
+      },
+      (error: unknown) => {
         socket.destroy();
-        return;
-      }
-      socket.setNoDelay(true);
-      socket.setKeepAlive(true);
-      connected(socket);
-    });
+        reasons.push(`${formatHostPort(address)}: ${describe(error)}`);
+        tryAddress(index + 1);
+      },
+    );
   };
 
   // Never call back before this function has returned: the caller needs the Dial first.
-  setImmediate(() => {
-    if (!cancelled) tryAddress(0);
-  });
+  setImmediate(() => tryAddress(0));
   return {
     cancel: () => {
       cancelled = true;
@@ -76,7 +66,17 @@ export function dial(
   };
 }
 
+function whenPrepared(socket: Socket, address: HostPort, options: DialOptions): Promise<Socket> {
+  const { promise, resolve, reject } = Promise.withResolvers<Socket>();
+  const { timeoutMs } = options;
+  const timer = setTimeout(() => reject(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs).unref();
+  socket.on('error', reject);
+  socket.once('connect', () => void options.prepare(socket, address).then(resolve, reject));
+  return promise.finally(() => clearTimeout(timer));
+}
+
 /** If a name has several addresses and none answers, Node reports an AggregateError without a message of its own. */
-function describe(error: Error): string {
-  return error instanceof AggregateError ? error.errors.map(String).join(', ') : error.message;
+function describe(error: unknown): string {
+  if (error instanceof AggregateError) return error.errors.map(String).join(', ');
+  return error instanceof Error ? error.message : String(error);
 }

@@ -1,5 +1,5 @@
 import type { X509Certificate } from 'node:crypto';
-import type { Socket } from 'node:net';
+import { Socket } from 'node:net';
 import type { Server, TLSSocket } from 'node:tls';
 import type { ClientAuth } from '../../config/tls-settings.ts';
 import { PendingConnections } from '../tcp/pending-connections.ts';
@@ -36,8 +36,6 @@ export class TlsAcceptor {
   readonly #options: AcceptorOptions;
   readonly #accepted: Accepted;
   readonly #pending: PendingConnections;
-  /** TCP sockets by {@link endpointsOf}: Node does not tell which of them a TLS socket wraps. */
-  readonly #handshakes = new Map<string, Socket>();
   /** Never listens, and only gets the connections that start with TLS. */
   readonly #server: Server;
   #stores: Stores;
@@ -77,7 +75,7 @@ export class TlsAcceptor {
     socket.setNoDelay(true);
     socket.once('data', (chunk: Buffer) => {
       socket.pause().unshift(chunk);
-      if (chunk[0] === HANDSHAKE_RECORD) this.#startHandshake(socket);
+      if (startsTls(chunk)) this.#startHandshake(socket);
       else this.#onPlaintext(socket);
     });
   }
@@ -102,19 +100,14 @@ export class TlsAcceptor {
       this.#stores = this.#context.stores;
       this.#server.setSecureContext(this.#stores.options);
     }
-    const endpoints = endpointsOf(socket);
-    this.#handshakes.set(endpoints, socket);
-    socket.once('close', () => this.#handshakes.delete(endpoints));
     this.#server.emit('connection', socket);
   }
 
   #onHandshake(socket: TLSSocket): void {
-    const remote = this.#remote(remoteAddressOf(socket));
+    const tcp = tcpSocketOf(socket);
+    const remote = this.#remote(remoteAddressOf(tcp));
     const admission = this.#context.admit(socket, remote, this.#options.clientAuth === 'need');
-    const endpoints = endpointsOf(socket);
-    const tcp = this.#handshakes.get(endpoints);
-    this.#handshakes.delete(endpoints);
-    if (admission.problem !== undefined || tcp === undefined) {
+    if (admission.problem !== undefined) {
       this.#reject(socket, admission.problem);
       return;
     }
@@ -123,7 +116,7 @@ export class TlsAcceptor {
   }
 
   #reject(socket: Socket, problem: TlsProblem | undefined): void {
-    if (problem !== undefined) this.#context.failures.add(this.#remote(remoteAddressOf(socket)), problem);
+    if (problem !== undefined) this.#context.failures.add(this.#remote(remoteAddressOf(tcpSocketOf(socket))), problem);
     socket.destroy();
   }
 
@@ -132,6 +125,13 @@ export class TlsAcceptor {
   }
 }
 
-function endpointsOf(socket: Socket): string {
-  return [socket.remoteAddress, socket.remotePort, socket.localAddress, socket.localPort].join(' ');
+/** Whether the first bytes of a connection are TLS. */
+export function startsTls(chunk: Uint8Array): boolean {
+  return chunk[0] === HANDSHAKE_RECORD;
+}
+
+/** Node has no documented way from a TLS socket to the one that it wraps. Addresses do not work: a reset connection has none. */
+function tcpSocketOf(socket: Socket): Socket {
+  const parent: unknown = Reflect.get(socket, '_parent');
+  return parent instanceof Socket ? parent : socket;
 }

@@ -18,7 +18,7 @@ interface Authenticated {
 
 /** The result of {@link TlsContext.admit}. */
 type Admission =
-  | { readonly problem: TlsProblem }
+  | { readonly problem: TlsProblem; readonly certificate?: undefined }
   | { readonly problem?: undefined; readonly certificate: X509Certificate | undefined };
 
 /** A key store and a trust store that can be reloaded, and the connections that they have authenticated. */

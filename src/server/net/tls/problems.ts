@@ -34,8 +34,16 @@ export function untrusted(certificate: X509Certificate, cause: string): TlsProbl
   return { reason: 'certificateUntrusted', detail, certificate };
 }
 
+/** @param expected What the certificate should be valid for, and after a colon what to do. */
+export function wrongName(certificate: X509Certificate, expected: string): TlsProblem {
+  const names = certificateInfo(certificate).names.join(', ');
+  const detail = `${certificateLabel(certificate)} with the names [${names}] is not valid for ${expected}`;
+  return { reason: 'wrongName', detail, certificate };
+}
+
 /** Explains an error of a TLS socket. Undefined for errors of the network, such as a reset connection. */
-export function problemOf({ code = '' }: NodeJS.ErrnoException): TlsProblem | undefined {
+export function problemOf(error: unknown): TlsProblem | undefined {
+  const code = error instanceof Error && 'code' in error ? String(error.code) : '';
   if (code === 'ERR_TLS_RENEGOTIATION_DISABLED') {
     return { reason: 'renegotiation', detail: 'it started a TLS renegotiation: disable renegotiation there' };
   }

@@ -5,8 +5,13 @@ import { CodedError } from '../../../common/errors.ts';
 import { exactLong, int, text } from '../testing/arbitraries.ts';
 import { bytesCodec, testCodecs } from '../testing/codec-properties.ts';
 import { fromHex, hex } from '../testing/hex.ts';
-import { ElectionStream, decodeNotification, encodeElectionHandshake, encodeNotification } from './election-codec.ts';
-import type { ElectionHandshake } from './election-codec.ts';
+import {
+  ElectionStream,
+  decodeElectionHandshake,
+  decodeNotification,
+  encodeElectionHandshake,
+  encodeNotification,
+} from './election-codec.ts';
 import type { Notification } from './messages.ts';
 
 const NOTIFICATION: Notification = {
@@ -36,19 +41,6 @@ testCodecs([
   ),
 ]);
 
-function recorder() {
-  const handshakes: ElectionHandshake[] = [];
-  const notifications: Notification[] = [];
-  return {
-    handshakes,
-    notifications,
-    sink: {
-      handshake: (handshake: ElectionHandshake) => void handshakes.push(handshake),
-      notification: (notification: Notification) => void notifications.push(notification),
-    },
-  };
-}
-
 test('an election handshake has one or several addresses', () => {
   const one = encodeElectionHandshake({ serverId: 2, addresses: [{ host: 'zk-1', port: 3888 }] });
   assert.equal(hex(one), hex(fromHex('ffffffffffff0000 0000000000000002 00000009 7a6b2d313a33383838')));
@@ -61,18 +53,19 @@ test('an election handshake has one or several addresses', () => {
   };
   const bytes = encodeElectionHandshake(two);
   assert.equal(hex(bytes.subarray(0, 8)), 'ffffffffffff0001');
-  const { handshakes, sink } = recorder();
-  const stream = new ElectionStream(sink, true);
-  for (const byte of bytes) stream.push(new Uint8Array([byte]));
-  assert.deepEqual(handshakes, [two]);
+  for (let end = 0; end < bytes.length; end++) assert.equal(decodeElectionHandshake(bytes.subarray(0, end)), undefined);
+  assert.deepEqual(decodeElectionHandshake(bytes), { value: two, length: bytes.length });
 });
 
 test('the election handshake of a server before ZooKeeper 3.5 has only its id', () => {
-  const { handshakes, notifications, sink } = recorder();
-  const stream = new ElectionStream(sink, true);
-  stream.push(fromHex('0000000000000005'));
-  stream.push(encodeNotification(NOTIFICATION));
-  assert.deepEqual(handshakes, [{ serverId: 5, addresses: [] }]);
+  const bytes = fromHex('0000000000000005 00000028');
+  assert.deepEqual(decodeElectionHandshake(bytes), { value: { serverId: 5, addresses: [] }, length: 8 });
+});
+
+test('an election message can arrive byte by byte', () => {
+  const notifications: Notification[] = [];
+  const stream = new ElectionStream((notification) => void notifications.push(notification));
+  for (const byte of encodeNotification(NOTIFICATION)) stream.push(Uint8Array.of(byte));
   assert.deepEqual(notifications, [NOTIFICATION]);
 });
 
@@ -83,8 +76,7 @@ test('invalid election handshakes are rejected', () => {
     'ffffffffffff0000 0000000000000002 00000801',
     'ffffffffffff0000 0000000000000002 00000003 612d62',
   ]) {
-    const stream = new ElectionStream(recorder().sink, true);
-    assert.throws(() => stream.push(fromHex(text)), { code: 'ZK_FRAME_MALFORMED' });
+    assert.throws(() => decodeElectionHandshake(fromHex(text)), { code: 'ZK_FRAME_MALFORMED' });
   }
 });
 
@@ -121,10 +113,11 @@ test('corrupt election messages yield messages or ZK_FRAME_MALFORMED', () => {
       (changes, cut) => {
         const bytes = good.slice();
         for (const [at, byte] of changes) bytes[at] = byte;
-        const stream = new ElectionStream(recorder().sink, true);
+        const stream = new ElectionStream(() => undefined);
         try {
-          stream.push(bytes.slice(0, cut));
-          stream.push(bytes.slice(cut));
+          const messages = bytes.slice(decodeElectionHandshake(bytes)?.length);
+          stream.push(messages.slice(0, cut));
+          stream.push(messages.slice(cut));
         } catch (error) {
           assert.ok(error instanceof CodedError, String(error));
           assert.equal(error.code, 'ZK_FRAME_MALFORMED');

@@ -4,7 +4,7 @@ import { epochOf } from '../../../common/zxid.ts';
 import { ByteQueue } from '../byte-queue.ts';
 import { JuteReader, throwMalformed } from '../jute-reader.ts';
 import { JuteWriter } from '../jute-writer.ts';
-import type { Notification } from './messages.ts';
+import type { Decoded, Notification } from './messages.ts';
 
 /*
  * The protocol of leader election connections (QuorumCnxManager, FastLeaderElection). The server that opens the
@@ -84,22 +84,13 @@ export function decodeNotification(message: Uint8Array): Notification {
   return { state, leader, zxid, electionEpoch, peerEpoch, config, nextConfig };
 }
 
-/** Receives what an {@link ElectionStream} finds. */
-export interface ElectionStreamSink {
-  handshake(handshake: ElectionHandshake): void;
-  notification(notification: Notification): void;
-}
-
-/** Splits the byte stream of an election connection into the handshake and messages. */
+/** Splits the byte stream of an election connection, after its handshake, into messages. */
 export class ElectionStream {
-  readonly #sink: ElectionStreamSink;
+  readonly #receive: (notification: Notification) => void;
   readonly #queue = new ByteQueue();
-  #expectsHandshake: boolean;
 
-  /** @param isIncoming Whether the peer opened the connection, so that it begins with its handshake. */
-  constructor(sink: ElectionStreamSink, isIncoming: boolean) {
-    this.#sink = sink;
-    this.#expectsHandshake = isIncoming;
+  constructor(receive: (notification: Notification) => void) {
+    this.#receive = receive;
   }
 
   /**
@@ -113,7 +104,6 @@ export class ElectionStream {
 
   #takeOne(): boolean {
     const bytes = this.#queue.view();
-    if (this.#expectsHandshake) return this.#takeHandshake(bytes);
     if (bytes.length < 4) return false;
     const length = new JuteReader(bytes).readInt();
     if (length <= 0 || length > MESSAGE_BYTES_MAX) {
@@ -122,35 +112,32 @@ export class ElectionStream {
     if (bytes.length < 4 + length) return false;
     const notification = decodeNotification(bytes.subarray(4, 4 + length));
     this.#queue.drop(4 + length);
-    this.#sink.notification(notification);
+    this.#receive(notification);
     return true;
   }
+}
 
-  #takeHandshake(bytes: Uint8Array): boolean {
-    if (bytes.length < 8) return false;
-    const reader = new JuteReader(bytes);
-    const first = reader.readExactLong();
-    if (first >= 0) return this.#endHandshake(8, { serverId: first, addresses: [] });
-    if (first !== PROTOCOL_ONE_ADDRESS && first !== PROTOCOL_SEVERAL_ADDRESSES) {
-      throwMalformed(`${first} is not a version of the election protocol`);
-    }
-    if (reader.remaining < 12) return false;
-    const serverId = reader.readExactLong();
-    const length = reader.readInt();
-    if (length <= 0 || length > HANDSHAKE_ADDRESS_BYTES_MAX) {
-      throwMalformed(`election addresses have the invalid length ${length}`);
-    }
-    if (reader.remaining < length) return false;
-    const text = new JuteReader(bytes, reader.offset - 4).readString();
-    return this.#endHandshake(20 + length, { serverId, addresses: text.split('|').map(parseAddress) });
+/**
+ * Decodes the start of an incoming connection. Undefined if the handshake is incomplete.
+ * @throws CodedError ZK_FRAME_MALFORMED
+ */
+export function decodeElectionHandshake(bytes: Uint8Array): Decoded<ElectionHandshake> | undefined {
+  if (bytes.length < 8) return undefined;
+  const reader = new JuteReader(bytes);
+  const first = reader.readExactLong();
+  if (first >= 0) return { length: 8, value: { serverId: first, addresses: [] } };
+  if (first !== PROTOCOL_ONE_ADDRESS && first !== PROTOCOL_SEVERAL_ADDRESSES) {
+    throwMalformed(`${first} is not a version of the election protocol`);
   }
-
-  #endHandshake(length: number, handshake: ElectionHandshake): boolean {
-    this.#expectsHandshake = false;
-    this.#queue.drop(length);
-    this.#sink.handshake(handshake);
-    return true;
+  if (reader.remaining < 12) return undefined;
+  const serverId = reader.readExactLong();
+  const length = reader.readInt();
+  if (length <= 0 || length > HANDSHAKE_ADDRESS_BYTES_MAX) {
+    throwMalformed(`election addresses have the invalid length ${length}`);
   }
+  if (reader.remaining < length) return undefined;
+  const text = new JuteReader(bytes, reader.offset - 4).readString();
+  return { length: 20 + length, value: { serverId, addresses: text.split('|').map(parseAddress) } };
 }
 
 /** `host:port`, with brackets around an IPv6 address. */

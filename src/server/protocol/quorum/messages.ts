@@ -76,3 +76,9 @@ export interface Notification {
    */
   readonly nextConfig: string;
 }
+
+/** A message from the start of a stream, and its length in bytes. */
+export interface Decoded<Value> {
+  readonly value: Value;
+  readonly length: number;
+}

@@ -42,6 +42,11 @@ export class QuorumPacketStream {
     this.#allowsSnapshots = allowsSnapshots;
   }
 
+  /** The bytes of an incomplete packet that are kept in memory. */
+  get bufferedBytes(): number {
+    return this.#queue.length;
+  }
+
   /**
    * Processes the next bytes of the stream. Do not use the stream again after an error, including errors of the sink.
    * @throws CodedError ZK_FRAME_MALFORMED. Close the connection.

@@ -214,7 +214,7 @@ export class Leader implements Role, LearnerMaster {
   #receiveAcceptedEpoch(handler: LearnerHandler, serverId: ServerId, acceptedEpoch: number): void {
     const isCounted = handler.isVoter && !this.#context.nonVotingPeers.has(serverId);
     if (this.#phase === 'discovery') {
-      this.#maxAcceptedEpoch = Math.max(this.#maxAcceptedEpoch, acceptedEpoch);
+      if (handler.isVoter) this.#maxAcceptedEpoch = Math.max(this.#maxAcceptedEpoch, acceptedEpoch);
       if (isCounted) this.#countEpochReport(serverId);
       return;
     }
@@ -224,6 +224,10 @@ export class Leader implements Role, LearnerMaster {
         const reason = `it has data of an epoch after ${this.#epoch}; check whether its disk is from another ensemble`;
         this.#context.log('warn', 'excluding a voter', { learner: serverId, reason });
         return;
+      }
+      if (this.#phase === 'broadcast') {
+        if (!this.#mayStepDownFor(serverId)) throwViolation(`it has accepted epoch ${acceptedEpoch}; it may try again`);
+        this.#context.epochStepDownAtMs = this.#context.nowMs;
       }
       // This voter can never follow a leader of an older epoch. Only a newer epoch includes it again.
       this.#context.startElection(`server ${serverId} has accepted epoch ${acceptedEpoch}, newer than ${this.#epoch}`);
@@ -239,6 +243,12 @@ export class Leader implements Role, LearnerMaster {
    */
   #hasOtherHistory(voter: ServerId): boolean {
     return this.#phase === 'broadcast' && (this.#votedEpochs.get(voter) ?? 0) > this.#epoch;
+  }
+
+  /** An election interrupts all clients. So the voter must also have looked for a leader, and cannot cause one after the other. */
+  #mayStepDownFor(voter: ServerId): boolean {
+    const { nowMs, epochStepDownAtMs, initLimitMs } = this.#context;
+    return this.#votedEpochs.has(voter) && nowMs - epochStepDownAtMs >= initLimitMs;
   }
 
   #countEpochReport(serverId: ServerId): void {
@@ -380,6 +390,6 @@ export class Leader implements Role, LearnerMaster {
   }
 
   #reportRole(serving: boolean): void {
-    this.#context.emit({ type: 'role', role: { state: 'leading', serving, epoch: this.#context.currentEpoch } });
+    this.#context.reportRole({ state: 'leading', serving, epoch: this.#context.currentEpoch });
   }
 }

@@ -1,8 +1,9 @@
 import type { ServerId } from '../../../common/types.ts';
-import { EPOCH_MAX, epochOf, formatZxid, makeZxid } from '../../../common/zxid.ts';
+import { epochOf, formatZxid, makeZxid } from '../../../common/zxid.ts';
 import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../protocol/quorum/messages.ts';
 import { decodeEpochAck, decodeLearnerInfo } from '../../protocol/quorum/packet-codec.ts';
 import type { PeerContext } from '../context.ts';
+import { isPlausibleEpoch } from '../epoch-bounds.ts';
 import { throwViolation } from '../protocol-violation.ts';
 import { NON_VOTING_ZXID } from '../vote.ts';
 import type { LearnerHandler } from './learner-handler.ts';
@@ -16,7 +17,7 @@ import type { LearnerHandler } from './learner-handler.ts';
 export function readLearnerInfo(
   handler: LearnerHandler,
   { type, zxid, data }: QuorumPacket,
-  { membership, nextMembership }: PeerContext,
+  context: PeerContext,
 ): { readonly serverId: ServerId; readonly acceptedEpoch: number } {
   if (type !== PacketType.followerInfo && type !== PacketType.observerInfo) {
     throwViolation(`received packet type ${type} instead of FOLLOWERINFO or OBSERVERINFO`);
@@ -26,11 +27,16 @@ export function readLearnerInfo(
   if (protocolVersion < QUORUM_PROTOCOL_VERSION) {
     throwViolation(`learner ${serverId} uses the protocol of ZooKeeper 3.3 or older; upgrade it`);
   }
+  const { membership, nextMembership } = context;
   if (configVersion > (nextMembership ?? membership).version) {
     throwViolation(`learner ${serverId} has a newer configuration than this server: ${formatZxid(configVersion)}`);
   }
   const acceptedEpoch = epochOf(zxid);
-  if (acceptedEpoch >= EPOCH_MAX) throwViolation(`learner ${serverId} reports an impossible epoch: ${acceptedEpoch}`);
+  if (!isPlausibleEpoch(context, acceptedEpoch)) {
+    throwViolation(
+      `learner ${serverId} reports an impossible epoch: ${acceptedEpoch}; replace its disk with an empty one`,
+    );
+  }
   handler.isObserver = type === PacketType.observerInfo;
   handler.configVersion = configVersion;
   return { serverId, acceptedEpoch };

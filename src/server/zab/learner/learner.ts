@@ -3,6 +3,7 @@ import { decodeUtf8 } from '../../../common/utf8.ts';
 import { epochOf, formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
 import { PacketType, PeerState, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../protocol/quorum/messages.ts';
 import type { PeerContext, Role } from '../context.ts';
+import { isPlausibleLeaderEpoch } from '../epoch-bounds.ts';
 import { votersOf } from '../membership.ts';
 import { ackEpochPacket, announcesKeeperWrites, learnerInfoPacket, packet } from '../packets.ts';
 import type { Membership, Ticket, ZabInput } from '../types.ts';
@@ -269,6 +270,8 @@ export class Learner implements Role {
     // They only must not return to a history older than their own.
     const minEpoch = this.#isAcceptedEpochBinding ? acceptedEpoch : currentEpoch;
     if (epoch < minEpoch) throwViolation(`the leader's epoch ${epoch} is older than epoch ${minEpoch} of this server`);
+    if (!isPlausibleLeaderEpoch(this.#context, epoch))
+      throwViolation(`the leader offers an impossible epoch: ${epoch}`);
     this.#epoch = epoch;
     if (epoch <= acceptedEpoch) {
       this.#acknowledgeEpoch();
@@ -311,6 +314,7 @@ export class Learner implements Role {
         this.#truncate(zxid);
         return;
       case PacketType.snap:
+        this.#context.checkZxid(zxid);
         this.#beginHistoryAfter(zxid, 'receivingSnapshot');
         this.#context.emit({ type: 'receiveSnapshot', zxid });
         return;
@@ -377,6 +381,8 @@ export class Learner implements Role {
     if (zxid !== makeZxid(epoch, 0)) {
       throwViolation(`NEWLEADER ${formatZxid(zxid)} does not belong to the accepted epoch ${epoch}`);
     }
+    // Before the first entry is appended, so that the history is logged completely or not at all.
+    this.#context.checkZxid(this.#incoming.lastZxid);
     this.#phase = 'loggingHistory';
     this.#ticket = this.#log.logHistory(this.#incoming, epoch);
     this.#context.expectCompleteHistory(this.#ticket);
@@ -468,9 +474,6 @@ export class Learner implements Role {
     const epoch = this.#context.currentEpoch;
     const leaderAcceptsKeeperWrites = this.#leaderAcceptsKeeperWrites;
     const via = this.#upstream === this.#leader ? {} : { observerMaster: this.#upstream };
-    this.#context.emit({
-      type: 'role',
-      role: { state, leader: this.#leader, ...via, serving, epoch, leaderAcceptsKeeperWrites },
-    });
+    this.#context.reportRole({ state, leader: this.#leader, ...via, serving, epoch, leaderAcceptsKeeperWrites });
   }
 }

@@ -83,6 +83,7 @@ transcript('a voter connects that has accepted a newer epoch', () => {
   peer.receiveFromLearner(12, packets.ackEpoch(makeZxid(1, 2), 1));
   peer.completeDiskWrites();
   peer.receiveFromLearner(12, packets.ack(makeZxid(2, 0)));
+  peer.receiveVote(1, PeerState.looking, 1, makeZxid(1, 2), 1, 1);
   peer.connectLearner(11, 1, 9);
   return peer.trace;
 });

@@ -1,0 +1,31 @@
+import { boolean, text } from './key-info.ts';
+
+/** The keys that say how members authenticate each other. */
+export const PEER_SECURITY_KEYS = {
+  sslQuorum: boolean(false, 'Connect to other members with TLS, and accept only TLS unless `portUnification` is set.'),
+  portUnification: boolean(
+    false,
+    'Accept both TLS and plaintext from other members, while an ensemble moves to TLS or back. Plaintext is not authenticated.',
+  ),
+  'ssl.quorum.hostnameVerification': boolean(
+    true,
+    'The certificate of a member must be valid for the host in its `server.N` line.',
+  ),
+  'ssl.quorum.clientHostnameVerification': boolean(true, 'With `false`, only the connecting member verifies names.'),
+  'ssl.quorum.joiningHosts': text(
+    undefined,
+    'The hosts that may connect before they are in the configuration, with commas; `*.DOMAIN` for all hosts of a domain. Only in zabkeeper.',
+    { defaultText: 'the hosts of members, with any number at the end of the first label' },
+  ),
+  'quorum.auth.enableSasl': boolean(false, 'Accept logins of other members with SASL DIGEST-MD5.'),
+  'quorum.auth.learnerRequireSasl': boolean(false, 'Log in to other members with SASL.'),
+  'quorum.auth.serverRequireSasl': boolean(false, 'Reject members that do not log in with SASL.'),
+  'quorum.auth.learner.saslLoginContext': text(
+    'QuorumLearner',
+    'The section of the JAAS file with the `username` and `password` of this member.',
+  ),
+  'quorum.auth.server.saslLoginContext': text(
+    'QuorumServer',
+    'The section of the JAAS file with the passwords of the other members, as `user_NAME`.',
+  ),
+};

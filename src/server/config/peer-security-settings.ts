@@ -1,0 +1,81 @@
+import { throwInvalidConfig } from './invalid-config.ts';
+import type { Settings } from './settings.ts';
+import { readTls, type TlsConfig } from './tls-settings.ts';
+
+/** How members authenticate each other, at the quorum, election and observer master ports. */
+export interface PeerSecurityConfig {
+  readonly sslQuorum: boolean;
+  readonly portUnification: boolean;
+  /** Undefined without both of the above. */
+  readonly tls: TlsConfig | undefined;
+  /** Whether names in certificates are verified, by the direction of the connection. */
+  readonly verifiesNames: { readonly in: boolean; readonly out: boolean };
+  readonly joiningHosts: readonly string[] | undefined;
+  readonly sasl: PeerSaslConfig | undefined;
+}
+
+/** The keys `quorum.auth.*`. */
+export interface PeerSaslConfig {
+  readonly jaasFile: string;
+  readonly serverSection: string;
+  /** Undefined if this server does not log in to others. */
+  readonly learnerSection: string | undefined;
+  /** Whether others must log in. */
+  readonly isRequired: boolean;
+}
+
+/** @throws CodedError ZK_CONFIG_INVALID */
+export function readPeerSecurity(settings: Settings): PeerSecurityConfig {
+  const sslQuorum = settings.boolean('sslQuorum');
+  const portUnification = settings.boolean('portUnification');
+  const out = settings.boolean('ssl.quorum.hostnameVerification');
+  return {
+    sslQuorum,
+    portUnification,
+    tls: sslQuorum || portUnification ? readPeerTls(settings, sslQuorum ? 'sslQuorum' : 'portUnification') : undefined,
+    verifiesNames: { out, in: out && settings.boolean('ssl.quorum.clientHostnameVerification') },
+    joiningHosts: settings.list('ssl.quorum.joiningHosts'),
+    sasl: readSasl(settings),
+  };
+}
+
+function readPeerTls(settings: Settings, neededBy: 'sslQuorum' | 'portUnification'): TlsConfig {
+  const tls = readTls(settings, 'ssl.quorum', neededBy);
+  if (tls.trustStoreLocation === undefined) {
+    throwInvalidConfig(
+      settings.where(neededBy),
+      'needs the CA of the members: write ssl.quorum.trustStore.location=FILE',
+    );
+  }
+  if (tls.clientAuth !== 'need') {
+    settings.warnings.push(
+      `${settings.where('ssl.quorum.clientAuth')} admits members without a certificate: write need`,
+    );
+  }
+  return tls;
+}
+
+/** Each switch needs the previous one, as in ZooKeeper. They are turned on in three rolling restarts. */
+const SASL_DEPENDENCIES = [
+  ['quorum.auth.learnerRequireSasl', 'quorum.auth.enableSasl'],
+  ['quorum.auth.serverRequireSasl', 'quorum.auth.learnerRequireSasl'],
+] as const;
+
+function readSasl(settings: Settings): PeerSaslConfig | undefined {
+  for (const [key, needed] of SASL_DEPENDENCIES) {
+    if (settings.boolean(key) && !settings.boolean(needed)) {
+      throwInvalidConfig(settings.where(key), `depends on another key: write ${needed}=true`);
+    }
+  }
+  if (!settings.boolean('quorum.auth.enableSasl')) return undefined;
+  const jaasKey = 'java.security.auth.login.config';
+  const logsIn = settings.boolean('quorum.auth.learnerRequireSasl');
+  return {
+    jaasFile:
+      settings.text(jaasKey) ??
+      throwInvalidConfig(settings.where('quorum.auth.enableSasl'), `needs passwords for SASL: write ${jaasKey}=FILE`),
+    serverSection: settings.text('quorum.auth.server.saslLoginContext'),
+    learnerSection: logsIn ? settings.text('quorum.auth.learner.saslLoginContext') : undefined,
+    isRequired: settings.boolean('quorum.auth.serverRequireSasl'),
+  };
+}

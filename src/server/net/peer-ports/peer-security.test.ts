@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { days, issue } from '../testing/certificates.ts';
+import { freePorts } from '../testing/free-ports.ts';
+import { followerInfo, handshake, isAnswered, send, vote } from './testing/attacker.ts';
+import { CA, hostOf, localEnsemble, memberCredentials, withTls } from './testing/local-ensemble.ts';
+
+const BAD_CERTIFICATES = [
+  ['certificateExpired', await memberCredentials(2, days(-2, -1))],
+  ['certificateNotYetValid', await memberCredentials(2, days(1, 2))],
+  ['certificateUntrusted', await issue(undefined, { commonName: 'member-2', names: [hostOf(2)] })],
+  ['wrongName', await issue(CA, { commonName: 'member-2', names: ['other.example.com'] })],
+] as const;
+
+for (const [reason, credentials] of BAD_CERTIFICATES) {
+  test(`${reason}: a member is rejected in both directions, and /status names its certificate`, async (t) => {
+    const { start, status, untilFailure } = await localEnsemble(t);
+    await start(2, withTls(credentials));
+    await start(1, withTls(await memberCredentials(1)));
+    for (const direction of ['in', 'out'] as const) {
+      assert.equal((await untilFailure(1, direction, reason)).certificate?.subject, 'CN=member-2');
+    }
+    assert.equal((await status(1)).state, 'looking');
+  });
+}
+
+test('without hostnameVerification, any certificate of the CA is a member', async (t) => {
+  const { start, untilServing } = await localEnsemble(t);
+  const lines = withTls(await issue(CA, { names: ['other.example.com'] }));
+  for (const id of [1, 2]) await start(id, `${lines}ssl.quorum.hostnameVerification=false`);
+  await untilServing(1);
+});
+
+test('a member with TLS and one without both log what is wrong', async (t) => {
+  const { start, untilLogged } = await localEnsemble(t);
+  await start(1);
+  await start(2, withTls(await memberCredentials(2)));
+  await untilLogged('it sent plaintext to a TLS port');
+  await untilLogged('it sent TLS to a plaintext port');
+  await untilLogged('it closed the connection during the TLS handshake');
+});
+
+test('a server outside the configuration synchronizes only if its host may join', async (t) => {
+  const { start, serverLine, untilServing, untilLogged } = await localEnsemble(t);
+  for (const id of [1, 2])
+    await start(id, `${withTls(await memberCredentials(id))}ssl.quorum.joiningHosts=${hostOf(4)}`);
+  for (const id of [4, 5]) await start(id, withTls(await memberCredentials(id)) + serverLine(id));
+  await untilServing(4);
+  await untilLogged('not valid for server 5, which is not in the configuration');
+});
+
+test('the observer master port uses TLS', async (t) => {
+  const { start, serverLine, untilServing, untilFailure } = await localEnsemble(t);
+  const [port = 0] = await freePorts(1);
+  const lines = `${serverLine(4, 'observer')}observerMasterPort=${port}`;
+  for (const id of [1, 2, 4]) await start(id, withTls(await memberCredentials(id)) + lines);
+  await untilServing(4);
+  send(1, port, 'plaintext', followerInfo(4));
+  await untilFailure(1, 'in', 'plaintext');
+});
+
+/** @param switches How many of the three switches are on. */
+function withSasl(directory: string, switches: number, password = 'right'): string {
+  const file = join(directory, `${password}.jaas`);
+  const learner = `QuorumLearner { Digest required username="zk" password="${password}"; };`;
+  writeFileSync(file, `QuorumServer { Digest required user_zk="${password}"; };\n${learner}`);
+  const keys = ['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].slice(0, switches);
+  return `java.security.auth.login.config=${file}\n${keys.map((key) => `quorum.auth.${key}=true\n`).join('')}`;
+}
+
+for (const switches of [
+  [0, 1],
+  [1, 0],
+  [1, 2],
+  [2, 1],
+  [2, 3],
+  [3, 2],
+] as const) {
+  test(`SASL can be turned on member by member: steps ${switches.join(' and ')} form a quorum`, async (t) => {
+    const { start, directory, untilServing } = await localEnsemble(t);
+    await start(2, withSasl(directory, switches[1]));
+    await start(1, withSasl(directory, switches[0]));
+    await untilServing(1);
+  });
+}
+
+test('required SASL rejects a missing login and a wrong password, also with a valid certificate', async (t) => {
+  const { start, directory, ports, status, untilServing, untilLogged } = await localEnsemble(t);
+  for (const id of [1, 2]) await start(id, withSasl(directory, 3) + withTls(await memberCredentials(id)));
+  await untilServing(2);
+  const third = await memberCredentials(3);
+  await start(3, withSasl(directory, 3, 'wrong') + withTls(third));
+  await untilLogged("the password of user 'zk' is wrong");
+  assert.ok(!(await isAnswered(send(2, ports.quorum, third, followerInfo(3)))));
+  assert.ok(!(await isAnswered(send(2, ports.election, third, handshake(3), vote()))));
+  assert.equal((await status(3)).state, 'looking');
+});

@@ -1,0 +1,12 @@
+import { parseZooCfg } from '../../../config/zoo-cfg.ts';
+import { PeerDirectory } from '../../peer-directory.ts';
+import { RejectionLog } from '../../rejection-log.ts';
+import { SILENT } from '../../testing/silent-logger.ts';
+import { ServerTls } from '../../tls/server-tls.ts';
+import { PeerSecurity } from '../peer-security.ts';
+
+/** Neither TLS nor SASL. */
+export function plainSecurity(): PeerSecurity {
+  const { peerSecurity, ensemble } = parseZooCfg('dataDir=/data', 'zoo.cfg', () => '').config;
+  return new PeerSecurity(peerSecurity, new ServerTls(SILENT, new RejectionLog(SILENT)), new PeerDirectory(ensemble));
+}
