@@ -36,6 +36,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/restore',
     'guide/monitor',
     'guide/kubectl-plugin',
+    'guide/member-authentication',
   ),
   group('Solve problems', 'guide/troubleshoot', 'guide/disaster-recovery'),
   group(

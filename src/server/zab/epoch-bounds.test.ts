@@ -22,7 +22,7 @@ function elects(peer: PeerHarness, leader: number, epoch: number, round = 1): bo
     peer.receiveVote(2, PeerState.looking, leader, 0, epoch, round);
     peer.advance(200);
   });
-  return hasLine(trace, 'elected a leader');
+  return hasLine(trace, leader === 3 ? 'is LEADING' : 'is FOLLOWING');
 }
 
 /** Server 2 connects, and checks that the leader establishes exactly the next epoch. */
@@ -119,7 +119,7 @@ test('a leader cannot send data of a later epoch than its own', () => {
     const peer = looking();
     assert.ok(elects(peer, 2, 6) && acceptsLeaderEpoch(peer, 7));
     peer.receiveFromLeader(...sent);
-    assert.ok(hasLine(peer.trace, 'violated the protocol'));
+    assert.ok(hasLine(peer.trace, 'is after epoch 7'));
   }
 });
 

@@ -40,31 +40,36 @@ async function start(t: TestContext, mode: 'tls' | 'plain', ids: readonly number
   return { ...ensemble, add };
 }
 
-function overwriteAsSuper(sessionId: bigint, path: string): QuorumPacket {
+function asSuper(type: number, write: (body: JuteWriter) => void): QuorumPacket {
   const body = new JuteWriter();
-  body.writeString(path);
-  body.writeString('overwritten');
-  body.writeInt(-1);
-  const data = encodeForwardedRequest({ sessionId, cxid: 99, type: OpCode.setData, body: body.copy() });
+  write(body);
+  const data = encodeForwardedRequest({ sessionId: 0x77n, cxid: 1, type, body: body.copy() });
   return { type: PacketType.request, zxid: -1, data, authinfo: [{ scheme: 'super', id: '' }] };
 }
+
+const OVERWRITE = [
+  asSuper(OpCode.createSession, (body) => body.writeInt(120_000)),
+  asSuper(OpCode.setData, (body) => {
+    body.writeString('/protected');
+    body.writeString('overwritten');
+    body.writeInt(-1);
+  }),
+];
 
 test('a stranger cannot join as a learner, read the tree and write as super', async (t) => {
   const { ports } = await start(t, 'tls', [1, 2]);
   const client = new ZooKeeper(`${hostOf(2)}:${ports.client}`);
-  const readOnly = [{ perms: 1, id: { scheme: 'world', id: 'anyone' } }];
+  const readOnly = [{ perms: 1, scheme: 'world', id: 'anyone' }];
   await client.create('/protected', Buffer.from('the secret'), { acl: readOnly });
   const attack = (identity: Identity, id: number): Promise<string> =>
-    stealAndForward(
-      send(2, ports.quorum, identity, followerInfo(id)),
-      overwriteAsSuper(client.sessionId, '/protected'),
-    );
+    stealAndForward(send(2, ports.quorum, identity, followerInfo(id)), OVERWRITE);
   try {
     for (const stranger of STRANGERS) {
       for (const id of [3, 77]) assert.equal(await attack(stranger, id), '');
     }
     assert.equal((await client.get('/protected')).stat.version, 0);
     assert.match(await attack(MEMBER, 3), /the secret/);
+    assert.equal((await client.get('/protected')).stat.version, 1);
   } finally {
     await client.close();
   }

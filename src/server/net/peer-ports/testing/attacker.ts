@@ -58,14 +58,15 @@ export function vote(fields: Partial<Notification> = {}): Uint8Array {
   return encodeNotification({ ...own, config: '', nextConfig: '', ...fields });
 }
 
-/** After FOLLOWERINFO: synchronizes by snapshot, and forwards a request. Returns as much of the snapshot as arrived. */
-export async function stealAndForward(socket: Socket, request: QuorumPacket): Promise<string> {
+/** After FOLLOWERINFO: synchronizes by snapshot, and forwards requests. Returns as much of the snapshot as arrived. */
+export async function stealAndForward(socket: Socket, requests: readonly QuorumPacket[]): Promise<string> {
   let snapshot = '';
+  let commits = 0;
   const packet = ({ type, zxid }: QuorumPacket): void => {
     if (type === PacketType.leaderInfo) socket.write(encodeQuorumPacket(packets.ackEpoch(-1, 0)));
     if (type === PacketType.newLeader) socket.write(encodeQuorumPacket(packets.ack(zxid)));
-    if (type === PacketType.upToDate) socket.write(encodeQuorumPacket(request));
-    if (type === PacketType.commit) socket.destroy();
+    if (type === PacketType.upToDate) socket.write(Buffer.concat(requests.map(encodeQuorumPacket)));
+    if (type === PacketType.commit && ++commits === requests.length) socket.destroy();
   };
   const snapshotBytes = (bytes: Uint8Array): void => void (snapshot += Buffer.from(bytes).toString());
   const stream = new QuorumPacketStream({ packet, snapshotBytes, snapshotEnd: () => undefined }, true);
