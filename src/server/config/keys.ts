@@ -137,7 +137,9 @@ const NO_AUTH_PLUGIN =
  * ignored, because ZooKeeper starts without the protection too.
  */
 const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
-  'this server exports metrics only in plaintext. Remove the key, and restrict access to the port': ['metricsProvider.httpsPort'],
+  'this server exports metrics only in plaintext. Remove the key, and restrict access to the port': [
+    'metricsProvider.httpsPort',
+  ],
   'ZooKeeper ignores this key and serves every client. Write sessionRequireClientSASLAuth=true, or remove the key': [
     'requireClientAuthScheme',
   ],

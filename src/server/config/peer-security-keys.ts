@@ -17,7 +17,6 @@ export const PEER_SECURITY_KEYS = {
     'The hosts that may connect before they are in the configuration, with commas; `*.DOMAIN` for all hosts of a domain. Only in zabkeeper.',
     { defaultText: 'the hosts of members, with any number at the end of the first label' },
   ),
-  'java.security.auth.login.config': text(undefined, 'A JAAS file with the passwords for SASL.'),
   'quorum.auth.enableSasl': boolean(false, 'Accept logins of other members with SASL DIGEST-MD5.'),
   'quorum.auth.learnerRequireSasl': boolean(false, 'Log in to other members with SASL.'),
   'quorum.auth.serverRequireSasl': boolean(false, 'Reject members that do not log in with SASL.'),

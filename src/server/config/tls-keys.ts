@@ -31,10 +31,11 @@ function storeKeys(remote: string) {
   };
 }
 
-function withPrefix<Prefix extends string, Keys extends object>(prefix: Prefix, keys: Keys) {
-  return Object.fromEntries(Object.entries(keys).map(([key, info]) => [`${prefix}.${key}`, info])) as {
-    [Key in keyof Keys & string as `${Prefix}.${Key}`]: Keys[Key];
-  };
+type Prefixed<Prefix extends string, Keys> = { [Key in keyof Keys & string as `${Prefix}.${Key}`]: Keys[Key] };
+
+function withPrefix<Prefix extends string, Keys extends object>(prefix: Prefix, keys: Keys): Prefixed<Prefix, Keys> {
+  const entries = Object.entries(keys).map(([key, info]) => [`${prefix}.${key}`, info]);
+  return Object.fromEntries(entries) as Prefixed<Prefix, Keys>;
 }
 
 /** The keys for certificates and for the parameters of TLS. */

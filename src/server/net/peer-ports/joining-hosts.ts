@@ -12,10 +12,10 @@ export function mayJoin(
 ): boolean {
   const name = normalized(host);
   const members = memberHosts.map(normalized);
-  const allowed = [...members, ...(patterns ?? []).map(normalized)];
-  if (allowed.includes(name)) return true;
+  const allowed = new Set([...members, ...(patterns ?? []).map(normalized)]);
+  if (allowed.has(name)) return true;
   if (isIP(name) !== 0) return false;
-  if (patterns !== undefined) return allowed.includes(name.replace(/^[^.]+\./, '*.'));
+  if (patterns !== undefined) return allowed.has(name.replace(/^[^.]+\./, '*.'));
   return members.some((member) => withNumberZero(member) === withNumberZero(name));
 }
 

@@ -45,9 +45,7 @@ export function dial(addresses: readonly HostPort[], options: DialOptions): Dial
     const socket = connect({ ...address, lookup: resolver.lookup, noDelay: true, keepAlive: true });
     current = socket;
     whenPrepared(socket, address, options).then(
-      (prepared) => {
-        if (!cancelled) options.connected(prepared);
-      },
+      (prepared) => cancelled || options.connected(prepared),
       (error: unknown) => {
         socket.destroy();
         reasons.push(`${formatHostPort(address)}: ${describe(error)}`);
