@@ -34,7 +34,7 @@ const layers = {
   'src/operator/controllers': ['src/api', 'src/common', 'src/client', 'src/operator'],
   'src/release': ['src/common', 'src/operator', 'src/cli', 'src/kubectl-zab'],
   'src/docs': ['src', 'e2e/support'],
-  'src/kubectl-zab': ['src/api', 'src/common', 'src/cli', 'src/operator/resources'],
+  'src/kubectl-zab': ['src/api', 'src/common', 'src/client', 'src/cli', 'src/operator/resources'],
   'src/cli': ['src/api', 'src/common', 'src/client', 'src/server/backup', 'src/server/storage'],
 };
 // Folders whose subfolders may only import some of each other: subfolder -> others that it may import, besides the files in `shared`.
@@ -57,9 +57,10 @@ const subfolders = {
     allowed: {
       shared: [],
       state: ['shared'],
-      duties: ['shared', 'state'],
-      status: ['shared', 'state', 'duties'],
-      steps: ['shared', 'state', 'duties'],
+      tls: ['shared', 'state'],
+      duties: ['shared', 'state', 'tls'],
+      status: ['shared', 'state', 'tls', 'duties'],
+      steps: ['shared', 'state', 'tls', 'duties'],
       backup: ['shared'],
     },
   },

@@ -185,6 +185,34 @@ export const CLUSTER_REASONS = {
     'The leader did not answer several reconfigurations in a row. Allow the operator to connect to port 2181 of the pods.',
   ),
 
+  // TLS.
+  IssuingCertificates: working('Updating', 'The operator creates keys and certificates in the Secret NAME-ca.'),
+  LoadingCertificates: waiting('Updating', 'Members load new certificates, without a restart.'),
+  RotatingCa: waiting(
+    'Updating',
+    'The CA is replaced in three passes, without a restart. Each pass waits for the members that the message names.',
+  ),
+  ChangingTlsMode: waiting('Updating', 'spec.tls.enabled has changed. Every member restarts three times.'),
+  WaitingForIssuer: waiting(
+    'Degraded',
+    'cert-manager has not issued a Certificate yet. Members keep their certificates. If this persists, check that cert-manager runs and the issuer is ready.',
+  ),
+  CertManagerUnavailable: blocked(
+    'Degraded',
+    'A Certificate cannot be written: cert-manager is not installed, or its webhook fails. Repair it, or remove spec.tls.issuerRef.',
+  ),
+  CertificateInvalid: blocked(
+    'Degraded',
+    'A new certificate has expired, is not valid yet, lacks a name, or comes without its CA. Members keep their certificates. Correct the issuer or the clocks.',
+  ),
+  CertificateExpiring: blocked(
+    'Degraded',
+    'cert-manager has not renewed a certificate or its CA in time. Repair it, or remove spec.tls.issuerRef.',
+  ),
+  TlsHandshakeFailed: degraded(
+    'A member is absent because of the certificate that the message names. The operator replaces its own certificates. Check the issuer and the clocks of the nodes.',
+  ),
+
   // Volumes need attention.
   VolumesNearlyFull: blocked(
     'Degraded',
@@ -242,6 +270,8 @@ export const HEALTHY_REASONS = {
   NoUnexpectedAbsence: 'Every member serves, or the operator itself stopped it and starts it again.',
   UpToDate: 'Every pod matches the current manifest.',
   AtDesiredScale: 'The ensemble has the members that the manifest asks for.',
+  CertificatesCurrent: 'Members use mutual TLS with current certificates.',
+  TlsDisabled: 'spec.tls.enabled is false: members do not authenticate each other.',
   EnoughSpace: 'No volume is nearly full, expanding or marked for deletion.',
 } as const;
 

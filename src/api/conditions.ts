@@ -11,6 +11,7 @@ export const CLUSTER_CONDITIONS = {
   Updated: 'Every pod matches the current manifest.',
   AtDesiredScale: 'The ensemble has the members that the manifest asks for.',
   StorageHealthy: 'No volume is nearly full, expanding or marked for deletion.',
+  TlsHealthy: 'Members use TLS as the manifest asks, and have loaded valid, current certificates.',
 } as const;
 
 /** A key of {@link CLUSTER_CONDITIONS}. */

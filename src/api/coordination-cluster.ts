@@ -7,6 +7,7 @@ import type { KubeObject, ResourceType } from './objects.ts';
 import { podExtensions } from './pod-extensions.ts';
 import { podAnnotations, podLabels, podResources } from './pods.ts';
 import { scheduling } from './scheduling.ts';
+import { tlsSpec, tlsStatus } from './tls.ts';
 
 /** How the API server names the kind. */
 export const COORDINATION_CLUSTER = {
@@ -170,6 +171,7 @@ export const coordinationClusterSpec = z.object({
     .meta(validated(uniqueItems(['name'], 'imagePullSecrets must not name a Secret twice: remove one of the two')))
     .describe('Secrets of this namespace with credentials for the image registry.'),
   storage,
+  tls: tlsSpec,
   resources: podResources,
   config: memberConfig,
   tickTimeMs: z
@@ -338,6 +340,7 @@ export const coordinationClusterStatus = z
       ),
     bootstrap: bootstrapLatch.optional().describe('How the ensemble was formed.'),
     membership: membershipStatus.optional().describe('The voting configuration, as a leader last reported it.'),
+    tls: tlsStatus.optional().describe('TLS between the members, and the certificates in use.'),
     snapshotProblem: z
       .object({
         observedGeneration: z.int().describe('The generation of the manifest that names the snapshot.'),

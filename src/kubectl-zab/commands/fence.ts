@@ -36,11 +36,11 @@ export async function fence(target: MemberTarget, options: WaitOptions): Promise
     await waitForTraffic(kubectl, name, 'false', options);
     // As before a stop: until kube-proxy has removed the endpoint, clients could return to this member.
     await delay(STOP_DELAY_MS);
-    const { state, clients } = await readLiveStatus(kubectl, name);
+    const { state, clients } = await readLiveStatus(target, name);
     const successor = others.find(({ voting }) => voting === true);
     // An election disconnects the clients too.
     if (state === 'leader' && successor !== undefined) await promote({ ...target, member: successor }, options);
-    else if (clients > 0) await sendCommand(kubectl, name, 'disconnect_clients', credentials);
+    else if (clients > 0) await sendCommand(target, name, 'disconnect_clients', credentials);
   }
   return {
     text: `${name} is fenced. Undo it with kubectl zab unfence ${name}`,

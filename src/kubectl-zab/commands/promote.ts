@@ -6,20 +6,20 @@ import { waitUntilDone, type WaitOptions } from '../wait.ts';
 
 /** `kubectl zab promote`. It asks the leader directly: the leadership is not a desired state that the operator should restore. */
 export async function promote(target: MemberTarget, { timeoutMs }: WaitOptions): Promise<Result> {
-  const { kubectl, cluster, member } = target;
+  const { cluster, member } = target;
   const { name, id } = member;
   if (isFenced(cluster, name)) throw rejected(`${name} is fenced; run kubectl zab unfence ${name} first`);
   if (member.voting === false) throw rejected(`${name} does not vote, so it cannot lead; choose a follower`);
-  const before = await readLiveStatus(kubectl, name);
+  const before = await readLiveStatus(target, name);
   const leader = membersOf(cluster).find((one) => one.id === before.leaderId);
   if (!before.serving || leader === undefined) {
     throw rejected(`${name} is not synchronized with a leader; wait until kubectl zab status shows it as ready`);
   }
   const data = { cluster: nameOf(cluster), leader: name, previousLeader: leader.name };
   if (leader.id === id) return { text: `${name} is already the leader`, data };
-  await sendCommand(kubectl, leader.name, `transfer_leadership?to=${id}`, await readSuperUser(target));
+  await sendCommand(target, leader.name, `transfer_leadership?to=${id}`, await readSuperUser(target));
   await waitUntilDone(timeoutMs, async () => {
-    const { serving, epoch, leaderId } = await readLiveStatus(kubectl, name);
+    const { serving, epoch, leaderId } = await readLiveStatus(target, name);
     if (!serving || epoch === before.epoch) return 'Waiting for the election';
     if (leaderId === id) return undefined;
     throw rejected(

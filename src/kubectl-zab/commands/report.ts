@@ -17,7 +17,7 @@ import { readLiveStatus } from '../member-admin.ts';
 import { redactedYaml, redactText } from '../redact.ts';
 import { listBackups, listSchedules } from './backup.ts';
 
-/** Secrets are never read. */
+/** Secrets are never included. */
 const KINDS = ['statefulsets', 'services', 'configmaps', 'persistentvolumeclaims', 'poddisruptionbudgets'];
 const OPERATOR_SELECTOR = 'app.kubernetes.io/name=zabkeeper,app.kubernetes.io/component=operator';
 /** The logs of other containers, such as injected sidecars, could contain anything. */
@@ -67,7 +67,7 @@ function* sources(target: Target, members: readonly Pod[], operators: readonly P
   yield ['schedules.yaml', () => listSchedules(target)];
   for (const kind of KINDS) yield [`${kind}.yaml`, () => kubectl.list(kind, `--selector=${selectorString(cluster)}`)];
   for (const pod of members) {
-    yield [`members/${nameOf(pod)}/status.yaml`, () => readLiveStatus(kubectl, nameOf(pod))];
+    yield [`members/${nameOf(pod)}/status.yaml`, () => readLiveStatus(target, nameOf(pod))];
     yield* podSources(kubectl, `members/${nameOf(pod)}`, pod);
   }
   for (const pod of operators) yield* podSources(kubectl, `operator/${nameOf(pod)}`, pod);

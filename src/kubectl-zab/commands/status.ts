@@ -10,6 +10,9 @@ import { readLiveStatus } from '../member-admin.ts';
 /** With this many, the status of three members fits on one screen. */
 const EVENTS_MAX = 5;
 
+/** Six bytes are enough to tell two CAs apart. */
+const FINGERPRINT_LENGTH = 17;
+
 type Overview = Awaited<ReturnType<typeof readOverview>>;
 
 /** `kubectl zab status`. It is needed most when something is broken, so what cannot be read becomes a warning. */
@@ -19,7 +22,7 @@ export async function status(target: Target): Promise<Result> {
 }
 
 async function readOverview(target: Target) {
-  const { kubectl, cluster } = target;
+  const { cluster } = target;
   const warnings: string[] = [];
   const warn = (error: unknown): undefined => void warnings.push(formatError(error));
   const members = membersOf(cluster);
@@ -27,7 +30,7 @@ async function readOverview(target: Target) {
   const [pods = [], events = [], answers] = await Promise.all([
     listPods(target).catch(warn),
     listEvents(target).catch(warn),
-    Promise.all(running.map(({ name }) => readLiveStatus(kubectl, name).catch(warn))),
+    Promise.all(running.map(({ name }) => readLiveStatus(target, name).catch(warn))),
   ]);
   // A deposed leader may still report that it leads.
   const [leader] = answers
@@ -40,7 +43,7 @@ async function readOverview(target: Target) {
     message:
       cluster.status === undefined ? 'The cluster has no status yet. Is the operator running?' : cluster.status.message,
     address: `${clientServiceName(cluster)}.${namespaceOf(cluster)}:${PORTS.client}`,
-    tls: { enabled: false },
+    tls: cluster.status?.tls,
     members: members.map(({ name, id, role, ready, zxid, lag, version, volumeNearlyFull = false }, index) => {
       const live = answers[index];
       const liveLag = live === leader ? 0 : leader?.learners?.find((learner) => learner.id === id)?.lag;
@@ -56,6 +59,7 @@ async function readOverview(target: Target) {
         clients: live?.clients,
         volume: live?.volume,
         volumeNearlyFull,
+        certificate: live?.tls?.stores['quorum']?.certificate,
         version,
         node: pods.find((pod) => nameOf(pod) === name)?.spec?.nodeName,
       };
@@ -64,7 +68,7 @@ async function readOverview(target: Target) {
     events: events
       .filter(({ kind, type }) => kind === COORDINATION_CLUSTER.kind || type === 'Warning')
       .slice(-EVENTS_MAX),
-    warnings,
+    warnings: [...new Set(warnings)],
   };
 }
 
@@ -75,7 +79,7 @@ function formatOverview(overview: Overview, nowMs: number): string {
       `Cluster:  ${namespace}/${name}`,
       `Phase:    ${health(phase, phase === 'Ready')}${message === undefined ? '' : `: ${message}`}`,
       `Address:  ${address}`,
-      'TLS:      off',
+      ...formatTls(overview.tls),
     ].join('\n'),
     table(['MEMBER', 'ROLE', 'STATE', 'ZXID', 'LAG', 'CLIENTS', 'DISK', 'VERSION', 'NODE'], members.map(memberRow)),
     table(
@@ -100,6 +104,15 @@ function formatOverview(overview: Overview, nowMs: number): string {
   ]
     .filter((section) => section !== '')
     .join('\n\n');
+}
+
+function formatTls(tls: Overview['tls']): string[] {
+  const { mode = 'Off', issuer = 'the operator', expiresAt, authorities = [], caActivationAt } = tls ?? {};
+  return [
+    `TLS:      ${mode}${expiresAt === undefined ? '' : `, certificates of ${issuer} valid until ${expiresAt}`}`,
+    ...authorities.map((ca) => `CA:       ${ca.fingerprint.slice(0, FINGERPRINT_LENGTH)}, valid until ${ca.expiresAt}`),
+    ...(caActivationAt === undefined ? [] : [`          Clients must trust the new CA by ${caActivationAt}`]),
+  ];
 }
 
 function memberRow(member: Overview['members'][number]): string[] {

@@ -11,6 +11,7 @@ import type { DeletePreconditions, KubeClient } from '../kube/client/kube-client
 import { EventRecorder } from '../kube/event-recorder.ts';
 import { silentLogger } from '../kube/silent-logger.ts';
 import { conditionOf, FakeCluster, readyCluster } from '../plan/testing/fake-cluster.ts';
+import { fakePki } from '../plan/testing/fake-pki.ts';
 import { KINDS, type PersistentVolumeClaim, type Pod } from '../resources/kubernetes.ts';
 import { ClusterController } from './cluster-controller.ts';
 import type { CachedKind } from './observe.ts';
@@ -52,7 +53,8 @@ function recordingController(cluster: FakeCluster, { listed = [], applyError }: 
       if (plural === COORDINATION_CLUSTER.plural) return cluster.resource;
       if (plural === KINDS.CoordinationBackup.plural) return { metadata: { name }, spec: 'of another schema' };
       if (plural === KINDS.Secret.plural) {
-        return secret && { ...secret, data: { password: btoa(superUser?.password ?? '') } };
+        if (name !== secret?.metadata.name) return cluster.objects.get(`Secret/${name}`);
+        return { ...secret, data: { password: btoa(superUser?.password ?? '') } };
       }
       return plural === KINDS.StatefulSet.plural && name === 'test' ? statefulSet : undefined;
     },
@@ -73,7 +75,7 @@ function recordingController(cluster: FakeCluster, { listed = [], applyError }: 
       void deleted.push({ name, ...preconditions }),
   } as unknown as KubeClient;
   const controller = new ClusterController({
-    sources: { client, key: fakeKey, caches: fakeCaches(cached), readMembers: async () => reports },
+    sources: { client, key: fakeKey, pki: fakePki, caches: fakeCaches(cached), readMembers: async () => reports },
     client,
     resource: {
       setStatus: async (_, status) => (statuses.push(status), '2'),

@@ -59,6 +59,7 @@ export class ClusterController {
         },
         confirm: async () => void (await resource.confirm(current)),
         announce: async (event) => await events.record(COORDINATION_CLUSTER, current, event),
+        issue: async (order) => await sources.pki.issue(order),
         reconfigure: async (change) => await this.#reconfigure(cluster, change, observed),
       });
       const conclusion = failures.length === 0 ? plan : plan.afterFailures(failures);

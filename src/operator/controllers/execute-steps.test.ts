@@ -61,6 +61,7 @@ class StepExecutor {
         confirm: async () => await this.#write('confirm'),
         announce: async ({ reason }) => await this.#write(`announce ${reason}`),
         reconfigure: async () => this.#reconfigured,
+        issue: async () => ({}),
         logger: silentLogger,
       },
     );
@@ -150,7 +151,7 @@ describe('a destructive step', () => {
 
   test('is also the apply of a StatefulSet with fewer replicas, which ends pods', async () => {
     const set = (replicas: number): KubeObject =>
-      Object.assign(service('test'), { kind: 'StatefulSet', spec: { replicas } });
+      Object.assign(service('test'), { kind: 'StatefulSet', spec: { replicas, template: { metadata: {} } } });
     const resize = (replicas: number): Step => ({ do: 'apply', kind: 'StatefulSet', object: set(replicas) });
     for (const [replicas, expected] of [
       [2, ['confirm', 'apply test']],
@@ -241,3 +242,19 @@ describe('an object that was applied before', () => {
     }
   });
 });
+
+for (const [status, cause] of [
+  [404, /cert-manager is not installed/],
+  [500, /is not allowed/],
+] as const) {
+  test(`a Certificate that fails with ${status} is reported, and does not stop the plan`, async () => {
+    const executor = new StepExecutor({ 'apply c': status });
+    const [failure] = await executor.execute([
+      { do: 'apply', kind: 'Certificate', object: service('c') },
+      ...applyAandB,
+    ]);
+    assert.equal(failure?.reason, 'CertManagerUnavailable');
+    assert.match(failure.message, cause);
+    assert.deepEqual(executor.writes, ['apply a', 'apply b']);
+  });
+}

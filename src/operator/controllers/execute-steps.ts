@@ -1,10 +1,13 @@
 import type { KubeObject } from '../../api/objects.ts';
+import { CodedError } from '../../common/errors.ts';
 import type { Logger } from '../../common/types.ts';
 import { isNotFound, isPermanent, type ApiError } from '../kube/client/errors.ts';
 import type { KubeClient } from '../kube/client/kube-client.ts';
+import type { Pki } from '../pki/pki.ts';
 import type { Observed, PlannedEvent, Reconfiguration, Step, StepFailure } from '../plan/model.ts';
 import { KINDS, type StatefulSet } from '../resources/kubernetes.ts';
 import { namespaceOf, PORTS } from '../resources/names.ts';
+import { tlsModeOf } from '../resources/tls/mode.ts';
 import type { AppliedObjects } from './applied-objects.ts';
 import type { ReconfigureOutcome } from './reconfigure.ts';
 
@@ -17,6 +20,7 @@ export interface StepWriters {
   readonly confirm: () => Promise<void>;
   readonly announce: (event: PlannedEvent) => Promise<void>;
   readonly reconfigure: (change: Reconfiguration) => Promise<ReconfigureOutcome>;
+  readonly issue: Pki['issue'];
   readonly logger: Logger;
 }
 
@@ -27,12 +31,15 @@ export interface ExecutionFailure extends StepFailure {
 
 /**
  * Whether a step removes something for good: an object, a vote, or pods whose volumes are marked for deletion. Such steps are planned on
- * what the API server has, not on caches, and need an unchanged owner.
+ * what the API server has, not on caches, and need an unchanged owner. So is a change of the TLS mode, which would lock
+ * out a member that the cache does not show yet.
  */
 export function isDestructive(step: Step, existing: readonly KubeObject[]): boolean {
   if (step.do === 'delete' || step.do === 'reconfigure') return true;
   if (step.do !== 'apply' || step.kind !== 'StatefulSet') return false;
-  return replicasOf(step.object) < replicasOf(findExisting(step.object, existing));
+  const { spec } = step.object as StatefulSet;
+  const before = (findExisting(step.object, existing) as StatefulSet | undefined)?.spec ?? spec;
+  return spec.replicas < before.replicas || tlsModeOf(spec.template) !== tlsModeOf(before.template);
 }
 
 /**
@@ -61,6 +68,10 @@ export async function executeSteps(
       failures.push(failure);
       break;
     } catch (error) {
+      if (step.do === 'apply' && step.kind === 'Certificate' && error instanceof CodedError) {
+        failures.push(certManagerFailure(step.object, error));
+        continue;
+      }
       if (!isPermanent(error)) throw error;
       writers.logger.warn('step rejected', { step: describe(step), error: error.message });
       const message = `The API server rejected ${describe(step)}: ${error.serverMessage}`;
@@ -77,7 +88,7 @@ async function executeStep(
   owner: KubeObject,
   step: Step,
   observed: Pick<Observed, 'existing'>,
-  { client, applied, setFinalizers, announce, reconfigure, logger }: StepWriters,
+  { client, applied, setFinalizers, announce, reconfigure, issue, logger }: StepWriters,
 ): Promise<StepFailure | undefined> {
   const namespace = namespaceOf(owner);
   if ('announce' in step && step.announce !== undefined) await announce(step.announce);
@@ -94,6 +105,13 @@ async function executeStep(
       const { object, kind } = step;
       logger.info('creating', { kind, name: object.metadata.name, namespace });
       await client.create(KINDS[kind], object);
+      return undefined;
+    }
+    case 'issueCertificates': {
+      const { name, resourceVersion } = step.secret.metadata;
+      logger.info('issuing certificates', { name, namespace });
+      const secret = { ...step.secret, stringData: await issue(step.order) };
+      await (resourceVersion === undefined ? client.create(KINDS.Secret, secret) : client.apply(KINDS.Secret, secret));
       return undefined;
     }
     case 'delete': {
@@ -177,8 +195,14 @@ function findExisting({ kind, metadata }: KubeObject, existing: readonly KubeObj
   return existing.find((one) => one.kind === kind && one.metadata.name === metadata.name);
 }
 
-function replicasOf(set: KubeObject | undefined): number {
-  return set === undefined ? 0 : (set as StatefulSet).spec.replicas;
+/** Without its CRDs the API server answers 404, without its webhook 500 or nothing. Neither may stop the other duties. */
+function certManagerFailure({ metadata }: KubeObject, error: CodedError): StepFailure {
+  const cause = isNotFound(error) ? 'cert-manager is not installed' : error.message;
+  return {
+    reason: 'CertManagerUnavailable',
+    message: `Certificate ${metadata.name} cannot be written: ${cause}`,
+    stopsPlan: false,
+  };
 }
 
 function describe(step: Step): string {
@@ -187,6 +211,8 @@ function describe(step: Step): string {
       return `applying ${step.kind} ${step.object.metadata.name}`;
     case 'create':
       return `creating ${step.kind} ${step.object.metadata.name}`;
+    case 'issueCertificates':
+      return `writing Secret ${step.secret.metadata.name}`;
     case 'delete':
       return `deleting ${step.kind} ${step.name}`;
     case 'expandClaim':

@@ -55,6 +55,16 @@ export function addGauges(metrics: Metrics, { leads, queueDepths, clusters, sche
         })),
       ),
   });
+  metrics.addGauge({
+    name: 'cluster_certificate_renewal_deadline_timestamp_seconds',
+    help: 'From when on the renewal of the certificates of each CoordinationCluster is overdue.',
+    labelNames: ['namespace', 'name'],
+    observe: () =>
+      [...clusters()].flatMap((cluster) => {
+        const time = cluster.status?.tls?.renewalDeadline;
+        return time === undefined ? [] : [{ labels: labelsOf(cluster), value: Date.parse(time) / 1000 }];
+      }),
+  });
   addScheduleGauges(metrics, schedules);
 }
 

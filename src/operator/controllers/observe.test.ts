@@ -4,6 +4,7 @@ import type { KubeObject, ResourceType } from '../../api/objects.ts';
 import { ApiError } from '../kube/client/errors.ts';
 import type { Observed } from '../plan/model.ts';
 import { FakeCluster, readyCluster } from '../plan/testing/fake-cluster.ts';
+import { fakePki } from '../plan/testing/fake-pki.ts';
 import { KINDS } from '../resources/kubernetes.ts';
 import { selectorLabels } from '../resources/names.ts';
 import { observe, type ObservationSources } from './observe.ts';
@@ -29,11 +30,16 @@ async function observeCluster(
   const caches = fakeCaches(
     (kind) => new Map(cached.filter((one) => one.kind === kind).map((one) => [`default/${one.metadata.name}`, one])),
   );
-  return await observe(resource, { client, key: fakeKey, caches, readMembers: async () => new Map() }, 'cache');
+  return await observe(
+    resource,
+    { client, key: fakeKey, pki: fakePki, caches, readMembers: async () => new Map() },
+    'cache',
+  );
 }
 
-function namesOf({ existing }: Observed): string[] {
-  return existing.map(({ kind, metadata }) => `${kind}/${metadata.name}`).toSorted();
+function namesOf({ existing, tls }: Observed): string[] {
+  const secrets = [tls.ca, tls.members, tls.admin].filter((secret) => secret !== undefined);
+  return [...existing, ...secrets].map(({ kind, metadata }) => `${kind}/${metadata.name}`).toSorted();
 }
 
 test('each object of a cluster is observed once', async () => {
@@ -66,7 +72,13 @@ test('without permission to read a backup of another namespace, the observation 
     },
     list: async () => ({ items: [], resourceVersion: '1' }),
   } as unknown as Client;
-  const sources = { client, key: fakeKey, caches: fakeCaches(() => new Map()), readMembers: async () => new Map() };
+  const sources = {
+    client,
+    key: fakeKey,
+    pki: fakePki,
+    caches: fakeCaches(() => new Map()),
+    readMembers: async () => new Map(),
+  };
   const { restoreBackup, isRestoreBackupForbidden } = await observe(resource, sources, 'cache');
   assert.deepEqual([restoreBackup, isRestoreBackupForbidden], [undefined, true]);
 });

@@ -2,6 +2,7 @@ import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../api/objects.ts';
 import type { KubeClient } from '../kube/client/kube-client.ts';
 import type { ReadableCache } from '../kube/informer/object-cache.ts';
+import type { Pki } from '../pki/pki.ts';
 import type { Observed } from '../plan/model.ts';
 import { isBootstrapped } from '../plan/shared/bootstrap-latch.ts';
 import { isTerminating } from '../plan/shared/objects.ts';
@@ -32,12 +33,16 @@ import { hasAssignedIds } from './assigned-ids.ts';
 import type { MemberReader } from './member-reader.ts';
 import { observeRestore } from './observe-restore.ts';
 import type { OperatorKey } from './operator-key.ts';
+import { adminTls, observeCertificates } from './observe-tls.ts';
 import { podCreationErrors } from './pod-creation-errors.ts';
 import { withCurrentLimits } from './quota-limits.ts';
 import { observeUnusableClaims } from './volume-affinity.ts';
 
 /** The kinds that are read from caches. */
-export type CachedKind = Exclude<Kind, 'StatefulSet' | 'Secret' | 'ServiceAccount' | 'Job' | 'CoordinationBackup'>;
+export type CachedKind = Exclude<
+  Kind,
+  'StatefulSet' | 'Secret' | 'ServiceAccount' | 'Job' | 'Certificate' | 'CoordinationBackup'
+>;
 
 /** What {@link observe} reads with. */
 export interface ObservationSources {
@@ -45,6 +50,7 @@ export interface ObservationSources {
   readonly caches: Readonly<Record<CachedKind, ReadableCache<KubeObject>>>;
   readonly readMembers: MemberReader;
   readonly key: Pick<OperatorKey, 'derive'>;
+  readonly pki: Pki;
 }
 
 /** Where pods and volumes are read from: the caches, which may be stale, or the API server. */
@@ -60,16 +66,16 @@ export async function observe(
   sources: ObservationSources,
   from: ReadFrom,
 ): Promise<Observed> {
-  const { client, caches, readMembers } = sources;
+  const { client, caches } = sources;
   const pods = from === 'cache' ? cachedMembers<Pod>(caches.Pod, cluster) : await listPods(cluster, sources);
   const namespace = namespaceOf(cluster);
-  const [statefulSet, observerSet, secret, { claims, foreignClaims }, others, reports] = await Promise.all([
+  const [statefulSet, observerSet, secret, { claims, foreignClaims }, others, members] = await Promise.all([
     client.get<StatefulSet>(KINDS.StatefulSet, namespace, statefulSetName(cluster)),
     client.get<StatefulSet>(KINDS.StatefulSet, namespace, statefulSetName(cluster, 'observer')),
     client.get<Secret>(KINDS.Secret, namespace, operatorSecretName(cluster)),
     observeClaims(cluster, sources, from),
     Promise.all(namesOfCachedKinds(cluster).map(([kind, name]) => findObject(cluster, kind, name, sources))),
-    readMembers(pods),
+    observeMembers(cluster, pods, sources),
   ]);
   const wantedAccount = ownServiceAccount(cluster);
   const account = wantedAccount && (await client.get(KINDS.ServiceAccount, namespace, wantedAccount.metadata.name));
@@ -93,7 +99,7 @@ export async function observe(
       : undefined,
     claims,
     foreignClaims,
-    reports,
+    ...members,
     ...(await observeUnusableClaims(claims, pods, sources)),
     ...(isBootstrapped(cluster) ? {} : await observeRestore(cluster, client)),
   };
@@ -102,6 +108,21 @@ export async function observe(
 function readSuperUser(secret: Secret | undefined): SuperUser | undefined {
   const password = Buffer.from(secret?.data?.['password'] ?? '', 'base64').toString();
   return password === '' ? undefined : superUser(password);
+}
+
+/** The certificates come first, because the operator needs its own to ask the members. */
+async function observeMembers(
+  cluster: CoordinationCluster,
+  pods: readonly Pod[],
+  sources: ObservationSources,
+): Promise<Pick<Observed, 'tls' | 'reports'>> {
+  const certificates = await observeCertificates(cluster, sources);
+  const handshakeErrors = new Map<string, string>();
+  const reports = await sources.readMembers(pods, {
+    tls: (pod) => adminTls(cluster, certificates, pod),
+    onTlsError: (podName, error) => void handshakeErrors.set(podName, error),
+  });
+  return { reports, tls: { ...certificates, handshakeErrors } };
 }
 
 async function listPods(cluster: CoordinationCluster, { client }: ObservationSources): Promise<readonly Pod[]> {

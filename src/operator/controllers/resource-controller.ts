@@ -84,6 +84,7 @@ export class ResourceController<
           setFinalizers,
           confirm: async () => void (await writer.confirm(current)),
           reconfigure: async () => ({ result: 'rejected', why: `a ${type.kind} has no ensemble` }),
+          issue: () => Promise.reject(new Error(`a ${type.kind} has no certificates`)),
           announce: async (event) => await events.record(type, current, event),
         },
       );

@@ -17,6 +17,7 @@ import { WorkQueue } from '../kube/queue/work-queue.ts';
 import { runWorkers, type WorkResult } from '../kube/queue/workers.ts';
 import type { PlanSettings } from '../plan/model.ts';
 import { RESTORE_CHECK_COMPONENT } from '../resources/backup/restore-check-job.ts';
+import { X509Pki } from '../pki/pki.ts';
 import { KINDS } from '../resources/kubernetes.ts';
 import { MANAGER, SCHEDULE_LABEL } from '../resources/names.ts';
 import { backupKind, scheduleKind } from './backup-kinds.ts';
@@ -205,6 +206,7 @@ export class ZabkeeperOperator extends ResilientOperator {
           key: new OperatorKey(this.client, this.#options.leaseNamespace),
           caches,
           readMembers,
+          pki: new X509Pki(),
         },
         reconfigure: reconfigureWithHooks(this.writeHooks),
         settings,

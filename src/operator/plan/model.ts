@@ -6,6 +6,9 @@ import type { KubeObject } from '../../api/objects.ts';
 import type { Restrictions } from '../../api/restrictions.ts';
 import type { Job, Kind, PersistentVolumeClaim, Pod, StatefulSet } from '../resources/kubernetes.ts';
 import type { DerivedSecrets, SuperUser } from '../resources/operator-secret.ts';
+import type { Certificate } from '../resources/tls/cert-manager.ts';
+import type { Purpose } from '../resources/tls/identities.ts';
+import type { CertificateOrder, Credentials } from '../resources/tls/secrets.ts';
 
 /** What a member reports about itself on its admin port (`GET /status`). */
 export interface MemberReport {
@@ -27,6 +30,52 @@ export interface MemberReport {
   readonly volume?: { readonly bytes: number; readonly freeBytes: number } | undefined;
   /** On the leader: how many transactions each connected server is behind. */
   readonly learners?: readonly { readonly id: number; readonly lag: number }[] | undefined;
+  /** Undefined if no port has TLS. */
+  readonly tls?:
+    | {
+        readonly stores: { readonly quorum?: ReportedStore | undefined; readonly client?: ReportedStore | undefined };
+        readonly failures: readonly ReportedTlsFailure[];
+      }
+    | undefined;
+}
+
+/** The certificates that a member has loaded for some of its ports. */
+export interface ReportedStore {
+  readonly certificate: { readonly fingerprint: string };
+  readonly trusted: readonly { readonly fingerprint: string }[];
+  /** Why it has not loaded newer files. */
+  readonly reloadError?: string | undefined;
+}
+
+/** A recent failed handshake of a member; see `src/common/tls-status.ts`. Newer members may report further reasons. */
+export interface ReportedTlsFailure {
+  readonly port: string;
+  readonly direction: 'in' | 'out';
+  readonly address: string;
+  readonly reason: string;
+  /** That of the peer. */
+  readonly certificate?:
+    { readonly names: readonly string[]; readonly notBefore: string; readonly notAfter: string } | undefined;
+  readonly lastAt: string;
+}
+
+/** A Secret with its parsed contents. */
+export interface StoredCredentials extends KubeObject, Credentials {}
+
+/** A Certificate of cert-manager and its Secret. */
+export interface IssuedCertificate {
+  readonly certificate?: Certificate | undefined;
+  readonly secret?: StoredCredentials | undefined;
+}
+
+/** The certificates of a cluster; see `resources/tls/secrets.ts`. */
+export interface ObservedTls {
+  readonly ca?: StoredCredentials | undefined;
+  readonly members?: StoredCredentials | undefined;
+  readonly admin?: StoredCredentials | undefined;
+  readonly issued: Readonly<Partial<Record<Purpose, IssuedCertificate>>>;
+  /** Why the operator's own TLS connection to a member failed, by the pod's name. */
+  readonly handshakeErrors: ReadonlyMap<string, string>;
 }
 
 /** The servers of the ensemble, as a member reports them. */
@@ -78,6 +127,7 @@ export interface Observed {
   readonly podCreationErrors?: ReadonlyMap<string, string> | undefined;
   /** By the pod's name; a member that did not answer is missing. */
   readonly reports: ReadonlyMap<string, MemberReport>;
+  readonly tls: ObservedTls;
 }
 
 /** What the operator was started with. */
@@ -132,6 +182,8 @@ export type Step =
       /** Recorded before, as with a deletion. */
       readonly announce?: PlannedEvent;
     }
+  /** Creates keys and certificates, and writes them into the Secret: over its resource version, or else as a new object. */
+  | { readonly do: 'issueCertificates'; readonly secret: KubeObject; readonly order: CertificateOrder }
   | Reconfiguration
   | {
       readonly do: 'setFinalizers';
@@ -173,7 +225,8 @@ export interface PlannedEvent {
 
 /** Why a step was not carried out, although the request reached its receiver. */
 export interface StepFailure {
-  readonly reason: 'StepRejected' | 'VolumeExpansionRejected' | 'ReconfigRejected' | 'ReconfigTimedOut';
+  readonly reason:
+    'StepRejected' | 'VolumeExpansionRejected' | 'ReconfigRejected' | 'ReconfigTimedOut' | 'CertManagerUnavailable';
   readonly message: string;
   /** The steps after it were not carried out either. */
   readonly stopsPlan: boolean;

@@ -1,5 +1,6 @@
 import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { ObjectMeta } from '../../api/objects.ts';
+import type { TlsMode } from '../../api/tls.ts';
 import { namespaceOf, objectLabels, type SetSizes } from './names.ts';
 import { ownerReference } from './owner-reference.ts';
 import type { PodIdentity } from './security-context.ts';
@@ -17,6 +18,8 @@ export interface Ensemble extends PodIdentity {
   readonly sizes: SetSizes;
   /** Image of the servers: that of the spec, or else the operator's default. */
   readonly image: string;
+  /** While TLS is turned on or off, this differs from the spec. */
+  readonly tlsMode: TlsMode;
   /** Digest of the super user that the operator authenticates as, see `operator-secret.ts`. */
   readonly superDigest: string;
 }

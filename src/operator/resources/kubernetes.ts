@@ -17,6 +17,7 @@ export const KINDS = {
   StatefulSet: { group: 'apps', version: 'v1', plural: 'statefulsets', kind: 'StatefulSet' },
   PodDisruptionBudget: { group: 'policy', version: 'v1', plural: 'poddisruptionbudgets', kind: 'PodDisruptionBudget' },
   Job: { group: 'batch', version: 'v1', plural: 'jobs', kind: 'Job' },
+  Certificate: { group: 'cert-manager.io', version: 'v1', plural: 'certificates', kind: 'Certificate' },
   CoordinationBackup: COORDINATION_BACKUP,
 } as const satisfies Readonly<Record<string, ResourceType>>;
 

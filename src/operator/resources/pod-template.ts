@@ -22,6 +22,8 @@ import {
 import { SESSION_SECRET_MOUNT, sessionSecretVolume } from './operator-secret.ts';
 import { withExtensions } from './pod-extensions.ts';
 import { CONTAINER_SECURITY_CONTEXT, podSecurityContext } from './security-context.ts';
+import { TLS_MODE_ANNOTATION } from './tls/mode.ts';
+import { memberTlsMount } from './tls/mounts.ts';
 import { CONFIG_DIRECTORY, DATA_DIRECTORY, LOG_DIRECTORY, zooCfg, zooCfgKeys } from './zoo-cfg.ts';
 
 /**
@@ -91,6 +93,7 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
       annotations: {
         ...spec.podAnnotations,
         [CONFIG_HASH_ANNOTATION]: fingerprint(zooCfgKeys(ensemble)),
+        [TLS_MODE_ANNOTATION]: ensemble.tlsMode,
         ...unhashed.annotations,
       },
     },
@@ -106,13 +109,18 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
       affinity: spec.scheduling.affinity ?? preferOtherNodes(cluster),
       topologySpreadConstraints: spec.scheduling.topologySpreadConstraints ?? spread(cluster),
       containers: [serverContainer(ensemble, unhashed.initialize)],
-      volumes: [{ name: 'config', configMap: { name: unhashed.configMap } }, sessionSecretVolume(cluster)],
+      volumes: [
+        { name: 'config', configMap: { name: unhashed.configMap } },
+        sessionSecretVolume(cluster),
+        ...memberTlsMount(ensemble).volumes,
+      ],
     },
   };
   return withExtensions(template, cluster);
 }
 
-function serverContainer({ cluster, image }: Ensemble, initialize: boolean): Container {
+function serverContainer(ensemble: Ensemble, initialize: boolean): Container {
+  const { cluster, image } = ensemble;
   const { spec } = cluster;
   const hasLogVolume = spec.storage.transactionLog !== undefined;
   return {
@@ -140,6 +148,7 @@ function serverContainer({ cluster, image }: Ensemble, initialize: boolean): Con
       ...(hasLogVolume ? [{ name: LOG_CLAIM, mountPath: LOG_DIRECTORY }] : []),
       { name: 'config', mountPath: CONFIG_DIRECTORY, readOnly: true },
       SESSION_SECRET_MOUNT,
+      ...memberTlsMount(ensemble).volumeMounts,
     ],
   };
 }

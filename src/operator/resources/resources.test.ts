@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as fc from 'fast-check';
 import { parseCoordinationCluster } from '../../api/coordination-cluster.ts';
+import { TLS_MODES } from '../../api/tls.ts';
 import { digestIdentity } from '../../common/digest-hashes.ts';
 import { parseStopDelayMs } from '../../server/config/stop-delay.ts';
 import { parseZooCfg } from '../../server/config/zoo-cfg.ts';
@@ -39,6 +40,7 @@ function ensemble(spec: object = {}, voters = 3): Ensemble {
     cluster,
     sizes,
     image: cluster.spec.image ?? 'zabkeeper:test',
+    tlsMode: 'Off',
     superDigest: digestIdentity('super:secret', 'SHA-1'),
   };
 }
@@ -74,6 +76,12 @@ describe('zoo.cfg', () => {
       ].join('\n'),
     );
   });
+
+  for (const tlsMode of TLS_MODES) {
+    test(`in TLS mode ${tlsMode} is valid for the server, without warnings`, () => {
+      assert.deepEqual(parseZooCfg(zooCfg({ ...ensemble(), tlsMode }), 'zoo.cfg', () => '').warnings, []);
+    });
+  }
 
   for (const voters of [1, 3, 9]) {
     test(`for ${voters} voters is valid for the server, without warnings`, () => {

@@ -2,6 +2,7 @@ import { KEYS_WITH_A_FIELD } from '../../api/zoo-cfg-keys.ts';
 import type { Ensemble } from './ensemble.ts';
 import { memberSlots, PORTS, serverLine } from './names.ts';
 import { SESSION_SECRET_FILE } from './operator-secret.ts';
+import { memberTlsKeys } from './tls/mounts.ts';
 
 /** Mount path of the volume with the transaction log and the snapshots. */
 export const DATA_DIRECTORY = '/data';
@@ -55,6 +56,7 @@ export function zooCfgKeys(ensemble: Ensemble): string[] {
     // The digest does not reveal the password, which stays in the Secret.
     'DigestAuthenticationProvider.superDigest': ensemble.superDigest,
     'sessionPassword.secretFile': SESSION_SECRET_FILE,
+    ...memberTlsKeys(ensemble),
     'admin.serverPort': PORTS.admin,
     'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
     'metricsProvider.httpPort': PORTS.metrics,

@@ -7,6 +7,7 @@ import { ApiError } from '../../kube/client/errors.ts';
 import { EventRecorder } from '../../kube/event-recorder.ts';
 import { silentLogger } from '../../kube/silent-logger.ts';
 import type { FakeCluster } from '../../plan/testing/fake-cluster.ts';
+import { fakePki } from '../../plan/testing/fake-pki.ts';
 import type { Step } from '../../plan/model.ts';
 import { fingerprint } from '../../resources/fingerprint.ts';
 import { KINDS, type Kind, type Secret } from '../../resources/kubernetes.ts';
@@ -70,6 +71,7 @@ export class FakeClusterApi {
       sources: {
         client,
         key: fakeKey,
+        pki: fakePki,
         caches: fakeCaches((kind) => this.#caches.get(kind) ?? new Map()),
         // A pod that is gone does not answer.
         readMembers: async (pods) => {
@@ -106,7 +108,7 @@ export class FakeClusterApi {
 
   #client(): KubeClient {
     const client = {
-      now: () => new Date(),
+      now: () => new Date(this.#cluster.now),
       get: async (type: Located, _: string | undefined, name: string) =>
         this.#objects(kindOf(type)).find(({ metadata }) => metadata.name === name),
       list: async (type: Located) => ({ items: this.#objects(kindOf(type)), resourceVersion: '1' }),

@@ -8,11 +8,11 @@ function mayInitialize(cluster: FakeCluster): boolean {
 }
 
 describe('the bootstrap of a new ensemble', () => {
-  test('records its start before it creates anything, and its end before it admits clients', () => {
+  test('records its start before it creates anything but the CA, and its end before it admits clients', () => {
     const cluster = new FakeCluster();
     cluster.reconcile();
     assert.deepEqual([cluster.status.bootstrap?.phase, cluster.status.phase], ['Started', 'Bootstrapping']);
-    assert.deepEqual([...cluster.objects.keys()], []);
+    assert.deepEqual([...cluster.objects.keys()], ['Secret/test-ca']);
 
     cluster.run(2);
     assert.ok(mayInitialize(cluster));

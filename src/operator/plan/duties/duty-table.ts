@@ -1,6 +1,7 @@
 import type { DutyCondition } from '../../../api/conditions.ts';
 import { completeBootstrap, decideBootstrapOnce } from './bootstrap.ts';
 import { retryBootstrap } from './bootstrap-retry.ts';
+import { awaitCertificates, loadCertificates, provideCertificates } from './certificates.ts';
 import { routeClients } from './client-traffic.ts';
 import { planDeletion } from './deletion.ts';
 import type { Duty } from './duty.ts';
@@ -44,7 +45,9 @@ export const DUTIES: readonly DutyEntry[] = [
   { run: decideBootstrapOnce, condition: 'Bootstrapped', runs: 'alone' },
   { run: retryBootstrap, condition: 'Bootstrapped', runs: 'alone' },
   { run: replaceSetsForLog, condition: 'Updated', runs: 'alone' },
+  { run: awaitCertificates, condition: 'TlsHealthy', runs: 'alone' },
   { run: planHibernation, runs: 'members' },
+  { run: provideCertificates, condition: 'TlsHealthy', runs: 'together', actsFirst: true },
   { run: completeBootstrap, condition: 'Bootstrapped', runs: 'together' },
   { run: planRebuild, condition: 'MembersHealthy', runs: 'members' },
   { run: checkReadiness, condition: 'MembersHealthy', runs: 'together' },
@@ -54,4 +57,5 @@ export const DUTIES: readonly DutyEntry[] = [
   { run: provideLogVolumes, runs: 'together' },
   { run: routeClients, runs: 'together', actsFirst: true },
   { run: planStorage, condition: 'StorageHealthy', runs: 'together', actsFirst: true },
+  { run: loadCertificates, condition: 'TlsHealthy', runs: 'together' },
 ];

@@ -1,3 +1,4 @@
+import type { KubeObject } from '../../../api/objects.ts';
 import { operatorSecretName } from '../../resources/names.ts';
 import type { Report } from '../model.ts';
 import { nameConflict } from '../shared/name-conflict.ts';
@@ -9,8 +10,16 @@ import { hibernationBlocker } from './terminating-claims.ts';
 export function checkPreconditions(state: ClusterState): DutyResult {
   if (state.violation !== undefined) return { report: { reason: 'NotAllowed', message: state.violation } };
   const report =
-    nameConflict(state.cluster, state.observed.existing) ?? damagedSecret(state) ?? hibernationBlocker(state);
+    nameConflict(state.cluster, [...state.observed.existing, ...tlsObjects(state)]) ??
+    damagedSecret(state) ??
+    hibernationBlocker(state);
   return report === undefined ? NOTHING_TO_DO : { report };
+}
+
+/** Their names are only needed with TLS. */
+function tlsObjects({ needsCertificates, observed: { tls } }: ClusterState): readonly KubeObject[] {
+  const certificates = Object.values(tls.issued).map(({ certificate }) => certificate);
+  return needsCertificates ? [tls.ca, tls.members, tls.admin, ...certificates].filter((one) => one !== undefined) : [];
 }
 
 /** The operator's own Secret exists and has no password. It is not overwritten, whatever is in it. */

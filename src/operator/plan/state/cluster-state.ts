@@ -1,6 +1,7 @@
 import type { RestoreSource } from '../../../api/bootstrap.ts';
 import type { BootstrapLatch, ClusterOperation, CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
+import type { TlsMode } from '../../../api/tls.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import type { PersistentVolumeClaim, StatefulSet } from '../../resources/kubernetes.ts';
 import { allMemberSlots, memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
@@ -16,6 +17,7 @@ import { deriveMembers, type Members } from './members.ts';
 import type { Membership } from './membership.ts';
 import { restoreSource, type RestoreSourceState } from './restore-source.ts';
 import { snapshotCheck, type SnapshotCheck } from './snapshot-check.ts';
+import { needsCertificates, nextTlsMode } from './tls-mode.ts';
 
 /** Everything that the duties decide on, derived once from the manifest and from what was observed. */
 export interface ClusterState extends Members {
@@ -30,6 +32,10 @@ export interface ClusterState extends Members {
   readonly now: string;
   /** The server's image: the manifest's, or the one that came with the operator. */
   readonly image: string;
+  /** The TLS mode of new pods. */
+  readonly tlsMode: TlsMode;
+  /** A present or future member uses certificates. */
+  readonly needsCertificates: boolean;
   /** The ensemble's super user; a new one if the Secret does not exist yet. */
   readonly superUser: SuperUser;
   /** How the ensemble was bootstrapped, or is being bootstrapped; undefined before that is decided. */
@@ -63,10 +69,12 @@ export function deriveState(cluster: CoordinationCluster, all: Observed, setting
   const administrator = observed.superUser ?? superUser(observed.derivedSecrets.password);
   const latch = bootstrapLatch(cluster);
   const currentSizes = sizesOf(cluster, latch, observed);
+  const tlsMode = nextTlsMode(cluster, latch, observed);
   const ensemble = {
     cluster,
     sizes: currentSizes,
     image,
+    tlsMode,
     superDigest: superDigest(cluster, administrator),
     hasAssignedIds: observed.hasAssignedIds,
   };
@@ -86,6 +94,8 @@ export function deriveState(cluster: CoordinationCluster, all: Observed, setting
     foreignObserverSet,
     now: observed.now,
     image,
+    tlsMode,
+    needsCertificates: needsCertificates(cluster, tlsMode, observed),
     superUser: administrator,
     latch,
     violation: clusterViolation(cluster, snapshotsToRead(latch, restore), settings),
@@ -100,11 +110,12 @@ export function deriveState(cluster: CoordinationCluster, all: Observed, setting
 }
 
 /** What the Kubernetes objects of the cluster are built from. @param sizes How many pods the StatefulSets are to have. */
-export function ensembleOf({ cluster, image, superUser, observed }: ClusterState, sizes: SetSizes): Ensemble {
+export function ensembleOf({ cluster, image, tlsMode, superUser, observed }: ClusterState, sizes: SetSizes): Ensemble {
   return {
     cluster,
     sizes,
     image,
+    tlsMode,
     superDigest: superDigest(cluster, superUser),
     hasAssignedIds: observed.hasAssignedIds,
   };

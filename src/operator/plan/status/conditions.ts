@@ -3,6 +3,7 @@ import type { ClusterConditionType, ConditionValue, DutyCondition } from '../../
 import { isTerminating } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, unexpectedlyAbsent } from '../state/member-health.ts';
+import { diagnoseTls, rejectedConnections } from '../state/tls-failures.ts';
 import { needsPerson, preventsManifest, type Finding } from './findings.ts';
 
 /** Why no member is meant to run, if that is so. */
@@ -15,10 +16,16 @@ const HEALTHY: Readonly<Record<DutyCondition, HealthyReason>> = {
   Updated: 'UpToDate',
   AtDesiredScale: 'AtDesiredScale',
   StorageHealthy: 'EnoughSpace',
+  TlsHealthy: 'CertificatesCurrent',
 };
 
 /** Conditions that say nothing while no member is meant to run. */
-const ABOUT_RUNNING_MEMBERS: ReadonlySet<DutyCondition> = new Set(['MembersHealthy', 'Updated', 'AtDesiredScale']);
+const ABOUT_RUNNING_MEMBERS: ReadonlySet<DutyCondition> = new Set([
+  'MembersHealthy',
+  'Updated',
+  'AtDesiredScale',
+  'TlsHealthy',
+]);
 
 const STOPPED_MESSAGES: Readonly<Record<Stopped, string>> = {
   NotBootstrapped: 'Clients are admitted once the ensemble has been formed',
@@ -54,6 +61,7 @@ export function clusterConditions(
     Updated: value('Updated'),
     AtDesiredScale: value('AtDesiredScale'),
     StorageHealthy: value('StorageHealthy'),
+    TlsHealthy: withTlsDetails(value('TlsHealthy'), state),
   };
 }
 
@@ -63,6 +71,18 @@ function dutyCondition(type: DutyCondition, state: ClusterState, findings: reado
   const stopped = ABOUT_RUNNING_MEMBERS.has(type) ? whyStopped(state) : undefined;
   if (stopped !== undefined) return { status: 'Unknown', reason: stopped, message: STOPPED_MESSAGES[stopped] };
   return healthy(HEALTHY[type]);
+}
+
+/** Rejected connections are mentioned, but the condition stays True: rejecting them is what TLS is for. */
+function withTlsDetails(value: ConditionValue, state: ClusterState): ConditionValue {
+  if (value.status !== 'True') return value;
+  const base = state.cluster.spec.tls.enabled ? value : healthy('TlsDisabled');
+  const rejected = rejectedConnections(state);
+  if (rejected.length === 0) return base;
+  return {
+    ...base,
+    message: `${base.message}. Members recently rejected connections (${rejected.join(', ')}); their logs have the addresses`,
+  };
 }
 
 function ready({ members }: ClusterState): ConditionValue {
@@ -89,7 +109,11 @@ export function available(state: ClusterState): ConditionValue & { readonly reas
   if (expected !== undefined) return { status: 'False', reason: expected, message: EXPECTED_OUTAGES[expected] };
   const absent = members.filter(({ isVoter, isServing }) => isVoter && !isServing);
   const message = `${servingVoters} of ${voters} voters serve, which is no majority. Absent: ${listAbsent(absent)}`;
-  return { status: 'False', reason: 'NoQuorum', message };
+  return {
+    status: 'False',
+    reason: 'NoQuorum',
+    message: [message, diagnoseTls(state)?.message ?? []].flat().join('. '),
+  };
 }
 
 /** An outage is expected while the operator restarts the only voter, or starts a hibernated ensemble. */

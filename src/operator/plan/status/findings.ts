@@ -13,12 +13,14 @@ const CONDITIONS_OF_FAILURES: Readonly<Partial<Record<StepFailure['reason'], Dut
   VolumeExpansionRejected: 'StorageHealthy',
   ReconfigRejected: 'AtDesiredScale',
   ReconfigTimedOut: 'AtDesiredScale',
+  CertManagerUnavailable: 'TlsHealthy',
 };
 
 /** What a person can do about a rejected step; the message of a failure has only the answer of the server. */
 const REMEDIES: Readonly<Partial<Record<StepFailure['reason'], string>>> = {
   StepRejected: 'The operator continues by itself once this is corrected',
   VolumeExpansionRejected: 'Set spec.storage.size back, or allow expansion in the StorageClass',
+  CertManagerUnavailable: 'Install or repair cert-manager, or remove spec.tls.issuerRef',
   ReconfigRejected: 'The operator tries again. If this persists, see the log of the leader',
 };
 

@@ -13,6 +13,7 @@ import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
 import { initialMembership } from '../state/membership.ts';
+import { tlsStatusOf } from '../tls/certificates.ts';
 import { clusterConditions } from './conditions.ts';
 import type { Finding } from './findings.ts';
 import { clusterPhase } from './phase.ts';
@@ -59,6 +60,7 @@ export function clusterStatus(
     // A latch that was copied from another resource stays until this one has its own: the API server rejects its removal.
     bootstrap: latch ?? state.latch ?? previous?.bootstrap,
     membership: recordedMembership(state, latch),
+    tls: tlsStatusOf(state),
     snapshotProblem:
       snapshotProblem === undefined ? undefined : { observedGeneration: generation, detail: snapshotProblem },
     conditions: nextConditions(previous?.conditions ?? [], clusterConditions(state, findings), generation, now),

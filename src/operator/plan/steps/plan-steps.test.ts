@@ -17,10 +17,10 @@ function summarize({ steps }: Plan): string[] {
 
 test('during the bootstrap, the client Service comes only after the objects that make an empty disk harmless', () => {
   const cluster = new FakeCluster();
-  assert.deepEqual(summarize(cluster.plan()), ['setFinalizers']);
+  assert.deepEqual(summarize(cluster.plan()), ['setFinalizers', 'issueCertificates']);
   cluster.reconcile();
   const common = ['Service test-peers', 'ConfigMap test-config', 'PodDisruptionBudget test'];
-  assert.deepEqual(summarize(cluster.plan()), ['create', ...common, 'StatefulSet test']);
+  assert.deepEqual(summarize(cluster.plan()), ['create', 'create', 'create', ...common, 'StatefulSet test']);
   while (cluster.status.bootstrap?.phase !== 'Completed') cluster.run(1);
   assert.deepEqual(summarize(cluster.plan()), [
     ...common,

@@ -4,6 +4,7 @@ import { operatorSecret } from '../../resources/operator-secret.ts';
 import type { Outcome } from '../duties/run-duties.ts';
 import type { Step } from '../model.ts';
 import { ensembleOf, type ClusterState } from '../state/cluster-state.ts';
+import { certificatePlan } from '../tls/certificates.ts';
 import { clusterObjects } from './cluster-objects.ts';
 import { deleteUnusedConfigMaps } from './unused-config-maps.ts';
 
@@ -18,7 +19,11 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   const released = outcomes.find(({ result }) => result.releasesResource === true);
   if (released !== undefined) return released.result.steps ?? [];
   if (alone !== undefined) {
-    return [...(alone.result.latch === undefined ? [] : addFinalizer(state.cluster)), ...(alone.result.steps ?? [])];
+    const { latch, steps = [] } = alone.result;
+    // Certificates do not depend on the latch. Requested now, they are there when the next reconcile creates the members.
+    return latch === undefined
+      ? steps
+      : [...addFinalizer(state.cluster), ...certificatePlan(state).source.steps, ...steps];
   }
   const stepsOf = ({ result }: Outcome): readonly Step[] => result.steps ?? [];
   const { first = [], others = [] } = Object.groupBy(outcomes, ({ duty }) =>

@@ -12,6 +12,8 @@ import { KUBECTL_RESTART_ANNOTATION, ORPHAN_FINALIZER } from '../../resources/na
 import { superUser } from '../../resources/operator-secret.ts';
 import type { Observed, Plan, PlannedEvent, Step } from '../model.ts';
 import { planCluster } from '../plan.ts';
+import { issueFakes } from './fake-pki.ts';
+import { FakeTls } from './fake-tls.ts';
 import { FaultyCluster } from './faulty-cluster.ts';
 import {
   checkConfigMapDeletion,
@@ -39,6 +41,7 @@ export class FakeCluster extends FaultyCluster {
   operatorKey = 'the first key';
   /** What the installer allows. */
   restrictions: Restrictions = {};
+  readonly tls = new FakeTls(this.kubernetes);
   #resource: CoordinationCluster | undefined;
   #override = (observed: Observed): Observed => observed;
 
@@ -145,6 +148,7 @@ export class FakeCluster extends FaultyCluster {
     this.kubernetes.nowMs += 1000;
     this.snapshotChecks.run();
     this.kubernetes.runControllers((podName) => checkScaleDown(this, podName));
+    this.tls.updateVolumes();
     this.elect();
   }
 
@@ -159,14 +163,14 @@ export class FakeCluster extends FaultyCluster {
       observerSet: kubernetes.statefulSet('test-observer'),
       superUser: secret === undefined ? undefined : superUser(secret.stringData?.['password'] ?? ''),
       derivedSecrets: { password: `password of ${this.operatorKey}`, sessionSecret: `secret of ${this.operatorKey}` },
-      existing: [...this.objects.values()],
+      existing: [...this.objects.values()].filter(({ metadata }) => !/-(ca|tls|issued-\w+)$/.test(metadata.name)),
       pods: [...this.pods.values()],
       podCreationErrors: new Map(kubernetes.podCreationErrors),
       claims: [...this.claims.values()],
       claimsOnLostNodes: new Set(),
       restoreCheck: this.snapshotChecks.observe(),
       unreachableClaims: new Set(),
-      reports: new Map(reachable.map((server) => [server.name, ensemble.report(server)])),
+      ...this.tls.observe(new Map(reachable.map((server) => [server.name, ensemble.report(server)]))),
     });
   }
 
@@ -247,6 +251,11 @@ export class FakeCluster extends FaultyCluster {
         assert.ok(!this.objects.has(`${step.kind}/${step.object.metadata.name}`), 'an existing object is not created');
         this.kubernetes.create(step.object);
         return;
+      case 'issueCertificates': {
+        const object = { ...step.secret, stringData: issueFakes(step.order) };
+        this.#execute({ do: 'apply', kind: 'Secret', object });
+        return;
+      }
       case 'delete':
         this.#deleteObject(step);
         return;
@@ -254,7 +263,8 @@ export class FakeCluster extends FaultyCluster {
         this.kubernetes.expand(step.name, step.size);
         return;
       case 'patchMetadata':
-        this.kubernetes.patchMetadata(step);
+        // As in the real operator, a pod that is gone is no failure.
+        if (step.kind !== 'Pod' || this.pods.has(step.name)) this.kubernetes.patchMetadata(step);
         return;
       case 'reconfigure':
         if (this.lostReconfigurations-- > 0) return;

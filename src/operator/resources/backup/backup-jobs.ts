@@ -3,6 +3,7 @@ import { COORDINATION_BACKUP, type CoordinationBackup } from '../../../api/coord
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Job } from '../kubernetes.ts';
 import { memberAddress, operatorSecretName, PORTS } from '../names.ts';
+import { adminTlsMount } from '../tls/mounts.ts';
 import { snapshotAccess, snapshotLocation, type SnapshotAccess } from './snapshot-access.ts';
 import { snapshotJob, type PodSettings, type SnapshotTask } from './snapshot-job.ts';
 
@@ -58,10 +59,13 @@ export function backupJob(backup: CoordinationBackup, cluster: CoordinationClust
   const snapshot = backupSnapshotAccess(backup);
   const servers = (cluster.status?.members ?? []).map(({ name }) => `${memberAddress(cluster, name)}:${PORTS.admin}`);
   const secretKeyRef = { name: operatorSecretName(cluster), key: 'password' };
+  const tls = adminTlsMount(cluster);
   return buildJob(backup, backupJobName(backup), settings, {
+    tls,
     snapshot,
     activeDeadlineSeconds: backup.spec.activeDeadlineSeconds,
     args: ['--server', servers.join(','), '--timeout', String(IDLE_TIMEOUT_SECONDS)].concat(
+      tls.zabctlOptions,
       ['backup', snapshot.zabctlLocation, '--resume', '--wait', String(backup.spec.activeDeadlineSeconds)],
       ['--result-file', '/dev/termination-log'],
       snapshot.zabctlOptions,

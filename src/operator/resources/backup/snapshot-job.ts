@@ -5,6 +5,7 @@ import type { EnvVar, Job } from '../kubernetes.ts';
 import { MANAGER, namespaceOf, TEMPLATE_HASH_ANNOTATION } from '../names.ts';
 import { ownerReference } from '../owner-reference.ts';
 import { CONTAINER_SECURITY_CONTEXT, podSecurityContext, type PodIdentity } from '../security-context.ts';
+import type { TlsMount } from '../tls/mounts.ts';
 import { escapeVariables, type SnapshotAccess } from './snapshot-access.ts';
 
 /** The container that runs `zabctl`. Its termination message is the result of the Job. */
@@ -21,6 +22,8 @@ export interface PodSettings extends PodIdentity {
 /** What a Job does with one stored snapshot. The last three fields are those of a Job's spec. */
 export interface SnapshotTask {
   readonly snapshot: SnapshotAccess;
+  /** For Jobs that connect to members. */
+  readonly tls?: TlsMount;
   /** Arguments of `zabctl`. */
   readonly args: readonly string[];
   readonly env: readonly EnvVar[];
@@ -68,7 +71,7 @@ export function hasSameTemplate(a: Job, b: Job): boolean {
 function podTemplate(
   labels: Record<string, string>,
   { image, imagePullPolicy, cluster, hasAssignedIds }: PodSettings,
-  { snapshot, args, env }: SnapshotTask,
+  { snapshot, tls, args, env }: SnapshotTask,
 ): Job['spec']['template'] {
   const { imagePullSecrets, scheduling } = cluster?.spec ?? {};
   return {
@@ -93,10 +96,10 @@ function podTemplate(
           resources: { requests: { cpu: '50m', memory: '128Mi' }, limits: { memory: '512Mi' } },
           securityContext: CONTAINER_SECURITY_CONTEXT,
           terminationMessagePolicy: 'FallbackToLogsOnError',
-          volumeMounts: snapshot.volumeMounts,
+          volumeMounts: [...snapshot.volumeMounts, ...(tls?.volumeMounts ?? [])],
         },
       ],
-      volumes: snapshot.volumes,
+      volumes: [...snapshot.volumes, ...(tls?.volumes ?? [])],
     },
   };
 }

@@ -1,0 +1,76 @@
+import { mountsCertificates } from '../../resources/tls/mode.ts';
+import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
+import type { Report } from '../model.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { listPods } from '../state/member-health.ts';
+import { diagnoseTls } from '../state/tls-failures.ts';
+import { hasValidCertificates, targetMode } from '../state/tls-mode.ts';
+import { certificatePlan } from '../tls/certificates.ts';
+import { membersBehind, publishedKeyPairs, refreshVolume } from '../tls/publication.ts';
+import { formatTime, renewalDeadlineMs } from '../tls/validity.ts';
+import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+
+/** Stops everything else while new pods would have no valid certificates, and the source has none either. */
+export function awaitCertificates(state: ClusterState): DutyResult {
+  const { cluster, observed, tlsMode } = state;
+  const { steps, report } = certificatePlan(state).source;
+  const startsPods = state.latch !== undefined && mountsCertificates(cluster, tlsMode) && !cluster.spec.hibernated;
+  if (report === undefined || !startsPods || hasValidCertificates(observed)) return NOTHING_TO_DO;
+  const message = `Secret ${memberSecretName(cluster)} has no valid certificates. ${report.message}`;
+  return { steps, report: { ...report, message } };
+}
+
+/** Requests and publishes certificates. It reports only failures that explain why a member is absent. */
+export function provideCertificates(state: ClusterState): DutyResult {
+  const { source, publication } = certificatePlan(state);
+  return { steps: [...source.steps, ...(publication?.steps ?? [])], report: diagnoseTls(state) };
+}
+
+/** Gets the published certificates loaded by the members, and reports what is left to do for TLS. */
+export function loadCertificates(state: ClusterState): DutyResult {
+  if (!state.needsCertificates || state.latch === undefined) return NOTHING_TO_DO;
+  const { source, publication } = certificatePlan(state);
+  const isChanging = (publication?.steps.length ?? 0) > 0;
+  return {
+    steps: isChanging ? [] : membersBehind(state).flatMap((member) => refreshVolume(state, member)),
+    report: source.report ?? loading(state, isChanging) ?? overdueRenewal(state) ?? changingMode(state),
+  };
+}
+
+function loading(state: ClusterState, isChanging: boolean): Report | undefined {
+  const { cluster, observed } = state;
+  const { isRotating = false, caActivationMs } = certificatePlan(state).publication ?? {};
+  const reason = isRotating ? 'RotatingCa' : 'LoadingCertificates';
+  const secret = memberSecretName(cluster);
+  if (observed.pods.length === 0) return undefined;
+  if (isChanging) return { reason, message: `Writing the Secrets ${secret} and ${adminSecretName(cluster)}` };
+  // A member that does not answer is reported by other duties, unless the rotation waits for it.
+  const behind = membersBehind(state).filter(
+    ({ report }) => report !== undefined || (isRotating && caActivationMs === undefined),
+  );
+  for (const { slot, report } of behind) {
+    const error = report?.tls?.stores.quorum?.reloadError ?? report?.tls?.stores.client?.reloadError;
+    if (error === undefined) continue;
+    const message = `${slot.podName} rejects Secret ${secret} and keeps its certificate (${error}). Check the issuer and the clock of its node`;
+    return { reason: 'CertificateInvalid', message };
+  }
+  return behind.length === 0
+    ? undefined
+    : { reason, message: `Waiting for ${listPods(behind)} to load Secret ${secret}` };
+}
+
+function overdueRenewal({ cluster, observed, now }: ClusterState): Report | undefined {
+  const keyPairs = [...publishedKeyPairs(observed.tls).values()];
+  if (cluster.spec.tls.issuerRef === undefined || Date.parse(now) < renewalDeadlineMs(keyPairs)) return undefined;
+  const expiry = formatTime(Math.min(...keyPairs.map(({ notAfterMs }) => notAfterMs)));
+  const message =
+    `A certificate in Secret ${memberSecretName(cluster)} or ${adminSecretName(cluster)}, or its CA, expires at ${expiry} and has not been ` +
+    'renewed. Check that cert-manager runs, and see kubectl describe certificates';
+  return { reason: 'CertificateExpiring', message };
+}
+
+function changingMode({ cluster, tlsMode }: ClusterState): Report | undefined {
+  const target = targetMode(cluster);
+  if (tlsMode === target) return undefined;
+  return { reason: 'ChangingTlsMode', message: `Members restart in TLS mode ${tlsMode}, on the way to ${target}` };
+}

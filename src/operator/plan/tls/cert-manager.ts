@@ -1,0 +1,66 @@
+import type { IssuerRef } from '../../../api/tls.ts';
+import { canonicalJson } from '../../resources/fingerprint.ts';
+import { certificate, type Certificate } from '../../resources/tls/cert-manager.ts';
+import { DEFAULT_FILE, identities, PURPOSES } from '../../resources/tls/identities.ts';
+import type { IssuedCertificate, Report, Step } from '../model.ts';
+import { deleteByUid } from '../shared/deletions.ts';
+import { isOwnedBy } from '../shared/ownership.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { CertificateSource } from './source.ts';
+import { defectOf } from './validity.ts';
+
+/** The certificates that cert-manager has issued. They are checked, so that a bad one never replaces a good one. */
+export function fromCertManager({ cluster, observed, now }: ClusterState, issuerRef: IssuerRef): CertificateSource {
+  const { issued } = observed.tls;
+  const requests = PURPOSES.map((purpose) => ({
+    wanted: certificate(cluster, issuerRef, purpose),
+    found: issued[purpose] ?? {},
+  }));
+  const steps = requests.flatMap(({ wanted, found }): Step[] =>
+    hasSpec(found.certificate, wanted) ? [] : [{ do: 'apply', kind: 'Certificate', object: wanted }],
+  );
+  const [report] = requests.flatMap(({ wanted, found }) => whyUnusable(wanted, found, Date.parse(now)) ?? []);
+  if (report !== undefined) return { steps, report };
+  const keyPairs = identities(cluster).flatMap(({ file, purpose }) => {
+    const keyPair = issued[purpose]?.secret?.keyPairs.get(DEFAULT_FILE);
+    return keyPair === undefined ? [] : [[file, keyPair] as const];
+  });
+  const trusted = requests.flatMap(({ found }) => found.secret?.trusted ?? []);
+  return { steps, credentials: { trusted, keyPairs: new Map(keyPairs) } };
+}
+
+/** Deletes the Certificates of the cluster, which cert-manager would otherwise keep renewing. */
+export function deleteCertificates({ cluster, observed }: ClusterState): readonly Step[] {
+  return Object.values(observed.tls.issued).flatMap(({ certificate: found }) =>
+    found !== undefined && isOwnedBy(cluster, found) ? deleteByUid('Certificate', found) : [],
+  );
+}
+
+/** Only what decides whether a certificate works is compared, so that admission policies may adjust the rest. */
+function hasSpec(found: Certificate | undefined, wanted: Certificate): found is Certificate {
+  const fields = ['secretName', 'issuerRef', 'dnsNames', 'ipAddresses', 'usages', 'duration'] as const;
+  return fields.every((field) => canonicalJson(found?.spec[field]) === canonicalJson(wanted.spec[field]));
+}
+
+function whyUnusable(
+  wanted: Certificate,
+  { certificate: found, secret }: IssuedCertificate,
+  nowMs: number,
+): Report | undefined {
+  const { secretName: name, issuerRef, dnsNames, ipAddresses = [] } = wanted.spec;
+  const issuer = `${issuerRef.kind} ${issuerRef.name}`;
+  const wait = (cause: string): Report => ({
+    reason: 'WaitingForIssuer',
+    message: `${cause}. If this persists, check that cert-manager runs and ${issuer} is ready: kubectl describe certificate ${name}`,
+  });
+  const ready = found?.status?.conditions?.find(({ type }) => type === 'Ready');
+  if (!hasSpec(found, wanted) || ready === undefined || ready.observedGeneration !== found.metadata.generation) {
+    return wait(`cert-manager has not processed Certificate ${name} yet`);
+  }
+  if (ready.status !== 'True') return wait(`Certificate ${name} is not ready (${ready.message ?? 'no reason given'})`);
+  if (secret === undefined) return wait(`Secret ${name} does not exist`);
+  const defect = defectOf(secret.keyPairs.get(DEFAULT_FILE), { names: [...dnsNames, ...ipAddresses] }, nowMs);
+  if (defect === undefined) return undefined;
+  const message = `In Secret ${name}, the certificate ${defect}. Check cert-manager and ${issuer}, then delete the Secret to have it issued again`;
+  return { reason: 'CertificateInvalid', message };
+}

@@ -1,0 +1,54 @@
+import { identities, type Identity } from '../../resources/tls/identities.ts';
+import {
+  CA_FILE,
+  caSecretName,
+  RENEW_ANNOTATION,
+  ROTATE_CA_ANNOTATION,
+  tlsSecret,
+  type KeyPair,
+} from '../../resources/tls/secrets.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { CertificateSource } from './source.ts';
+import { DAY_MS, defectOf, HOUR_MS, lifetimeOf, renewalMs } from './validity.ts';
+
+/** Certificates are backdated by this much, for nodes and clients whose clocks are behind. */
+const CLOCK_SKEW_MS = HOUR_MS;
+
+/** The certificates of the operator's own CA. All of them are issued anew if one is due. */
+export function fromOperatorCa({ cluster, observed, now }: ClusterState): CertificateSource {
+  const stored = observed.tls.ca;
+  const nowMs = Date.parse(now);
+  const lifetimeMs = cluster.spec.tls.certificateLifetimeDays * DAY_MS;
+  const caLifetimeMs = cluster.spec.tls.caLifetimeDays * DAY_MS;
+  const recorded = (key: string): string => stored?.metadata.annotations?.[key] ?? '';
+  // Removing an annotation is no request.
+  const requested = (key: string): string => cluster.metadata.annotations?.[key] ?? recorded(key);
+  const isRequested = (key: string): boolean => requested(key) !== recorded(key);
+
+  const ca = stored?.keyPairs.get(CA_FILE);
+  const keepsCa = isCurrent(ca, { names: [] }, caLifetimeMs, nowMs) && !isRequested(ROTATE_CA_ANNOTATION);
+  const wanted = identities(cluster);
+  const areCurrent = wanted.every((one) => isCurrent(stored?.keyPairs.get(one.file), one, lifetimeMs, nowMs));
+  if (stored !== undefined && keepsCa && areCurrent && !isRequested(RENEW_ANNOTATION)) {
+    return { credentials: stored, steps: [] };
+  }
+
+  const name = caSecretName(cluster);
+  const annotations = Object.fromEntries([RENEW_ANNOTATION, ROTATE_CA_ANNOTATION].map((key) => [key, requested(key)]));
+  const secret = tlsSecret(cluster, name, annotations, stored?.metadata.resourceVersion);
+  const authority = keepsCa ? ca : { commonName: `zabkeeper CA of ${cluster.metadata.name}`, lifetimeMs: caLifetimeMs };
+  const order = { authority, identities: wanted, notBeforeMs: nowMs - CLOCK_SKEW_MS, lifetimeMs };
+  const cause = stored === undefined ? ', which does not exist' : '';
+  const message = `Issuing ${keepsCa ? '' : 'a CA and '}certificates in Secret ${name}${cause}`;
+  return { steps: [{ do: 'issueCertificates', secret, order }], report: { reason: 'IssuingCertificates', message } };
+}
+
+function isCurrent(
+  keyPair: KeyPair | undefined,
+  identity: Pick<Identity, 'names'>,
+  lifetimeMs: number,
+  nowMs: number,
+): keyPair is KeyPair {
+  if (keyPair === undefined || defectOf(keyPair, identity, nowMs) !== undefined) return false;
+  return lifetimeOf(keyPair) === lifetimeMs && nowMs < renewalMs(keyPair);
+}

@@ -1,0 +1,130 @@
+import { identities, SERVER_FILE } from '../../resources/tls/identities.ts';
+import { hasTlsListener } from '../../resources/tls/mode.ts';
+import {
+  adminSecretName,
+  caBundle,
+  CERTIFICATES_VERSION_ANNOTATION,
+  credentialFiles,
+  memberSecretName,
+  PUBLISHED_AT_ANNOTATION,
+  tlsSecret,
+  type Credentials,
+  type KeyPair,
+} from '../../resources/tls/secrets.ts';
+import type { ObservedTls, Step, StoredCredentials } from '../model.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import type { Member } from '../state/members.ts';
+import { formatTime, HOUR_MS, renewalDeadlineMs } from './validity.ts';
+
+type Fingerprinted = readonly { readonly fingerprint: string }[];
+
+/** The next change of the Secrets that pods mount. */
+export interface Publication {
+  readonly steps: readonly Step[];
+  /** The Secrets have a CA that the source no longer has. */
+  readonly isRotating: boolean;
+  /** Set while a new CA waits for clients. */
+  readonly caActivationMs?: number | undefined;
+}
+
+/**
+ * Moves the published Secrets one safe step towards the source. A certificate of the same CA is replaced at once. Another CA takes three
+ * passes: trust it too, use its certificates, stop trusting the old one. Each pass begins when all members have loaded the one before.
+ */
+export function publish(state: ClusterState, source: Credentials): Publication {
+  const { cluster, observed, now } = state;
+  const { members, admin } = observed.tls;
+  const nowMs = Date.parse(now);
+  const published = publishedKeyPairs(observed.tls);
+  const isLoaded = membersBehind(state).length === 0;
+  const isTrusted = [members, admin].every((secret) => includesAll(secret?.trusted ?? [], source.trusted));
+  const activationMs = caActivationMs(state);
+  const mayActivate = isTrusted && isLoaded && nowMs >= activationMs;
+
+  const choices = identities(cluster).flatMap(({ file, purpose }) => {
+    const [before, wanted] = [published.get(file), source.keyPairs.get(file)];
+    if (wanted === undefined) return [];
+    // Waiting protects nothing if the certificate is missing or has expired.
+    const waits =
+      before !== undefined && nowMs < before.notAfterMs && before.authority !== wanted.authority && !mayActivate;
+    return { file, purpose, waits, keyPair: waits ? before : wanted, isDone: before?.pem === wanted.pem };
+  });
+  const trustedBefore = [members, admin].flatMap((secret) => secret?.trusted ?? []);
+  const isOldCaUnused = isLoaded && choices.every(({ isDone }) => isDone);
+  const kept = isOldCaUnused ? [] : trustedBefore.filter(({ notAfterMs }) => nowMs < notAfterMs);
+  const trusted = [...new Map([...kept, ...source.trusted].map((ca) => [ca.fingerprint, ca])).values()];
+  const contents = (isAdmin: boolean): Credentials => {
+    const own = choices.filter(({ purpose }) => (purpose === 'admin') === isAdmin);
+    return { trusted, keyPairs: new Map(own.map(({ file, keyPair }) => [file, keyPair])) };
+  };
+  return {
+    steps: [
+      ...write(state, adminSecretName(cluster), admin, contents(true)),
+      ...write(state, memberSecretName(cluster), members, contents(false)),
+    ],
+    isRotating: !includesAll(source.trusted, trustedBefore),
+    caActivationMs: isTrusted && nowMs < activationMs && choices.some(({ waits }) => waits) ? activationMs : undefined,
+  };
+}
+
+/** The key pairs of both published Secrets. */
+export function publishedKeyPairs({ members, admin }: ObservedTls): ReadonlyMap<string, KeyPair> {
+  return new Map([...(members?.keyPairs ?? []), ...(admin?.keyPairs ?? [])]);
+}
+
+/**
+ * The members that may use other certificates than the published ones. A member that has failed is left out: it loads the current files when
+ * it returns, and waiting for it could let the certificates of the others expire.
+ */
+export function membersBehind({ members, observed }: ClusterState): readonly Member[] {
+  return members.filter(({ slot, hasLivePod, report, diagnosis }) => {
+    if (!hasLivePod) return false;
+    if (report === undefined) return diagnosis === undefined;
+    const { trusted = [], keyPairs } = observed.tls.members ?? {};
+    const { quorum, client } = report.tls?.stores ?? {};
+    const differs = (store: typeof quorum, file: string): boolean =>
+      store !== undefined && store.certificate.fingerprint !== keyPairs?.get(file)?.fingerprint;
+    const loaded = quorum?.trusted ?? trusted;
+    const hasSameTrust = includesAll(loaded, trusted) && includesAll(trusted, loaded);
+    return !hasSameTrust || differs(quorum, slot.podName) || differs(client, SERVER_FILE);
+  });
+}
+
+/** Makes the kubelet of a member update the mounted Secret now, instead of within the next one or two minutes. */
+export function refreshVolume({ observed }: ClusterState, { pod, report }: Member): readonly Step[] {
+  const { name, uid, annotations, creationTimestamp = '' } = pod?.metadata ?? {};
+  const version = observed.tls.members?.metadata.resourceVersion;
+  if (name === undefined || uid === undefined || version === undefined) return [];
+  const isStarting = report === undefined && Date.parse(creationTimestamp) >= publishedAtMs(observed.tls);
+  if (isStarting || annotations?.[CERTIFICATES_VERSION_ANNOTATION] === version) return [];
+  return [{ do: 'patchMetadata', kind: 'Pod', name, uid, annotations: { [CERTIFICATES_VERSION_ANNOTATION]: version } }];
+}
+
+/** Clients do not report what they trust, so they get a fixed time. It ends early if the old certificates are about to expire. */
+function caActivationMs({ cluster, observed: { tls } }: ClusterState): number {
+  if (!hasTlsListener(cluster)) return 0;
+  const graceEndMs = publishedAtMs(tls) + cluster.spec.tls.clientGracePeriodHours * HOUR_MS;
+  return Math.min(graceEndMs, renewalDeadlineMs([...publishedKeyPairs(tls).values()]) - HOUR_MS);
+}
+
+function publishedAtMs({ members }: ObservedTls): number {
+  return Date.parse(members?.metadata.annotations?.[PUBLISHED_AT_ANNOTATION] ?? '') || 0;
+}
+
+function includesAll(all: Fingerprinted, some: Fingerprinted): boolean {
+  return some.every(({ fingerprint }) => all.some((one) => one.fingerprint === fingerprint));
+}
+
+function write(
+  { cluster, now }: ClusterState,
+  name: string,
+  stored: StoredCredentials | undefined,
+  contents: Credentials,
+): readonly Step[] {
+  const hasKeyPairs = [...contents.keyPairs].every(([file, { pem }]) => stored?.keyPairs.get(file)?.pem === pem);
+  if (hasKeyPairs && caBundle(stored?.trusted ?? []) === caBundle(contents.trusted)) return [];
+  const annotations = { [PUBLISHED_AT_ANNOTATION]: formatTime(Date.parse(now)) };
+  const secret = tlsSecret(cluster, name, annotations, stored?.metadata.resourceVersion);
+  const object = { ...secret, stringData: credentialFiles(contents) };
+  return [{ do: stored === undefined ? 'create' : 'apply', kind: 'Secret', object }];
+}
