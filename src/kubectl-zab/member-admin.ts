@@ -42,6 +42,18 @@ export async function sendCommand(
   });
 }
 
+/** The answer of a member to a command that needs no POST. */
+export async function readCommand(
+  target: Target,
+  podName: string,
+  command: string,
+  credentials: string,
+): Promise<object> {
+  return (await request(target, podName, `/commands/${command}`, {
+    headers: { authorization: `digest ${credentials}` },
+  })) as object;
+}
+
 /** `user:password` of the ensemble's super user. */
 export async function readSuperUser({ kubectl, cluster }: Target): Promise<string> {
   const { data = {} } = await kubectl.get<Secret>('secret', operatorSecretName(cluster));

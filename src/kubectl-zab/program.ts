@@ -6,6 +6,7 @@ import { examples } from '../cli/help.ts';
 import { print } from '../cli/output.ts';
 import { VERSION } from '../common/version.ts';
 import { findCluster, findMember } from './clusters.ts';
+import { admin } from './commands/admin.ts';
 import { backup } from './commands/backup.ts';
 import { connect } from './commands/connect.ts';
 import { fence, findFence, unfence } from './commands/fence.ts';
@@ -90,6 +91,16 @@ function addInspectionCommands(program: Command): void {
     .addOption(timeoutOption(10))
     .addHelpText('after', examples('kubectl zab connect', "echo 'tree /brokers' | kubectl zab connect"))
     .action(action(findCluster, connect));
+
+  program
+    .command('admin <member> <command>')
+    .summary('run an admin command on a member')
+    .description("Run one of ZooKeeper's admin commands on a member, as the super user, and print the answer.")
+    .addOption(outputOption())
+    .addHelpText('after', examples('kubectl zab admin example-0 connections'))
+    .action((member: string, name: string, options: unknown, command: Command) =>
+      action(findMember, (target) => admin(target, name))(member, options, command),
+    );
 
   program
     .command('report [cluster]')
