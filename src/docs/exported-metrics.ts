@@ -79,6 +79,7 @@ async function readOperator(): Promise<string> {
     metadata: { name: 'books', namespace: 'default' },
     status: {
       phase: 'Ready',
+      tls: { mode: 'Required', renewalDeadline: NOON },
       conditions: [{ type: 'Ready', status: 'True', reason: 'Ready', message: '', lastTransitionTime: NOON }],
     },
   });

@@ -35,6 +35,10 @@ const standby = seriesOf('job="zabkeeper-operator",pod="b"');
 const cluster = seriesOf('namespace="shop",name="books"', 'zabkeeper_operator_cluster_');
 const schedule = seriesOf('namespace="shop",name="nightly"', 'zabkeeper_operator_backup_schedule_');
 
+const DAY_SECONDS = 86_400;
+const EXPIRY = first('zabkeeper_tls_certificate_expiry_timestamp_seconds', 'key="quorum"');
+const RENEWAL_DEADLINE = cluster('certificate_renewal_deadline_timestamp_seconds');
+
 const CLUSTERS = 'kind="CoordinationCluster"';
 
 function member(name: SeriesName, { leading, zxid }: { readonly leading: number; readonly zxid: number }): Series {
@@ -89,6 +93,8 @@ export const healthy: Series = {
   [schedule('last_success_timestamp_seconds')]: always(60),
   [schedule('next_timestamp_seconds')]: always(86_400),
   [schedule('suspended')]: always(0),
+  [EXPIRY]: always(15 * DAY_SECONDS),
+  [RENEWAL_DEADLINE]: always(DAY_SECONDS),
 };
 
 export const cases: readonly Case[] = [
@@ -103,6 +109,26 @@ export const cases: readonly Case[] = [
     when: 'a member applies no transactions',
     series: { [first('last_zxid')]: always(100_000) },
     alerts: ['ZabkeeperMemberBehind'],
+  },
+  {
+    when: 'the renewal of a certificate is overdue',
+    series: { [EXPIRY]: always(14 * DAY_SECONDS), [RENEWAL_DEADLINE]: always(0) },
+    alerts: ['ZabkeeperCertificateExpiring'],
+  },
+  {
+    when: 'no operator renews a certificate',
+    series: { [EXPIRY]: always(14 * DAY_SECONDS), [RENEWAL_DEADLINE]: undefined },
+    alerts: ['ZabkeeperCertificateExpiring'],
+  },
+  {
+    when: 'a certificate with a short lifetime is not due yet',
+    series: { [EXPIRY]: always(2 * DAY_SECONDS) },
+    alerts: [],
+  },
+  {
+    when: 'a member rejects its new certificate',
+    series: { [first('zabkeeper_tls_reload_failing', 'key="quorum"')]: always(1) },
+    alerts: ['ZabkeeperCertificateReloadFailing'],
   },
   {
     when: 'elections repeat',
