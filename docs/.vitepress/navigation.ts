@@ -30,6 +30,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/restrict',
     'guide/configure',
     'guide/pods',
+    'guide/tls',
     'guide/scale',
     'guide/upgrade',
     'guide/backup',

@@ -76,12 +76,16 @@ test('status shows the only cluster of the namespace, without colours in a pipe'
   const text = await zab('status');
   assert.equal(text, stripVTControlCharacters(text));
   assert.match(text, /^zoo-\d +leader +ready +0x\w+ +0 +\d+ +\d+% of /m);
-  assert.match(text, /^TLS: +off$.*^Ready +True.*^EVENT /ms);
+  assert.match(text, /^TLS: +Required, certificates of the operator valid until .*^CA: .*^Ready +True.*^EVENT /ms);
 });
 
 test('kubectl completes the names of members', async () => {
   await writeFile(join(directory, 'kubectl_complete-zab'), await zab('completion'), { mode: 0o755 });
   assert.equal(await run('kubectl', ['__complete', ...plugin, 'promote', '']), `${MEMBERS.join('\n')}\n:4\n`);
+});
+
+test('admin runs a command that needs the certificate and the super user', async () => {
+  assert.match(await zab('admin zoo-1 initial_configuration'), /sslQuorum=true/);
 });
 
 test('connect runs commands on the tree', async () => {
@@ -144,7 +148,7 @@ test('report has objects and logs, and neither the password nor its digest', asy
     'secret/zoo-operator',
     '-ojsonpath={.data.password}',
   ]);
-  for (const secret of [password, atob(password), '=super:']) assert.ok(!content.includes(secret));
+  for (const secret of [password, atob(password), '=super:', 'PRIVATE KEY']) assert.ok(!content.includes(secret));
   assert.ok(content.includes('superDigest=REDACTED'));
 });
 

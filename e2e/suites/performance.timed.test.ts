@@ -7,6 +7,7 @@ import { killProcess } from './support/faults.ts';
 import { kubectl } from './support/kubectl.ts';
 import { verifyRollingUpdate } from './support/rolling-update.ts';
 import { recordTiming } from './support/timings.ts';
+import { readKeyPair } from './support/tls.ts';
 
 // Measures for the table in e2e/bench/README.md.
 
@@ -27,8 +28,13 @@ test('an application with kazoo can use versions, ACLs, service discovery and co
 });
 
 test('each member reports the UID of its pod', async () => {
-  const script = "process.stdout.write((await (await fetch('http://127.0.0.1:8080/status')).json()).podUid)";
-  const node = ['node', '--input-type=module', '-e', script];
+  const script = `
+    const [, cert] = process.argv;
+    const options = { cert, key: cert, rejectUnauthorized: false };
+    https.get('https://127.0.0.1:8080/status', options, async (response) => {
+      process.stdout.write((await require('node:stream/consumers').json(response)).podUid);
+    });`;
+  const node = ['node', '-e', script, '--', await readKeyPair(cluster, 'zoo-admin-tls')];
   const pods = (await cluster.pods()).map(({ metadata: { name, uid } }) => ({ name, uid }));
   const reported = pods.map(async ({ name }) => ({
     name,

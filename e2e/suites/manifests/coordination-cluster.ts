@@ -45,6 +45,14 @@ const SIZE: InvalidManifests = {
     spec: { serverIdOffset: 250 },
     message: /serverIdOffset must be between 0 and 245/,
   },
+  'certificates without a lifetime': {
+    spec: { tls: { certificateLifetimeDays: 0 } },
+    message: /certificateLifetimeDays must be between 1 and 3650/,
+  },
+  'a CA that its certificates outlive': {
+    spec: { tls: { caLifetimeDays: 100 } },
+    message: /caLifetimeDays must be at least three times/,
+  },
   'too many observers': {
     spec: { observers: { replicas: 17 } },
     message: /observers\.replicas must be between 0 and 16: the leader sends every write to each of them/,

@@ -22,6 +22,7 @@ export interface ClusterStatus {
     readonly startedAt: string;
   };
   readonly membership?: { readonly voters: readonly number[]; readonly observers: readonly number[] };
+  readonly tls?: { readonly expiresAt?: string; readonly authorities?: readonly { readonly fingerprint: string }[] };
   readonly members?: readonly MemberStatus[];
   readonly conditions?: readonly Condition[];
 }
