@@ -205,6 +205,68 @@ spec:
                       message: "storage.size must be 64Mi or more: a member needs room for a few snapshots and logs"
                     - rule: "!isQuantity(self.size) || quantity(self.size).compareTo(quantity('1Ei')) <= 0"
                       message: "storage.size must be 1Ei or less: no volume is larger"
+                tls:
+                  default:
+                    enabled: true
+                    certificateLifetimeDays: 90
+                    caLifetimeDays: 3650
+                    clientGracePeriodHours: 24
+                  description: TLS between the members, and the source of all certificates of the ensemble.
+                  type: object
+                  properties:
+                    enabled:
+                      default: true
+                      description: "Mutual TLS on the quorum, election and admin ports. A change restarts every member three times, one at a time. Default: true."
+                      type: boolean
+                    issuerRef:
+                      description: "The issuer of cert-manager that signs the certificates. Default: a CA that the operator creates."
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: tls.issuerRef.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                          description: The name of the issuer.
+                        kind:
+                          default: Issuer
+                          description: "Issuer, ClusterIssuer, or the kind of an external issuer. Default: Issuer."
+                          type: string
+                          minLength: 1
+                          maxLength: 63
+                        group:
+                          default: cert-manager.io
+                          description: "The API group of the issuer. Default: cert-manager.io."
+                          type: string
+                          minLength: 1
+                          maxLength: 253
+                      required:
+                        - name
+                    certificateLifetimeDays:
+                      default: 90
+                      description: "How long a certificate is valid. It is renewed after two thirds of this time. Default: 90."
+                      x-kubernetes-validations:
+                        - rule: self >= 1 && self <= 3650
+                          message: tls.certificateLifetimeDays must be between 1 and 3650
+                      type: integer
+                    caLifetimeDays:
+                      default: 3650
+                      description: "How long the operator's CA is valid. It is rotated after two thirds of this time, or if this changes. Default: 3650."
+                      x-kubernetes-validations:
+                        - rule: self <= 36500
+                          message: tls.caLifetimeDays must be 36500 or fewer
+                      type: integer
+                    clientGracePeriodHours:
+                      default: 24
+                      description: "How long a new CA is published to clients before members use it. Only if a listener has TLS. Default: 24."
+                      x-kubernetes-validations:
+                        - rule: self >= 0 && self <= 8760
+                          message: tls.clientGracePeriodHours must be between 0 and 8760
+                      type: integer
+                  x-kubernetes-validations:
+                    - rule: self.caLifetimeDays >= 3 * self.certificateLifetimeDays
+                      message: "tls.caLifetimeDays must be at least three times certificateLifetimeDays: no certificate may outlive its CA"
                 resources:
                   default:
                     requests:
@@ -2446,6 +2508,51 @@ spec:
                     - version
                     - voters
                     - observers
+                tls:
+                  description: TLS between the members, and the certificates in use.
+                  type: object
+                  properties:
+                    mode:
+                      type: string
+                      enum:
+                        - Off
+                        - Accepted
+                        - Preferred
+                        - Required
+                      description: "The mode of new pods. Accepted: members accept TLS and connect without it. Preferred: they connect with TLS and accept plaintext. Required: they reject plaintext."
+                    issuer:
+                      description: The issuer of cert-manager, as KIND/NAME. Not set with the operator's CA.
+                      type: string
+                    expiresAt:
+                      description: When the first of the certificates in use expires.
+                      type: string
+                      format: date-time
+                    renewalDeadline:
+                      description: From this time on, their renewal is overdue.
+                      type: string
+                      format: date-time
+                    caActivationAt:
+                      description: When members begin to use a new CA. Clients must trust it by then.
+                      type: string
+                      format: date-time
+                    authorities:
+                      description: The trusted CAs. There are two during a rotation.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          fingerprint:
+                            type: string
+                            description: The SHA-256 fingerprint of its certificate.
+                          expiresAt:
+                            type: string
+                            format: date-time
+                            description: When it expires.
+                        required:
+                          - fingerprint
+                          - expiresAt
+                  required:
+                    - mode
                 snapshotProblem:
                   description: Why the snapshot of spec.bootstrap.restore cannot be restored.
                   type: object

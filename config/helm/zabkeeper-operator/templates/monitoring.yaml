@@ -178,6 +178,27 @@ spec:
             summary: Member {{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.pod {{ "}}" }} could not write a snapshot.
             description: "Without snapshots, the log grows until the volume is full. The member's log states the reason: kubectl -n {{ "{{" }} $labels.namespace {{ "}}" }} logs {{ "{{" }} $labels.pod {{ "}}" }}"
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeepersnapshotsfailing
+        - alert: ZabkeeperCertificateExpiring
+          expr: |
+            min by (namespace, cluster) (zabkeeper_tls_certificate_expiry_timestamp_seconds{job="zabkeeper"}) - time() < 14 * 86400
+            unless on (namespace, cluster)
+              label_replace(zabkeeper_operator_cluster_certificate_renewal_deadline_timestamp_seconds > time(), "cluster", "$1", "name", "(.*)")
+          for: 15m
+          labels:
+            severity: critical
+          annotations:
+            summary: A certificate of ensemble {{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.cluster {{ "}}" }} expires in {{ "{{" }} $value | humanizeDuration {{ "}}" }} and has not been renewed.
+            description: "After that, members cannot connect to each other. See the condition TlsHealthy: kubectl -n {{ "{{" }} $labels.namespace {{ "}}" }} describe cc {{ "{{" }} $labels.cluster {{ "}}" }}"
+            runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeepercertificateexpiring
+        - alert: ZabkeeperCertificateReloadFailing
+          expr: zabkeeper_tls_reload_failing{job="zabkeeper"} == 1
+          for: 15m
+          labels:
+            severity: warning
+          annotations:
+            summary: Member {{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.pod {{ "}}" }} rejects its new certificate and keeps the old one.
+            description: "Its log states the reason: kubectl -n {{ "{{" }} $labels.namespace {{ "}}" }} logs {{ "{{" }} $labels.pod {{ "}}" }}"
+            runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeepercertificatereloadfailing
         - alert: ZabkeeperMemberCrashLooping
           expr: changes(process_start_time_seconds{job="zabkeeper"}[30m]) > 3
           labels:

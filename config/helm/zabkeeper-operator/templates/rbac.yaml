@@ -180,6 +180,15 @@ rules:
       - patch
       - delete
   - apiGroups:
+      - cert-manager.io
+    resources:
+      - certificates
+    verbs:
+      - get
+      - create
+      - patch
+      - delete
+  - apiGroups:
       - policy
     resources:
       - poddisruptionbudgets
@@ -378,6 +387,15 @@ rules:
       - get
       - list
       - watch
+      - create
+      - patch
+      - delete
+  - apiGroups:
+      - cert-manager.io
+    resources:
+      - certificates
+    verbs:
+      - get
       - create
       - patch
       - delete
