@@ -13,7 +13,26 @@ export const curator: Suite = {
   description:
     'The tests of `curator-framework` and `curator-recipes`: locks, leader elections, queues, caches, lost sessions, reconfiguration ' +
     'and read-only mode. Each `TestingServer` and each member of a `TestingCluster` is a process of this server.',
-  knownFailures: [],
+  knownFailures: [
+    {
+      tests: ['TestInterProcessMutex.testReentrant2Threads'],
+      reason:
+        'A race in the test: one thread holds a lock for 10 seconds, and another one must fail to get it within 10 seconds.',
+    },
+    {
+      tests: [
+        'TestReconfiguration.testAddAndRemove',
+        'TestSharedCount.testDisconnectReconnectEventDoesNotFireValueWatcher',
+      ],
+      reason:
+        'A race in the test: it checks the result of a read that a watcher starts in the background, without waiting for that read.',
+    },
+    {
+      tests: ['TestReconfiguration.testRemoveWithChroot'],
+      reason:
+        "Curator's `TestingCluster` chose the same random port for two members, and failed before it started a server.",
+    },
+  ],
   exclusions: [
     {
       tests: [`${EXCLUDED_CLASS}.*`],
