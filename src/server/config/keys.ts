@@ -13,8 +13,8 @@ export type KeyRule =
   | { readonly effect: 'unsupported'; readonly reason: string; readonly harmlessValues: readonly string[] };
 
 const JAVA_ONLY = 'it tunes threads and caches that only the Java server has';
-const NO_TLS_IN_USE = 'it only matters with TLS, which another key switches on';
-const NO_SASL_IN_USE = 'it only matters with SASL, which another key switches on';
+const PLAIN_METRICS = 'this server exports metrics only in plaintext';
+const NO_KERBEROS = 'it only matters with Kerberos, which this server does not support';
 const EVENT_LOOP_BATCHES = 'this server batches all requests of one event loop turn';
 
 /** The ignored keys by the reason that the warning gives. */
@@ -91,8 +91,8 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'observerMaster.sizeLimit',
     'request.timeout',
   ],
-  [NO_TLS_IN_USE]: ['fips-mode'],
-  [NO_SASL_IN_USE]: [
+  'this server has no FIPS mode': ['fips-mode'],
+  [NO_KERBEROS]: [
     'quorum.auth.kerberos.servicePrincipal',
     'jaasLoginRenew',
     'kerberos.removeHostFromPrincipal',
@@ -168,9 +168,9 @@ export const KEY_FAMILIES: readonly (readonly [string, KeyRule])[] = [
   ['superUser.', { effect: 'used' }],
   ['ssl.authProvider', { effect: 'unsupported', reason: NO_AUTH_PLUGIN, harmlessValues: ['x509'] }],
   ['ssl.', { effect: 'ignored', reason: 'only the TLS implementation of Java has this setting' }],
-  ['metricsProvider.ssl', { effect: 'ignored', reason: NO_TLS_IN_USE }],
-  ['metricsProvider.keyStore', { effect: 'ignored', reason: NO_TLS_IN_USE }],
-  ['metricsProvider.trustStore', { effect: 'ignored', reason: NO_TLS_IN_USE }],
+  ['metricsProvider.ssl', { effect: 'ignored', reason: PLAIN_METRICS }],
+  ['metricsProvider.keyStore', { effect: 'ignored', reason: PLAIN_METRICS }],
+  ['metricsProvider.trustStore', { effect: 'ignored', reason: PLAIN_METRICS }],
   [
     'authProvider',
     {

@@ -40,7 +40,7 @@ export function readPeerSecurity(settings: Settings): PeerSecurityConfig {
 }
 
 function readPeerTls(settings: Settings, neededBy: 'sslQuorum' | 'portUnification'): TlsConfig {
-  const tls = readTls(settings, 'ssl.quorum', neededBy);
+  const tls = readTls(settings, 'ssl.quorum', settings.where(neededBy));
   if (tls.trustStoreLocation === undefined) {
     throwInvalidConfig(
       settings.where(neededBy),

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
-import { createServer } from 'node:net';
+import { once } from 'node:events';
+import { createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
 import { EPOCH_MAX } from '../../../common/zxid.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
@@ -165,7 +167,14 @@ for (const mode of ['tls', 'plain'] as const) {
     const { ports, add, status, untilServing } = await start(t, mode, [1, 2]);
     const firstByte = Uint8Array.of(mode === 'tls' ? 0x16 : 0);
     for (const port of [ports.quorum, ports.election]) {
-      const flood = Array.from({ length: 1000 }, () => send(2, port, 'plaintext', firstByte));
+      const flood: Socket[] = [];
+      while (flood.length < 1000) {
+        const socket = send(2, port, 'plaintext', firstByte);
+        flood.push(socket);
+        await once(socket, 'connect');
+        // The server runs in this process, and must get its turn before the kernel's backlog is full.
+        await setImmediate();
+      }
       await until(
         'the limit holds',
         () => flood.filter((socket) => !socket.destroyed).length <= UNIDENTIFIED_CONNECTIONS_MAX,

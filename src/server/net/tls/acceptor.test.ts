@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test } from 'node:test';
@@ -47,6 +48,33 @@ for (const [what, credentials, reason] of BAD_CERTIFICATES) {
       assert.ok(await echoes(port.connect(alice)));
     }
   });
+}
+
+test('no damaged byte in a certificate or its chain ends the process', async (t) => {
+  const port = await startEchoPort(t, zooCfg);
+  const otherCa = await testCa('other CA');
+  const { key, certificate } = await issue(otherCa);
+  const chains = [
+    ...damaged(certificate),
+    ...damaged(otherCa.certificate).map((issuer) => `${certificate}\n${issuer}`),
+  ];
+  for (const chain of chains) {
+    // The client's OpenSSL cannot load some of them.
+    const socket = await Promise.try(() =>
+      port.connect({ key, certificate: chain }, { ciphers: 'DEFAULT:@SECLEVEL=0' }),
+    ).catch(() => undefined);
+    assert.ok(socket === undefined || !(await echoes(socket)));
+  }
+  assert.ok((await port.failure('certificateUntrusted')).count > 100);
+  assert.ok(await echoes(port.connect(alice)));
+});
+
+/** One copy of a certificate for each of its bytes, with that byte changed. */
+function damaged(pem: string): string[] {
+  const { raw } = new X509Certificate(pem);
+  return [...raw].map(
+    (byte, at) => `-----BEGIN CERTIFICATE-----\n${raw.with(at, byte ^ 0x41).toBase64()}\n-----END CERTIFICATE-----\n`,
+  );
 }
 
 test('a client needs no certificate with clientAuth want or none', async (t) => {

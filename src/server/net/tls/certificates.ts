@@ -38,9 +38,8 @@ export function certificateInfo(certificate: X509Certificate): CertificateInfo {
       .map((name) => oneLine(name)),
     serialNumber: oneLine(certificate.serialNumber),
     fingerprint: certificate.fingerprint256,
-    // Unlike toISOString, toJSON does not throw for an invalid date.
-    notBefore: certificate.validFromDate.toJSON(),
-    notAfter: certificate.validToDate.toJSON(),
+    notBefore: certificate.validFromDate.toISOString(),
+    notAfter: certificate.validToDate.toISOString(),
   };
 }
 

@@ -69,6 +69,16 @@ export class TlsContext {
       // Node leaves the connection open after an error of TLS.
       socket.destroy();
     });
+    try {
+      return this.#verify(socket, remote, needsCertificate);
+    } catch (error) {
+      // Node parses parts of a certificate on first use. A stranger's malformed one must not end the process.
+      const detail = `its certificate cannot be read (${String(error)}): replace it`;
+      return { problem: { reason: 'certificateUntrusted', detail } };
+    }
+  }
+
+  #verify(socket: TLSSocket, remote: Remote, needsCertificate: boolean): Admission {
     const chain = peerChain(socket);
     const [certificate] = chain;
     if (certificate === undefined) {
