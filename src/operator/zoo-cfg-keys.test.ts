@@ -10,13 +10,18 @@ import {
   OWNED_KEYS,
   SUPER_DIGEST_KEY,
 } from '../api/zoo-cfg-keys.ts';
+import { ACCESS_KEYS, ADMIN_ACCESS_KEYS } from '../server/config/access-keys.ts';
 import { knownKeys, ruleOf } from '../server/config/keys.ts';
+import { PEER_SECURITY_KEYS } from '../server/config/peer-security-keys.ts';
+import { TLS_KEYS } from '../server/config/tls-keys.ts';
 import { parseZooCfg } from '../server/config/zoo-cfg.ts';
 
 test('the API knows exactly the keys of zoo.cfg that the server uses', () => {
   const used = [...knownKeys()].filter((key) => ruleOf(key)?.effect === 'used');
   const known = [...CONFIGURABLE_KEYS, ...Object.keys(KEYS_WITH_A_FIELD), ...OWNED_KEYS, SUPER_DIGEST_KEY];
-  assert.deepEqual(known.toSorted(), used.toSorted());
+  // The operator derives these from spec.tls and spec.listeners, or leaves them unset. None may be configurable.
+  const security = Object.keys({ ...TLS_KEYS, ...PEER_SECURITY_KEYS, ...ACCESS_KEYS, ...ADMIN_ACCESS_KEYS });
+  assert.deepEqual([...known, ...security].toSorted(), used.toSorted());
 });
 
 test('the API validates every configurable key, and the server accepts every value that passes', () => {

@@ -31,7 +31,7 @@ const STRANGERS: readonly Identity[] = [
 ];
 
 /** So that no test passes because a connection timed out. */
-const NO_TIMEOUTS = 'cnxTimeout=600000\ntickTime=60000\nssl.quorum.handshakeDetectionTimeoutMillis=600000\n';
+const NO_TIMEOUTS = 'cnxTimeout=600000\ninitLimit=200\nssl.quorum.handshakeDetectionTimeoutMillis=600000\n';
 
 async function start(t: TestContext, mode: 'tls' | 'plain', ids: readonly number[]) {
   const ensemble = await localEnsemble(t);

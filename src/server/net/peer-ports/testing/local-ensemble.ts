@@ -43,7 +43,8 @@ export async function localEnsemble(t: TestContext) {
   const servers: ZooServer[] = [];
   const warnings: string[] = [];
   t.after(async () => {
-    await Promise.all(servers.map((server) => server.stop()));
+    // One by one: a leader would wait for a leadership transfer to a server that is stopping too.
+    for (const server of servers.toReversed()) await server.stop();
     rmSync(directory, { recursive: true });
   });
   const status = async (id: number) => (await (await fetch(`http://${hostOf(id)}:${admin}/status`)).json()) as Status;
