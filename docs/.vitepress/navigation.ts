@@ -23,7 +23,7 @@ const decisions = readdirSync(join(DOCS, 'decisions'))
   .toSorted();
 
 export const sidebar: DefaultTheme.Sidebar = [
-  group('Get started', 'guide/quick-start', 'guide/connect', 'guide/clickhouse'),
+  group('Get started', 'guide/quick-start', 'guide/connect', 'guide/client-libraries', 'guide/clickhouse'),
   group(
     'Operate',
     'guide/install',

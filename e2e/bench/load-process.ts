@@ -1,4 +1,5 @@
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { JuteWriter } from '../interop/raw/jute.ts';
 import { requestFrame, type Operation } from '../interop/raw/operations.ts';
 import { worldAll } from '../interop/raw/records.ts';
@@ -17,6 +18,8 @@ export type Workload =
 
 export interface LoadSpec {
   readonly ports: readonly number[];
+  /** The certificates and the key of the sessions, in PEM. Undefined for plaintext. */
+  readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
   readonly workload: Workload;
   readonly payloadBytes: number;
   readonly sessions: number;
@@ -205,7 +208,8 @@ async function run(spec: LoadSpec): Promise<LoadResult> {
     latenciesMs?.push(ms);
   };
   const sessions = Array.from({ length: spec.sessions }, (_, number) => {
-    const socket = connect({ port: spec.ports[number % spec.ports.length] ?? 0, host: '127.0.0.1' });
+    const address = { port: spec.ports[number % spec.ports.length] ?? 0, host: '127.0.0.1' };
+    const socket = spec.tls === undefined ? connect(address) : connectTls({ ...address, ...spec.tls });
     return new LoadSession(socket, spec, number, onLatency);
   });
   await Promise.all(sessions.map((session) => session.prepare()));

@@ -8,7 +8,7 @@ import { measureLimits } from './machine-limits.ts';
 import { renderResults } from './report.ts';
 import type { Measurement, Scenario } from './scenario.ts';
 import { failover } from './scenarios/failover.ts';
-import { throughput } from './scenarios/throughput.ts';
+import { throughput, tlsThroughput } from './scenarios/throughput.ts';
 import { largeTree } from './scenarios/large-tree.ts';
 import { sessions } from './scenarios/sessions.ts';
 import { start } from './scenarios/start.ts';
@@ -31,7 +31,7 @@ const { values: options } = parseArgs({
   },
 });
 
-const scenarios: readonly Scenario[] = [start, throughput, failover, sessions, largeTree];
+const scenarios: readonly Scenario[] = [start, throughput, tlsThroughput, failover, sessions, largeTree];
 const batchBytes = 300 * 1100; // 30 sessions with 10 outstanding writes of 1 KiB each, and headers
 const rounds = Number(options.rounds);
 

@@ -1,6 +1,7 @@
 #!/bin/bash
 # Installs the software of the interop tests into a cache outside the repository: Apache ZooKeeper with Maven, kazoo with pip,
-# go-zookeeper and porcupine as Go modules, and promtool from a Debian package. Takes a second if nothing has changed.
+# go-zookeeper and porcupine as Go modules, the C client from npm, and promtool from a Debian package.
+# Takes a second if nothing has changed.
 # Usage: [ZABKEEPER_CACHE=folder] install.sh
 set -euo pipefail
 cd "$(dirname "$0")"
@@ -53,7 +54,14 @@ install_python() {
 }
 install_go() {
   mkdir -p "$cache/go"
-  (cd go && go build -trimpath -buildvcs=false -o "$cache/go/" ./scenario ./linearizability)
+  (cd go && go build -trimpath -buildvcs=false -o "$cache/go/" ./scenario ./secure ./linearizability)
+}
+install_c() {
+  [ -e /usr/include/openssl/ssl.h ] || install_package libssl-dev "OpenSSL's headers"
+  [ -e /usr/include/sasl/sasl.h ] || install_package libsasl2-dev "Cyrus SASL's headers"
+  rm -rf "$cache/c"
+  mkdir "$cache/c"
+  c/build.sh "$cache/c"
 }
 # Extracts promtool, because installing the package would start a Prometheus server on this machine.
 install_promtool() {
@@ -70,10 +78,14 @@ need javac default-jdk-headless
 need mvn maven
 need python3 python3-venv
 need go golang-go
+need gcc build-essential
+need socat socat
+[ -n "$(find /usr/lib* -maxdepth 3 -name 'libdigestmd5.so*')" ] || install_package libsasl2-modules "Cyrus SASL's DIGEST-MD5"
 
 if_changed java java/pom.xml -- install_java
 if_changed java-classes java/pom.xml java/*.java -- compile_java
 if_changed python python/requirements.txt -- install_python
+if_changed c c/* -- install_c
 if_changed promtool -- install_promtool
 if_changed go go/go.mod go/go.sum go/*/*.go -- install_go
 echo "interop: ready in $cache"

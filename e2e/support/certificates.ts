@@ -1,5 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { isIP } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
@@ -22,9 +23,13 @@ export class CertificateAuthority {
     return this.#own.certificate;
   }
 
-  /** Issues a certificate for a server with these host names. */
+  /** Issues a certificate for a server with these host names or IP addresses. */
   serverCertificate(...hosts: readonly [string, ...string[]]): CertificateWithKey {
-    return issue(hosts[0], `subjectAltName=${hosts.map((host) => `DNS:${host}`).join(',')}`, this.#own);
+    return issue(
+      hosts[0],
+      `subjectAltName=${hosts.map((host) => `${isIP(host) === 0 ? 'DNS' : 'IP'}:${host}`).join(',')}`,
+      this.#own,
+    );
   }
 }
 
@@ -38,7 +43,7 @@ function issue(commonName: string, extension: string, issuer?: CertificateWithKe
     writeFileSync(file('issuer.pem'), issuer?.certificate ?? '');
     writeFileSync(file('issuer.key'), issuer?.key ?? '');
     const key = ['-newkey', 'ec', '-pkeyopt', 'ec_paramgen_curve:P-256', '-noenc', '-keyout', file('own.key')];
-    const subject = ['-subj', `/CN=${commonName}`, '-addext', extension, '-days', '2'];
+    const subject = ['-utf8', '-subj', `/CN=${commonName}`, '-addext', extension, '-days', '2'];
     const args = ['req', '-x509', '-config', file('openssl.cnf'), ...key, ...subject, ...issuerArgs];
     execFileSync('openssl', [...args, '-out', file('own.pem')], { stdio: 'pipe' });
     return { certificate: readFileSync(file('own.pem'), 'utf8'), key: readFileSync(file('own.key'), 'utf8') };

@@ -83,10 +83,10 @@ export class Ensemble {
   }
 
   /** Replaces the server program of one stopped member and keeps its ports and data. Returns the member, not yet started. */
-  replace(id: number, kind: ServerKind): Member {
+  replace(id: number, kind: ServerKind, settings: Settings = {}): Member {
     const current = this.member(id);
     if (current.isRunning) throw new Error(`member ${id} is still running; stop it first`);
-    const replacement = new Member({ ...current.spec, kind });
+    const replacement = new Member({ ...current.spec, kind, settings: { ...current.spec.settings, ...settings } });
     this.#members[id - 1] = replacement;
     return replacement;
   }

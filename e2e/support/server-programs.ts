@@ -15,6 +15,7 @@ export const interopPaths = {
   javaClasses: join(cacheRoot, 'interop', 'java-classes'),
   python: join(cacheRoot, 'interop', 'python', 'bin', 'python'),
   goPrograms: join(cacheRoot, 'interop', 'go'),
+  cClient: join(cacheRoot, 'interop', 'c', 'secure_client'),
   promtool: join(cacheRoot, 'interop', 'prometheus', 'usr', 'bin', 'promtool'),
   /** Has a folder for each suite of `make interop-full`. */
   fullSuites: join(cacheRoot, 'interop-full'),

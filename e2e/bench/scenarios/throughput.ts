@@ -1,7 +1,8 @@
 import { Ensemble } from '../../support/ensemble.ts';
 import type { Workload } from '../load-process.ts';
 import { runLoad } from '../run-load.ts';
-import { jvmFlags, serverSettings, type Measurement, type Scenario } from '../scenario.ts';
+import { jvmFlags, serverSettings, type Measurement, type Scenario, type ScenarioOptions } from '../scenario.ts';
+import { prepareTls, type TlsSetup } from '../tls-setup.ts';
 
 interface Load {
   readonly row: string;
@@ -39,28 +40,53 @@ const loads: readonly Load[] = [
   },
 ];
 
+const tlsLoads: readonly Load[] = [
+  { row: 'TLS: writes only, 1 KiB, 30 sessions x 10', workload: writes, payloadBytes: 1024, ...many },
+  { row: 'TLS: reads only, 1 KiB, 30 sessions x 10', workload: reads, payloadBytes: 1024, ...many },
+  { row: 'TLS: set, 100 B, one client, one request at a time', workload: writes, payloadBytes: 100, ...one },
+];
+
 /** Runs one workload after another on an ensemble of three. */
 export const throughput: Scenario = {
   name: 'throughput',
   rows: loads.map(({ row }) => row),
   roundsMax: Infinity,
-  measure: async ({ kind, directory, warmUpMs, measureMs, isWanted: wanted }) => {
-    const ensemble = await Ensemble.start({ kind, settings: serverSettings, jvm: jvmFlags, directory });
-    try {
-      const ports = ensemble.members.map((member) => member.clientPort);
-      const durations = { ports, warmUpMs, measureMs };
-      // Warm-up, in which both runtimes compile their hot code.
-      const warmUp: Workload = { kind: 'mixed', readShare: 0.5 };
-      await runLoad({ ...durations, root: '/warm-up', workload: warmUp, payloadBytes: 1024, ...many });
-      const measurements: Measurement[] = [];
-      for (const [index, { row, ...load }] of loads.entries()) {
-        if (!wanted(row)) continue;
-        const result = await runLoad({ ...durations, root: `/load-${index}`, ...load });
-        measurements.push({ row, value: result.operationsPerSecond, unit: 'ops/s', p99Ms: result.p99Ms });
-      }
-      return measurements;
-    } finally {
-      await ensemble.stop();
-    }
-  },
+  measure: (options) => measureLoads(loads, options),
 };
+
+/** The same with mutual TLS, for clients and between the members. */
+export const tlsThroughput: Scenario = {
+  name: 'tls',
+  rows: tlsLoads.map(({ row }) => row),
+  roundsMax: Infinity,
+  measure: (options) => measureLoads(tlsLoads, options, prepareTls(options.directory)),
+};
+
+async function measureLoads(
+  selected: readonly Load[],
+  { kind, directory, warmUpMs, measureMs, isWanted }: ScenarioOptions,
+  tls?: TlsSetup,
+): Promise<Measurement[]> {
+  const ensemble = await Ensemble.start({
+    kind,
+    settings: { ...serverSettings, ...tls?.settings },
+    jvm: jvmFlags,
+    directory,
+  });
+  try {
+    const ports = ensemble.members.map((member) => member.clientPort);
+    const common = { ports, tls: tls?.client, warmUpMs, measureMs };
+    // Warm-up, in which both runtimes compile their hot code.
+    const warmUp: Workload = { kind: 'mixed', readShare: 0.5 };
+    await runLoad({ ...common, root: '/warm-up', workload: warmUp, payloadBytes: 1024, ...many });
+    const measurements: Measurement[] = [];
+    for (const [index, { row, ...load }] of selected.entries()) {
+      if (!isWanted(row)) continue;
+      const result = await runLoad({ ...common, root: `/load-${index}`, ...load });
+      measurements.push({ row, value: result.operationsPerSecond, unit: 'ops/s', p99Ms: result.p99Ms });
+    }
+    return measurements;
+  } finally {
+    await ensemble.stop();
+  }
+}

@@ -3,7 +3,7 @@
 # Usage: zkServer.sh start-foreground ZOO_CFG
 #
 # Starts zabkeeper with this zoo.cfg and with the system properties in SERVER_JVMFLAGS (-Dzookeeper.KEY=VALUE), which ZooKeeper reads as
-# configuration too. Removes the keys of unsupported features (TLS, SASL), with which the server would not start.
+# configuration too. Removes the keys for TLS, because the server cannot read the JKS stores of these suites.
 set -euo pipefail
 here=$(cd "$(dirname "${BASH_SOURCE[0]}")" && pwd)
 repository=$(cd "$here/../../.." && pwd)
@@ -23,10 +23,10 @@ adapted=${config%.cfg}.adapted.cfg
     case $flag in
       -Dzookeeper.log.dir=* | -Dzookeeper.root.logger=*) ;; # only for ZooKeeper's start script and logger
       -Dzookeeper.*=*) echo "${flag#-Dzookeeper.}" ;;
-      -Dreadonlymode.enabled=*) echo "${flag#-D}" ;;
+      -Dreadonlymode.enabled=* | -Djava.security.auth.login.config=*) echo "${flag#-D}" ;;
     esac
   done
-} | grep -vE '^[[:space:]]*(secureClientPort|ssl\.|authProvider\.|emulate353TTLNodes)' >"$adapted"
+} | grep -vE '^[[:space:]]*(secureClientPort|ssl\.|emulate353TTLNodes)' >"$adapted"
 
 if [ -n "${BUNDLE:-}" ]; then server=$repository/dist/server.mjs; else server=$repository/src/server/main.ts; fi
 exec "$repository/node_modules/.bin/node" "$server" "$adapted"

@@ -51,6 +51,9 @@ function member(name: SeriesName, { leading, zxid }: { readonly leading: number;
     [name('looking_count')]: always(1),
     [name('fsynctime_sum')]: growing(600_000),
     [name('fsynctime_count')]: growing(300_000),
+    [name('zabkeeper_data_size_bytes')]: always(1e6),
+    [name('zabkeeper_data_size_limit_bytes')]: always(1e8),
+    [name('zabkeeper_data_size_rejections_total')]: always(0),
     [name('zabkeeper_data_dir_free_bytes')]: always(8e9),
     [name('zabkeeper_data_dir_volume_bytes')]: always(1e10),
     [name('outstanding_requests')]: always(3),
@@ -140,6 +143,15 @@ export const cases: readonly Case[] = [
     series: { [first('fsynctime_sum')]: growing(18_000_000) },
     alerts: ['ZabkeeperFsyncSlow'],
   },
+  {
+    when: 'the znodes have reached their limit',
+    series: {
+      [first('zabkeeper_data_size_bytes')]: always(1e8),
+      [first('zabkeeper_data_size_rejections_total')]: growing(10),
+    },
+    alerts: ['ZabkeeperDataSizeHigh', 'ZabkeeperDataSizeLimitReached'],
+  },
+  { when: 'the znodes have no limit', series: { [first('zabkeeper_data_size_limit_bytes')]: always(0) }, alerts: [] },
   {
     when: 'a volume is 90% full',
     series: { [first('zabkeeper_data_dir_free_bytes')]: always(1e9) },

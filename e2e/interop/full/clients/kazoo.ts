@@ -51,8 +51,11 @@ export const kazoo: Suite = {
     'The count includes unit tests that need no server.',
   knownFailures: [],
   exclusions: [
-    { tests: ['test_client.py::TestSSLClient::*'], reason: 'The server does not support TLS.' },
-    { tests: ['test_sasl.py::*'], reason: 'The server does not support SASL.' },
+    {
+      tests: ['test_client.py::TestSSLClient::*'],
+      reason: 'They give the server JKS stores. `make interop` tests kazoo with TLS.',
+    },
+    { tests: ['test_sasl.py::TestSASLGSSAPIAuthentication::*'], reason: 'The server does not support Kerberos.' },
   ],
   async install({ cache }) {
     const requirements = join(import.meta.dirname, 'kazoo-requirements.txt');
@@ -66,7 +69,7 @@ export const kazoo: Suite = {
   run: ({ cache, scratch }) =>
     runKazooTests(
       scratch,
-      { module: 'kazoo.tests', keywords: 'not TestSSLClient and not test_sasl.py', packages: cache },
+      { module: 'kazoo.tests', keywords: 'not TestSSLClient and not GSSAPI', packages: cache },
       2_400_000,
     ),
 };

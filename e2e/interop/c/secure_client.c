@@ -1,0 +1,40 @@
+// Prints a znode with the C client. support/secure-clients.ts describes the environment variables.
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <zookeeper.h>
+
+enum { SESSION_TIMEOUT_MS = 30000 };
+
+static zhandle_t *open_session(const char *server) {
+  if (getenv("SASL_USER")) {
+    zoo_sasl_params_t sasl = {
+        .service = "zookeeper",
+        .host = "zk-sasl-md5",
+        .mechlist = "DIGEST-MD5",
+        .callbacks = zoo_sasl_make_basic_callbacks(getenv("SASL_USER"), NULL, getenv("SASL_PASSWORD_FILE")),
+    };
+    sasl_client_init(NULL);
+    return zookeeper_init_sasl(server, NULL, SESSION_TIMEOUT_MS, NULL, NULL, 0, NULL, &sasl);
+  }
+  if (getenv("TLS_CA")) {
+    const char *key_store = getenv("TLS_KEY_STORE");
+    char files[4096];
+    snprintf(files, sizeof files, "%s,%s,%s", getenv("TLS_CA"), key_store, key_store);
+    return zookeeper_init_ssl(server, files, NULL, SESSION_TIMEOUT_MS, NULL, NULL, 0);
+  }
+  return zookeeper_init(server, NULL, SESSION_TIMEOUT_MS, NULL, NULL, 0);
+}
+
+int main(void) {
+  zhandle_t *client = open_session(getenv("SERVER"));
+  const char *digest = getenv("DIGEST");
+  if (digest) zoo_add_auth(client, "digest", digest, strlen(digest), NULL, NULL);
+  char data[256];
+  int length = sizeof data;
+  int code = zoo_get(client, getenv("ZNODE"), 0, data, &length, NULL);
+  if (code == ZOK) printf("%.*s\n", length, data);
+  else printf("error %d: %s\n", code, zerror(code));
+  zookeeper_close(client);
+  return code != ZOK;
+}
