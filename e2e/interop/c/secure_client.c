@@ -2,9 +2,10 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 #include <zookeeper.h>
 
-enum { SESSION_TIMEOUT_MS = 30000 };
+enum { SESSION_TIMEOUT_MS = 30000, POLL_INTERVAL_US = 10000 };
 
 static zhandle_t *open_session(const char *server) {
   if (getenv("SASL_USER")) {
@@ -30,6 +31,8 @@ int main(void) {
   zhandle_t *client = open_session(getenv("SERVER"));
   const char *digest = getenv("DIGEST");
   if (digest) zoo_add_auth(client, "digest", digest, strlen(digest), NULL, NULL);
+  // A request that waits for a SASL login never completes if the login fails.
+  while (zoo_state(client) != ZOO_CONNECTED_STATE && !is_unrecoverable(client)) usleep(POLL_INTERVAL_US);
   char data[256];
   int length = sizeof data;
   int code = zoo_get(client, getenv("ZNODE"), 0, data, &length, NULL);

@@ -17,5 +17,7 @@ if "SASL_USER" in environ:
 
 client = KazooClient(environ["SERVER"], **options)
 client.start()
-print(client.get(environ["ZNODE"])[0].decode())
+# Many at once, so that the server answers several of them together.
+reads = [client.get_async(environ["ZNODE"]) for _ in range(100)]
+print(reads[-1].get()[0].decode())
 client.stop()

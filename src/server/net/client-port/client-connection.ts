@@ -46,6 +46,7 @@ export class ClientConnection {
   readonly id: number;
   readonly address: string;
   readonly port: number;
+  readonly isEncrypted: boolean;
   readonly security: ConnectionSecurity;
   /** Wall clock time. */
   readonly establishedAtMs = Date.now();
@@ -70,10 +71,13 @@ export class ClientConnection {
     this.id = id;
     this.address = remoteAddressOf(socket);
     this.port = socket.remotePort ?? 0;
+    this.isEncrypted = isEncrypted(socket);
     this.security = security;
     this.#socket = socket;
     this.#events = events;
     this.#allPaused = allPaused;
+    // Node would join queued writes into one TLS record, see send().
+    if (this.isEncrypted) Object.assign(socket, { _writev: undefined });
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_AFTER_MS);
     const splitter = new FrameSplitter(
@@ -94,10 +98,6 @@ export class ClientConnection {
     if (allPaused) socket.pause();
   }
 
-  get isEncrypted(): boolean {
-    return isEncrypted(this.#socket);
-  }
-
   /** Sends the answer to a four-letter word. See {@link sendText}. */
   async sendAnswer(pieces: Iterable<string>, onProgress: () => void): Promise<void> {
     // Tools such as nc close their side of the connection right after the word.
@@ -105,12 +105,23 @@ export class ClientConnection {
     await sendText(this.#socket, pieces, onProgress);
   }
 
-  /** Queues bytes for the next {@link flush}. */
-  send(bytes: Uint8Array): void {
-    this.#unsent.push(bytes);
+  /** Queues complete frames for the next {@link flush}. */
+  send(frames: Uint8Array): void {
+    if (!this.isEncrypted) {
+      this.#unsent.push(frames);
+      return;
+    }
+    // Each frame needs a TLS record of its own. The C client and kazoo wait for the socket after each frame, and would
+    // not notice a second one that OpenSSL has already decrypted.
+    const view = new DataView(frames.buffer, frames.byteOffset, frames.length);
+    for (let start = 0; start < frames.length;) {
+      const end = start + Uint32Array.BYTES_PER_ELEMENT + view.getUint32(start);
+      this.#unsent.push(frames.subarray(start, end));
+      start = end;
+    }
   }
 
-  /** Sends all queued bytes in one write. */
+  /** Sends all queued frames, without TLS in one write. */
   flush(): void {
     const socket = this.#socket;
     const unsent = this.#unsent;

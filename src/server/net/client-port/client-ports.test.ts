@@ -6,7 +6,10 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { connect as connectTls } from 'node:tls';
 import type { ClientTls } from '../../../client/tls.ts';
-import { Perm } from '../../protocol/opcodes.ts';
+import { writeConnectRequest } from '../../protocol/client/connect.ts';
+import { writeRequestHeader } from '../../protocol/client/headers.ts';
+import { JuteWriter } from '../../protocol/jute-writer.ts';
+import { OpCode, Perm, SpecialXid } from '../../protocol/opcodes.ts';
 import { days, issue, StoreFiles, testCa, type Credentials } from '../testing/certificates.ts';
 import { freePorts } from '../testing/free-ports.ts';
 import { handshake } from '../testing/handshake.ts';
@@ -50,6 +53,26 @@ test('a server with only secureClientPort answers with TLS 1.2 and 1.3', async (
     assert.match(await text(socket.end('srvr')), /Mode: standalone/);
   }
   await assert.rejects(handshake(port));
+});
+
+test('replies that are sent together have a TLS record each', async (t) => {
+  await startSecuredServer(t, stores, `secureClientPort=${port}`, 'ssl.clientAuth=none');
+  const [pings, replyBytes] = [50, 20];
+  const writer = new JuteWriter();
+  const session = { protocolVersion: 0, lastZxidSeen: 0, timeoutMs: 60_000, sessionId: 0n, readOnly: false };
+  for (let frame = 0; frame <= pings; frame++) {
+    const mark = writer.beginLength();
+    if (frame === 0) writeConnectRequest(writer, { ...session, password: new Uint8Array(16) });
+    else writeRequestHeader(writer, SpecialXid.ping, OpCode.ping);
+    writer.endLength(mark);
+  }
+  // Node emits each record by itself.
+  const lengths: number[] = [];
+  connectTls({ ...ANONYMOUS, port })
+    .on('data', ({ length }: Buffer) => lengths.push(length))
+    .write(writer.copy());
+  await until('a record for each reply', () => lengths.length > pings);
+  assert.deepEqual(new Set(lengths.slice(1)), new Set([replyBytes]));
 });
 
 test('bad certificates, the wrong protocol and 1,000 half-open handshakes do not affect other clients', async (t) => {
