@@ -116,7 +116,7 @@ export const USED_KEYS = {
   dataMebibytesMax: integer(
     undefined,
     'The maximum of memory for all znodes with their paths, data and ACLs, in MiB. Above it, writes that add to it fail with the error QuotaExceeded. The value of the leader applies. `0` is unlimited. Apache ZooKeeper does not have this key.',
-    { isLowValueInvalid: true, defaultText: 'a quarter of the memory' },
+    { max: 2 ** 20, isLowValueInvalid: true, defaultText: 'a quarter of the memory' },
   ),
   extendedTypesEnabled: boolean(false, 'Allow znodes with a time to live (TTL).'),
   clickHouseKeeperEnabled: boolean(

@@ -141,7 +141,8 @@ function computeProofs(
   encode: (text: string) => Uint8Array,
   crypto: SaslCrypto,
 ): { readonly client: string; readonly server: string } {
-  const hash = (...parts: Uint8Array[]): Uint8Array => crypto.md5(Uint8Array.from(parts.flatMap((part) => [...part])));
+  const hash = (...parts: Uint8Array[]): Uint8Array =>
+    crypto.md5(Uint8Array.from(parts.flatMap((part) => Array.from(part))));
   const secret = hash(encode(`${user}:`), encode(`${realm}:`), encode(password));
   const a1 = hash(secret, encodeUtf8(`:${nonce}:${cnonce}${authzid === undefined ? '' : `:${authzid}`}`)).toHex();
   const proof = (method: string): string => {

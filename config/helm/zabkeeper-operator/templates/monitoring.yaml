@@ -114,6 +114,24 @@ spec:
             summary: Member {{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.pod {{ "}}" }} takes {{ "{{" }} $value | humanize {{ "}}" }} ms on average to sync its log to disk.
             description: Every write waits until a majority of the voters has synced it. Use a faster StorageClass, or move other workloads off the disk.
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperfsyncslow
+        - alert: ZabkeeperDataSizeHigh
+          expr: max by (namespace, cluster) (zabkeeper_data_size_bytes{job="zabkeeper"} / (zabkeeper_data_size_limit_bytes{job="zabkeeper"} > 0)) > 0.8
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: The znodes of {{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.cluster {{ "}}" }} use {{ "{{" }} $value | humanizePercentage {{ "}}" }} of their limit.
+            description: At the limit, clients cannot create znodes. Delete znodes, or raise the memory in spec.resources.
+            runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperdatasizehigh
+        - alert: ZabkeeperDataSizeLimitReached
+          expr: sum by (namespace, cluster) (increase(zabkeeper_data_size_rejections_total{job="zabkeeper"}[5m])) > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "{{ "{{" }} $labels.namespace {{ "}}" }}/{{ "{{" }} $labels.cluster {{ "}}" }} rejects writes, because its znodes have reached their limit."
+            description: Reads and deletes still work. Delete znodes, or raise the memory in spec.resources.
+            runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperdatasizelimitreached
         - alert: ZabkeeperDiskSpaceLow
           expr: zabkeeper_data_dir_free_bytes{job="zabkeeper"} / zabkeeper_data_dir_volume_bytes{job="zabkeeper"} < 0.15
           for: 5m

@@ -27,7 +27,7 @@ export function loadUsers(config: ZooConfig, logger: Logger): Users | undefined 
   const passwords = readPasswords(config);
   if (passwords !== undefined) return new FileUsers(passwords, config, logger);
   const required = [config.logins, ...config.clientPorts.listeners].flatMap<string>((each) => each.requiredLogins);
-  if (required.includes('sasl') || required.includes('password')) {
+  if (required.some((method) => method === 'sasl' || method === 'password')) {
     throwInvalidConfig(
       'zoo.cfg',
       `requires a login, but has no users: set sasl.usersDirectory, or java.security.auth.login.config to a file with the section ${config.logins.jaasSection}`,
@@ -79,7 +79,7 @@ function readPasswords({ jaasFile, logins: { jaasSection, usersDirectory } }: Zo
     ].filter((source) => source !== undefined);
     if (sources.length === 0) return undefined;
     // A file that is being written can be empty, which must not allow a login without a password.
-    return new Map(sources.flatMap((source) => [...source]).filter(([, password]) => password !== ''));
+    return new Map(sources.flatMap((source) => Array.from(source)).filter(([, password]) => password !== ''));
   } catch (error) {
     if (error instanceof CodedError) throw error;
     return throwInvalidConfig(

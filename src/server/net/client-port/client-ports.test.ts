@@ -128,10 +128,14 @@ test('each listener requires its own logins, and accepts the super user', async 
     `listener.operator.port=${otherPort}`,
     'listener.operator.requireAuth=super',
   );
-  const login = (to: number, credentials: string): Promise<unknown> => {
+  const login = async (to: number, credentials: string): Promise<unknown> => {
     const client = connect(to);
     client.addAuth('digest', credentials);
-    return client.get('/').finally(() => client.close());
+    try {
+      return await client.get('/');
+    } finally {
+      await client.close();
+    }
   };
   await connect().get('/');
   await connect(port, await as('bob')).get('/');
