@@ -22,7 +22,7 @@ const NO_FAULTS: Faults = { rejectRequest: 0, dropResponse: 0, truncateResponse:
 /** Permits a snapshot every 100 ms, so that another attempt of a backup need not wait. */
 const config = { 'admin.rateLimiterIntervalInMS': 100 };
 /** Enough for several reconciles of the cluster. */
-const STALE_READS = 30;
+const STALE_READS = 60;
 
 const seed = Number(process.env['SEED'] ?? Math.floor(Math.random() * 1_000_000));
 const cluster = new ClusterUnderTest('e2e-api-faults');
