@@ -73,6 +73,12 @@ test('operator and members run with the user that the namespace assigns, and gro
   assert.equal(await userAndGroup(cluster.namespace, 'zoo-0'), `${ASSIGNED_ID}:0`);
 });
 
+test('the limit for data is a quarter of the memory limit', async () => {
+  const script = "fetch('http://127.0.0.1:7000/metrics').then((response) => response.text()).then(console.log)";
+  const metrics = await kubectl(['-n', cluster.namespace, 'exec', 'zoo-0', '--', 'node', '-e', script]);
+  assert.equal(Number(/^zabkeeper_data_size_limit_bytes (\S+)$/m.exec(metrics)?.[1]), 256 * 1024 ** 2);
+});
+
 test('backup and restore run there too, and spec.podSecurityContext chooses another user of the range', async () => {
   await createBackupVolume(cluster.namespace, 'backups', '64Mi');
   await createBackup(cluster.namespace, 'first', { clusterRef, destination: { volume: { claimName: 'backups' } } });
