@@ -20,12 +20,14 @@ const AMAZON_S3 = 'https://s3.amazonaws.com';
 /** What a cluster names, except the snapshot that it restores. */
 export function clusterReferences(cluster: CoordinationCluster): Reference[] {
   const { spec } = cluster;
+  const { issuerRef } = spec.tls;
   return [
     ...named('images', 'spec.image', spec.image),
     // Only the kubelet reads them.
     ...(spec.imagePullSecrets ?? []).flatMap(({ name }) => named('secrets', 'spec.imagePullSecrets', name)),
     ...named('priorityClasses', 'spec.scheduling.priorityClassName', spec.scheduling.priorityClassName),
     ...entries('annotations', 'spec.podAnnotations', spec.podAnnotations),
+    ...credential('issuers', 'spec.tls.issuerRef', issuerRef && `${issuerRef.kind}/${issuerRef.name}`),
     ...entries('labels', 'spec.podLabels', spec.podLabels),
     ...credential('serviceAccounts', 'spec.serviceAccount', spec.serviceAccount && serviceAccountName(cluster)),
     ...entries('annotations', 'spec.serviceAccount.annotations', spec.serviceAccount?.annotations),

@@ -26,6 +26,7 @@ const CREDENTIALS: Cases = [
   ['serviceAccounts', restore({ serviceAccountName: 'x' })],
   ['serviceAccounts', { serviceAccount: { name: 'x' } }],
   ['annotations', { serviceAccount: { annotations: { x: 'role' } } }],
+  ['issuers', { tls: { issuerRef: { name: 'x' } } }],
   ['volumeClaims', { volumes: [{ name: 'v', persistentVolumeClaim: { claimName: 'x' } }] }],
 ];
 

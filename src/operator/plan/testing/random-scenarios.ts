@@ -38,8 +38,8 @@ const tick = named('1 second passes without an operator', (cluster) => cluster.t
 const write = named('a client writes', (cluster) => void cluster.write());
 const rolloutRestart = named('kubectl rollout restart', (cluster) => cluster.rolloutRestart());
 const deleteSecret = named("the Secret and the operator's key are lost", (cluster) => {
-cluster.deleteSecret();
-cluster.operatorKey = cluster.now;
+  cluster.deleteSecret();
+  cluster.operatorKey = cluster.now;
 });
 const orphanPods = named('kubectl delete statefulset --cascade=orphan', (cluster) => {
   cluster.objects.delete('StatefulSet/test');
