@@ -7,3 +7,6 @@ export const BOOTSTRAPPED_VARIABLE = 'ZABKEEPER_BOOTSTRAPPED';
 
 /** How many milliseconds a server continues to serve clients after SIGTERM. */
 export const STOP_DELAY_VARIABLE = 'ZABKEEPER_STOP_DELAY_MS';
+
+/** `true` makes a server reject symbolic links in its data directories. */
+export const REJECT_LINKS_VARIABLE = 'ZABKEEPER_REJECT_LINKS';

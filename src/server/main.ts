@@ -1,6 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { BOOTSTRAPPED_VARIABLE, STOP_DELAY_VARIABLE } from '../common/environment-variables.ts';
+import { BOOTSTRAPPED_VARIABLE, REJECT_LINKS_VARIABLE, STOP_DELAY_VARIABLE } from '../common/environment-variables.ts';
 import { SERVER_EXIT_CODES } from '../common/exit-codes.ts';
 import { CodedError } from '../common/errors.ts';
 import type { ErrorCode } from '../common/error-codes.ts';
@@ -9,7 +9,7 @@ import { VERSION } from '../common/version.ts';
 import { parseStopDelayMs } from './config/stop-delay.ts';
 import { parseZooCfg } from './config/zoo-cfg.ts';
 import { permitBootstrap } from './net/bootstrap.ts';
-import { prepareDirectories, readServerId } from './net/data-directory.ts';
+import { prepareDirectories, readServerId, rejectLinks } from './net/data-directory.ts';
 import { applyDynamicConfiguration } from './net/dynamic-configuration.ts';
 import { AuditLog } from './net/audit/audit-log.ts';
 import { createLogs } from './net/logger.ts';
@@ -78,6 +78,7 @@ async function main(): Promise<void> {
   const { file, initialize, ...flags } = parseArguments();
   const stopDelayMs = parseStopDelayMs(process.env[STOP_DELAY_VARIABLE]);
   const { config: configured, warnings } = parseZooCfg(readText(file), file, readText);
+  if (process.env[REJECT_LINKS_VARIABLE] === 'true') rejectLinks(configured);
   await prepareSeparateLog(configured, flags['move-log']);
   prepareDirectories(configured);
   const id = readServerId(configured.dataDir, flags['my-id-from-hostname']);

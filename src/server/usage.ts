@@ -1,8 +1,9 @@
-import { BOOTSTRAPPED_VARIABLE, STOP_DELAY_VARIABLE } from '../common/environment-variables.ts';
+import { BOOTSTRAPPED_VARIABLE, REJECT_LINKS_VARIABLE, STOP_DELAY_VARIABLE } from '../common/environment-variables.ts';
 
 const VARIABLES: Readonly<Record<string, string>> = {
   [BOOTSTRAPPED_VARIABLE]: 'true: the ensemble exists, ignore --initialize',
   [STOP_DELAY_VARIABLE]: 'how long to serve after SIGTERM (default 0)',
+  [REJECT_LINKS_VARIABLE]: 'true: no symbolic links in the data directories',
   LOG_LEVEL: 'debug, info (default), warn or error',
 };
 

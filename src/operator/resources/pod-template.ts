@@ -1,5 +1,5 @@
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
-import { STOP_DELAY_VARIABLE } from '../../common/environment-variables.ts';
+import { REJECT_LINKS_VARIABLE, STOP_DELAY_VARIABLE } from '../../common/environment-variables.ts';
 import type { Ensemble } from './ensemble.ts';
 import { fingerprint } from './fingerprint.ts';
 import { bootstrappedVariable } from './bootstrapped.ts';
@@ -131,6 +131,7 @@ function serverContainer(ensemble: Ensemble, initialize: boolean): Container {
     env: [
       // The member reports it in `GET /status`, so that the operator knows which pod has answered.
       { name: 'POD_UID', valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } },
+      { name: REJECT_LINKS_VARIABLE, value: 'true' },
       { name: STOP_DELAY_VARIABLE, value: String(STOP_DELAY_MS) },
       ...(initialize ? [bootstrappedVariable(cluster)] : []),
     ],

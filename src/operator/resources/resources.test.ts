@@ -170,8 +170,9 @@ describe('pods', () => {
       const [server] = podTemplate(ensemble(), 'participant', initialize).spec.containers;
       return server?.env.filter(({ name }) => name !== 'POD_UID');
     };
-    assert.deepEqual(environment(true), [stopDelay, bootstrapped]);
-    assert.deepEqual(environment(false), [stopDelay]);
+    const rejectLinks = { name: 'ZABKEEPER_REJECT_LINKS', value: 'true' };
+    assert.deepEqual(environment(true), [rejectLinks, stopDelay, bootstrapped]);
+    assert.deepEqual(environment(false), [rejectLinks, stopDelay]);
     assert.equal(parseStopDelayMs(stopDelay.value), 3000);
     const { metadata, data, immutable } = bootstrappedConfigMap(ensemble().cluster);
     assert.deepEqual([metadata.name, data, immutable], ['books-bootstrapped', { 'uid-1': 'true' }, true]);

@@ -57,6 +57,23 @@ function rejectMissingLog({ dataDir, dataLogDir }: ZooConfig): void {
 }
 
 /**
+ * An earlier pod with other code may have left a link to where this pod mounts a Secret. The server would copy that file, or quote it in
+ * an error.
+ * @throws CodedError ZK_STORAGE_FAILED if a data directory contains a symbolic link.
+ */
+export function rejectLinks({ dataDir, dataLogDir }: Pick<ZooConfig, 'dataDir' | 'dataLogDir'>): void {
+  for (const directory of [dataDir, dataLogDir].flatMap((parent) => [parent, join(parent, VERSION_DIRECTORY)])) {
+    if (!existsSync(directory)) continue;
+    const link = readdirSync(directory, { withFileTypes: true }).find((entry) => entry.isSymbolicLink());
+    if (link === undefined) continue;
+    throw new CodedError(
+      'ZK_STORAGE_FAILED',
+      `${join(directory, link.name)} is a symbolic link, which could lead out of the volume: remove it`,
+    );
+  }
+}
+
+/**
  * Reads the id of this server from its host name or from `myid`. Returns undefined if there is no such file.
  * @throws CodedError ZK_CONFIG_INVALID for an invalid id.
  */

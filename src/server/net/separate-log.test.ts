@@ -3,6 +3,7 @@ import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { rejectLinks } from './data-directory.ts';
 import { prepareSeparateLog } from './separate-log.ts';
 
 const LOG = 'version-2/log.1';
@@ -34,4 +35,11 @@ test('nothing is moved without the flag, or if dataLogDir is a link to dataDir',
   symlinkSync(config.dataDir, config.dataLogDir);
   await prepareSeparateLog(config, true);
   assert.ok(existsSync(join(config.dataDir, LOG)));
+});
+
+test('a link that poses as a log is rejected, so that its target is not copied', (context) => {
+  const config = directories(context);
+  rejectLinks(config);
+  symlinkSync('/mnt/secret/password', join(config.dataDir, 'version-2/log.2'));
+  assert.throws(() => rejectLinks(config), /log\.2 is a symbolic link/);
 });
