@@ -11,3 +11,11 @@ resources:
 labels:
   - pairs:
       app.kubernetes.io/part-of: zabkeeper
+# Kustomize does not know that admission policies have no namespace.
+transformers:
+  - |
+    apiVersion: builtin
+    kind: PatchTransformer
+    metadata: {name: cluster-scoped-policies}
+    target: {group: admissionregistration.k8s.io}
+    patch: '[{"op": "remove", "path": "/metadata/namespace"}]'
