@@ -26,7 +26,7 @@ export function replaceSetsForLog({ cluster, observed }: ClusterState): DutyResu
   const message = `Replacing StatefulSet ${listNames(outdated)} for spec.storage.transactionLog. The pods keep running`;
   const steps = outdated
     .flatMap((set) => deleteIfUnchanged('StatefulSet', set))
-    .map((step) => ({ ...step, keepsDependents: true }));
+    .map((step) => Object.assign(step, { keepsDependents: true }));
   return { report: { reason: 'Updating', message }, steps };
 }
 
@@ -38,10 +38,10 @@ export function provideLogVolumes({ observed }: ClusterState): DutyResult {
 
 /** A claim with a wrong class or size never gets a volume, so it has no data. It makes room for the corrected one. */
 function deleteUnboundClaims(set: StatefulSet, { claims }: Observed): readonly Step[] {
-  const names = podNames(set).map((podName) => logClaimName({ podName }));
+  const names = new Set(podNames(set).map((podName) => logClaimName({ podName })));
   return claims.flatMap((claim) => {
     const { metadata, spec, status } = claim;
-    if (!names.includes(metadata.name) || spec.volumeName !== undefined || status?.capacity !== undefined) return [];
+    if (!names.has(metadata.name) || spec.volumeName !== undefined || status?.capacity !== undefined) return [];
     const isCurrent = metadata.labels?.[LOG_SETTINGS_LABEL] === logSettings(set);
     return isCurrent ? [] : deleteIfUnchanged('PersistentVolumeClaim', claim);
   });
