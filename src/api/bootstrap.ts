@@ -21,6 +21,30 @@ export const restoreSource = z.object({
   sha256: sha256.optional().describe('The SHA-256 of the file in hexadecimal; another file is rejected.'),
 });
 
+const serverLine = z
+  .string()
+  .max(280)
+  .meta(
+    validated(
+      rule(
+        "self.matches('^server[.][0-9]{1,3}=[-a-z0-9.]+:[0-9]{1,5}:[0-9]{1,5}$')",
+        'bootstrap.join.servers must have lines such as server.1=zk-0.east.example.com:2888:3888, without role and client port',
+      ),
+    ),
+  );
+
+const join = z
+  .object({
+    servers: z
+      .array(serverLine)
+      .min(1)
+      .max(16)
+      .describe('Its voters, each as server.1=zk-0.east.example.com:2888:3888.'),
+  })
+  .describe(
+    'A running ensemble that the members join instead of forming one. serverIdOffset must keep their ids apart from its ids.',
+  );
+
 /** What a new ensemble begins with. */
 export const bootstrap = z
   .object({
@@ -39,10 +63,11 @@ export const bootstrap = z
           .describe('A complete CoordinationBackup.'),
       })
       .meta(validated(exactlyOneOf('bootstrap.restore', { backup: 'a CoordinationBackup', ...DESTINATIONS })))
-      .describe(
-        'The snapshot that every member restores before it starts. Sessions and ephemeral znodes are left out.',
-      ),
+      .describe('The snapshot that every member restores before it starts. Sessions and ephemeral znodes are left out.')
+      .optional(),
+    join: join.optional(),
   })
+  .meta(validated(exactlyOneOf('bootstrap', { restore: 'a snapshot', join: 'a running ensemble' })))
   .describe('What a new ensemble begins with. Default: an empty tree. Has no effect once the ensemble is formed.');
 
 /** See {@link restoreSource}. */

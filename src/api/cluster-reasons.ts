@@ -213,6 +213,15 @@ export const CLUSTER_REASONS = {
     'A member is absent because of the certificate that the message names. The operator replaces its own certificates. Check the issuer and the clocks of the nodes.',
   ),
 
+  // The ensemble has servers outside this cluster.
+  JoiningEnsemble: waiting(
+    'Bootstrapping',
+    'The first member is connecting to a running ensemble. If this lasts, check the addresses of its servers, the network and the certificates on both sides.',
+  ),
+  ForeignVotersAbsent: degraded(
+    'Voters that belong to another cluster do not serve. Bring back that cluster or the network to it; this operator never changes them.',
+  ),
+
   // Volumes need attention.
   VolumesNearlyFull: blocked(
     'Degraded',

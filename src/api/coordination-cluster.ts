@@ -239,11 +239,21 @@ export const memberStatus = z.object({
   volumeNearlyFull: z.boolean().optional().describe('Little space is left on its volume.'),
 });
 
+const foreignServer = z.object({
+  id: z.int().describe('Its server id, N of server.N.'),
+  role: z.enum(['participant', 'observer']).describe('A participant votes.'),
+  address: z.string().describe('The value of its server.N line.'),
+});
+
 /** The voting configuration that a leader last reported; used while there is no leader. */
 export const membershipStatus = z.object({
   version: z.string().describe('The version of the configuration in hexadecimal, as in /zookeeper/config.'),
   voters: z.array(z.int()).describe('Ids of the servers that vote.'),
   observers: z.array(z.int()).describe('Ids of the observers.'),
+  foreignServers: z
+    .array(foreignServer)
+    .optional()
+    .describe('Those of the voters and observers that are no members of this resource.'),
 });
 
 /**
@@ -259,9 +269,9 @@ export const bootstrapLatch = z
       ),
     id: z.string().describe('The UID of the resource that this bootstrap belongs to.'),
     origin: z
-      .enum(['Fresh', 'ExistingVolumes', 'Restored'])
+      .enum(['Fresh', 'ExistingVolumes', 'Restored', 'Joined'])
       .describe(
-        'What the ensemble began with. Fresh: an empty tree. ExistingVolumes: the volumes of an earlier cluster of this name. Restored: a snapshot.',
+        'What the ensemble began with. Fresh: an empty tree. ExistingVolumes: the volumes of an earlier cluster of this name. Restored: a snapshot. Joined: a running ensemble.',
       ),
     restoreFrom: restoreSource.optional().describe('The snapshot that every member began with.'),
     replicas: z.int().describe('How many members formed the ensemble.'),
@@ -367,6 +377,8 @@ export type CoordinationClusterStatus = z.output<typeof coordinationClusterStatu
 export type MemberStatus = z.output<typeof memberStatus>;
 /** See {@link membershipStatus}. */
 export type MembershipStatus = z.output<typeof membershipStatus>;
+/** A server of the ensemble that is no member of this resource. */
+export type ForeignServer = z.output<typeof foreignServer>;
 /** See {@link bootstrapLatch}. */
 export type BootstrapLatch = z.output<typeof bootstrapLatch>;
 /** See {@link clusterOperation}. */

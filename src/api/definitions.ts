@@ -67,6 +67,11 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
         'storage.transactionLog cannot be removed: its volumes have the newest writes; restore a backup into a new cluster',
         '.spec.storage.transactionLog',
       ),
+      rule(
+        `!has(self.spec.bootstrap) || !has(self.spec.bootstrap.join) || self.spec.bootstrap.join.servers.all(line, [int('0' + line.find('[0-9]{1,3}')) - self.spec.serverIdOffset].all(id, id < 1 || id > ${VOTERS_MAX + OBSERVERS_MAX}))`,
+        `the ${VOTERS_MAX + OBSERVERS_MAX} ids after serverIdOffset belong to this cluster, and a server of bootstrap.join has one of them: choose another offset, such as 30 or 60`,
+        '.spec.serverIdOffset',
+      ),
       sessionTimeoutRule,
       ...podExtensionRules,
       rule(

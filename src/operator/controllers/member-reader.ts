@@ -40,7 +40,7 @@ const memberReport = z.object({
   podUid: z.string(),
   configuration: z.object({
     version: z.string().regex(/^[0-9a-f]+$/),
-    servers: z.array(z.object({ id: z.int(), role: z.enum(['participant', 'observer']) })),
+    servers: z.array(z.object({ id: z.int(), role: z.enum(['participant', 'observer']), address: z.string() })),
   }),
   volume: z.object({ bytes: z.number().positive(), freeBytes: z.number() }).optional(),
   learners: z.array(z.object({ id: z.int(), lag: z.int() })).optional(),

@@ -82,7 +82,12 @@ export interface ObservedTls {
 export interface ReportedConfiguration {
   /** In hexadecimal: the zxid of the reconfiguration that led to it, 0 for the list in zoo.cfg. */
   readonly version: string;
-  readonly servers: readonly { readonly id: number; readonly role: 'participant' | 'observer' }[];
+  readonly servers: readonly {
+    readonly id: number;
+    readonly role: 'participant' | 'observer';
+    /** The value of its `server.N` line. */
+    readonly address: string;
+  }[];
 }
 
 /** What was observed around one cluster. Absent means that the API server has no such object. */
@@ -195,7 +200,7 @@ export type Step =
 /** Asks the leader to change the configuration. Its outcome may stay unknown: the next plan uses the configuration that is reported then. */
 export interface Reconfiguration {
   readonly do: 'reconfigure';
-  /** The leader's pod, and its client port as `host:port`. */
+  /** The pod of the member that takes the request, and its client port as `host:port`. */
   readonly through: { readonly podName: string; readonly address: string };
   /** The `server.N=...` line of the member that joins. */
   readonly joining?: string;

@@ -1,4 +1,4 @@
-import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../api/coordination-cluster.ts';
+import { COORDINATION_CLUSTER, type CoordinationCluster, type ForeignServer } from '../../api/coordination-cluster.ts';
 import type { ObjectMeta } from '../../api/objects.ts';
 import type { TlsMode } from '../../api/tls.ts';
 import { namespaceOf, objectLabels, type SetSizes } from './names.ts';
@@ -16,6 +16,8 @@ export interface Ensemble extends PodIdentity {
    * agreed on.
    */
   readonly sizes: SetSizes;
+  /** The servers of the ensemble outside this cluster, which a member with an empty disk needs to find the leader. */
+  readonly foreignServers?: readonly ForeignServer[] | undefined;
   /** Image of the servers: that of the spec, or else the operator's default. */
   readonly image: string;
   /** While TLS is turned on or off, this differs from the spec. */

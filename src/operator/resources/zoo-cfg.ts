@@ -29,7 +29,8 @@ const DEFAULTS: Readonly<Record<string, string | number>> = {
  */
 export function zooCfg(ensemble: Ensemble): string {
   const servers = memberSlots(ensemble.cluster, ensemble.sizes).map(serverLine);
-  return [...zooCfgKeys(ensemble), ...servers, ''].join('\n');
+  const foreign = (ensemble.foreignServers ?? []).map(({ id, address }) => `server.${id}=${address}`);
+  return [...zooCfgKeys(ensemble), ...servers, ...foreign, ''].join('\n');
 }
 
 /**

@@ -22,6 +22,7 @@ export function decideBootstrapOnce({ bootstrapDecision, snapshotCheck }: Cluste
 }
 
 function describe({ origin, replicas, restoreFrom }: BootstrapLatch): string {
+  if (origin === 'Joined') return 'Joining a running ensemble';
   if (origin === 'ExistingVolumes')
     return `Starting ${replicas} members with the volumes of an earlier cluster of this name`;
   const source = restoreFrom === undefined ? '' : ` from ${snapshotAccess(restoreFrom).url}`;

@@ -5,6 +5,7 @@ import { awaitCertificates, loadCertificates, provideCertificates } from './cert
 import { routeClients } from './client-traffic.ts';
 import { planDeletion } from './deletion.ts';
 import type { Duty } from './duty.ts';
+import { checkForeignServers } from './foreign-servers.ts';
 import { planHibernation } from './hibernation.ts';
 import { provideLogVolumes, replaceSetsForLog } from './log-volumes.ts';
 import { planPause } from './pause.ts';
@@ -51,6 +52,7 @@ export const DUTIES: readonly DutyEntry[] = [
   { run: completeBootstrap, condition: 'Bootstrapped', runs: 'together' },
   { run: planRebuild, condition: 'MembersHealthy', runs: 'members' },
   { run: checkReadiness, condition: 'MembersHealthy', runs: 'together' },
+  { run: checkForeignServers, condition: 'MembersHealthy', runs: 'together' },
   { run: planRollout, condition: 'Updated', runs: 'members' },
   { run: planScaling, condition: 'AtDesiredScale', runs: 'members' },
   { run: retryPodCreation, runs: 'together' },

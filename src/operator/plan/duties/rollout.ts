@@ -11,6 +11,7 @@ import { majorityOf, mounts, wantedAnnotations, type Member } from '../state/mem
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { canLosePod, terminatingVolumes } from './terminating-claims.ts';
+import { listForeign } from '../state/foreign-servers.ts';
 
 /**
  * Restarts outdated members. Those that serve no clients restart first and together, so that a corrected manifest repairs what an earlier one
@@ -47,7 +48,7 @@ export function planRollout(state: ClusterState): DutyResult {
 
 /** Restarts one member that may be serving, if the others can do without it. */
 function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResult {
-  const { leader, members, operation } = state;
+  const { leader, leaderId, members, operation, absentForeignVoters } = state;
   const [next] = outdated.toSorted((a, b) => restartOrder(a, leader) - restartOrder(b, leader));
   if (next === undefined) return NOTHING_TO_DO;
   // Members that are joining or leaving do not hold up the update.
@@ -57,7 +58,9 @@ function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResu
   if (missing.length > 0) return waitFor(state, missing);
   const terminating = canLosePod(next, state) ? undefined : terminatingVolumes(state);
   if (terminating !== undefined) return { report: progress(state, terminating.message, 'UpdateBlocked') };
-  if (leader === undefined) return { report: progress(state, 'Waiting for a leader') };
+  if (absentForeignVoters.length > 0)
+    return { report: progress(state, `Waiting for ${listForeign(absentForeignVoters)}`) };
+  if (leaderId === undefined) return { report: progress(state, 'Waiting for a leader') };
   // Recorded before the first restart: after a crash, the status tells the next operator why a member is absent.
   if (operation !== 'Update') return act(state, `${next.slot.podName} is restarted next`);
   return act(state, `Restarting ${next.slot.podName}`, deleteIfUnchanged('Pod', next.pod, restarting(state, next)));

@@ -1,6 +1,6 @@
 import type { StatefulSet } from '../../resources/kubernetes.ts';
-import { memberSlots, PORTS, serverLine, type MemberRole, type MemberSlot } from '../../resources/names.ts';
-import type { PlannedEvent, Reconfiguration, Report } from '../model.ts';
+import { memberSlots, serverLine, type MemberRole, type MemberSlot } from '../../resources/names.ts';
+import type { PlannedEvent, Report } from '../model.ts';
 import { describeWithOwner } from '../shared/name-conflict.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isAbsentForLong, listAbsent, listPods, listRemaining, notReadyReason } from '../state/member-health.ts';
@@ -10,8 +10,8 @@ import type { DutyResult } from './duty.ts';
 import { diagnoseJoin } from './join-diagnosis.ts';
 import { deleteRetiredClaims } from './retired-claims.ts';
 import { canLosePod, removalBlocker } from './terminating-claims.ts';
-
-type Change = Pick<Reconfiguration, 'joining' | 'leaving' | 'announce'>;
+import { listForeign } from '../state/foreign-servers.ts';
+import { reconfigure, type Change } from './reconfiguration.ts';
 
 /** The next change for one role. */
 interface RoleDecision {
@@ -47,7 +47,8 @@ export function planScaling(state: ClusterState): DutyResult {
     const wanted = memberSlots(cluster, { participant: replicas, observer: observers.replicas });
     const { voters, observers: observing } = membership;
     const isAtScale =
-      wanted.every((slot) => isListed(membership, slot)) && wanted.length === voters.length + observing.length;
+      wanted.every((slot) => isListed(membership, slot)) &&
+      wanted.length === voters.length + observing.length - state.foreignServers.length;
     return isAtScale ? { sizes: kept } : { sizes: kept, report: waitForLeader(state) };
   }
 
@@ -62,7 +63,13 @@ export function planScaling(state: ClusterState): DutyResult {
   };
 }
 
-function waitForLeader({ leader, hasQuorum, membership }: ClusterState): Report {
+function waitForLeader(state: ClusterState): Report {
+  const { cluster, leader, hasQuorum, membership, members, foreignServers } = state;
+  if (!members.some((member) => member.isListed)) {
+    const message = `Waiting until the first member has synchronized with ${listForeign(foreignServers)}`;
+    const first = memberSlots(cluster, { participant: 1, observer: 0 });
+    return firstReport(first, (slot) => diagnoseJoin(slot, state)) ?? { reason: 'JoiningEnsemble', message };
+  }
   const reported = leader?.report?.configuration.version;
   const message =
     hasQuorum && reported !== undefined && reported !== membership.version
@@ -130,11 +137,14 @@ function removeVoter(state: ClusterState, surplus: readonly Member[]): Omit<Role
     const missing = remaining.filter(({ isInSync }) => !isInSync);
     return { report: quorumEndangered(state, what, missing) };
   }
-  const report = removalBlocker(what, remaining, state) ?? outdatedConfiguration(state, what, inSync);
+  const report =
+    waitForForeignVoters(state, what) ??
+    removalBlocker(what, remaining, state) ??
+    outdatedConfiguration(state, what, inSync);
   if (report !== undefined) return { report };
   if (isUpdating(state) && next.isInSync) return { report: changing(`${what}: waiting for the update of the members`) };
   const why = next.isInSync ? '' : `, which is absent (${notReadyReason(next)})`;
-  const message = `${what}${why}. ${remaining.length} voters remain`;
+  const message = `${what}${why}. ${state.membership.voters.length - 1} voters remain`;
   return {
     change: { leaving: next.slot.serverId, announce: event('MemberLeaving', message) },
     report: changing(what),
@@ -223,7 +233,12 @@ function additionObstacle(state: ClusterState, what: string): Report | undefined
   if (isUpdating(state)) return changing(`${what}: waiting for the update of the members`);
   const voters = state.members.filter(({ isVoter }) => isVoter);
   const absent = voters.filter(({ isInSync }) => !isInSync);
-  return absent.length > 0 ? quorumEndangered(state, what, absent) : outdatedConfiguration(state, what, voters);
+  if (absent.length > 0) return quorumEndangered(state, what, absent);
+  return waitForForeignVoters(state, what) ?? outdatedConfiguration(state, what, voters);
+}
+
+function waitForForeignVoters({ absentForeignVoters: absent }: ClusterState, what: string): Report | undefined {
+  return absent.length === 0 ? undefined : changing(`${what}: waiting for ${listForeign(absent)}`);
 }
 
 /** A short absence only delays the change. A long one needs an administrator. */
@@ -266,14 +281,6 @@ function outdatedConfiguration(
   return late.length === 0
     ? undefined
     : changing(`${what}: waiting for the current configuration to reach ${listPods(late)}`);
-}
-
-function reconfigure({ leader, membership }: ClusterState, change: Change): Reconfiguration[] {
-  const podIP = leader?.pod?.status?.podIP;
-  if (leader === undefined || podIP === undefined) return [];
-  const host = podIP.includes(':') ? `[${podIP}]` : podIP;
-  const through = { podName: leader.slot.podName, address: `${host}:${PORTS.client}` };
-  return [{ do: 'reconfigure', through, ...change, version: membership.version }];
 }
 
 function event(reason: 'MemberJoining' | 'MemberLeaving', message: string): PlannedEvent {

@@ -6,6 +6,7 @@ import type { Observed, Report } from '../model.ts';
 import { isTerminating, listNames } from '../shared/objects.ts';
 import { majorityOf } from './members.ts';
 import type { RestoreSourceState } from './restore-source.ts';
+import { joinedServers } from './foreign-servers.ts';
 
 /** How a new ensemble is bootstrapped, or why it cannot be. Without `restoreFrom`: the snapshot is verified first. */
 export type BootstrapDecision = { readonly latch: BootstrapLatch } | { readonly problem: Report };
@@ -31,6 +32,13 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
     return { problem: { reason: 'WaitingForVolumeDeletion', message } };
   }
   const bootstrap = { id: cluster.metadata.uid ?? '', replicas, startedAt: observed.now };
+  if (joinedServers(cluster).length > 0) {
+    // The ensemble exists, so no member may ever vote with an empty disk. One member starts, and scaling adds the others.
+    const first = Math.min(VOTERS_MAX, Math.max(1, ...claims.map(({ index }) => index + 1)));
+    return {
+      latch: { phase: 'Completed', origin: 'Joined', completedAt: observed.now, ...bootstrap, replicas: first },
+    };
+  }
   if (claims.length === 0) {
     const others = observed.claims.filter(({ metadata: { name } }) => isMemberClaim(cluster, name));
     return others.length === 0

@@ -1,4 +1,4 @@
-import type { BootstrapLatch } from '../../../api/coordination-cluster.ts';
+import type { BootstrapLatch, CoordinationCluster, ForeignServer } from '../../../api/coordination-cluster.ts';
 import { counterOf, epochOf } from '../../../common/zxid.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import { isPodReady, type PersistentVolumeClaim, type Pod, type StatefulSet } from '../../resources/kubernetes.ts';
@@ -19,6 +19,7 @@ import { zooCfg } from '../../resources/zoo-cfg.ts';
 import type { MemberReport, Observed } from '../model.ts';
 import { diagnosePod, failedInitContainer, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { currentMembership, isListed, type Membership } from './membership.ts';
+import { absentForeignVoters, foreignVoters, isForeignId } from './foreign-servers.ts';
 
 /** One member of the ensemble with all that is known of it. */
 export interface Member {
@@ -57,7 +58,16 @@ export interface Members {
   /** Every server that the configuration in force lists or that has a pod; voters before observers. */
   readonly members: readonly Member[];
   readonly membership: Membership;
+  /** Undefined if there is no leader, or if it is a foreign server. */
   readonly leader?: Member | undefined;
+  /** The id of the leader, also of a foreign one. */
+  readonly leaderId?: number | undefined;
+  /** The servers of the configuration that are no members of this cluster, see `foreign-servers.ts`. */
+  readonly foreignServers: readonly ForeignServer[];
+  /** The foreign voters that are known not to serve. */
+  readonly absentForeignVoters: readonly ForeignServer[];
+  /** How many other foreign voters there are, while there is a leader. */
+  readonly servingForeignVoters: number;
   /** How many voters serve under the current leader. */
   readonly servingVoters: number;
   /** A majority of the voters serves under one leader. */
@@ -113,19 +123,29 @@ export function deriveMembers(ensemble: Ensemble, latch: BootstrapLatch | undefi
     }),
   );
   const reports = candidates.flatMap(({ report }) => (report === undefined ? [] : [report]));
-  const leading = currentLeader(candidates);
+  const leading = leaderWitness(cluster, candidates);
   const membership = currentMembership(cluster, latch, reports, leading?.report);
   const members = candidates
     .filter(({ slot, pod }) => pod !== undefined || isListed(membership, slot))
     .map((candidate) => relatedTo(candidate, membership, leading));
-  const servingVoters = members.filter(({ isVoter, isServing }) => isVoter && isServing).length;
+  const leaderId = leading?.report && leaderOf(leading.report);
+  const leader = members.find(({ slot }) => slot.serverId === leaderId);
+  const absent = absentForeignVoters(membership, leader?.report);
+  const servingForeignVoters = leaderId === undefined ? 0 : foreignVoters(membership).length - absent.length;
+  const servingVoters = members.filter(({ isVoter, isServing }) => isVoter && isServing).length + servingForeignVoters;
   const hasQuorum = servingVoters >= majorityOf(membership.voters.length);
-  const leader = members.find(({ slot }) => slot === leading?.slot);
   return {
     members,
     // A leader that has just been removed from the configuration leads until it has transferred its leadership.
-    membership: { ...membership, isCurrent: membership.isCurrent && hasQuorum && leader?.isVoter === true },
+    membership: {
+      ...membership,
+      isCurrent: membership.isCurrent && hasQuorum && membership.voters.some((id) => id === leaderId),
+    },
     leader,
+    leaderId,
+    foreignServers: membership.foreignServers ?? [],
+    absentForeignVoters: absent,
+    servingForeignVoters,
     servingVoters,
     hasQuorum,
     isComplete: members.every((member) => !member.isListed || (member.isServing && member.isPodReady)),
@@ -230,17 +250,28 @@ function relatedTo(member: ObservedMember, membership: Membership, leading: Obse
   };
 }
 
-/** A deposed leader may still report that it leads: the highest epoch counts. */
-function currentLeader(members: readonly ObservedMember[]): ObservedMember | undefined {
-  const leads = ({ report }: ObservedMember): boolean =>
-    report !== undefined && report.serving && (report.state === 'leader' || report.state === 'standalone');
-  return members.filter(leads).sort((a, b) => (b.report?.epoch ?? 0) - (a.report?.epoch ?? 0))[0];
+/**
+ * The member whose report stands for the leader: the leader itself, or the most advanced member under a foreign one. A deposed leader may
+ * still report that it leads: the highest epoch counts.
+ */
+function leaderWitness(cluster: CoordinationCluster, members: readonly ObservedMember[]): ObservedMember | undefined {
+  const isWitness = (report: MemberReport): boolean => {
+    const id = leaderOf(report);
+    return report.serving && id !== undefined && (id === report.serverId || isForeignId(cluster, id));
+  };
+  const [newest] = members
+    .flatMap(({ report }) => (report !== undefined && isWitness(report) ? [report] : []))
+    .sort((a, b) => b.epoch - a.epoch || Number(b.lastZxid) - Number(a.lastZxid));
+  return newest && members.find(({ report }) => report === newest);
 }
 
-function servesUnder({ slot, report }: ObservedMember, leader: ObservedMember | undefined): boolean {
-  if (report === undefined || leader?.report === undefined || !report.serving) return false;
-  const follows = slot.serverId === leader.slot.serverId || report.leaderId === leader.slot.serverId;
-  return follows && report.epoch === leader.report.epoch;
+function leaderOf({ state, serverId, leaderId }: MemberReport): number | undefined {
+  return state === 'leader' || state === 'standalone' ? serverId : leaderId;
+}
+
+function servesUnder({ report }: ObservedMember, witness: ObservedMember | undefined): boolean {
+  if (report === undefined || witness?.report === undefined || !report.serving) return false;
+  return leaderOf(report) === leaderOf(witness.report) && report.epoch === witness.report.epoch;
 }
 
 /**
@@ -253,4 +284,9 @@ function lagBehind(leader: MemberReport | undefined, member: MemberReport | unde
   if (counted !== undefined) return counted.lag;
   const [newest, own] = [Number(leader.lastZxid), Number(member.lastZxid)];
   return Math.max(0, epochOf(own) === epochOf(newest) ? newest - own : counterOf(newest));
+}
+
+/** The pod of the leader, or `server.N` for a foreign one. */
+export function leaderName({ leader, leaderId }: Members): string | undefined {
+  return leader?.slot.podName ?? (leaderId === undefined ? undefined : `server.${leaderId}`);
 }

@@ -1,6 +1,7 @@
 import type { BootstrapLatch, CoordinationCluster, MembershipStatus } from '../../../api/coordination-cluster.ts';
 import { memberSlots, type MemberSlot } from '../../resources/names.ts';
 import type { MemberReport } from '../model.ts';
+import { isForeignId, joinedServers } from './foreign-servers.ts';
 
 /** The ensemble's voting configuration, as far as the operator knows it. */
 export interface Membership extends MembershipStatus {
@@ -14,16 +15,23 @@ export interface Membership extends MembershipStatus {
 /** The version of the list in zoo.cfg; the first leader of an ensemble replaces it (ZOOKEEPER-1783). */
 const INITIAL_VERSION = '0';
 
-/** The configuration in force. @param leader The report of the leader, if one has a quorum. */
+/** The configuration in force. @param leader The report of the leader, or of a member that serves under a foreign one. */
 export function currentMembership(
   cluster: CoordinationCluster,
   latch: BootstrapLatch | undefined,
   reports: readonly MemberReport[],
   leader: MemberReport | undefined,
 ): Membership {
-  const known = [...recordedMembership(cluster, latch, reports, leader), ...reports.map(reportedMembership)];
+  // The zoo.cfg of a member that joins lists it before the ensemble does.
+  const informed = reports.filter(
+    ({ serving, configuration }) => latch?.origin !== 'Joined' || serving || configuration.version !== INITIAL_VERSION,
+  );
+  const known = [
+    ...recordedMembership(cluster, latch, reports, leader),
+    ...informed.map((report) => reportedMembership(cluster, report)),
+  ];
   const newest = known.toSorted((a, b) => versionNumber(b) - versionNumber(a))[0];
-  const leaders = leader && reportedMembership(leader);
+  const leaders = leader && reportedMembership(cluster, leader);
   if (leaders !== undefined && newest !== undefined && versionNumber(leaders) >= versionNumber(newest)) {
     return { ...leaders, isCurrent: true };
   }
@@ -64,14 +72,27 @@ export function isListed({ voters, observers }: MembershipStatus, { serverId }: 
   return voters.includes(serverId) || observers.includes(serverId);
 }
 
-function reportedMembership({ configuration: { version, servers } }: MemberReport): MembershipStatus {
+function reportedMembership(
+  cluster: CoordinationCluster,
+  { configuration: { version, servers } }: MemberReport,
+): MembershipStatus {
   const idsOf = (role: 'participant' | 'observer'): number[] =>
     servers.flatMap((server) => (server.role === role ? [server.id] : [])).sort((a, b) => a - b);
-  return { version, voters: idsOf('participant'), observers: idsOf('observer') };
+  const foreignServers = servers.filter(({ id }) => isForeignId(cluster, id));
+  return {
+    version,
+    voters: idsOf('participant'),
+    observers: idsOf('observer'),
+    ...(foreignServers.length === 0 ? {} : { foreignServers }),
+  };
 }
 
 /** The configuration that zoo.cfg lists, valid until the first leader records one. */
 export function initialMembership(cluster: CoordinationCluster, latch: BootstrapLatch | undefined): MembershipStatus {
+  if (latch?.origin === 'Joined') {
+    const foreignServers = joinedServers(cluster);
+    return { version: INITIAL_VERSION, voters: foreignServers.map(({ id }) => id), observers: [], foreignServers };
+  }
   const sizes = { participant: latch?.replicas ?? cluster.spec.replicas, observer: 0 };
   return {
     version: INITIAL_VERSION,

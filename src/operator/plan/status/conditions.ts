@@ -5,6 +5,8 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, unexpectedlyAbsent } from '../state/member-health.ts';
 import { diagnoseTls, rejectedConnections } from '../state/tls-failures.ts';
 import { needsPerson, preventsManifest, type Finding } from './findings.ts';
+import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
+import { leaderName } from '../state/members.ts';
 
 /** Why no member is meant to run, if that is so. */
 type Stopped = Extract<ClusterReason, 'NotBootstrapped' | 'Hibernated' | 'Deleting'>;
@@ -35,6 +37,7 @@ const STOPPED_MESSAGES: Readonly<Record<Stopped, string>> = {
 
 const EXPECTED_OUTAGES = {
   WakingUp: 'The members are starting. Clients are served once a majority is ready',
+  JoiningEnsemble: 'Clients are served here once the first member has synchronized with the running ensemble',
   RestartingOnlyVoter: 'The only voter is restarting: clients wait until it is back',
 } as const;
 
@@ -97,10 +100,10 @@ function progressing(finding: Finding | undefined): ConditionValue {
 
 /** Whether clients are served, and why not. */
 export function available(state: ClusterState): ConditionValue & { readonly reason: ClusterReason | HealthyReason } {
-  const { latch, hasQuorum, leader, servingVoters, membership, members } = state;
+  const { latch, hasQuorum, servingVoters, membership, members } = state;
   const voters = membership.voters.length;
   if (latch?.phase === 'Completed' && hasQuorum) {
-    const message = `A majority of ${voters} voters serves under leader ${leader?.slot.podName ?? ''}`;
+    const message = `A majority of ${voters} voters serves under leader ${leaderName(state) ?? ''}`;
     return { status: 'True', reason: 'QuorumServes', message };
   }
   const stopped = whyStopped(state);
@@ -108,7 +111,9 @@ export function available(state: ClusterState): ConditionValue & { readonly reas
   const expected = expectedOutage(state);
   if (expected !== undefined) return { status: 'False', reason: expected, message: EXPECTED_OUTAGES[expected] };
   const absent = members.filter(({ isVoter, isServing }) => isVoter && !isServing);
-  const message = `${servingVoters} of ${voters} voters serve, which is no majority. Absent: ${listAbsent(absent)}`;
+  const foreign = foreignVoters(membership);
+  const elsewhere = foreign.length === 0 ? '' : `. Check the voters outside this cluster too: ${listForeign(foreign)}`;
+  const message = `${servingVoters} of ${voters} voters serve, which is no majority. Absent: ${listAbsent(absent)}${elsewhere}`;
   return {
     status: 'False',
     reason: 'NoQuorum',
@@ -118,6 +123,7 @@ export function available(state: ClusterState): ConditionValue & { readonly reas
 
 /** An outage is expected while the operator restarts the only voter, or starts a hibernated ensemble. */
 function expectedOutage(state: ClusterState): keyof typeof EXPECTED_OUTAGES | undefined {
+  if (!state.members.some(({ isListed }) => isListed)) return 'JoiningEnsemble';
   const hasFailed = state.members.some(({ diagnosis }) => diagnosis !== undefined);
   if (hasFailed || unexpectedlyAbsent(state).length > 0) return undefined;
   return state.operation === 'Update' ? 'RestartingOnlyVoter' : 'WakingUp';

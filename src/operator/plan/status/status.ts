@@ -11,7 +11,7 @@ import { selectorString } from '../../resources/names.ts';
 import { parseQuantity } from '../shared/quantity.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Member } from '../state/members.ts';
+import { leaderName, type Member } from '../state/members.ts';
 import { initialMembership } from '../state/membership.ts';
 import { tlsStatusOf } from '../tls/certificates.ts';
 import { clusterConditions } from './conditions.ts';
@@ -51,7 +51,7 @@ export function clusterStatus(
     observerReadiness:
       readyObservers + observers.replicas === 0 ? undefined : `${readyObservers}/${observers.replicas}`,
     selector: selectorString(cluster),
-    leader: state.leader?.slot.podName,
+    leader: leaderName(state),
     version: state.leader?.report?.version ?? previous?.version,
     volumeSize: volumeSize(state),
     operation,
@@ -117,8 +117,8 @@ function recordedMembership(
   const isNewBootstrap = nextLatch !== undefined && latch?.startedAt !== nextLatch.startedAt;
   if (isNewBootstrap && recorded !== undefined) return initialMembership(cluster, nextLatch);
   if (latch === undefined || !membership.isCurrent) return recorded;
-  const { version, voters, observers } = membership;
-  return { version, voters, observers };
+  const { version, voters, observers, foreignServers } = membership;
+  return { version, voters, observers, ...(foreignServers === undefined ? {} : { foreignServers }) };
 }
 
 /** Whether the status can stay as it is: nothing changed but the members' zxids, and the recorded ones are recent enough. */

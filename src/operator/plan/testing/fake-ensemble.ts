@@ -7,6 +7,8 @@ export interface FakeConfiguration {
   readonly version: number;
   readonly voters: readonly number[];
   readonly observers: readonly number[];
+  /** The values of the `server.N` lines, by id. */
+  readonly addresses?: Readonly<Record<number, string>>;
 }
 
 /** What is on a volume. Writes are numbered, so that a lost one is noticed. */
@@ -104,7 +106,7 @@ export class FakeEnsemble {
   reconfigure({ through, joining, leaving, version }: Reconfiguration): void {
     const before = this.committed;
     if (this.leader === undefined || before === undefined) return;
-    if (!this.#running().some(({ id, name }) => id === this.leader && name === through.podName)) return;
+    if (!this.#running().some(({ name }) => name === through.podName)) return;
     if (Number.parseInt(version, 16) !== before.version) return;
     const next = changed(before, joining, leaving);
     if (votersOf(next, this.#running()).length < majorityOf(next.voters.length)) return;
@@ -168,9 +170,10 @@ export class FakeEnsemble {
 
 /** The configuration that a zoo.cfg lists. */
 export function configurationIn(zooCfg: string): FakeConfiguration {
-  const servers = [...zooCfg.matchAll(/^server\.(\d+)=.*:(participant|observer);/gm)];
-  const idsOf = (role: string) => servers.filter((server) => server[2] === role).map((server) => Number(server[1]));
-  return { version: 0, voters: idsOf('participant'), observers: idsOf('observer') };
+  const servers = [...zooCfg.matchAll(/^server\.(\d+)=(.*:(participant|observer).*)/gm)];
+  const idsOf = (role: string) => servers.filter((server) => server[3] === role).map((server) => Number(server[1]));
+  const addresses = Object.fromEntries(servers.map(([, id, address = '']) => [Number(id), address]));
+  return { version: 0, addresses, voters: idsOf('participant'), observers: idsOf('observer') };
 }
 
 function configurationOf({ disk, initialConfiguration }: FakeServer): FakeConfiguration {
@@ -187,21 +190,22 @@ function changed(
   leaving: number | undefined,
 ): FakeConfiguration {
   const without = (ids: readonly number[]): number[] => ids.filter((id) => id !== leaving);
-  const joined = configurationIn(joining ?? '');
+  const joined = configurationIn(joining?.replaceAll(',', '\n') ?? '');
   const union = (a: readonly number[], b: readonly number[]) => [...new Set([...a, ...b])].sort((x, y) => x - y);
   return {
     version: before.version + 1,
+    addresses: { ...before.addresses, ...joined.addresses },
     voters: union(without(before.voters), joined.voters),
     observers: union(without(before.observers), joined.observers),
   };
 }
 
-function toReported({ version, voters, observers }: FakeConfiguration): ReportedConfiguration {
+function toReported({ version, voters, observers, addresses = {} }: FakeConfiguration): ReportedConfiguration {
   return {
     version: version.toString(16),
     servers: [
-      ...voters.map((id) => ({ id, role: 'participant' as const })),
-      ...observers.map((id) => ({ id, role: 'observer' as const })),
+      ...voters.map((id) => ({ id, role: 'participant' as const, address: addresses[id] ?? '' })),
+      ...observers.map((id) => ({ id, role: 'observer' as const, address: addresses[id] ?? '' })),
     ],
   };
 }

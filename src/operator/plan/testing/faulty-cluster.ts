@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { KubeObject } from '../../../api/objects.ts';
 import { isPodReady, type Pod, type Service, type StatefulSet } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM } from '../../resources/names.ts';
-import { FakeEnsemble } from './fake-ensemble.ts';
+import { FakeEnsemble, type FakeServer } from './fake-ensemble.ts';
 import { FakeKubernetes, serverId } from './fake-kubernetes.ts';
 import { FakeSnapshotChecks } from './fake-snapshot-checks.ts';
 
@@ -13,7 +13,9 @@ const NAMESAKE_UID = 'uid-of-test-observer';
 export class FaultyCluster {
   readonly kubernetes = new FakeKubernetes();
   readonly snapshotChecks = new FakeSnapshotChecks(this.kubernetes.objects);
-  readonly ensemble = new FakeEnsemble(() => this.kubernetes.runningServers);
+  /** The running servers of the ensemble that are no members of the cluster. */
+  readonly foreignServers: FakeServer[] = [];
+  readonly ensemble = new FakeEnsemble(() => [...this.kubernetes.runningServers, ...this.foreignServers]);
 
   get objects(): Map<string, KubeObject> {
     return this.kubernetes.objects;

@@ -1,0 +1,62 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
+import { FakeCluster } from '../testing/fake-cluster.ts';
+import { configurationIn } from '../testing/fake-ensemble.ts';
+
+const IDS = [31, 32, 33];
+const SERVERS = IDS.map((id) => `server.${id}=west-${id - 1}.example.com:2888:3888`);
+
+function joiningCluster(): FakeCluster {
+  return new FakeCluster({ bootstrap: { join: { servers: SERVERS } } });
+}
+
+function joinedCluster(): FakeCluster {
+  const cluster = joiningCluster();
+  const initialConfiguration = configurationIn(SERVERS.map((line) => `${line}:participant`).join('\n'));
+  for (const id of IDS) {
+    const disk = { lastWrite: 7, configuration: undefined, isCorrupt: false };
+    cluster.foreignServers.push({ name: `west-${id - 1}`, id, podUid: '', disk, initialConfiguration });
+  }
+  cluster.run();
+  assert.equal(cluster.status.phase, 'Ready', cluster.condition('Ready').message);
+  return cluster;
+}
+
+describe('a cluster that joins a running ensemble', () => {
+  test('adds its members under the foreign leader', () => {
+    const { voters, status } = joinedCluster();
+    assert.deepEqual(voters, [1, 2, 3, ...IDS]);
+    assert.equal(status.leader, 'server.31');
+  });
+
+  test('forms no ensemble of its own while the other one is unreachable', () => {
+    const cluster = joiningCluster();
+    cluster.run(10);
+    assert.equal(cluster.leader, undefined);
+    assert.equal(cluster.condition('Ready').reason, 'JoiningEnsemble');
+    assert.ok(!JSON.stringify(cluster.statefulSet).includes(INITIALIZE_FLAG));
+  });
+
+  test('updates and removes only its own members', () => {
+    const cluster = joinedCluster();
+    cluster.edit({ image: 'zabkeeper:next', replicas: 1 });
+    cluster.runUnderWrites(60);
+    assert.deepEqual([cluster.status.phase, cluster.voters, cluster.outdated], ['Ready', [1, ...IDS], []]);
+  });
+
+  test('reports an absent foreign voter, and takes no member out of service meanwhile', () => {
+    const cluster = joinedCluster();
+    cluster.tick();
+    const lost = cluster.foreignServers.splice(0, 1);
+    cluster.tick();
+    cluster.edit({ image: 'zabkeeper:next', replicas: 1 });
+    cluster.run();
+    assert.equal(cluster.condition('MembersHealthy').reason, 'ForeignVotersAbsent');
+    assert.match(cluster.status.message ?? '', /server\.31 \(west-30\.example\.com\)/);
+    assert.deepEqual([cluster.restarted, cluster.voters.length], [[], 6]);
+    cluster.foreignServers.push(...lost);
+    cluster.run(60);
+    assert.equal(cluster.status.phase, 'Ready');
+  });
+});
