@@ -21,7 +21,10 @@ rules:
   # Server-side apply needs `create` for objects that do not exist yet.
   - apiGroups: [""]
     resources: [services]
-    verbs: [get, list, watch, create, patch]
+    verbs: [get, list, watch, create, patch, delete]
+  - apiGroups: [networking.k8s.io]
+    resources: [networkpolicies]
+    verbs: [get, list, watch, create, patch, delete]
   # One for each revision of zoo.cfg, deleted when no member uses it, and one that marks the ensemble as bootstrapped.
   - apiGroups: [""]
     resources: [configmaps]

@@ -182,7 +182,17 @@ export const CLUSTER_REASONS = {
   ),
   ReconfigTimedOut: blocked(
     'Blocked',
-    'The leader did not answer several reconfigurations in a row. Allow the operator to connect to port 2181 of the pods.',
+    'The leader did not answer several reconfigurations in a row. Allow the operator to connect to port 2182 of the pods.',
+  ),
+
+  // Listeners need attention.
+  ClientSecretUnusable: blocked(
+    'Blocked',
+    'A Secret of spec.clientAuthentication is missing, or has no users or no CA certificate. Create it. No member is restarted until then.',
+  ),
+  WaitingForAddress: waiting(
+    'Updating',
+    'A Service of a listener has no external address yet. If this lasts, see its Events; a cluster without load balancers needs type NodePort.',
   ),
 
   // TLS.

@@ -2,12 +2,15 @@ import { z } from 'zod';
 import { bootstrap, restoreSource } from './bootstrap.ts';
 import { immutable, rule, validated } from './cel.ts';
 import { conditionList, uniqueItems, objectName, quantity, timestamp } from './common-schemas.ts';
+import { clientAuthentication, listeners } from './listeners.ts';
 import { memberConfig } from './member-config.ts';
+import { networkPolicy } from './network-policy.ts';
 import type { KubeObject, ResourceType } from './objects.ts';
 import { podExtensions } from './pod-extensions.ts';
 import { podAnnotations, podLabels, podResources } from './pods.ts';
 import { scheduling } from './scheduling.ts';
 import { tlsSpec, tlsStatus } from './tls.ts';
+import { serviceAnnotations, serviceLabels } from './services.ts';
 
 /** How the API server names the kind. */
 export const COORDINATION_CLUSTER = {
@@ -173,6 +176,11 @@ export const coordinationClusterSpec = z.object({
   storage,
   tls: tlsSpec,
   resources: podResources,
+  listeners,
+  clientAuthentication,
+  networkPolicy,
+  serviceLabels,
+  serviceAnnotations,
   config: memberConfig,
   tickTimeMs: z
     .int()

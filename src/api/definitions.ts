@@ -23,6 +23,7 @@ import {
 import { sessionTimeoutRule } from './member-config.ts';
 import { podExtensionRules } from './pod-extensions.ts';
 import type { ResourceDefinition } from './custom-resource-definition.ts';
+import { LISTENER_RULES } from './listeners.ts';
 
 /** In CEL: the ensemble has not been formed yet. */
 const NOT_FORMED = "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed'";
@@ -74,6 +75,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
       ),
       sessionTimeoutRule,
       ...podExtensionRules,
+      ...LISTENER_RULES,
       rule(
         '!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated',
         'hibernated cannot be changed while paused is set: set paused to false first',

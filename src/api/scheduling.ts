@@ -20,7 +20,8 @@ function requirement<const Operators extends readonly string[]>(operators: Opera
 const labelRequirement = requirement(['In', 'NotIn', 'Exists', 'DoesNotExist'], 'label');
 const nodeRequirement = requirement(['In', 'NotIn', 'Exists', 'DoesNotExist', 'Gt', 'Lt'], 'label or field');
 
-const labelSelector = z.object({
+/** Selects objects by their labels. */
+export const labelSelector = z.object({
   matchLabels: stringMap.optional().describe('Labels that must be present with these values.'),
   matchExpressions: z.array(labelRequirement).max(32).optional().describe('Further requirements; all must be met.'),
 });

@@ -151,6 +151,7 @@ export const OWNED_KEYS = [
   'admin.serverPort',
   'clientPort',
   'clientPortAddress',
+  'clientPortFromServerLine',
   'dataDir',
   'dataLogDir',
   'datadir.autocreate',

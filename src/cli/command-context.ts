@@ -4,6 +4,9 @@ import { parseIdentity } from './arguments.ts';
 import type { GlobalOptions } from './global-options.ts';
 import { readInput } from './input.ts';
 import { print } from './output.ts';
+import { CLIENT_PORT_VARIABLE } from '../common/environment-variables.ts';
+
+const LOCAL_SERVER = `127.0.0.1:${process.env[CLIENT_PORT_VARIABLE] ?? 2181}`;
 
 /** Works on the ensemble and returns what to print. If it can take long, it returns early when `signal` is aborted. */
 export type Operation = (zk: ZooKeeper, signal: AbortSignal) => Promise<string | Uint8Array>;
@@ -26,7 +29,7 @@ export interface Client {
 }
 
 /** Connects in the background and logs in. */
-export function openClient({ server = '127.0.0.1:2181', auth, timeoutMs, tls }: GlobalOptions): Client {
+export function openClient({ server = LOCAL_SERVER, auth, timeoutMs, tls }: GlobalOptions): Client {
   const identity = auth === undefined ? undefined : parseIdentity(auth);
   const expiry = new AbortController();
   const zk = new ZooKeeper(server, {

@@ -10,3 +10,6 @@ export const STOP_DELAY_VARIABLE = 'ZABKEEPER_STOP_DELAY_MS';
 
 /** `true` makes a server reject symbolic links in its data directories. */
 export const REJECT_LINKS_VARIABLE = 'ZABKEEPER_REJECT_LINKS';
+
+/** The client port of this host that zabctl connects to without `--server`. */
+export const CLIENT_PORT_VARIABLE = 'ZABCTL_CLIENT_PORT';

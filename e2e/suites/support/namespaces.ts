@@ -6,7 +6,8 @@ export async function recreateNamespace(namespace: string): Promise<void> {
   await kubectl(['create', 'namespace', namespace]);
 }
 
-const KINDS = 'cc,statefulsets,pods,services,configmaps,secrets,persistentvolumeclaims,poddisruptionbudgets,jobs';
+const KINDS =
+  'cc,statefulsets,pods,services,networkpolicies,configmaps,secrets,persistentvolumeclaims,poddisruptionbudgets,jobs';
 
 /** Objects that Kubernetes creates in every namespace, and the pod of the tests' clients. */
 const UNRELATED = /^(configmap\/kube-root-ca\.crt|pod\/client|service\/kubernetes)$/;

@@ -1,6 +1,7 @@
+import { LOCAL_CLIENT_PORT } from '../../api/ports.ts';
 import { invalidArgument } from '../../cli/arguments.ts';
 import { runShell } from '../../cli/shell.ts';
-import { isFenced, PORTS } from '../../operator/resources/names.ts';
+import { isFenced } from '../../operator/resources/names.ts';
 import { membersOf, nameOf, rejected, type Target } from '../clusters.ts';
 import { readSuperUser } from '../member-admin.ts';
 
@@ -16,7 +17,7 @@ export interface ConnectOptions {
 export async function connect(target: Target, options: ConnectOptions): Promise<void> {
   const name = chooseMember(target, options.member);
   const auth = options.superUser === true ? `digest:${await readSuperUser(target)}` : options.auth;
-  const forward = await target.kubectl.forward(name, PORTS.client);
+  const forward = await target.kubectl.forward(name, LOCAL_CLIENT_PORT);
   try {
     await runShell(name, { server: forward.address, auth, timeoutMs: options.timeoutMs }, forward.ended);
   } finally {

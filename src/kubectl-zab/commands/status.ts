@@ -1,7 +1,7 @@
 import { styleText } from 'node:util';
 import { COORDINATION_CLUSTER } from '../../api/coordination-cluster.ts';
 import { formatError } from '../../cli/format-error.ts';
-import { clientServiceName, isFenced, namespaceOf, PORTS } from '../../operator/resources/names.ts';
+import { clientServiceName, isFenced, namespaceOf } from '../../operator/resources/names.ts';
 import { listPods, membersOf, nameOf, type Target } from '../clusters.ts';
 import { listEvents } from '../events.ts';
 import { formatAge, formatBytes, table, type Result } from '../format.ts';
@@ -42,7 +42,9 @@ async function readOverview(target: Target) {
     phase: cluster.status?.phase,
     message:
       cluster.status === undefined ? 'The cluster has no status yet. Is the operator running?' : cluster.status.message,
-    address: `${clientServiceName(cluster)}.${namespaceOf(cluster)}:${PORTS.client}`,
+    address: cluster.spec.listeners
+      .map(({ port }) => `${clientServiceName(cluster)}.${namespaceOf(cluster)}:${port}`)
+      .join(' '),
     tls: cluster.status?.tls,
     members: members.map(({ name, id, role, ready, zxid, lag, version, volumeNearlyFull = false }, index) => {
       const live = answers[index];

@@ -165,16 +165,19 @@ async function reconcileWithRejectedJob({ metadata, status, clusterSpec = {}, an
   } as unknown as KubeClient;
   const finalizersSet: string[][] = [];
   const statuses: CoordinationBackupStatus[] = [];
-  const controller = new ResourceController(backupKind(client, { defaultImage: 'zabkeeper:test' }, undefined), {
-    client,
-    resource: {
-      setStatus: async (_, next) => (statuses.push(next as CoordinationBackupStatus), '2'),
-      confirm: async () => '1',
-      setFinalizers: async (_, next) => (finalizersSet.push([...next]), '2'),
+  const controller = new ResourceController(
+    backupKind(client, { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' }, undefined),
+    {
+      client,
+      resource: {
+        setStatus: async (_, next) => (statuses.push(next as CoordinationBackupStatus), '2'),
+        confirm: async () => '1',
+        setFinalizers: async (_, next) => (finalizersSet.push([...next]), '2'),
+      },
+      events: new EventRecorder(client, 'operator', 'operator-0', silentLogger),
+      logger: silentLogger,
     },
-    events: new EventRecorder(client, 'operator', 'operator-0', silentLogger),
-    logger: silentLogger,
-  });
+  );
   await controller.reconcile('default/monday');
   return { finalizersSet, statuses };
 }
@@ -237,7 +240,11 @@ test('a terminating backup lists the clusters only right before its snapshot is 
         return { items: [] };
       },
     } as unknown as KubeClient;
-    await backupKind(client, { defaultImage: 'zabkeeper:test' }, undefined).observe(backup);
+    await backupKind(
+      client,
+      { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
+      undefined,
+    ).observe(backup);
     return count;
   };
   assert.equal(await countLists('Delete'), 1);

@@ -84,7 +84,7 @@ function recordingController(cluster: FakeCluster, { listed = [], applyError }: 
     },
     events: new EventRecorder(client, 'operator', 'operator-0', silentLogger),
     reconfigure: async () => ({ result: 'done' }),
-    settings: { defaultImage: 'zabkeeper:test' },
+    settings: { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
     logger: silentLogger,
   });
   const reconcile = async () => await controller.reconcile('default/test');

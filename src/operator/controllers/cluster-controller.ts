@@ -15,6 +15,7 @@ import { canonicalJson } from '../resources/fingerprint.ts';
 import { AppliedObjects } from './applied-objects.ts';
 import { executeSteps, isDestructive } from './execute-steps.ts';
 import { observe, type ObservationSources } from './observe.ts';
+import { adminTls } from './observe-tls.ts';
 import { parseOrReport } from './parse-resource.ts';
 import { ReconfigAttempts } from './reconfig-attempts.ts';
 import type { Reconfigure, ReconfigureOutcome } from './reconfigure.ts';
@@ -88,13 +89,14 @@ export class ClusterController {
   }
 
   async #reconfigure(
-    { metadata: { uid = '' } }: CoordinationCluster,
+    cluster: CoordinationCluster,
     change: Reconfiguration,
-    { superUser }: Observed,
+    { superUser, pods, tls }: Observed,
   ): Promise<ReconfigureOutcome> {
     if (superUser === undefined) return { result: 'unknown', why: 'the Secret of the super user does not exist yet' };
-    const outcome = await this.#options.reconfigure(change, superUser);
-    return this.#reconfigAttempts.recordOutcome(uid, change, outcome);
+    const pod = pods.find(({ metadata }) => metadata.name === change.through.podName);
+    const outcome = await this.#options.reconfigure(change, superUser, pod && adminTls(cluster, tls, pod));
+    return this.#reconfigAttempts.recordOutcome(cluster.metadata.uid ?? '', change, outcome);
   }
 
   #forget({ metadata: { uid = '' } }: CoordinationCluster): void {

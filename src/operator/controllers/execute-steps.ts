@@ -170,7 +170,7 @@ function reconfigurationFailure(
     case 'timedOut': {
       const message =
         `The leader did not answer several attempts at ${describe(step)} (${outcome.why}). Allow the operator to connect to port ` +
-        `${PORTS.client} of the pods; it keeps trying`;
+        `${PORTS.operator} of the pods; it keeps trying`;
       return { reason: 'ReconfigTimedOut', message, stopsPlan: true };
     }
     case 'rejected':

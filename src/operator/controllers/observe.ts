@@ -15,12 +15,14 @@ import {
   type Secret,
   type StatefulSet,
 } from '../resources/kubernetes.ts';
+import { externalServices } from '../resources/listeners/external-services.ts';
 import {
   allMemberSlots,
   bootstrappedConfigMapName,
   clientServiceName,
   isMemberClaim,
   namespaceOf,
+  networkPolicyName,
   operatorSecretName,
   peerServiceName,
   selectorLabels,
@@ -31,6 +33,7 @@ import { superUser, type SuperUser } from '../resources/operator-secret.ts';
 import { ownServiceAccount } from '../resources/service-account.ts';
 import { hasAssignedIds } from './assigned-ids.ts';
 import type { MemberReader } from './member-reader.ts';
+import { observeClientSecrets } from './observe-client-secrets.ts';
 import { observeRestore } from './observe-restore.ts';
 import type { OperatorKey } from './operator-key.ts';
 import { adminTls, observeCertificates } from './observe-tls.ts';
@@ -82,14 +85,16 @@ export async function observe(
   const sets = [statefulSet, observerSet].filter((set) => set !== undefined);
   const ownSets = sets.filter((set) => isOwnedBy(cluster, set));
   const isPodMissing = pods.length < ownSets.reduce((sum, { spec }) => sum + spec.replicas, 0);
-  const configMaps = cachedMembers(caches.ConfigMap, cluster).filter(
-    (object) => isOwnedBy(cluster, object) && object.metadata.name !== bootstrappedConfigMapName(cluster),
-  );
+  const isNamed = ({ kind, metadata }: KubeObject): boolean =>
+    others.some((one) => one?.kind === kind && one.metadata.name === metadata.name);
+  const owned = [caches.ConfigMap, caches.Service, caches.NetworkPolicy]
+    .flatMap((cache) => cachedMembers(cache, cluster))
+    .filter((object) => isOwnedBy(cluster, object) && !isNamed(object));
   return {
     now: client.now().toISOString(),
     statefulSet,
     observerSet,
-    existing: [...sets, secret, account, ...others, ...configMaps].filter((object) => object !== undefined),
+    existing: [...sets, secret, account, ...others, ...owned].filter((object) => object !== undefined),
     superUser: readSuperUser(secret),
     derivedSecrets: await sources.key.derive(cluster),
     hasAssignedIds: await hasAssignedIds(namespace, client),
@@ -99,6 +104,7 @@ export async function observe(
       : undefined,
     claims,
     foreignClaims,
+    clientSecrets: await observeClientSecrets(cluster, client),
     ...members,
     ...(await observeUnusableClaims(claims, pods, sources)),
     ...(isBootstrapped(cluster) ? {} : await observeRestore(cluster, client)),
@@ -177,8 +183,16 @@ async function findObject(
   return caches[kind].get(`${namespace}/${name}`) ?? (await client.get(KINDS[kind], namespace, name));
 }
 
-function namesOfCachedKinds(cluster: CoordinationCluster): [CachedKind, string][] {
+function namesOfCachedKinds(cluster: CoordinationCluster): (readonly [CachedKind, string])[] {
+  const { spec, status } = cluster;
+  const wanted = { participant: spec.replicas, observer: spec.observers.replicas };
+  const slots = allMemberSlots(cluster).filter(
+    ({ role, index, podName }) => index < wanted[role] || status?.members?.some(({ name }) => name === podName),
+  );
   return [
+    ...externalServices(cluster, slots).map(({ metadata }) => ['Service', metadata.name] as const),
+    ...(spec.networkPolicy.enabled ? [['NetworkPolicy', networkPolicyName(cluster)] as const] : []),
+    ['ConfigMap', clientServiceName(cluster)],
     ['Service', peerServiceName(cluster)],
     ['Service', clientServiceName(cluster)],
     ['PodDisruptionBudget', statefulSetName(cluster)],

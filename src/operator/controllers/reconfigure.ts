@@ -1,5 +1,6 @@
 import { HttpMethod } from '@kubernetes/client-node';
 import { isFailure, ZooKeeperError, type ZooKeeperFailure } from '../../client/errors.ts';
+import type { ClientTls } from '../../client/tls.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import type { WriteHooks } from '../kube/client/kube-client.ts';
 import type { Reconfiguration } from '../plan/model.ts';
@@ -16,13 +17,13 @@ export type ReconfigureOutcome =
   | { readonly result: 'rejected'; readonly why: string };
 
 /** Asks the leader of an ensemble to change its configuration. Never rejects. */
-export type Reconfigure = (change: Reconfiguration, superUser: SuperUser) => Promise<ReconfigureOutcome>;
+export type Reconfigure = (change: Reconfiguration, superUser: SuperUser, tls?: ClientTls) => Promise<ReconfigureOutcome>;
 
 /** Reconfigures with the hooks of other writes: only the operator that holds the lease may do so. */
 export function reconfigureWithHooks({ beforeWrite, afterWrite }: WriteHooks): Reconfigure {
-  return async (change, superUser) => {
+  return async (change, superUser, tls) => {
     beforeWrite();
-    const outcome = await reconfigure(change, superUser);
+    const outcome = await reconfigure(change, superUser, tls);
     const request = { method: HttpMethod.POST, path: `/reconfig/${change.through.podName}`, body: change };
     afterWrite({ request, response: { metadata: { resourceVersion: change.version } } });
     return outcome;
@@ -45,8 +46,8 @@ const PERMANENT: readonly ZooKeeperFailure[] = [
 ];
 
 /** Uses a session of its own, as the super user. */
-const reconfigure: Reconfigure = async (change, superUser) => {
-  const client = new ZooKeeper(change.through.address, { requestTimeoutMs: ANSWER_TIMEOUT_MS });
+const reconfigure: Reconfigure = async (change, superUser, tls) => {
+  const client = new ZooKeeper(change.through.address, { requestTimeoutMs: ANSWER_TIMEOUT_MS, tls });
   try {
     client.addAuth('digest', `${superUser.username}:${superUser.password}`);
     const request = client.reconfig({

@@ -77,7 +77,7 @@ test('a standby replica exports the metrics of all clusters and does not enqueue
     watchNamespaces: ['deleted', 'default', 'empty'],
     leaseNamespace: 'default',
     identity: 'standby',
-    settings: { defaultImage: 'zabkeeper:test' },
+    settings: { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
   });
   context.after(async () => {
     operator.stop();

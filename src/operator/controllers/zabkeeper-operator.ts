@@ -44,6 +44,7 @@ type Controlled = (typeof CONTROLLED)[number];
 /** The kinds of the objects that belong to them. Not Secrets: the operator may read them by name, but not list them. */
 const OWNED = [
   'Service',
+  'NetworkPolicy',
   'ConfigMap',
   'Pod',
   'PersistentVolumeClaim',
@@ -185,6 +186,7 @@ export class ZabkeeperOperator extends ResilientOperator {
     const client = this.client.withWriteHooks(this.writeHooks);
     const caches: Record<CachedKind, ReturnType<typeof this.cacheOf>> = {
       Service: this.cacheOf(KINDS.Service),
+      NetworkPolicy: this.cacheOf(KINDS.NetworkPolicy),
       ConfigMap: this.cacheOf(KINDS.ConfigMap),
       Pod: this.cacheOf(KINDS.Pod),
       PersistentVolumeClaim: this.cacheOf(KINDS.PersistentVolumeClaim),

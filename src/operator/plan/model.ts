@@ -97,7 +97,7 @@ export interface Observed {
   /** The StatefulSet of the voters. */
   readonly statefulSet?: StatefulSet | undefined;
   readonly observerSet?: StatefulSet | undefined;
-  /** Every object that has a name which the cluster needs, also foreign ones, and all ConfigMaps that the cluster owns. */
+  /** Every object that has a name which the cluster needs, also foreign ones, and all ConfigMaps and Services that the cluster owns. */
   readonly existing: readonly KubeObject[];
   /** The super user in the operator's Secret; undefined if there is no Secret, or no password in it. */
   readonly superUser?: SuperUser | undefined;
@@ -117,6 +117,8 @@ export interface Observed {
   readonly restoreCheck?:
     | { readonly jobs: readonly Job[]; readonly pods: readonly Pod[]; readonly creationError?: string | undefined }
     | undefined;
+  /** Whether the Secrets of `spec.clientAuthentication` exist and have what they are named for. */
+  readonly clientSecrets?: { readonly hasUsers: boolean; readonly hasCa: boolean } | undefined;
   readonly pods: readonly Pod[];
   readonly claims: readonly PersistentVolumeClaim[];
   /**
@@ -141,6 +143,8 @@ export interface PlanSettings {
   readonly defaultImage: string;
   /** What manifests may name. */
   readonly restrictions?: Restrictions | undefined;
+  /** The namespace of the operator's pods, which NetworkPolicies admit. */
+  readonly operatorNamespace: string;
 }
 
 /** Why a goal is not reached yet. */
@@ -202,7 +206,7 @@ export interface Reconfiguration {
   readonly do: 'reconfigure';
   /** The pod of the member that takes the request, and its client port as `host:port`. */
   readonly through: { readonly podName: string; readonly address: string };
-  /** The `server.N=...` line of the member that joins. */
+  /** The `server.N=...` lines of the members that join or change, separated by commas. */
   readonly joining?: string;
   /** The id of the member that leaves. */
   readonly leaving?: number;

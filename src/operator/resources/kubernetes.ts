@@ -1,5 +1,6 @@
 import type { CoordinationClusterSpec } from '../../api/coordination-cluster.ts';
 import { COORDINATION_BACKUP } from '../../api/coordination-backup.ts';
+import type { NetworkPeer } from '../../api/network-policy.ts';
 import type { KubeObject, ObjectMeta, ResourceType } from '../../api/objects.ts';
 import type { ExtraContainer, ExtraMount, ExtraVariable } from '../../api/pod-extensions.ts';
 
@@ -9,6 +10,7 @@ import type { ExtraContainer, ExtraMount, ExtraVariable } from '../../api/pod-ex
 /** The resource types that the operator creates, changes or deletes. */
 export const KINDS = {
   Service: { group: '', version: 'v1', plural: 'services', kind: 'Service' },
+  NetworkPolicy: { group: 'networking.k8s.io', version: 'v1', plural: 'networkpolicies', kind: 'NetworkPolicy' },
   ConfigMap: { group: '', version: 'v1', plural: 'configmaps', kind: 'ConfigMap' },
   Secret: { group: '', version: 'v1', plural: 'secrets', kind: 'Secret' },
   ServiceAccount: { group: '', version: 'v1', plural: 'serviceaccounts', kind: 'ServiceAccount' },
@@ -37,11 +39,34 @@ export interface LabelSelector {
 /** A Service of core/v1. */
 export interface Service extends KubeObject {
   readonly spec: {
-    readonly type?: 'ClusterIP';
+    readonly type?: 'ClusterIP' | 'NodePort' | 'LoadBalancer';
+    readonly loadBalancerClass?: string;
+    readonly loadBalancerSourceRanges?: readonly string[];
+    readonly externalTrafficPolicy?: 'Local' | 'Cluster';
     readonly clusterIP?: string;
     readonly publishNotReadyAddresses?: boolean;
     readonly selector: Readonly<Record<string, string>>;
-    readonly ports: readonly { readonly name: string; readonly port: number; readonly targetPort: string }[];
+    readonly ports: readonly {
+      readonly name: string;
+      readonly port: number;
+      readonly targetPort: string;
+      readonly nodePort?: number;
+    }[];
+  };
+  readonly status?: {
+    readonly loadBalancer?: { readonly ingress?: readonly { readonly hostname?: string; readonly ip?: string }[] };
+  };
+}
+
+/** A NetworkPolicy of networking.k8s.io/v1. */
+export interface NetworkPolicy extends KubeObject {
+  readonly spec: {
+    readonly podSelector: LabelSelector;
+    readonly policyTypes: readonly 'Ingress'[];
+    readonly ingress: readonly {
+      readonly from?: readonly NetworkPeer[];
+      readonly ports: readonly { readonly protocol: 'TCP'; readonly port: number }[];
+    }[];
   };
 }
 

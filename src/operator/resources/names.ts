@@ -1,12 +1,14 @@
 import { OBSERVERS_MAX, VOTERS_MAX, type CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../api/objects.ts';
+import type { Listener } from '../../api/listeners.ts';
+import { DEFAULT_CLIENT_PORT, PORTS } from '../../api/ports.ts';
+import { POD_PLACEHOLDER } from '../../api/services.ts';
 import { fingerprint } from './fingerprint.ts';
+
+export { PORTS };
 
 /** The operator's name as a field manager, and in the label `app.kubernetes.io/managed-by`. */
 export const MANAGER = 'zabkeeper-operator';
-
-/** Ports of a member by name, as Services and probes refer to them. */
-export const PORTS = { client: 2181, quorum: 2888, election: 3888, admin: 8080, metrics: 7000 } as const;
 
 /**
  * Annotation of a pod or Job with the hash of its template, by which the operator detects outdated ones. Parts that
@@ -117,7 +119,12 @@ export function peerServiceName(cluster: CoordinationCluster): string {
   return `${cluster.metadata.name}-peers`;
 }
 
-/** The Service that clients connect to. */
+/** The NetworkPolicy of the members. */
+export function networkPolicyName(cluster: CoordinationCluster): string {
+  return `${cluster.metadata.name}-members`;
+}
+
+/** The Service that clients connect to, and the ConfigMap with the connection details. */
 export function clientServiceName(cluster: CoordinationCluster): string {
   return `${cluster.metadata.name}-client`;
 }
@@ -163,6 +170,11 @@ export interface MemberSlot {
   readonly serverId: number;
   /** The DNS name for the other members. */
   readonly host: string;
+  /**
+   * The client port in its `server.N` line. Curator replaces its connect string with the hosts and client ports of these lines, and keeps
+   * it if they have none. So there is one only if it is right for every client.
+   */
+  readonly advertisedClientPort: number | undefined;
 }
 
 /** The ordinal of the first pod of a StatefulSet. Observers start after the highest ordinal that a voter can have. */
@@ -193,12 +205,31 @@ function memberSlot(cluster: CoordinationCluster, role: MemberRole, index: numbe
     claimName: `${DATA_CLAIM}-${podName}`,
     serverId: ordinal + 1,
     host: memberAddress(cluster, podName),
+    advertisedClientPort: portOfAllClients(cluster),
   };
 }
 
+/** Not with TLS: older versions of Curator turn the hosts into IP addresses, which the certificate does not name. */
+function portOfAllClients({ spec: { listeners } }: CoordinationCluster): number | undefined {
+  const [only] = listeners;
+  const isInternal = only?.type === 'ClusterIP' && only.advertisedHost === undefined;
+  return listeners.length === 1 && isInternal && only.tls === 'Disabled' ? only.port : undefined;
+}
+
+/** Fills in the name of a pod. */
+export function forPod(template: string, podName: string): string {
+  return template.replaceAll(POD_PLACEHOLDER, podName);
+}
+
+/** `host:port`, with an IPv6 address in brackets. */
+export function joinHostPort(host: string, port: number): string {
+  return host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`;
+}
+
 /** The member's line in zoo.cfg and in the ensemble's dynamic configuration. */
-export function serverLine({ serverId, host, role }: MemberSlot): string {
-  return `server.${serverId}=${host}:${PORTS.quorum}:${PORTS.election}:${role};${PORTS.client}`;
+export function serverLine({ serverId, host, role, advertisedClientPort }: MemberSlot): string {
+  const client = advertisedClientPort === undefined ? '' : `;${advertisedClientPort}`;
+  return `server.${serverId}=${host}:${PORTS.quorum}:${PORTS.election}:${role}${client}`;
 }
 
 /** Whether a volume claim belongs to a member of this cluster, also to one that has been removed. */
@@ -257,3 +288,12 @@ export function labelSelector(labels: Readonly<Record<string, string>>): string 
     .map(([key, value]) => `${key}=${value}`)
     .join(',');
 }
+
+/**
+ * The name of a listener's port in the pods. Services refer to it, so that during an update they forward only to pods that have the port
+ * already. It does not depend on the name of the listener, which can therefore change without interrupting clients.
+ */
+export function containerPortName({ port }: Listener): string {
+  return port === DEFAULT_CLIENT_PORT ? 'client' : `client-${port}`;
+}
+

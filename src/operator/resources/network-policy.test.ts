@@ -1,60 +1,43 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { describe, test } from 'node:test';
-import { parse, parseAllDocuments } from 'yaml';
+import { parseAllDocuments } from 'yaml';
 import { parseCoordinationBackup } from '../../api/coordination-backup.ts';
 import { parseCoordinationCluster } from '../../api/coordination-cluster.ts';
+import type { NetworkPeer } from '../../api/network-policy.ts';
 import { backupLabels } from './backup/backup-jobs.ts';
-import { PORTS, selectorLabels } from './names.ts';
+import { selectorLabels } from './names.ts';
+import { networkPolicy } from './network-policy.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
-interface Selector {
-  readonly matchLabels: Labels;
-}
-
-interface NetworkPolicy {
-  readonly spec: {
-    readonly podSelector: Selector;
-    readonly ingress: readonly {
-      readonly from: readonly { readonly podSelector?: Selector; readonly namespaceSelector?: Selector }[];
-      readonly ports: readonly { readonly port: string }[];
-    }[];
-  };
-}
-
-/** The policy that SECURITY.md recommends. */
-const policy = parse(
-  /```yaml\n(.*?)```/s.exec(readFileSync('SECURITY.md', 'utf8'))?.[1] ?? 'SECURITY.md has no manifest',
-) as NetworkPolicy;
-
 const api = { apiVersion: 'zabkeeper.dev/v1alpha1', metadata: { name: 'example', namespace: 'default' } };
-const memberLabels = selectorLabels(parseCoordinationCluster({ ...api, kind: 'CoordinationCluster', spec: {} }));
+const clusterOf = (spec: object) => parseCoordinationCluster({ ...api, kind: 'CoordinationCluster', spec });
+const memberLabels = selectorLabels(clusterOf({}));
 
-function matches(selector: Selector | undefined, labels: Labels): boolean {
+function matches(selector: NetworkPeer['podSelector'], labels: Labels): boolean {
   return Object.entries(selector?.matchLabels ?? {}).every(([key, value]) => labels[key] === value);
 }
 
 /** The ports that a pod with these labels may connect to. */
-function openPorts(pod: Labels, namespace = 'default'): string[] {
-  return policy.spec.ingress
-    .filter(({ from }) =>
-      from.some(
-        ({ podSelector, namespaceSelector }) =>
-          matches(podSelector, pod) &&
-          (namespaceSelector === undefined
-            ? namespace === 'default'
-            : matches(namespaceSelector, { 'kubernetes.io/metadata.name': namespace })),
-      ),
+function openPorts(pod: Labels, namespace = 'default', spec = {}): number[] {
+  return networkPolicy(clusterOf(spec), 'zabkeeper-system')
+    .spec.ingress.filter(
+      ({ from }) =>
+        from === undefined ||
+        from.length === 0 ||
+        from.some(
+          ({ podSelector, namespaceSelector }) =>
+            matches(podSelector, pod) &&
+            (namespaceSelector === undefined
+              ? namespace === 'default'
+              : matches(namespaceSelector, { 'kubernetes.io/metadata.name': namespace })),
+        ),
     )
     .flatMap(({ ports }) => ports.map(({ port }) => port));
 }
 
-describe('the NetworkPolicy in SECURITY.md', () => {
-  test('applies to the members', () => {
-    assert.ok(matches(policy.spec.podSelector, memberLabels));
-  });
-
+describe('the NetworkPolicy of an ensemble', () => {
   test('opens each port of a member to the pods that need it', () => {
     const backup = {
       ...api,
@@ -69,18 +52,32 @@ describe('the NetworkPolicy in SECURITY.md', () => {
       member: openPorts(memberLabels),
       operator: openPorts(operator.spec.template.metadata.labels, operator.metadata.namespace),
       backup: openPorts(backupLabels(parseCoordinationBackup(backup))),
-      client: openPorts({ 'zookeeper-client': 'true' }),
+      impostor: openPorts(operator.spec.template.metadata.labels, 'other'),
+      namesake: openPorts(memberLabels, 'other'),
       prometheus: openPorts({}, 'monitoring'),
       others: openPorts({}),
     };
     assert.deepEqual(open, {
-      member: ['quorum', 'election'],
-      operator: ['client', 'admin'],
-      backup: ['admin'],
-      client: ['client'],
-      prometheus: ['metrics'],
-      others: [],
+      member: [2888, 3888, 8080, 2181],
+      operator: [8080, 2182, 2181],
+      backup: [8080, 2181],
+      impostor: [2181],
+      namesake: [2181],
+      prometheus: [7000, 2181],
+      others: [2181],
     });
-    assert.deepEqual(new Set(Object.values(open).flat()), new Set(Object.keys(PORTS)));
+  });
+
+  test('admits only the peers of a list, and none for an empty one', () => {
+    const allowFrom = [{ podSelector: { matchLabels: { app: 'shop' } } }];
+    const spec = {
+      listeners: [
+        { name: 'shop', port: 2181, allowFrom },
+        { name: 'closed', port: 2281, allowFrom: [] },
+      ],
+      networkPolicy: { metrics: [] },
+    };
+    assert.deepEqual(openPorts({ app: 'shop' }, 'default', spec), [2181]);
+    assert.deepEqual(openPorts({}, 'monitoring', spec), []);
   });
 });

@@ -1,9 +1,11 @@
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
-import { REJECT_LINKS_VARIABLE, STOP_DELAY_VARIABLE } from '../../common/environment-variables.ts';
+import { LOCAL_CLIENT_PORT } from '../../api/ports.ts';
+import { CLIENT_PORT_VARIABLE, REJECT_LINKS_VARIABLE, STOP_DELAY_VARIABLE } from '../../common/environment-variables.ts';
 import type { Ensemble } from './ensemble.ts';
 import { fingerprint } from './fingerprint.ts';
 import { bootstrappedVariable } from './bootstrapped.ts';
 import type { Container, PodTemplate, Probe } from './kubernetes.ts';
+import { containerPorts, credentialMounts, credentialVolumes } from './listeners/member-ports.ts';
 import {
   CLIENT_TRAFFIC_LABEL,
   CONFIG_HASH_ANNOTATION,
@@ -11,7 +13,6 @@ import {
   DATA_CLAIM,
   LOG_CLAIM,
   objectLabels,
-  PORTS,
   RESTART_ANNOTATION,
   roleLabels,
   selectorLabels,
@@ -113,6 +114,7 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
         { name: 'config', configMap: { name: unhashed.configMap } },
         sessionSecretVolume(cluster),
         ...memberTlsMount(ensemble).volumes,
+...credentialVolumes(cluster),
       ],
     },
   };
@@ -133,9 +135,10 @@ function serverContainer(ensemble: Ensemble, initialize: boolean): Container {
       { name: 'POD_UID', valueFrom: { fieldRef: { fieldPath: 'metadata.uid' } } },
       { name: REJECT_LINKS_VARIABLE, value: 'true' },
       { name: STOP_DELAY_VARIABLE, value: String(STOP_DELAY_MS) },
+      { name: CLIENT_PORT_VARIABLE, value: String(LOCAL_CLIENT_PORT) },
       ...(initialize ? [bootstrappedVariable(cluster)] : []),
     ],
-    ports: Object.entries(PORTS).map(([name, containerPort]) => ({ name, containerPort })),
+    ports: containerPorts(cluster),
     resources: spec.resources,
     // Loading a large snapshot may take minutes. The other probes start after the startup probe has succeeded.
     startupProbe: probe('/livez', { periodSeconds: 1, timeoutSeconds: 2, failureThreshold: 600 }),
@@ -150,6 +153,7 @@ function serverContainer(ensemble: Ensemble, initialize: boolean): Container {
       { name: 'config', mountPath: CONFIG_DIRECTORY, readOnly: true },
       SESSION_SECRET_MOUNT,
       ...memberTlsMount(ensemble).volumeMounts,
+      ...credentialMounts(cluster),
     ],
   };
 }

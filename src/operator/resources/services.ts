@@ -1,7 +1,18 @@
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
+import type { Listener } from '../../api/listeners.ts';
+import type { ObjectMeta } from '../../api/objects.ts';
+import type { ServiceOptions } from '../../api/services.ts';
 import { ownedMetadata } from './ensemble.ts';
 import type { Service } from './kubernetes.ts';
-import { CLIENT_TRAFFIC_LABEL, clientServiceName, peerServiceName, PORTS, selectorLabels } from './names.ts';
+import {
+  CLIENT_TRAFFIC_LABEL,
+  clientServiceName,
+  containerPortName, forPod,
+  peerServiceName,
+  PORTS,
+  selectorLabels,
+  type MemberSlot,
+} from './names.ts';
 
 /**
  * The headless Service that gives each member a DNS name. It publishes members that are not ready too, because they
@@ -11,13 +22,16 @@ export function peerService(cluster: CoordinationCluster): Service {
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: ownedMetadata(cluster, peerServiceName(cluster)),
+    metadata: serviceMetadata(cluster, peerServiceName(cluster)),
     spec: {
       type: 'ClusterIP',
       clusterIP: 'None',
       publishNotReadyAddresses: true,
       selector: selectorLabels(cluster),
-      ports: Object.entries(PORTS).map(([name, port]) => ({ name, port, targetPort: name })),
+      ports: [
+        ...cluster.spec.listeners.map(listenerPort),
+        ...Object.entries(PORTS).map(([name, port]) => ({ name, port, targetPort: name })),
+      ],
     },
   };
 }
@@ -33,11 +47,60 @@ export function clientService(cluster: CoordinationCluster, selectByTraffic: boo
   return {
     apiVersion: 'v1',
     kind: 'Service',
-    metadata: ownedMetadata(cluster, clientServiceName(cluster)),
+    metadata: serviceMetadata(cluster, clientServiceName(cluster)),
     spec: {
       type: 'ClusterIP',
       selector: { ...selectorLabels(cluster), ...traffic },
-      ports: [{ name: 'client', port: PORTS.client, targetPort: 'client' }],
+      ports: cluster.spec.listeners.map(listenerPort),
     },
+  };
+}
+
+/** A listener as a port of a Service. */
+export function listenerPort(listener: Listener): Service['spec']['ports'][number] {
+  return { name: listener.name, port: listener.port, targetPort: containerPortName(listener) };
+}
+
+/** A Service with options from the manifest. @param slot The only member that it selects; undefined for all. */
+export function exposedService(
+  cluster: CoordinationCluster,
+  name: string,
+  options: ServiceOptions,
+  slot: MemberSlot | undefined,
+  spec: Service['spec'],
+): Service {
+  const { loadBalancerClass, loadBalancerSourceRanges, labels } = options;
+  const { externalTrafficPolicy = spec.type === 'LoadBalancer' ? 'Local' : 'Cluster' } = options;
+  const annotations = Object.fromEntries(
+    Object.entries(options.annotations ?? {}).map(([key, value]) => [
+      key,
+      slot === undefined ? value : forPod(value, slot.podName),
+    ]),
+  );
+  return {
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: serviceMetadata(cluster, name, { labels, annotations }),
+    spec: {
+      ...spec,
+      selector: {
+        ...selectorLabels(cluster),
+        ...spec.selector,
+        ...(slot && { 'statefulset.kubernetes.io/pod-name': slot.podName }),
+      },
+      ...(spec.type !== 'ClusterIP' && { externalTrafficPolicy }),
+      ...(loadBalancerClass !== undefined && { loadBalancerClass }),
+      ...(loadBalancerSourceRanges && { loadBalancerSourceRanges }),
+    },
+  };
+}
+
+function serviceMetadata(cluster: CoordinationCluster, name: string, own: ServiceOptions = {}): ObjectMeta {
+  const metadata = ownedMetadata(cluster, name);
+  const annotations = { ...cluster.spec.serviceAnnotations, ...own.annotations };
+  return {
+    ...metadata,
+    labels: { ...cluster.spec.serviceLabels, ...own.labels, ...metadata.labels },
+    ...(Object.keys(annotations).length > 0 && { annotations }),
   };
 }

@@ -1,5 +1,6 @@
 import { KEYS_WITH_A_FIELD } from '../../api/zoo-cfg-keys.ts';
 import type { Ensemble } from './ensemble.ts';
+import { listenerKeys } from './listeners/member-ports.ts';
 import { memberSlots, PORTS, serverLine } from './names.ts';
 import { SESSION_SECRET_FILE } from './operator-secret.ts';
 import { memberTlsKeys } from './tls/mounts.ts';
@@ -48,7 +49,7 @@ export function zooCfgKeys(ensemble: Ensemble): string[] {
     ...Object.fromEntries(Object.entries(KEYS_WITH_A_FIELD).map(([key, field]) => [key, spec[field]])),
     dataDir: DATA_DIRECTORY,
     dataLogDir: spec.storage.transactionLog && LOG_DIRECTORY,
-    clientPort: PORTS.client,
+    ...listenerKeys(ensemble),
     standaloneEnabled: 'false',
     reconfigEnabled: 'true',
     // The member's own name is not in DNS yet when it starts.

@@ -45,17 +45,19 @@ export function findOwnServer(config: ZooConfig, id: ServerId | undefined, file:
  * This server with its address and role from `ensemble`, which a reconfiguration may have changed. A server that was removed
  * from the ensemble keeps the ones from zoo.cfg, and can rejoin from there as a non-voting learner.
  */
-export function withEnsembleEntry(own: OwnServer, ensemble: Ensemble): OwnServer {
+export function withEnsembleEntry(own: OwnServer, ensemble: Ensemble, { listensOnServerLine }: ZooConfig): OwnServer {
   const entry = ensemble.servers.find(({ id }) => id === own.id);
-  return entry === undefined ? own : { ...own, entry, client: entry.client ?? own.client };
+  return entry === undefined
+    ? own
+    : { ...own, entry, client: (listensOnServerLine ? entry.client : undefined) ?? own.client };
 }
 
 function clientAddressOf(
-  { clientAddress, clientPorts }: ZooConfig,
+  { clientAddress, clientPorts, listensOnServerLine }: ZooConfig,
   entry: ServerEntry | undefined,
   file: string,
 ): HostPort {
-  if (entry?.client === undefined) {
+  if (entry?.client === undefined || !listensOnServerLine) {
     return (
       clientAddress ??
       clientPorts.listeners[0] ??

@@ -29,6 +29,8 @@ export interface MembershipRules {
   readonly votersMin: number;
   /** Whether a server may have several addresses (multiAddress.enabled). */
   readonly allowsMultipleAddresses: boolean;
+  /** Whether a joining server's line may lack the client address (clientPortFromServerLine=false). */
+  readonly allowsNoClientAddress?: boolean;
 }
 
 /** The subject of error messages. */
@@ -74,11 +76,11 @@ export function changeMembership(
   current: string,
   change: MembershipChange,
   version: Zxid,
-  { votersMin, allowsMultipleAddresses }: MembershipRules,
+  { votersMin, allowsMultipleAddresses, allowsNoClientAddress = false }: MembershipRules,
 ): Membership {
   const ensemble =
     change.newMembers === null
-      ? applyIncremental(current, change, version)
+      ? applyIncremental(current, change, version, allowsNoClientAddress)
       : parseNewMembers(change.newMembers, version);
   const voters = votersOf(ensemble.servers).length;
   if (voters === 0) throwInvalidConfig(WHERE, 'would have no participant: keep at least one');
@@ -112,6 +114,7 @@ function applyIncremental(
   current: string,
   { joiningServers, leavingServers }: MembershipChange,
   version: Zxid,
+  allowsNoClientAddress: boolean,
 ): Ensemble {
   const lines = withoutVersion(parseProperties(current, WHERE));
   if (lines.some(({ key }) => !key.startsWith('server.'))) {
@@ -126,7 +129,7 @@ function applyIncremental(
     if (!line.key.startsWith('server.')) {
       throwInvalidConfig(WHERE, `cannot be joined by '${line.key}': write server.N=...`);
     }
-    if (!/;.*[^;]/.test(line.value)) {
+    if (!allowsNoClientAddress && !/;.*[^;]/.test(line.value)) {
       throwInvalidConfig(WHERE, `has no client port for ${line.key}: append ;2181 to the line`);
     }
     servers.set(serverIdOf(line), line);

@@ -86,6 +86,10 @@ export const USED_KEYS = {
   // Clients.
   clientPort: port(undefined, 'The port for clients. Required, unless the `server.N` line has it.'),
   clientPortAddress: text(undefined, 'The address to listen on for clients.', { defaultText: 'all addresses' }),
+  clientPortFromServerLine: boolean(
+    true,
+    'Whether the server listens on the client address of its `server.N` line. If false, `clientPort` decides: the address in the line is only advertised to clients, and `reconfig` accepts lines without one. Not in Apache ZooKeeper.',
+  ),
   clientPortListenBacklog: integer(undefined, 'How many connections the kernel queues until they are accepted.', {
     min: 1,
     defaultText: '`511`',

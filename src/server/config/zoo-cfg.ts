@@ -29,6 +29,8 @@ export interface ZooConfig {
   /** The address for clients (clientPort, clientPortAddress); undefined if only the `server.N` line has it. */
   readonly clientAddress: HostPort | undefined;
   readonly clientPorts: ClientPortsConfig;
+  /** The client address of the `server.N` line is listened on, not only advertised (clientPortFromServerLine). */
+  readonly listensOnServerLine: boolean;
   /** How many connections the kernel queues until they are accepted (clientPortListenBacklog); undefined for Node's default. */
   readonly clientBacklog: number | undefined;
   /** The most client connections from one IP address (maxClientCnxns); 0 for no limit. */
@@ -204,6 +206,7 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     createDirectories: settings.boolean('datadir.autocreate'),
     clientAddress: clientAddress(settings),
     clientPorts: readClientPorts(settings),
+    listensOnServerLine: settings.boolean('clientPortFromServerLine'),
     clientBacklog: settings.integer('clientPortListenBacklog'),
     connectionsPerAddressMax: settings.integer('maxClientCnxns'),
     sessionlessTimeoutMs: settings.integer('nio.sessionlessCnxnTimeout'),
@@ -234,6 +237,7 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     membershipRules: {
       votersMin: settings.boolean('standaloneEnabled') ? 2 : 1,
       allowsMultipleAddresses: settings.boolean('multiAddress.enabled'),
+      allowsNoClientAddress: !settings.boolean('clientPortFromServerLine'),
     },
     reconfigEnabled: settings.boolean('reconfigEnabled'),
     skipAcl: settings.boolean('skipACL'),

@@ -33,7 +33,7 @@ export function applyDynamicConfiguration(
   const isInZooCfg = configured.ensemble.servers.some((server) => server.id === id);
   const isInEnsemble = ensemble.servers.some((server) => server.id === id);
   const own = findOwnServer(isInEnsemble && !isInZooCfg ? config : configured, id, file);
-  return { config, own: withEnsembleEntry(own, ensemble) };
+  return { config, own: withEnsembleEntry(own, ensemble, config) };
 }
 
 /**

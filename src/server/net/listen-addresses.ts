@@ -59,7 +59,7 @@ export class ListenAddresses {
 
   /** Starts to listen on the addresses of a new configuration. */
   applyEnsemble(ensemble: Ensemble): void {
-    const { entry, client } = withEnsembleEntry(this.#configured, ensemble);
+    const { entry, client } = withEnsembleEntry(this.#configured, ensemble, this.#config);
     const previous = this.#entry;
     this.#entry = entry;
     this.#listenForPeers(entry).catch((error: unknown) => {

@@ -14,6 +14,7 @@ export function fakeCaches(
     ConfigMap: cacheOf('ConfigMap'),
     Pod: cacheOf('Pod'),
     PersistentVolumeClaim: cacheOf('PersistentVolumeClaim'),
+    NetworkPolicy: cacheOf('NetworkPolicy'),
     PodDisruptionBudget: cacheOf('PodDisruptionBudget'),
   };
 }

@@ -41,7 +41,14 @@ export class FakeClusterApi {
 
   /** Brings the caches of the controller up to date. They show no later change until this is called again. */
   updateCaches(): void {
-    for (const kind of ['Service', 'ConfigMap', 'Pod', 'PersistentVolumeClaim', 'PodDisruptionBudget'] as const) {
+    for (const kind of [
+      'Service',
+      'NetworkPolicy',
+      'ConfigMap',
+      'Pod',
+      'PersistentVolumeClaim',
+      'PodDisruptionBudget',
+    ] as const) {
       const objects = this.#objects(kind).map((object) => [`default/${object.metadata.name}`, object] as const);
       this.#caches.set(kind, new Map(objects));
     }
@@ -101,7 +108,7 @@ export class FakeClusterApi {
           return { result: 'unknown', why: String(error) };
         }
       },
-      settings: { defaultImage: 'zabkeeper:test' },
+      settings: { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
       logger: silentLogger,
     });
   }

@@ -8,6 +8,7 @@ import type { Duty } from './duty.ts';
 import { checkForeignServers } from './foreign-servers.ts';
 import { planHibernation } from './hibernation.ts';
 import { provideLogVolumes, replaceSetsForLog } from './log-volumes.ts';
+import { advertiseClientPorts, checkClientSecrets, checkExternalAddresses } from './listeners.ts';
 import { planPause } from './pause.ts';
 import { retryPodCreation } from './pod-creation.ts';
 import { checkPreconditions } from './preconditions.ts';
@@ -49,15 +50,18 @@ export const DUTIES: readonly DutyEntry[] = [
   { run: awaitCertificates, condition: 'TlsHealthy', runs: 'alone' },
   { run: planHibernation, runs: 'members' },
   { run: provideCertificates, condition: 'TlsHealthy', runs: 'together', actsFirst: true },
+  { run: checkClientSecrets, runs: 'members' },
   { run: completeBootstrap, condition: 'Bootstrapped', runs: 'together' },
   { run: planRebuild, condition: 'MembersHealthy', runs: 'members' },
   { run: checkReadiness, condition: 'MembersHealthy', runs: 'together' },
   { run: checkForeignServers, condition: 'MembersHealthy', runs: 'together' },
   { run: planRollout, condition: 'Updated', runs: 'members' },
   { run: planScaling, condition: 'AtDesiredScale', runs: 'members' },
+  { run: advertiseClientPorts, condition: 'Updated', runs: 'together' },
   { run: retryPodCreation, runs: 'together' },
   { run: provideLogVolumes, runs: 'together' },
   { run: routeClients, runs: 'together', actsFirst: true },
   { run: planStorage, condition: 'StorageHealthy', runs: 'together', actsFirst: true },
   { run: loadCertificates, condition: 'TlsHealthy', runs: 'together' },
+  { run: checkExternalAddresses, runs: 'together' },
 ];

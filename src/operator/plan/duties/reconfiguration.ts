@@ -1,4 +1,4 @@
-import { PORTS } from '../../resources/names.ts';
+import { joinHostPort, PORTS } from '../../resources/names.ts';
 import type { Reconfiguration } from '../model.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
@@ -11,7 +11,6 @@ export function reconfigure({ leader, members, membership }: ClusterState, chang
   const member = leader ?? members.find(({ isInSync }) => isInSync);
   const podIP = member?.pod?.status?.podIP;
   if (member === undefined || podIP === undefined) return [];
-  const host = podIP.includes(':') ? `[${podIP}]` : podIP;
-  const through = { podName: member.slot.podName, address: `${host}:${PORTS.client}` };
+  const through = { podName: member.slot.podName, address: joinHostPort(podIP, PORTS.operator) };
   return [{ do: 'reconfigure', through, ...change, version: membership.version }];
 }

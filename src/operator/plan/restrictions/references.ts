@@ -2,6 +2,7 @@ import type { BackupDestination } from '../../../api/backup-destination.ts';
 import type { CoordinationCluster, CoordinationClusterSpec } from '../../../api/coordination-cluster.ts';
 import type { ExtraVariable } from '../../../api/pod-extensions.ts';
 import type { RestrictedKind } from '../../../api/restrictions.ts';
+import type { ServiceOptions } from '../../../api/services.ts';
 import { serviceAccountName } from '../../resources/service-account.ts';
 
 /** Something outside a resource that its manifest names. */
@@ -32,6 +33,7 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...credential('serviceAccounts', 'spec.serviceAccount', spec.serviceAccount && serviceAccountName(cluster)),
     ...entries('annotations', 'spec.serviceAccount.annotations', spec.serviceAccount?.annotations),
     ...extensionReferences(spec),
+    ...listenerReferences(spec),
   ];
 }
 
@@ -60,6 +62,22 @@ function extensionReferences(spec: CoordinationClusterSpec): Reference[] {
       ),
     ),
   ];
+}
+
+function listenerReferences(spec: CoordinationClusterSpec): Reference[] {
+  const { usersSecret, caSecret } = spec.clientAuthentication;
+  return [
+    ...credential('secrets', 'spec.clientAuthentication.usersSecret', usersSecret?.name),
+    // Only its public certificates are mounted.
+    ...named('secrets', 'spec.clientAuthentication.caSecret', caSecret?.name),
+    ...entries('annotations', 'spec.serviceAnnotations', spec.serviceAnnotations),
+    ...entries('labels', 'spec.serviceLabels', spec.serviceLabels),
+    ...spec.listeners.flatMap((listener) => serviceReferences('spec.listeners', listener)),
+  ];
+}
+
+function serviceReferences(field: string, { annotations, labels }: ServiceOptions): Reference[] {
+  return [...entries('annotations', field, annotations), ...entries('labels', field, labels)];
 }
 
 function variableReferences(field: string, variables: readonly ExtraVariable[] = []): Reference[] {

@@ -28,6 +28,7 @@ export interface ClusterState extends Members {
    * is missing in `observed`: only the observers of this cluster are concerned.
    */
   readonly foreignObserverSet: StatefulSet | undefined;
+  readonly operatorNamespace: string;
   /** RFC 3339. */
   readonly now: string;
   /** The server's image: the manifest's, or the one that came with the operator. */
@@ -92,6 +93,7 @@ export function deriveState(cluster: CoordinationCluster, all: Observed, setting
     cluster,
     observed,
     foreignObserverSet,
+    operatorNamespace: settings.operatorNamespace,
     now: observed.now,
     image,
     tlsMode,

@@ -12,6 +12,7 @@ import { statefulSet, type ClaimOptions } from '../../resources/stateful-set.ts'
 import type { Step } from '../model.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { networkPolicySteps } from './network-objects.ts';
 
 /**
  * The Kubernetes objects of the cluster, in the order in which they must exist. During the bootstrap, members may begin with an empty disk
@@ -23,6 +24,7 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
   const account = ownServiceAccount(cluster);
   const isBootstrapped = latch?.phase === 'Completed';
   return [
+    ...networkPolicySteps(state),
     { do: 'apply', kind: 'Service', object: peerService(cluster) },
     { do: 'apply', kind: 'ConfigMap', object: configMap(ensemble) },
     ...(account === undefined ? [] : [{ do: 'apply', kind: 'ServiceAccount', object: account } as const]),

@@ -6,6 +6,7 @@ import type { Step } from '../model.ts';
 import { ensembleOf, type ClusterState } from '../state/cluster-state.ts';
 import { certificatePlan } from '../tls/certificates.ts';
 import { clusterObjects } from './cluster-objects.ts';
+import { listenerSteps } from './network-objects.ts';
 import { deleteUnusedConfigMaps } from './unused-config-maps.ts';
 
 /**
@@ -41,6 +42,8 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
     ...clusterObjects(state, ensemble),
     ...deleteUnusedConfigMaps(state, ensemble),
     ...others.flatMap(stepsOf),
+    // Last, so that a node port that is taken does not prevent the repair of a member.
+    ...listenerSteps(state, ensemble),
   ];
 }
 

@@ -1,4 +1,5 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import { advertisedTlsHosts } from '../listeners/external-services.ts';
 import { allMemberSlots, clientServiceName, memberAddress, namespaceOf } from '../names.ts';
 
 /** What certificates are for: members among each other, clients of the admin port, and the client ports. */
@@ -53,5 +54,5 @@ export function adminName(cluster: CoordinationCluster): string {
 /** The names and addresses by which clients reach members. */
 function serverNames(cluster: CoordinationCluster): string[] {
   const labels = [clientServiceName(cluster), namespaceOf(cluster), 'svc', cluster.spec.clusterDomain];
-  return [...labels.map((_, index) => labels.slice(0, index + 1).join('.')), memberAddress(cluster, '*')];
+  return [...labels.map((_, index) => labels.slice(0, index + 1).join('.')), memberAddress(cluster, '*'), ...advertisedTlsHosts(cluster)];
 }

@@ -16,8 +16,8 @@ export function usesAdminTls({ status }: CoordinationCluster): boolean {
 }
 
 /** Whether clients connect with TLS, and so depend on the CA. */
-export function hasTlsListener(_cluster: CoordinationCluster): boolean {
-  return false;
+export function hasTlsListener({ spec }: CoordinationCluster): boolean {
+  return spec.listeners.some(({ tls }) => tls !== 'Disabled');
 }
 
 /** Whether members in this mode cannot start without certificates. */

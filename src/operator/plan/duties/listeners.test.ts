@@ -1,0 +1,82 @@
+import assert from 'node:assert/strict';
+import { describe, test } from 'node:test';
+import { listeners } from '../../../api/listeners.ts';
+import type { ConfigMap, Service } from '../../resources/kubernetes.ts';
+import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
+
+const PLAIN = { name: 'client', port: 2181 };
+
+const details = ({ objects }: FakeCluster) => (objects.get('ConfigMap/test-client') as ConfigMap).data;
+const services = ({ objects }: FakeCluster) =>
+  [...objects.values()].filter(({ kind }) => kind === 'Service') as Service[];
+const clientPorts = ({ ensemble }: FakeCluster) =>
+  Object.values(ensemble.committed?.addresses ?? {}).map((address) => address.split(';')[1]);
+
+function setListeners(cluster: FakeCluster, ...list: object[]): void {
+  cluster.edit({ listeners: listeners.parse(list) });
+}
+
+describe('listeners', () => {
+  test('/zookeeper/config has a client port only while it is right for every client', () => {
+    const cluster = readyCluster();
+    assert.deepEqual(clientPorts(cluster), ['2181', '2181', '2181']);
+    setListeners(cluster, PLAIN, { name: 'other', port: 2281 });
+    cluster.run(1);
+    assert.deepEqual(clientPorts(cluster), [undefined, undefined, undefined]);
+    setListeners(cluster, { name: 'other', port: 2281 });
+    cluster.run(1);
+    assert.deepEqual(clientPorts(cluster), [undefined, undefined, undefined]);
+    cluster.runUnderWrites();
+    assert.deepEqual([cluster.status.phase, ...clientPorts(cluster)], ['Ready', '2281', '2281', '2281']);
+    assert.equal(details(cluster)['other.connect'], 'test-client.default.svc.cluster.local:2281');
+  });
+
+  test('no member restarts while a Secret is missing, and the port is not exposed before it needs a password', () => {
+    const cluster = readyCluster();
+    cluster.edit({ clientAuthentication: { usersSecret: { name: 'users' } } });
+    setListeners(cluster, { ...PLAIN, authentication: ['sasl'], type: 'LoadBalancer' });
+    cluster.run();
+    assert.equal(cluster.condition('Accepted').reason, 'ClientSecretUnusable');
+    assert.deepEqual([cluster.restarted.length, services(cluster).length], [0, 2]);
+    cluster.overrideObserved((observed) => ({ ...observed, clientSecrets: { hasUsers: true, hasCa: false } }));
+    cluster.run();
+    assert.deepEqual([cluster.restarted.length, services(cluster).length], [3, 3]);
+    assert.equal(cluster.condition('Ready').reason, 'WaitingForAddress');
+  });
+
+  test('Services of members follow scaling, and are deleted with their listener', () => {
+    const exposed = { type: 'NodePort', perMember: true, nodePort: 30000, advertisedHost: '{pod}.example.com' };
+    const cluster = readyCluster({
+      listeners: [{ ...PLAIN, ...exposed, annotations: { dns: '{pod}.example.com' } }],
+      serviceAnnotations: { team: 'shop' },
+    });
+    assert.equal(
+      details(cluster)['client.external-connect'],
+      'test-0.example.com:30000,test-1.example.com:30001,test-2.example.com:30002',
+    );
+    cluster.edit({ replicas: 1 });
+    cluster.run();
+    assert.deepEqual(
+      Object.fromEntries(services(cluster).map(({ metadata }) => [metadata.name, metadata.annotations])),
+      {
+        'test-peers': { team: 'shop' },
+        'test-client': { team: 'shop' },
+        'test-0-client': { team: 'shop', dns: 'test-0.example.com' },
+      },
+    );
+    setListeners(cluster, PLAIN);
+    cluster.run(5);
+    assert.deepEqual(
+      [services(cluster).length, details(cluster)['client.external-connect'], cluster.restarted],
+      [2, undefined, []],
+    );
+  });
+
+  test('the NetworkPolicy is deleted when the manifest turns it off', () => {
+    const cluster = readyCluster();
+    assert.ok(cluster.objects.has('NetworkPolicy/test-members'));
+    cluster.edit({ networkPolicy: { enabled: false } });
+    cluster.run(1);
+    assert.ok(!cluster.objects.has('NetworkPolicy/test-members'));
+  });
+});

@@ -1,0 +1,61 @@
+import { externalAddress, externalEndpoints } from '../../resources/listeners/external-services.ts';
+import { CLIENT_CA_KEY } from '../../resources/listeners/member-ports.ts';
+import { memberSlots } from '../../resources/names.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { reconfigure } from './reconfiguration.ts';
+
+/** Reports Secrets of `spec.clientAuthentication` that members cannot use. No member is restarted meanwhile, since it could not start. */
+export function checkClientSecrets(state: ClusterState): DutyResult {
+  const problem = state.cluster.spec.hibernated ? undefined : secretProblem(state);
+  if (problem === undefined) return NOTHING_TO_DO;
+  const message = `${problem}. Running members keep serving, and none is restarted until then`;
+  return { report: { reason: 'ClientSecretUnusable', message }, occupiesMembers: true };
+}
+
+function secretProblem({ cluster, observed: { clientSecrets } }: ClusterState): string | undefined {
+  const { usersSecret, caSecret } = cluster.spec.clientAuthentication;
+  if (usersSecret !== undefined && clientSecrets?.hasUsers !== true) {
+    return `Secret ${usersSecret.name} of spec.clientAuthentication.usersSecret is missing or empty. Create it with a key for each user and the password as its value`;
+  }
+  if (caSecret !== undefined && clientSecrets?.hasCa !== true) {
+    return `Secret ${caSecret.name} of spec.clientAuthentication.caSecret is missing or has no PEM certificate in ${CLIENT_CA_KEY}. Create it with the CA of the clients`;
+  }
+  return undefined;
+}
+
+/** Keeps the client ports in `/zookeeper/config` as the listeners require, see `MemberSlot.advertisedClientPort`. */
+export function advertiseClientPorts(state: ClusterState): DutyResult {
+  const { cluster, latch, members, membership, isComplete } = state;
+  if (latch?.phase !== 'Completed' || cluster.spec.hibernated || !membership.isCurrent || !isComplete)
+    return NOTHING_TO_DO;
+  const current = members.find(({ report }) => report?.configuration.version === membership.version);
+  const isUpdating = members.some(({ isOutdated }) => isOutdated);
+  const lines = members.flatMap(({ slot: { serverId, advertisedClientPort: port } }) => {
+    const server = current?.report?.configuration.servers.find(({ id }) => id === serverId);
+    const [peerAddress, client] = server?.address.split(';') ?? [];
+    if (peerAddress === undefined || client?.split(':').at(-1) === port?.toString()) return [];
+    // A port is withdrawn at once, and advertised only when every member has it.
+    if (port === undefined) return [`server.${serverId}=${peerAddress}`];
+    return isUpdating ? [] : [`server.${serverId}=${peerAddress};${port}`];
+  });
+  if (lines.length === 0) return NOTHING_TO_DO;
+  return {
+    steps: reconfigure(state, { joining: lines.join(',') }),
+    report: { reason: 'Updating', message: 'Updating the client addresses in /zookeeper/config' },
+  };
+}
+
+/** Reports Services for clients outside that have no address yet. */
+export function checkExternalAddresses({ cluster, latch, observed, currentSizes }: ClusterState): DutyResult {
+  if (latch?.phase !== 'Completed') return NOTHING_TO_DO;
+  const pending = externalEndpoints(cluster, memberSlots(cluster, currentSizes))
+    .filter(
+      (endpoint) =>
+        endpoint.listener.type !== 'ClusterIP' && externalAddress(endpoint, observed.existing) === undefined,
+    )
+    .map(({ service }) => service?.metadata.name);
+  if (pending.length === 0) return NOTHING_TO_DO;
+  const message = `Waiting for an external address of Service ${pending.join(', ')}. If this lasts, see kubectl describe service; a cluster without load balancers needs type NodePort`;
+  return { report: { reason: 'WaitingForAddress', message } };
+}

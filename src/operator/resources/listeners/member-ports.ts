@@ -1,0 +1,86 @@
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { Listener } from '../../../api/listeners.ts';
+import { LOCAL_CLIENT_PORT, PORTS } from '../../../api/ports.ts';
+import type { Ensemble } from '../ensemble.ts';
+import type { Container, PodTemplate } from '../kubernetes.ts';
+import { containerPortName } from '../names.ts';
+import { mountsCertificates } from '../tls/mode.ts';
+import { TLS_DIRECTORY } from '../tls/mounts.ts';
+
+/** The key of `spec.clientAuthentication.caSecret` with the certificates. */
+export const CLIENT_CA_KEY = 'ca.crt';
+
+const USERS = { name: 'zabkeeper-client-users', mountPath: '/etc/zabkeeper-client-users', readOnly: true } as const;
+const CLIENT_CA = { name: 'zabkeeper-client-ca', mountPath: '/etc/zabkeeper-client-ca', readOnly: true } as const;
+
+const TLS_VALUES = { Disabled: 'off', Optional: 'optional', Required: 'required' } as const;
+
+type Keys = Record<string, string | number | undefined>;
+
+/** The keys of zoo.cfg for all client ports. */
+export function listenerKeys({ cluster, tlsMode }: Ensemble): Keys {
+  const {
+    listeners,
+    clientAuthentication: { usersSecret, caSecret },
+  } = cluster.spec;
+  const ports: Record<string, Keys> = {
+    local: { port: LOCAL_CLIENT_PORT, address: '127.0.0.1' },
+    operator: {
+      port: PORTS.operator,
+      requireAuth: 'super',
+      ...(tlsMode === 'Off' ? {} : { tls: 'required', clientAuth: 'none' }),
+    },
+    ...Object.fromEntries(listeners.map((listener) => [listener.name, settingsOf(listener, caSecret !== undefined)])),
+  };
+  return {
+    clientPort: listeners[0]?.port,
+    // Otherwise a port that the manifest has closed would stay open as long as the dynamic configuration names it.
+    clientPortFromServerLine: 'false',
+    ...Object.fromEntries(
+      Object.entries(ports).flatMap(([name, keys]) =>
+        Object.entries(keys).map(([key, value]) => [`listener.${name}.${key}`, value]),
+      ),
+    ),
+    'sasl.usersDirectory': usersSecret && USERS.mountPath,
+    ...(mountsCertificates(cluster, tlsMode) && {
+      'ssl.keyStore.location': `${TLS_DIRECTORY}/server.crt`,
+      'ssl.keyStore.keyLocation': `${TLS_DIRECTORY}/server.key`,
+      'ssl.trustStore.location': caSecret && `${CLIENT_CA.mountPath}/${CLIENT_CA_KEY}`,
+    }),
+  };
+}
+
+function settingsOf({ port, tls, authentication }: Listener, hasClientCa: boolean): Keys {
+  const needsCertificate = authentication.length > 0 && authentication.every((scheme) => scheme === 'x509');
+  const clientAuth = needsCertificate ? 'need' : hasClientCa ? 'want' : 'none';
+  return {
+    port,
+    ...(tls !== 'Disabled' && { tls: TLS_VALUES[tls], clientAuth }),
+    ...(authentication.length > 0 && { requireAuth: authentication.toSorted().join(',') }),
+  };
+}
+
+/** The ports of the server's container. */
+export function containerPorts({ spec }: CoordinationCluster): Container['ports'] {
+  return [
+    ...spec.listeners.map((listener) => ({ name: containerPortName(listener), containerPort: listener.port })),
+    ...Object.entries(PORTS).map(([name, containerPort]) => ({ name, containerPort })),
+  ];
+}
+
+/** The volumes with the Secrets of `spec.clientAuthentication`. */
+export function credentialVolumes({ spec }: CoordinationCluster): PodTemplate['spec']['volumes'] {
+  const { usersSecret, caSecret } = spec.clientAuthentication;
+  // The Secret may hold the private key of the CA too, which members must not have.
+  const items = [{ key: CLIENT_CA_KEY, path: CLIENT_CA_KEY }];
+  return [
+    usersSecret && { name: USERS.name, secret: { secretName: usersSecret.name } },
+    caSecret && { name: CLIENT_CA.name, secret: { secretName: caSecret.name, items } },
+  ].filter((volume) => volume !== undefined);
+}
+
+/** The mounts of {@link credentialVolumes}. */
+export function credentialMounts({ spec }: CoordinationCluster): Container['volumeMounts'] {
+  const { usersSecret, caSecret } = spec.clientAuthentication;
+  return [usersSecret && USERS, caSecret && CLIENT_CA].filter((mount) => mount !== undefined);
+}
