@@ -77,6 +77,7 @@ e2e: e2e-prepare ## run the end-to-end tests on a kind cluster [TESTS=glob]
 e2e e2e-prepare e2e-alone e2e-long: export IGNORE_NAMESPACES := $(OWN_OPERATOR)
 e2e-prepare: cluster load deploy ## prepare a cluster for the end-to-end tests: images, operator, helm
 	@$(kind)/helm.sh
+	@$(kind)/network-policy.sh build
 
 e2e-together: ## run the suites that may run in parallel, three at a time
 	@$(on_cluster) --test-concurrency=3 $(together)

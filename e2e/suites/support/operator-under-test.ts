@@ -180,7 +180,12 @@ function podOf(namespace: string, { watchNamespace, failpoints, proxySeed }: Ope
   return {
     apiVersion: 'v1',
     kind: 'Pod',
-    metadata: { name: NAME, namespace },
+    // The NetworkPolicies of ensembles admit the operator by these labels.
+    metadata: {
+      name: NAME,
+      namespace,
+      labels: { 'app.kubernetes.io/name': 'zabkeeper', 'app.kubernetes.io/component': 'operator' },
+    },
     spec: {
       serviceAccountName: NAME,
       restartPolicy: 'Never',

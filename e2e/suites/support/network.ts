@@ -1,0 +1,27 @@
+import assert from 'node:assert/strict';
+import { fileURLToPath } from 'node:url';
+import { runProgram } from '../../support/run-program.ts';
+import type { ClusterUnderTest } from './cluster.ts';
+import { get, kubectl, type KubernetesObject } from './kubectl.ts';
+
+/** Starts or stops the enforcement of NetworkPolicies in the whole cluster, so only for suites that run alone. */
+export async function enforceNetworkPolicies(state: 'on' | 'off'): Promise<void> {
+  const program = fileURLToPath(new URL('../../kind/network-policy.sh', import.meta.url));
+  const { exitCode, output } = await runProgram({ program, args: [state], timeoutMs: 900_000 });
+  assert.equal(exitCode, 0, output);
+}
+
+/** The contents of the ConfigMap NAME-client. */
+export async function connectionDetails({ namespace, name }: ClusterUnderTest): Promise<Record<string, string>> {
+  const configMap = await get<KubernetesObject & { data: Record<string, string> }>(
+    namespace,
+    'configmap',
+    `${name}-client`,
+  );
+  return configMap?.data ?? {};
+}
+
+/** The address of a node, which this machine can reach too. */
+export async function nodeAddress(): Promise<string> {
+  return kubectl(['get', 'nodes', '-o', 'jsonpath={.items[0].status.addresses[?(@.type=="InternalIP")].address}']);
+}
