@@ -32,6 +32,8 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/pods',
     'guide/tls',
     'guide/scale',
+    'guide/secure-clients',
+    'guide/external-access',
     'guide/upgrade',
     'guide/backup',
     'guide/restore',
