@@ -28,7 +28,11 @@ try {
     ignoreNamespaces: options.ignoreNamespaces,
     leaseNamespace: options.namespace,
     identity: options.identity,
-    settings: { defaultImage: options.serverImage, operatorNamespace: options.namespace, restrictions: options.restrictions },
+    settings: {
+      defaultImage: options.serverImage,
+      operatorNamespace: options.namespace,
+      restrictions: options.restrictions,
+    },
     onWrite,
   });
   const endpoints = new HttpEndpoints({ registry: metrics.registry, notReadyReason: () => operator.notSyncedReason });

@@ -291,7 +291,7 @@ describe('the retention of a schedule', () => {
     } as unknown as KubeClient;
     const kind = scheduleKind(
       client,
-      { defaultImage: 'zabkeeper:test' },
+      { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
       watchedNamespace === undefined ? undefined : [watchedNamespace],
     );
     const { steps, status } = kind.plan(schedule, await kind.observe(schedule));

@@ -17,7 +17,11 @@ export type ReconfigureOutcome =
   | { readonly result: 'rejected'; readonly why: string };
 
 /** Asks the leader of an ensemble to change its configuration. Never rejects. */
-export type Reconfigure = (change: Reconfiguration, superUser: SuperUser, tls?: ClientTls) => Promise<ReconfigureOutcome>;
+export type Reconfigure = (
+  change: Reconfiguration,
+  superUser: SuperUser,
+  tls?: ClientTls,
+) => Promise<ReconfigureOutcome>;
 
 /** Reconfigures with the hooks of other writes: only the operator that holds the lease may do so. */
 export function reconfigureWithHooks({ beforeWrite, afterWrite }: WriteHooks): Reconfigure {

@@ -296,4 +296,3 @@ export function labelSelector(labels: Readonly<Record<string, string>>): string 
 export function containerPortName({ port }: Listener): string {
   return port === DEFAULT_CLIENT_PORT ? 'client' : `client-${port}`;
 }
-

@@ -114,7 +114,7 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
         { name: 'config', configMap: { name: unhashed.configMap } },
         sessionSecretVolume(cluster),
         ...memberTlsMount(ensemble).volumes,
-...credentialVolumes(cluster),
+        ...credentialVolumes(cluster),
       ],
     },
   };

@@ -7,7 +7,8 @@ import type { Service } from './kubernetes.ts';
 import {
   CLIENT_TRAFFIC_LABEL,
   clientServiceName,
-  containerPortName, forPod,
+  containerPortName,
+  forPod,
   peerServiceName,
   PORTS,
   selectorLabels,

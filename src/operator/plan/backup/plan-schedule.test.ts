@@ -42,7 +42,7 @@ function plan(
   return planSchedule(
     resource,
     { now, times: everyTenMinutes(now), ...nothing, ...observed },
-    { defaultImage: 'zabkeeper:test' },
+    { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
   );
 }
 

@@ -112,7 +112,10 @@ export function deriveState(cluster: CoordinationCluster, all: Observed, setting
 }
 
 /** What the Kubernetes objects of the cluster are built from. @param sizes How many pods the StatefulSets are to have. */
-export function ensembleOf({ cluster, image, tlsMode, superUser, observed, foreignServers }: ClusterState, sizes: SetSizes): Ensemble {
+export function ensembleOf(
+  { cluster, image, tlsMode, superUser, observed, foreignServers }: ClusterState,
+  sizes: SetSizes,
+): Ensemble {
   return {
     cluster,
     sizes,

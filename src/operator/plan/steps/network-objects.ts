@@ -45,7 +45,11 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
       existing.some(({ kind, metadata }) => kind === 'Service' && metadata.name === service.metadata.name),
   );
   return [
-    { do: 'apply', kind: 'ConfigMap', object: connectionDetails(ensemble, existing, tls.members && caBundle(tls.members.trusted)) },
+    {
+      do: 'apply',
+      kind: 'ConfigMap',
+      object: connectionDetails(ensemble, existing, tls.members && caBundle(tls.members.trusted)),
+    },
     ...unused.flatMap((service) => deleteIfUnchanged('Service', service)),
     ...published.map((object) => ({ do: 'apply', kind: 'Service', object }) as const),
   ];

@@ -165,7 +165,11 @@ export class FakeBackupCluster {
       podCreationError,
       restoringClusters,
     };
-    return planBackup(this.resource, observed, { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system', restrictions: this.restrictions });
+    return planBackup(this.resource, observed, {
+      defaultImage: 'zabkeeper:test',
+      operatorNamespace: 'zabkeeper-system',
+      restrictions: this.restrictions,
+    });
   }
 
   #record(event: PlannedEvent): void {

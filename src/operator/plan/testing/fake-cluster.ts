@@ -180,7 +180,11 @@ export class FakeCluster extends FaultyCluster {
   }
 
   plan(observed: Observed = this.observe()): Plan {
-    return planCluster(this.resource, observed, { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system', restrictions: this.restrictions });
+    return planCluster(this.resource, observed, {
+      defaultImage: 'zabkeeper:test',
+      operatorNamespace: 'zabkeeper-system',
+      restrictions: this.restrictions,
+    });
   }
 
   /**

@@ -54,5 +54,9 @@ export function adminName(cluster: CoordinationCluster): string {
 /** The names and addresses by which clients reach members. */
 function serverNames(cluster: CoordinationCluster): string[] {
   const labels = [clientServiceName(cluster), namespaceOf(cluster), 'svc', cluster.spec.clusterDomain];
-  return [...labels.map((_, index) => labels.slice(0, index + 1).join('.')), memberAddress(cluster, '*'), ...advertisedTlsHosts(cluster)];
+  return [
+    ...labels.map((_, index) => labels.slice(0, index + 1).join('.')),
+    memberAddress(cluster, '*'),
+    ...advertisedTlsHosts(cluster),
+  ];
 }
