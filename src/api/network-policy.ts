@@ -56,7 +56,7 @@ export const networkPolicy = z
         'Further peers that may connect to the quorum, election and admin ports: the members and operators of other clusters.',
       ),
   })
-  .prefault({})
+  .default({ enabled: true })
   .describe(
     'The NetworkPolicy of the members. It has an effect only if the network plugin of the cluster enforces policies.',
   );

@@ -22,7 +22,7 @@ test('reconfigurations that get no answer several times are reported once, and a
 
   for (let attempt = 5; attempt <= 8; attempt++) await api.reconcile(RECONFIGURATION_FAILS);
   const [event = '', ...others] = timeouts();
-  assert.match(event, /server\.4=.* joins.* Allow the operator to connect to port 2181 of the pods/);
+  assert.match(event, /server\.4=.* joins.* Allow the operator to connect to port 2182 of the pods/);
   assert.deepEqual(others, []);
   assert.deepEqual([cluster.status.phase, cluster.condition('Ready').reason], ['Blocked', 'ReconfigTimedOut']);
 

@@ -79,7 +79,7 @@ const editWithDeletedVolumes = fc.record({
   ),
   deletedVolumes: fc.array(fc.nat({ max: 4 }), { maxLength: 2 }),
   unreachable: fc.option(fc.nat({ max: 4 })),
-  writesMax: fc.nat({ max: 12 }),
+  writesMax: fc.nat({ max: 14 }),
   seconds: fc.nat({ max: 8 }),
 });
 
@@ -113,7 +113,7 @@ test('no edit makes the operator end a pod whose deleted volume has the only cop
 });
 
 test('a cluster becomes ready although the operator crashed repeatedly during the bootstrap', () => {
-  const crash = fc.record({ writesMax: fc.nat({ max: 8 }), ticks: fc.nat({ max: 2 }) });
+  const crash = fc.record({ writesMax: fc.nat({ max: 10 }), ticks: fc.nat({ max: 2 }) });
   fc.assert(
     fc.property(fc.array(crash, { maxLength: 20 }), fc.constantFrom(1, 3, 5), (crashes, replicas) => {
       const cluster = new FakeCluster({ replicas });
@@ -130,11 +130,11 @@ test('a cluster becomes ready although the operator crashed repeatedly during th
   );
 });
 
-test('a cluster becomes ready although the operator never completes a reconcile of more than 8 writes', () => {
+test('a cluster becomes ready although the operator never completes a reconcile of more than 10 writes', () => {
   const cluster = new FakeCluster();
   for (let attempt = 0; attempt < 200 && cluster.resource.status?.phase !== 'Ready'; attempt++) {
     // Applying an unchanged object is no write for the API server, so each attempt gets further than the one before.
-    cluster.reconcile(attempt % 9);
+    cluster.reconcile(attempt % 11);
     cluster.tick();
   }
   assert.equal(cluster.status.phase, 'Ready');

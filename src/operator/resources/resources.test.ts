@@ -57,9 +57,15 @@ describe('zoo.cfg', () => {
         'autopurge.purgeInterval=1',
         'autopurge.snapRetainCount=5',
         'clientPort=2181',
+        'clientPortFromServerLine=false',
         'dataDir=/data',
         'db.autocreate=false',
         'initLimit=10',
+        'listener.client.port=2181',
+        'listener.local.address=127.0.0.1',
+        'listener.local.port=2180',
+        'listener.operator.port=2182',
+        'listener.operator.requireAuth=super',
         'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
         'metricsProvider.httpPort=7000',
         'quorumListenOnAllIPs=true',
@@ -168,7 +174,7 @@ describe('pods', () => {
   test('of the bootstrap read from a ConfigMap when it is completed, and all pods keep serving for 3 s after SIGTERM', () => {
     const environment = (initialize: boolean) => {
       const [server] = podTemplate(ensemble(), 'participant', initialize).spec.containers;
-      return server?.env.filter(({ name }) => name !== 'POD_UID');
+      return server?.env.filter(({ name }) => name.startsWith('ZABKEEPER_'));
     };
     const rejectLinks = { name: 'ZABKEEPER_REJECT_LINKS', value: 'true' };
     assert.deepEqual(environment(true), [rejectLinks, stopDelay, bootstrapped]);

@@ -100,7 +100,7 @@ describe('an update of an ensemble with one voter', () => {
     cluster.rolloutRestart();
     const phases = new Set<string | undefined>();
     for (let attempt = 0; attempt < 40; attempt++) {
-      cluster.reconcile(attempt % 9);
+      cluster.reconcile(attempt % 11);
       cluster.tick();
       phases.add(cluster.status.phase);
     }

@@ -40,7 +40,7 @@ function assertAtScale(cluster: FakeCluster, { replicas, observers, whenScaled }
 test('the ensemble reaches its scale although the manifest changes, the operator crashes and clients write meanwhile', () => {
   const period = fc.record({
     scale: fc.option(scale, { nil: undefined, freq: 3 }),
-    writesMax: fc.nat({ max: 12 }),
+    writesMax: fc.nat({ max: 14 }),
     lostReconfigurations: fc.nat({ max: 1 }),
     ticks: fc.nat({ max: 3 }),
   });

@@ -24,8 +24,8 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
   const account = ownServiceAccount(cluster);
   const isBootstrapped = latch?.phase === 'Completed';
   return [
-    ...networkPolicySteps(state),
     { do: 'apply', kind: 'Service', object: peerService(cluster) },
+    ...networkPolicySteps(state),
     { do: 'apply', kind: 'ConfigMap', object: configMap(ensemble) },
     ...(account === undefined ? [] : [{ do: 'apply', kind: 'ServiceAccount', object: account } as const]),
     { do: 'apply', kind: 'PodDisruptionBudget', object: disruptionBudget(cluster) },

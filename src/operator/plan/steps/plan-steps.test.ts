@@ -19,7 +19,12 @@ test('during the bootstrap, the client Service comes only after the objects that
   const cluster = new FakeCluster();
   assert.deepEqual(summarize(cluster.plan()), ['setFinalizers', 'issueCertificates']);
   cluster.reconcile();
-  const common = ['Service test-peers', 'ConfigMap test-config', 'PodDisruptionBudget test'];
+  const common = [
+    'Service test-peers',
+    'NetworkPolicy test-members',
+    'ConfigMap test-config',
+    'PodDisruptionBudget test',
+  ];
   assert.deepEqual(summarize(cluster.plan()), ['create', 'create', 'create', ...common, 'StatefulSet test']);
   while (cluster.status.bootstrap?.phase !== 'Completed') cluster.run(1);
   assert.deepEqual(summarize(cluster.plan()), [
@@ -27,6 +32,7 @@ test('during the bootstrap, the client Service comes only after the objects that
     'ConfigMap test-bootstrapped',
     'StatefulSet test',
     'Service test-client',
+    'ConfigMap test-client',
   ]);
 });
 

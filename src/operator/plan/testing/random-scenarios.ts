@@ -65,7 +65,7 @@ export const randomAction: fc.Arbitrary<Action> = fc.oneof(
   {
     weight: 4,
     arbitrary: fc
-      .nat({ max: 8 })
+      .nat({ max: 10 })
       .map((writes) =>
         named(`the operator crashes after ${writes} writes`, (cluster) => void cluster.reconcile(writes)),
       ),
