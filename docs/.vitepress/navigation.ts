@@ -34,6 +34,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/scale',
     'guide/secure-clients',
     'guide/external-access',
+    'guide/multi-cluster',
     'guide/upgrade',
     'guide/backup',
     'guide/restore',

@@ -1,28 +1,18 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { after, before, test } from 'node:test';
 import { waitFor } from '../support/wait-for.ts';
 import { createBackup, createBackupVolume, waitForBackup } from './support/backups.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { apply, kubectl } from './support/kubectl.ts';
-import { connectionDetails, enforceNetworkPolicies, nodeAddress } from './support/network.ts';
+import { connectionDetails, enforceNetworkPolicies, nodeAddress, selfSignedAuthority } from './support/network.ts';
 
 // An ensemble without any plaintext or anonymous listener, in a cluster that enforces NetworkPolicies.
 
 const cluster = new ClusterUnderTest('e2e-listeners');
 const { namespace } = cluster;
-const trusted = selfSignedClient();
+const trusted = selfSignedAuthority();
 let client: ClientPod;
-
-/** A client certificate that is its own CA, as arguments of kazoo. */
-function selfSignedClient(): { keyfile: string; certfile: string } {
-  const args = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=shop -keyout -'.split(' ');
-  const [keyfile = '', certfile = ''] = execFileSync('openssl', args, { encoding: 'utf8', stdio: 'pipe' }).split(
-    /(?=-----BEGIN)/,
-  );
-  return { keyfile, certfile };
-}
 
 async function createSecret(name: string, stringData: object): Promise<void> {
   await apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, stringData });
@@ -93,7 +83,7 @@ test('with the published details, each listener admits exactly the clients with 
     digest: { ...password, digest: 'shop:secret' },
   };
   const rejected = {
-    'certificate of another CA': { ...mtls, ...selfSignedClient() },
+    'certificate of another CA': { ...mtls, ...selfSignedAuthority() },
     'password instead of a certificate': { ...mtls, digest: 'shop:secret' },
     'certificate instead of a password': { ...password, ...trusted },
     'wrong SASL password': { ...password, sasl_options: { ...sasl, password: 'guess' } },

@@ -4,6 +4,7 @@ import { immutable, rule, validated } from './cel.ts';
 import { conditionList, uniqueItems, objectName, quantity, timestamp } from './common-schemas.ts';
 import { clientAuthentication, listeners } from './listeners.ts';
 import { memberConfig } from './member-config.ts';
+import { multiCluster } from './multi-cluster.ts';
 import { networkPolicy } from './network-policy.ts';
 import type { KubeObject, ResourceType } from './objects.ts';
 import { podExtensions } from './pod-extensions.ts';
@@ -179,6 +180,7 @@ export const coordinationClusterSpec = z.object({
   listeners,
   clientAuthentication,
   networkPolicy,
+  multiCluster,
   serviceLabels,
   serviceAnnotations,
   config: memberConfig,

@@ -24,6 +24,7 @@ import { sessionTimeoutRule } from './member-config.ts';
 import { podExtensionRules } from './pod-extensions.ts';
 import type { ResourceDefinition } from './custom-resource-definition.ts';
 import { LISTENER_RULES } from './listeners.ts';
+import { MULTI_CLUSTER_RULES } from './multi-cluster.ts';
 
 /** In CEL: the ensemble has not been formed yet. */
 const NOT_FORMED = "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed'";
@@ -76,6 +77,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
       sessionTimeoutRule,
       ...podExtensionRules,
       ...LISTENER_RULES,
+      ...MULTI_CLUSTER_RULES,
       rule(
         '!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated',
         'hibernated cannot be changed while paused is set: set paused to false first',

@@ -6,7 +6,7 @@ function listener(fields: object, message: RegExp, spec: object = {}): InvalidMa
   return { spec: { listeners: [{ ...CLIENT, ...fields }], ...spec }, message };
 }
 
-/** CoordinationClusters with invalid listeners. */
+/** CoordinationClusters with invalid listeners, or invalid settings for other clusters. */
 export const LISTENERS: InvalidManifests = {
   'no listener': { spec: { listeners: [] }, message: /listeners must not be empty/ },
   'two listeners on one port': {
@@ -18,6 +18,14 @@ export const LISTENERS: InvalidManifests = {
   'x509 without TLS': listener({ authentication: ['x509'] }, /x509 needs TLS/),
   'x509 without a CA': listener({ tls: 'Required', authentication: ['x509'] }, /needs clientAuthentication\.caSecret/),
   'SASL without users': listener({ authentication: ['sasl'] }, /need clientAuthentication\.usersSecret/),
+  'parts with separate CAs': {
+    spec: { multiCluster: { domain: 'east', peerDomains: [], sessionSecret: { name: 'sessions' } } },
+    message: /multiCluster needs tls\.issuerRef/,
+  },
+  'ids that the joined ensemble has': {
+    spec: { bootstrap: { join: { servers: ['server.1=a:2888:3888'] } } },
+    message: /choose another offset/,
+  },
   'an empty peer': listener({ allowFrom: [{}] }, /a peer must have either ipBlock/),
   'peers without a policy': listener({ allowFrom: [] }, /allowFrom has no effect/, {
     networkPolicy: { enabled: false },

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { runProgram } from '../../support/run-program.ts';
 import type { ClusterUnderTest } from './cluster.ts';
@@ -24,4 +25,15 @@ export async function connectionDetails({ namespace, name }: ClusterUnderTest): 
 /** The address of a node, which this machine can reach too. */
 export async function nodeAddress(): Promise<string> {
   return kubectl(['get', 'nodes', '-o', 'jsonpath={.items[0].status.addresses[?(@.type=="InternalIP")].address}']);
+}
+
+/** A CA in PEM, named as in kazoo. It is also valid as the certificate of a client. */
+export function selfSignedAuthority(): { keyfile: string; certfile: string } {
+  const args = 'req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 3650 -subj /CN=shop -keyout -'.split(
+    ' ',
+  );
+  const [keyfile = '', certfile = ''] = execFileSync('openssl', args, { encoding: 'utf8', stdio: 'pipe' }).split(
+    /(?=-----BEGIN)/,
+  );
+  return { keyfile, certfile };
 }

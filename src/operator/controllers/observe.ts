@@ -31,6 +31,7 @@ import {
 } from '../resources/names.ts';
 import { superUser, type SuperUser } from '../resources/operator-secret.ts';
 import { ownServiceAccount } from '../resources/service-account.ts';
+import { multiClusterServices } from '../resources/services.ts';
 import { hasAssignedIds } from './assigned-ids.ts';
 import type { MemberReader } from './member-reader.ts';
 import { observeClientSecrets } from './observe-client-secrets.ts';
@@ -38,6 +39,7 @@ import { observeRestore } from './observe-restore.ts';
 import type { OperatorKey } from './operator-key.ts';
 import { adminTls, observeCertificates } from './observe-tls.ts';
 import { podCreationErrors } from './pod-creation-errors.ts';
+import { probeForeignVoters } from './probe-foreign-voters.ts';
 import { withCurrentLimits } from './quota-limits.ts';
 import { observeUnusableClaims } from './volume-affinity.ts';
 
@@ -104,6 +106,7 @@ export async function observe(
       : undefined,
     claims,
     foreignClaims,
+    unreadyForeignVoters: await probeForeignVoters(cluster),
     clientSecrets: await observeClientSecrets(cluster, client),
     ...members,
     ...(await observeUnusableClaims(claims, pods, sources)),
@@ -190,7 +193,9 @@ function namesOfCachedKinds(cluster: CoordinationCluster): (readonly [CachedKind
     ({ role, index, podName }) => index < wanted[role] || status?.members?.some(({ name }) => name === podName),
   );
   return [
-    ...externalServices(cluster, slots).map(({ metadata }) => ['Service', metadata.name] as const),
+    ...[...externalServices(cluster, slots), ...multiClusterServices(cluster, slots)].map(
+      ({ metadata }) => ['Service', metadata.name] as const,
+    ),
     ...(spec.networkPolicy.enabled ? [['NetworkPolicy', networkPolicyName(cluster)] as const] : []),
     ['ConfigMap', clientServiceName(cluster)],
     ['Service', peerServiceName(cluster)],

@@ -117,6 +117,8 @@ export interface Observed {
   readonly restoreCheck?:
     | { readonly jobs: readonly Job[]; readonly pods: readonly Pod[]; readonly creationError?: string | undefined }
     | undefined;
+  /** The ids of voters in other clusters that failed a readiness probe. */
+  readonly unreadyForeignVoters?: ReadonlySet<number> | undefined;
   /** Whether the Secrets of `spec.clientAuthentication` exist and have what they are named for. */
   readonly clientSecrets?: { readonly hasUsers: boolean; readonly hasCa: boolean } | undefined;
   readonly pods: readonly Pod[];

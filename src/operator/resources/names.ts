@@ -195,6 +195,7 @@ export function allMemberSlots(cluster: CoordinationCluster): MemberSlot[] {
 }
 
 function memberSlot(cluster: CoordinationCluster, role: MemberRole, index: number): MemberSlot {
+  const { multiCluster } = cluster.spec;
   const ordinal = firstOrdinal(cluster, role) + index;
   const podName = `${statefulSetName(cluster, role)}-${ordinal}`;
   return {
@@ -204,15 +205,15 @@ function memberSlot(cluster: CoordinationCluster, role: MemberRole, index: numbe
     podName,
     claimName: `${DATA_CLAIM}-${podName}`,
     serverId: ordinal + 1,
-    host: memberAddress(cluster, podName),
+    host: multiCluster === undefined ? memberAddress(cluster, podName) : `${podName}.${multiCluster.domain}`,
     advertisedClientPort: portOfAllClients(cluster),
   };
 }
 
 /** Not with TLS: older versions of Curator turn the hosts into IP addresses, which the certificate does not name. */
-function portOfAllClients({ spec: { listeners } }: CoordinationCluster): number | undefined {
+function portOfAllClients({ spec: { listeners, multiCluster } }: CoordinationCluster): number | undefined {
   const [only] = listeners;
-  const isInternal = only?.type === 'ClusterIP' && only.advertisedHost === undefined;
+  const isInternal = multiCluster === undefined && only?.type === 'ClusterIP' && only.advertisedHost === undefined;
   return listeners.length === 1 && isInternal && only.tls === 'Disabled' ? only.port : undefined;
 }
 

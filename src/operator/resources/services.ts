@@ -57,6 +57,19 @@ export function clientService(cluster: CoordinationCluster, selectByTraffic: boo
   };
 }
 
+/** The Services through which other clusters reach these members. Like {@link peerService}, they include members that are not ready. */
+export function multiClusterServices(cluster: CoordinationCluster, slots: readonly MemberSlot[]): Service[] {
+  const options = cluster.spec.multiCluster?.service;
+  if (options === undefined) return [];
+  const ports = (['quorum', 'election', 'admin'] as const).map((name) => ({
+    name,
+    port: PORTS[name],
+    targetPort: name,
+  }));
+  const spec = { type: options.type, publishNotReadyAddresses: true, selector: {}, ports };
+  return slots.map((slot) => exposedService(cluster, slot.podName, options, slot, spec));
+}
+
 /** A listener as a port of a Service. */
 export function listenerPort(listener: Listener): Service['spec']['ports'][number] {
   return { name: listener.name, port: listener.port, targetPort: containerPortName(listener) };

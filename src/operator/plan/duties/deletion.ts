@@ -9,6 +9,7 @@ import { isTerminating, listNames } from '../shared/objects.ts';
 import { isOrphaned, isOwnedBy, isVolumeOf } from '../shared/ownership.ts';
 import { podNames } from '../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { leaveEnsemble } from './foreign-servers.ts';
 import { deleteVolume } from './retired-claims.ts';
 
 /**
@@ -30,6 +31,9 @@ export function planDeletion(state: ClusterState): DutyResult {
       'without the operator. Delete them by hand when they are no longer needed';
     return releaseResource(finalizers, { type: 'Normal', reason: 'MembersOrphaned', message });
   }
+
+  const leaving = leaveEnsemble(state);
+  if (leaving !== undefined) return leaving;
 
   const namesInUse = foreignNames(state);
   const isInUse = ({ metadata }: KubeObject): boolean => namesInUse.has(metadata.name);

@@ -45,6 +45,21 @@ describe('a cluster that joins a running ensemble', () => {
     assert.deepEqual([cluster.status.phase, cluster.voters, cluster.outdated], ['Ready', [1, ...IDS], []]);
   });
 
+  test('leaves the ensemble before it is deleted', () => {
+    const cluster = joinedCluster();
+    cluster.delete();
+    cluster.run(10);
+    assert.deepEqual([cluster.isGone, cluster.voters], [true, IDS]);
+  });
+
+  test('under a foreign leader, restarts no member while a foreign voter fails its probe', () => {
+    const cluster = joinedCluster();
+    cluster.overrideObserved((observed) => ({ ...observed, unreadyForeignVoters: new Set([33]) }));
+    cluster.edit({ image: 'zabkeeper:next' });
+    cluster.run(10);
+    assert.deepEqual([cluster.condition('Ready').reason, cluster.restarted], ['ForeignVotersAbsent', []]);
+  });
+
   test('reports an absent foreign voter, and takes no member out of service meanwhile', () => {
     const cluster = joinedCluster();
     cluster.tick();

@@ -1,6 +1,11 @@
+import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { listForeign } from '../state/foreign-servers.ts';
+import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { reconfigure } from './reconfiguration.ts';
+
+/** How long a deletion waits for the chance to remove its members from the configuration, in milliseconds. */
+const LEAVE_TIMEOUT_MS = 120_000;
 
 /** Reports voters of other clusters that do not serve. Only their own operator or administrator can bring them back. */
 export function checkForeignServers({ absentForeignVoters, isHibernated }: ClusterState): DutyResult {
@@ -9,4 +14,27 @@ export function checkForeignServers({ absentForeignVoters, isHibernated }: Clust
     `Voters outside this cluster do not serve: ${listForeign(absentForeignVoters)}. Check their cluster and the network to it. Updates ` +
     'and scaling wait until they are back';
   return { report: { reason: 'ForeignVotersAbsent', message } };
+}
+
+/**
+ * Removes the members of a deleted cluster from an ensemble that continues elsewhere: absent voters could cost it the quorum. Undefined
+ * when the deletion may go on.
+ */
+export function leaveEnsemble(state: ClusterState): DutyResult | undefined {
+  const { cluster, members, membership, leader, absentForeignVoters, now } = state;
+  const isOverdue = elapsedMs(cluster.metadata.deletionTimestamp ?? now, now) > LEAVE_TIMEOUT_MS;
+  if (foreignVoters(membership).length === 0 || isOverdue || !members.some(({ hasLivePod }) => hasLivePod))
+    return undefined;
+  // Absent members first, the leader last.
+  const [next] = members
+    .filter(({ isListed }) => isListed)
+    .toSorted((a, b) => Number(a.isInSync) - Number(b.isInSync) || Number(a === leader) - Number(b === leader));
+  if (next === undefined) return undefined;
+  const message = `Removing ${next.slot.podName} from the ensemble, which continues in other clusters`;
+  const announce = { type: 'Normal', reason: 'MemberLeaving', message } as const;
+  const isSafe = membership.isCurrent && absentForeignVoters.length === 0;
+  return {
+    report: { reason: 'Deleting', message },
+    steps: isSafe ? reconfigure(state, { leaving: next.slot.serverId, announce }) : [],
+  };
 }

@@ -56,7 +56,11 @@ export function dataLoss(member: Member, { claimsOnLostNodes, foreignClaims }: O
   return member.diagnosis?.problem === 'DataCorrupt' && !isRunning ? explainBriefly(member.diagnosis) : undefined;
 }
 
-function rebuild(member: Member, loss: string, { members, membership, observed, now }: ClusterState): DutyResult {
+function rebuild(
+  member: Member,
+  loss: string,
+  { members, membership, observed, now, servingForeignVoters }: ClusterState,
+): DutyResult {
   const { podName, claimName, role } = member.slot;
   if (!membership.isCurrent) {
     const [why, remedy] =
@@ -67,7 +71,7 @@ function rebuild(member: Member, loss: string, { members, membership, observed, 
   }
   const others = members.filter((other) => other !== member && other.isVoter);
   const absent = others.filter(({ isInSync }) => !isInSync);
-  const isEnough = others.length - absent.length >= majorityOf(membership.voters.length);
+  const isEnough = others.length - absent.length + servingForeignVoters >= majorityOf(membership.voters.length);
   const awaited = isEnough ? absent.filter((other) => !isAbsentForLong(other, now)) : absent;
   if (awaited.length > 0) {
     const message = `${podName} will be rebuilt from the others (${loss}). Waiting for ${listAbsent(awaited)}`;

@@ -66,7 +66,10 @@ function remedy(affected: readonly Member[], { membership }: ClusterState): stri
 }
 
 /** Whether a quorum without these members has everything that was ever acknowledged. */
-function isDataElsewhere({ members, membership }: ClusterState, without: readonly Member[]): boolean {
+function isDataElsewhere(
+  { members, membership, servingForeignVoters }: ClusterState,
+  without: readonly Member[],
+): boolean {
   const others = members.filter((one) => one.isVoter && one.isInSync && !without.includes(one));
-  return membership.isCurrent && others.length >= majorityOf(membership.voters.length);
+  return membership.isCurrent && others.length + servingForeignVoters >= majorityOf(membership.voters.length);
 }

@@ -34,6 +34,8 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...entries('annotations', 'spec.serviceAccount.annotations', spec.serviceAccount?.annotations),
     ...extensionReferences(spec),
     ...listenerReferences(spec),
+    ...credential('secrets', 'spec.multiCluster.sessionSecret', spec.multiCluster?.sessionSecret.name),
+    ...serviceReferences('spec.multiCluster.service', spec.multiCluster?.service ?? {}),
   ];
 }
 

@@ -1,6 +1,6 @@
 import type { CoordinationCluster, ForeignServer, MembershipStatus } from '../../../api/coordination-cluster.ts';
 import { allMemberSlots } from '../../resources/names.ts';
-import type { MemberReport } from '../model.ts';
+import type { MemberReport, Observed } from '../model.ts';
 
 // A foreign server is in the configuration of the ensemble, but is no member of this CoordinationCluster: it runs in another Kubernetes
 // cluster, or belongs to an ensemble that this one has joined. It counts for the quorum, and scaling never adds or removes it.
@@ -24,8 +24,15 @@ export function foreignVoters({ foreignServers = [] }: MembershipStatus): Foreig
 }
 
 /** The foreign voters that are known not to serve. @param leader Its report, if it is a member of this cluster. */
-export function absentForeignVoters(membership: MembershipStatus, leader: MemberReport | undefined): ForeignServer[] {
-  return foreignVoters(membership).filter(({ id }) => leader?.learners?.some((one) => one.id === id) === false);
+export function absentForeignVoters(
+  membership: MembershipStatus,
+  leader: MemberReport | undefined,
+  { unreadyForeignVoters }: Observed,
+): ForeignServer[] {
+  const following = leader?.learners?.map(({ id }) => id);
+  return foreignVoters(membership).filter(({ id }) =>
+    following === undefined ? unreadyForeignVoters?.has(id) : !following.includes(id),
+  );
 }
 
 /** The host name or IP address of a foreign server. */

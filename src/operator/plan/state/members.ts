@@ -130,10 +130,12 @@ export function deriveMembers(ensemble: Ensemble, latch: BootstrapLatch | undefi
     .map((candidate) => relatedTo(candidate, membership, leading));
   const leaderId = leading?.report && leaderOf(leading.report);
   const leader = members.find(({ slot }) => slot.serverId === leaderId);
-  const absent = absentForeignVoters(membership, leader?.report);
+  const absent = absentForeignVoters(membership, leader?.report, observed);
   const servingForeignVoters = leaderId === undefined ? 0 : foreignVoters(membership).length - absent.length;
   const servingVoters = members.filter(({ isVoter, isServing }) => isVoter && isServing).length + servingForeignVoters;
-  const hasQuorum = servingVoters >= majorityOf(membership.voters.length);
+  // A member serves only under a leader with a quorum, even if the operator cannot reach the foreign voters.
+  const hasQuorum =
+    (leaderId !== undefined && leader === undefined) || servingVoters >= majorityOf(membership.voters.length);
   return {
     members,
     // A leader that has just been removed from the configuration leads until it has transferred its leadership.

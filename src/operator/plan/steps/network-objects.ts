@@ -3,6 +3,7 @@ import { connectionDetails } from '../../resources/listeners/connection-details.
 import { externalServices } from '../../resources/listeners/external-services.ts';
 import { clientServiceName, memberSlots, peerServiceName } from '../../resources/names.ts';
 import { networkPolicy } from '../../resources/network-policy.ts';
+import { multiClusterServices } from '../../resources/services.ts';
 import { caBundle } from '../../resources/tls/secrets.ts';
 import type { Step } from '../model.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
@@ -30,11 +31,12 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
     observed: { existing, tls },
   } = state;
   if (latch?.phase !== 'Completed') return [];
-  const services = externalServices(cluster, memberSlots(cluster, ensemble.sizes));
+  const slots = memberSlots(cluster, ensemble.sizes);
+  const services = externalServices(cluster, slots);
   const needed = new Set([
     peerServiceName(cluster),
     clientServiceName(cluster),
-    ...services.map(({ metadata }) => metadata.name),
+    ...[...services, ...multiClusterServices(cluster, slots)].map(({ metadata }) => metadata.name),
   ]);
   const unused = existing.filter(({ kind, metadata }) => kind === 'Service' && !needed.has(metadata.name));
   // A port that gets TLS or authentication together with its Service is still open on the members that have not restarted.

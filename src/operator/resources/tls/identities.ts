@@ -39,7 +39,8 @@ export function identities(cluster: CoordinationCluster): Identity[] {
       purpose: 'members',
       file: podName,
       commonName: podName,
-      names: [host],
+      // The operator and backup Jobs use the name inside the cluster.
+      names: [...new Set([host, memberAddress(cluster, podName)])],
     })),
     { purpose: 'admin', file: DEFAULT_FILE, commonName: `${name}-admin`, names: [adminName(cluster)] },
     { purpose: 'server', file: SERVER_FILE, commonName: clientServiceName(cluster), names: serverNames(cluster) },

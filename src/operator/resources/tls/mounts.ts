@@ -34,7 +34,7 @@ export function memberTlsKeys({ cluster, tlsMode }: Ensemble): Record<string, st
     'ssl.quorum.keyStore.keyLocation': `${TLS_DIRECTORY}/{hostname}.key`,
     'ssl.quorum.trustStore.type': 'PEM',
     'ssl.quorum.trustStore.location': `${TLS_DIRECTORY}/${CA_FILE}.crt`,
-    'ssl.quorum.joiningHosts': memberAddress(cluster, '*'),
+    'ssl.quorum.joiningHosts': joiningHosts(cluster),
     [tlsMode === 'Required' ? 'admin.forceHttps' : 'admin.portUnification']: true,
     'admin.allowedClientNames': adminName(cluster),
   };
@@ -51,6 +51,12 @@ export function adminTlsMount(cluster: CoordinationCluster): TlsMount & { readon
       `--tls-key=${TLS_DIRECTORY}/${DEFAULT_FILE}.key`,
     ],
   };
+}
+
+function joiningHosts(cluster: CoordinationCluster): string {
+  const { multiCluster } = cluster.spec;
+  if (multiCluster === undefined) return memberAddress(cluster, '*');
+  return [multiCluster.domain, ...multiCluster.peerDomains].map((domain) => `*.${domain}`).join(',');
 }
 
 function mount(secretName: string): TlsMount {
