@@ -309,6 +309,633 @@ spec:
                           message: resources must be amounts such as 500m or 2 for cpu, and 512Mi or 2Gi for memory
                         - rule: self.all(name, !string(self[name]).startsWith('-'))
                           message: "resources must not be negative: remove what is not to be limited or asked for"
+                listeners:
+                  default:
+                    - name: client
+                      port: 2181
+                      tls: Disabled
+                      authentication: []
+                      type: ClusterIP
+                      perMember: false
+                  description: The ports for clients. A change of name, port, tls or authentication restarts the members one at a time.
+                  x-kubernetes-validations:
+                    - rule: size(self) > 0
+                      message: "listeners must not be empty: leave the field out for plaintext on port 2181"
+                    - rule: self.all(a, self.exists_one(b, a.name == b.name))
+                      message: "two listeners have the same name: rename one"
+                    - rule: self.all(a, self.exists_one(b, a.port == b.port))
+                      message: "two listeners have the same port: for TLS and plaintext on one port, use one listener with tls: Optional"
+                  maxItems: 8
+                  type: array
+                  items:
+                    type: object
+                    properties:
+                      name:
+                        type: string
+                        maxLength: 63
+                        description: Names its port in Services, and its keys in the ConfigMap NAME-client.
+                        x-kubernetes-validations:
+                          - rule: size(self) <= 9 && self.matches('^[a-z]([-a-z0-9]*[a-z0-9])?$')
+                            message: "the name of a listener must begin with a letter and have up to 9 lower-case letters, digits and hyphens: it becomes part of the names of Services"
+                          - rule: "!(self in ['operator', 'quorum', 'election', 'admin', 'metrics', 'local'])"
+                            message: "the names operator, quorum, election, admin, metrics, local belong to other ports of the members: choose another one"
+                      port:
+                        type: integer
+                        description: Its port in the pods and Services.
+                        x-kubernetes-validations:
+                          - rule: self >= 1024 && self <= 65535
+                            message: "the port of a listener must be between 1024 and 65535: members do not run as root"
+                          - rule: "!(self in [2180, 2182, 2888, 3888, 8080, 7000])"
+                            message: "the members use the ports 2180, 2182, 2888, 3888, 8080, 7000 themselves: choose another one, such as 2281"
+                      tls:
+                        default: Disabled
+                        description: "Whether clients use TLS. Optional accepts both TLS and plaintext on the port, while clients move over. Default: Disabled."
+                        type: string
+                        enum:
+                          - Disabled
+                          - Optional
+                          - Required
+                      authentication:
+                        default: []
+                        description: "A client must authenticate with one of these schemes. x509: a certificate of clientAuthentication.caSecret. sasl (DIGEST-MD5) and digest: a user of clientAuthentication.usersSecret."
+                        maxItems: 3
+                        type: array
+                        items:
+                          type: string
+                          enum:
+                            - x509
+                            - sasl
+                            - digest
+                      allowFrom:
+                        description: "The only peers that the NetworkPolicy admits to the port. Default: all."
+                        maxItems: 16
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            podSelector:
+                              description: Pods with these labels, in this namespace unless namespaceSelector is set.
+                              type: object
+                              properties:
+                                matchLabels:
+                                  description: Labels that must be present with these values.
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                                  maxProperties: 64
+                                matchExpressions:
+                                  description: Further requirements; all must be met.
+                                  maxItems: 32
+                                  type: array
+                                  items:
+                                    type: object
+                                    properties:
+                                      key:
+                                        type: string
+                                        maxLength: 317
+                                        description: The key of the label.
+                                      operator:
+                                        type: string
+                                        enum:
+                                          - In
+                                          - NotIn
+                                          - Exists
+                                          - DoesNotExist
+                                        description: How the key relates to values.
+                                      values:
+                                        description: The values to compare with; none for Exists and DoesNotExist.
+                                        maxItems: 64
+                                        type: array
+                                        items:
+                                          type: string
+                                          maxLength: 256
+                                    required:
+                                      - key
+                                      - operator
+                            namespaceSelector:
+                              description: Namespaces with these labels; {} selects all.
+                              type: object
+                              properties:
+                                matchLabels:
+                                  description: Labels that must be present with these values.
+                                  type: object
+                                  additionalProperties:
+                                    type: string
+                                    maxLength: 4096
+                                  maxProperties: 64
+                                matchExpressions:
+                                  description: Further requirements; all must be met.
+                                  maxItems: 32
+                                  type: array
+                                  items:
+                                    type: object
+                                    properties:
+                                      key:
+                                        type: string
+                                        maxLength: 317
+                                        description: The key of the label.
+                                      operator:
+                                        type: string
+                                        enum:
+                                          - In
+                                          - NotIn
+                                          - Exists
+                                          - DoesNotExist
+                                        description: How the key relates to values.
+                                      values:
+                                        description: The values to compare with; none for Exists and DoesNotExist.
+                                        maxItems: 64
+                                        type: array
+                                        items:
+                                          type: string
+                                          maxLength: 256
+                                    required:
+                                      - key
+                                      - operator
+                            ipBlock:
+                              description: A range of IP addresses.
+                              type: object
+                              properties:
+                                cidr:
+                                  type: string
+                                  maxLength: 43
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f:]+)/[0-9]{1,3}$')
+                                      message: must be a range of addresses such as 10.0.0.0/8
+                                  description: The range, such as 10.0.0.0/8.
+                                except:
+                                  description: Parts of the range that are not admitted.
+                                  maxItems: 8
+                                  type: array
+                                  items:
+                                    type: string
+                                    maxLength: 43
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f:]+)/[0-9]{1,3}$')
+                                        message: must be a range of addresses such as 10.0.0.0/8
+                              required:
+                                - cidr
+                          x-kubernetes-validations:
+                            - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                              message: a peer must have either ipBlock, or podSelector and namespaceSelector (one or both)
+                      type:
+                        default: ClusterIP
+                        description: "Every listener is a port of the Service NAME-client. NodePort and LoadBalancer add a Service NAME-external-LISTENER. Default: ClusterIP."
+                        type: string
+                        enum:
+                          - ClusterIP
+                          - NodePort
+                          - LoadBalancer
+                      perMember:
+                        default: false
+                        description: "Creates a Service POD-LISTENER for each member instead of NAME-external-LISTENER. Default: false."
+                        type: boolean
+                      advertisedHost:
+                        description: "The host that clients outside connect to, for the certificate and the connect string. With perMember, {pod} is replaced by the name of the pod. Default: the address of the load balancer."
+                        type: string
+                        maxLength: 200
+                        x-kubernetes-validations:
+                          - rule: self.matches('^([a-z0-9]|[{]pod[}])((-*|[.])([a-z0-9]|[{]pod[}]))*$')
+                            message: advertisedHost must be a host name in lower case or an IPv4 address, without a port, such as zk.example.com or {pod}.example.com
+                      advertisedPort:
+                        description: The port that clients outside connect to, if a gateway or proxy changes it.
+                        type: integer
+                        minimum: 1
+                        maximum: 65535
+                      nodePort:
+                        description: "The port on the nodes; with perMember, that of the first member. Default: a free one."
+                        type: integer
+                        minimum: 1
+                        maximum: 65535
+                      annotations:
+                        description: Annotations of its Services. In those of a member, {pod} in a value is replaced by the name of the pod.
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 4096
+                        maxProperties: 64
+                      labels:
+                        description: Additional labels of its Services.
+                        type: object
+                        additionalProperties:
+                          type: string
+                          maxLength: 4096
+                        maxProperties: 64
+                      loadBalancerClass:
+                        description: The implementation of the load balancer. Kubernetes does not allow changing it.
+                        type: string
+                        maxLength: 317
+                      loadBalancerSourceRanges:
+                        description: The only networks that the load balancer admits.
+                        maxItems: 32
+                        type: array
+                        items:
+                          type: string
+                          maxLength: 43
+                          x-kubernetes-validations:
+                            - rule: self.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f:]+)/[0-9]{1,3}$')
+                              message: must be a range of addresses such as 10.0.0.0/8
+                      externalTrafficPolicy:
+                        description: "Local keeps the source addresses, which ipBlock and maxClientCnxns need, but only nodes with a member answer. Default: Local for LoadBalancer, Cluster for NodePort."
+                        type: string
+                        enum:
+                          - Local
+                          - Cluster
+                    required:
+                      - name
+                      - port
+                    x-kubernetes-validations:
+                      - rule: "!('x509' in self.authentication) || self.tls != 'Disabled'"
+                        message: "authentication x509 needs TLS: set tls to Required"
+                      - rule: self.type == 'LoadBalancer' || !has(self.loadBalancerClass) && !has(self.loadBalancerSourceRanges)
+                        message: "loadBalancerClass and loadBalancerSourceRanges need type LoadBalancer: restrict other listeners with allowFrom"
+                      - rule: self.type != 'ClusterIP' || !has(self.nodePort) && !has(self.externalTrafficPolicy)
+                        message: nodePort and externalTrafficPolicy need type NodePort or LoadBalancer
+                      - rule: self.type != 'ClusterIP' || self.perMember || !has(self.annotations) && !has(self.labels)
+                        message: "this listener has no Service of its own: use spec.serviceAnnotations and spec.serviceLabels"
+                      - rule: self.type != 'NodePort' || has(self.advertisedHost)
+                        message: "type NodePort needs advertisedHost: a name or address at which clients reach the nodes"
+                      - rule: self.type != 'LoadBalancer' || self.tls == 'Disabled' || has(self.advertisedHost)
+                        message: "a LoadBalancer with TLS needs advertisedHost: clients compare it with the certificate"
+                      - rule: self.perMember || !has(self.advertisedHost) || !self.advertisedHost.contains('{pod}')
+                        message: "{pod} in advertisedHost needs perMember: true"
+                clientAuthentication:
+                  description: The credentials that listeners accept. Members load changes of these Secrets without a restart.
+                  default: {}
+                  type: object
+                  properties:
+                    usersSecret:
+                      description: A Secret in which each key is a user and its value the password.
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: clientAuthentication.usersSecret.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                          description: The name of the Secret.
+                      required:
+                        - name
+                    caSecret:
+                      description: A Secret whose key ca.crt has the CAs that issue the certificates of clients, in PEM.
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: clientAuthentication.caSecret.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                          description: The name of the Secret.
+                      required:
+                        - name
+                networkPolicy:
+                  default:
+                    enabled: true
+                  description: The NetworkPolicy of the members. It has an effect only if the network plugin of the cluster enforces policies.
+                  type: object
+                  properties:
+                    enabled:
+                      default: true
+                      description: "Whether the operator creates the NetworkPolicy. Default: true."
+                      type: boolean
+                    metrics:
+                      description: "The peers that may read metrics. Default: the namespaces monitoring and openshift-user-workload-monitoring, and pods of any namespace with the label app.kubernetes.io/name=prometheus."
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          podSelector:
+                            description: Pods with these labels, in this namespace unless namespaceSelector is set.
+                            type: object
+                            properties:
+                              matchLabels:
+                                description: Labels that must be present with these values.
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 4096
+                                maxProperties: 64
+                              matchExpressions:
+                                description: Further requirements; all must be met.
+                                maxItems: 32
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 317
+                                      description: The key of the label.
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: How the key relates to values.
+                                    values:
+                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      maxItems: 64
+                                      type: array
+                                      items:
+                                        type: string
+                                        maxLength: 256
+                                  required:
+                                    - key
+                                    - operator
+                          namespaceSelector:
+                            description: Namespaces with these labels; {} selects all.
+                            type: object
+                            properties:
+                              matchLabels:
+                                description: Labels that must be present with these values.
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 4096
+                                maxProperties: 64
+                              matchExpressions:
+                                description: Further requirements; all must be met.
+                                maxItems: 32
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 317
+                                      description: The key of the label.
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: How the key relates to values.
+                                    values:
+                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      maxItems: 64
+                                      type: array
+                                      items:
+                                        type: string
+                                        maxLength: 256
+                                  required:
+                                    - key
+                                    - operator
+                          ipBlock:
+                            description: A range of IP addresses.
+                            type: object
+                            properties:
+                              cidr:
+                                type: string
+                                maxLength: 43
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f:]+)/[0-9]{1,3}$')
+                                    message: must be a range of addresses such as 10.0.0.0/8
+                                description: The range, such as 10.0.0.0/8.
+                              except:
+                                description: Parts of the range that are not admitted.
+                                maxItems: 8
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 43
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f:]+)/[0-9]{1,3}$')
+                                      message: must be a range of addresses such as 10.0.0.0/8
+                            required:
+                              - cidr
+                        x-kubernetes-validations:
+                          - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                            message: a peer must have either ipBlock, or podSelector and namespaceSelector (one or both)
+                    members:
+                      description: "Further peers that may connect to the quorum, election and admin ports: the members and operators of other clusters."
+                      maxItems: 16
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          podSelector:
+                            description: Pods with these labels, in this namespace unless namespaceSelector is set.
+                            type: object
+                            properties:
+                              matchLabels:
+                                description: Labels that must be present with these values.
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 4096
+                                maxProperties: 64
+                              matchExpressions:
+                                description: Further requirements; all must be met.
+                                maxItems: 32
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 317
+                                      description: The key of the label.
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: How the key relates to values.
+                                    values:
+                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      maxItems: 64
+                                      type: array
+                                      items:
+                                        type: string
+                                        maxLength: 256
+                                  required:
+                                    - key
+                                    - operator
+                          namespaceSelector:
+                            description: Namespaces with these labels; {} selects all.
+                            type: object
+                            properties:
+                              matchLabels:
+                                description: Labels that must be present with these values.
+                                type: object
+                                additionalProperties:
+                                  type: string
+                                  maxLength: 4096
+                                maxProperties: 64
+                              matchExpressions:
+                                description: Further requirements; all must be met.
+                                maxItems: 32
+                                type: array
+                                items:
+                                  type: object
+                                  properties:
+                                    key:
+                                      type: string
+                                      maxLength: 317
+                                      description: The key of the label.
+                                    operator:
+                                      type: string
+                                      enum:
+                                        - In
+                                        - NotIn
+                                        - Exists
+                                        - DoesNotExist
+                                      description: How the key relates to values.
+                                    values:
+                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      maxItems: 64
+                                      type: array
+                                      items:
+                                        type: string
+                                        maxLength: 256
+                                  required:
+                                    - key
+                                    - operator
+                          ipBlock:
+                            description: A range of IP addresses.
+                            type: object
+                            properties:
+                              cidr:
+                                type: string
+                                maxLength: 43
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f:]+)/[0-9]{1,3}$')
+                                    message: must be a range of addresses such as 10.0.0.0/8
+                                description: The range, such as 10.0.0.0/8.
+                              except:
+                                description: Parts of the range that are not admitted.
+                                maxItems: 8
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 43
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f:]+)/[0-9]{1,3}$')
+                                      message: must be a range of addresses such as 10.0.0.0/8
+                            required:
+                              - cidr
+                        x-kubernetes-validations:
+                          - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
+                            message: a peer must have either ipBlock, or podSelector and namespaceSelector (one or both)
+                multiCluster:
+                  description: Makes the members one part of an ensemble that spans Kubernetes clusters. The first part forms it; the others set bootstrap.join.
+                  type: object
+                  properties:
+                    domain:
+                      type: string
+                      maxLength: 189
+                      x-kubernetes-validations:
+                        - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                          message: multiCluster.domain must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                      description: The members advertise POD.DOMAIN as their address. It must resolve in all clusters, and cannot be changed.
+                    peerDomains:
+                      maxItems: 8
+                      type: array
+                      items:
+                        type: string
+                        maxLength: 189
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                            message: multiCluster.peerDomains[] must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                      description: The domains of the other clusters. A server with a certificate for a host in one of them may join the ensemble.
+                    sessionSecret:
+                      type: object
+                      properties:
+                        name:
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: multiCluster.sessionSecret.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                          description: The name of the Secret.
+                      required:
+                        - name
+                      description: A Secret whose key sessionSecret has the same 16 or more random characters in all clusters, so that sessions can move between them.
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: "multiCluster.sessionSecret cannot be changed: the passwords of all sessions depend on it"
+                    service:
+                      description: A Service for each member with the name of its pod, and the quorum, election and admin ports. Not needed if pods are reachable across the clusters.
+                      type: object
+                      properties:
+                        annotations:
+                          description: Annotations of its Services. In those of a member, {pod} in a value is replaced by the name of the pod.
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                          maxProperties: 64
+                        labels:
+                          description: Additional labels of its Services.
+                          type: object
+                          additionalProperties:
+                            type: string
+                            maxLength: 4096
+                          maxProperties: 64
+                        loadBalancerClass:
+                          description: The implementation of the load balancer. Kubernetes does not allow changing it.
+                          type: string
+                          maxLength: 317
+                        loadBalancerSourceRanges:
+                          description: The only networks that the load balancer admits.
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 43
+                            x-kubernetes-validations:
+                              - rule: self.matches('^([0-9]{1,3}([.][0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f:]+)/[0-9]{1,3}$')
+                                message: must be a range of addresses such as 10.0.0.0/8
+                        externalTrafficPolicy:
+                          description: "Local keeps the source addresses, which ipBlock and maxClientCnxns need, but only nodes with a member answer. Default: Local for LoadBalancer, Cluster for NodePort."
+                          type: string
+                          enum:
+                            - Local
+                            - Cluster
+                        type:
+                          type: string
+                          enum:
+                            - ClusterIP
+                            - LoadBalancer
+                          description: ClusterIP suits networks that export Services to other clusters.
+                      required:
+                        - type
+                  required:
+                    - domain
+                    - peerDomains
+                    - sessionSecret
+                serviceLabels:
+                  description: Additional labels of every Service. They do not replace the labels of the operator.
+                  type: object
+                  additionalProperties:
+                    type: string
+                    maxLength: 63
+                  maxProperties: 32
+                  x-kubernetes-validations:
+                    - rule: self.all(key, self[key].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
+                      message: "serviceLabels: the value of a label must have only letters, digits, '-', '_' and '.', and begin and end with a letter or digit"
+                    - rule: self.all(key, key.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                      message: "serviceLabels: the key of a label must be a name of 63 characters or fewer, such as team, or example.com/team"
+                serviceAnnotations:
+                  description: Annotations of every Service.
+                  x-kubernetes-validations:
+                    - rule: self.all(key, key.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                      message: "serviceAnnotations: a key must be a name of 63 characters or fewer, such as example.com/team"
+                  type: object
+                  additionalProperties:
+                    type: string
+                    maxLength: 4096
+                  maxProperties: 64
                 config:
                   default: {}
                   description: Additional keys of zoo.cfg, such as snapCount, maxClientCnxns or 4lw.commands.whitelist. A change restarts the members one at a time.
@@ -316,8 +943,8 @@ spec:
                   x-kubernetes-validations:
                     - rule: self.all(key, !(key.startsWith('server.') || key.startsWith('group.') || key.startsWith('weight.')))
                       message: "config must not list members (server.N, group.N, weight.N): the operator writes them from replicas; remove the key"
-                    - rule: "!self.exists(key, key in ['DigestAuthenticationProvider.enabled', 'admin.commandURL', 'admin.enableServer', 'admin.serverAddress', 'admin.serverPort', 'clientPort', 'clientPortAddress', 'dataDir', 'dataLogDir', 'datadir.autocreate', 'db.autocreate', 'dynamicConfigFile', 'electionAlg', 'ensembleAuthName', 'forceSync', 'metricsProvider.className', 'metricsProvider.httpHost', 'metricsProvider.httpPort', 'multiAddress.enabled', 'observerMasterPort', 'peerType', 'quorumListenOnAllIPs', 'reconfigEnabled', 'snapshot.trust.empty', 'standaloneEnabled'])"
-                      message: "config must not set keys that the operator sets itself (DigestAuthenticationProvider.enabled, admin.commandURL, admin.enableServer, admin.serverAddress, admin.serverPort, clientPort, clientPortAddress, dataDir, dataLogDir, datadir.autocreate, db.autocreate, dynamicConfigFile, electionAlg, ensembleAuthName, forceSync, metricsProvider.className, metricsProvider.httpHost, metricsProvider.httpPort, multiAddress.enabled, observerMasterPort, peerType, quorumListenOnAllIPs, reconfigEnabled, snapshot.trust.empty, standaloneEnabled): remove the key"
+                    - rule: "!self.exists(key, key in ['DigestAuthenticationProvider.enabled', 'admin.commandURL', 'admin.enableServer', 'admin.serverAddress', 'admin.serverPort', 'clientPort', 'clientPortAddress', 'clientPortFromServerLine', 'dataDir', 'dataLogDir', 'datadir.autocreate', 'db.autocreate', 'dynamicConfigFile', 'electionAlg', 'ensembleAuthName', 'forceSync', 'metricsProvider.className', 'metricsProvider.httpHost', 'metricsProvider.httpPort', 'multiAddress.enabled', 'observerMasterPort', 'peerType', 'quorumListenOnAllIPs', 'reconfigEnabled', 'snapshot.trust.empty', 'standaloneEnabled'])"
+                      message: "config must not set keys that the operator sets itself (DigestAuthenticationProvider.enabled, admin.commandURL, admin.enableServer, admin.serverAddress, admin.serverPort, clientPort, clientPortAddress, clientPortFromServerLine, dataDir, dataLogDir, datadir.autocreate, db.autocreate, dynamicConfigFile, electionAlg, ensembleAuthName, forceSync, metricsProvider.className, metricsProvider.httpHost, metricsProvider.httpPort, multiAddress.enabled, observerMasterPort, peerType, quorumListenOnAllIPs, reconfigEnabled, snapshot.trust.empty, standaloneEnabled): remove the key"
                     - rule: "!('DigestAuthenticationProvider.superDigest' in self)"
                       message: "config must not set DigestAuthenticationProvider.superDigest: the operator creates the super user; its password is in the Secret NAME-operator"
                     - rule: "!('tickTime' in self)"
@@ -326,7 +953,7 @@ spec:
                       message: "config must not set initLimit: set spec.initLimitTicks instead"
                     - rule: "!('syncLimit' in self)"
                       message: "config must not set syncLimit: set spec.syncLimitTicks instead"
-                    - rule: self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg', 'IPAuthenticationProvider.usexforwardedfor', 'admin.rateLimiterIntervalInMS', 'admin.snapshot.enabled', 'admin.snapshot.intervalInMS', 'audit.enable', 'autopurge.purgeInterval', 'autopurge.snapRetainCount', 'clickHouseKeeperEnabled', 'clientPortListenBacklog', 'cnxTimeout', 'commitLogCount', 'connectionDecreaseRatio', 'connectionDropDecrease', 'connectionDropIncrease', 'connectionFreezeTime', 'connectionMaxTokens', 'connectionTokenFillCount', 'connectionTokenFillTime', 'connection_throttle_global_session_weight', 'connection_throttle_local_session_weight', 'connection_throttle_renew_session_weight', 'connection_throttle_weight_enabled', 'dataMebibytesMax', 'digest.enabled', 'enforceQuota', 'extendedTypesEnabled', 'fsync.warningthresholdms', 'globalOutstandingLimit', 'jute.maxbuffer', 'localSessionsEnabled', 'localSessionsUpgradingEnabled', 'largeRequestMaxBytes', 'largeRequestThreshold', 'maxClientCnxns', 'maxCnxns', 'maxSessionTimeout', 'minSessionTimeout', 'nio.sessionlessCnxnTimeout', 'preAllocSize', 'readonlymode.enabled', 'requestStaleConnectionCheck', 'requestStaleLatencyCheck', 'requestThrottleDropStale', 'requestThrottleLimit', 'requestThrottleStallTime', 'skipACL', 'snapCount', 'snapSizeLimitInKb', 'snapshot.compression.method', 'throttledOpWaitTime', 'watchMebibytesMax', 'znode.container.checkIntervalMs', 'znode.container.maxNeverUsedIntervalMs', 'znode.container.maxPerMinute'] || key in ['DigestAuthenticationProvider.enabled', 'admin.commandURL', 'admin.enableServer', 'admin.serverAddress', 'admin.serverPort', 'clientPort', 'clientPortAddress', 'dataDir', 'dataLogDir', 'datadir.autocreate', 'db.autocreate', 'dynamicConfigFile', 'electionAlg', 'ensembleAuthName', 'forceSync', 'metricsProvider.className', 'metricsProvider.httpHost', 'metricsProvider.httpPort', 'multiAddress.enabled', 'observerMasterPort', 'peerType', 'quorumListenOnAllIPs', 'reconfigEnabled', 'snapshot.trust.empty', 'standaloneEnabled', 'tickTime', 'initLimit', 'syncLimit', 'DigestAuthenticationProvider.superDigest'] || key.startsWith('server.') || key.startsWith('group.') || key.startsWith('weight.'))
+                    - rule: self.all(key, key in ['4lw.commands.whitelist', 'DigestAuthenticationProvider.digestAlg', 'IPAuthenticationProvider.usexforwardedfor', 'admin.rateLimiterIntervalInMS', 'admin.snapshot.enabled', 'admin.snapshot.intervalInMS', 'audit.enable', 'autopurge.purgeInterval', 'autopurge.snapRetainCount', 'clickHouseKeeperEnabled', 'clientPortListenBacklog', 'cnxTimeout', 'commitLogCount', 'connectionDecreaseRatio', 'connectionDropDecrease', 'connectionDropIncrease', 'connectionFreezeTime', 'connectionMaxTokens', 'connectionTokenFillCount', 'connectionTokenFillTime', 'connection_throttle_global_session_weight', 'connection_throttle_local_session_weight', 'connection_throttle_renew_session_weight', 'connection_throttle_weight_enabled', 'dataMebibytesMax', 'digest.enabled', 'enforceQuota', 'extendedTypesEnabled', 'fsync.warningthresholdms', 'globalOutstandingLimit', 'jute.maxbuffer', 'localSessionsEnabled', 'localSessionsUpgradingEnabled', 'largeRequestMaxBytes', 'largeRequestThreshold', 'maxClientCnxns', 'maxCnxns', 'maxSessionTimeout', 'minSessionTimeout', 'nio.sessionlessCnxnTimeout', 'preAllocSize', 'readonlymode.enabled', 'requestStaleConnectionCheck', 'requestStaleLatencyCheck', 'requestThrottleDropStale', 'requestThrottleLimit', 'requestThrottleStallTime', 'skipACL', 'snapCount', 'snapSizeLimitInKb', 'snapshot.compression.method', 'throttledOpWaitTime', 'watchMebibytesMax', 'znode.container.checkIntervalMs', 'znode.container.maxNeverUsedIntervalMs', 'znode.container.maxPerMinute'] || key in ['DigestAuthenticationProvider.enabled', 'admin.commandURL', 'admin.enableServer', 'admin.serverAddress', 'admin.serverPort', 'clientPort', 'clientPortAddress', 'clientPortFromServerLine', 'dataDir', 'dataLogDir', 'datadir.autocreate', 'db.autocreate', 'dynamicConfigFile', 'electionAlg', 'ensembleAuthName', 'forceSync', 'metricsProvider.className', 'metricsProvider.httpHost', 'metricsProvider.httpPort', 'multiAddress.enabled', 'observerMasterPort', 'peerType', 'quorumListenOnAllIPs', 'reconfigEnabled', 'snapshot.trust.empty', 'standaloneEnabled', 'tickTime', 'initLimit', 'syncLimit', 'DigestAuthenticationProvider.superDigest'] || key.startsWith('server.') || key.startsWith('group.') || key.startsWith('weight.'))
                       message: "config accepts only these keys of zoo.cfg: 4lw.commands.whitelist, DigestAuthenticationProvider.digestAlg, IPAuthenticationProvider.usexforwardedfor, admin.rateLimiterIntervalInMS, admin.snapshot.enabled, admin.snapshot.intervalInMS, audit.enable, autopurge.purgeInterval, autopurge.snapRetainCount, clickHouseKeeperEnabled, clientPortListenBacklog, cnxTimeout, commitLogCount, connectionDecreaseRatio, connectionDropDecrease, connectionDropIncrease, connectionFreezeTime, connectionMaxTokens, connectionTokenFillCount, connectionTokenFillTime, connection_throttle_global_session_weight, connection_throttle_local_session_weight, connection_throttle_renew_session_weight, connection_throttle_weight_enabled, dataMebibytesMax, digest.enabled, enforceQuota, extendedTypesEnabled, fsync.warningthresholdms, globalOutstandingLimit, jute.maxbuffer, localSessionsEnabled, localSessionsUpgradingEnabled, largeRequestMaxBytes, largeRequestThreshold, maxClientCnxns, maxCnxns, maxSessionTimeout, minSessionTimeout, nio.sessionlessCnxnTimeout, preAllocSize, readonlymode.enabled, requestStaleConnectionCheck, requestStaleLatencyCheck, requestThrottleDropStale, requestThrottleLimit, requestThrottleStallTime, skipACL, snapCount, snapSizeLimitInKb, snapshot.compression.method, throttledOpWaitTime, watchMebibytesMax, znode.container.checkIntervalMs, znode.container.maxNeverUsedIntervalMs, znode.container.maxPerMinute"
                     - rule: "!('admin.rateLimiterIntervalInMS' in self) || string(self['admin.rateLimiterIntervalInMS']).matches(r'^-?\\d{1,10}$') && [int(string(self['admin.rateLimiterIntervalInMS']))].all(n, n >= 0 && n <= 2147483647)"
                       message: config.admin.rateLimiterIntervalInMS must be a whole number from 0 to 2147483647
@@ -2217,8 +2844,26 @@ spec:
                         - rule: "[has(self.backup), has(self.s3), has(self.volume)].filter(isSet, isSet).size() == 1"
                           message: bootstrap.restore must have exactly one of backup (a CoordinationBackup), s3 (a bucket) and volume (a PersistentVolumeClaim)
                       description: The snapshot that every member restores before it starts. Sessions and ephemeral znodes are left out.
-                  required:
-                    - restore
+                    join:
+                      type: object
+                      properties:
+                        servers:
+                          minItems: 1
+                          maxItems: 16
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 280
+                            x-kubernetes-validations:
+                              - rule: self.matches('^server[.][0-9]{1,3}=[-a-z0-9.]+:[0-9]{1,5}:[0-9]{1,5}$')
+                                message: bootstrap.join.servers must have lines such as server.1=zk-0.east.example.com:2888:3888, without role and client port
+                          description: Its voters, each as server.1=zk-0.east.example.com:2888:3888.
+                      required:
+                        - servers
+                      description: A running ensemble that the members join instead of forming one. serverIdOffset must keep their ids apart from its ids.
+                  x-kubernetes-validations:
+                    - rule: "[has(self.restore), has(self.join)].filter(isSet, isSet).size() == 1"
+                      message: bootstrap must have exactly one of restore (a snapshot) and join (a running ensemble)
                   description: "What a new ensemble begins with. Default: an empty tree. Has no effect once the ensemble is formed."
             status:
               type: object
@@ -2350,7 +2995,8 @@ spec:
                         - Fresh
                         - ExistingVolumes
                         - Restored
-                      description: "What the ensemble began with. Fresh: an empty tree. ExistingVolumes: the volumes of an earlier cluster of this name. Restored: a snapshot."
+                        - Joined
+                      description: "What the ensemble began with. Fresh: an empty tree. ExistingVolumes: the volumes of an earlier cluster of this name. Restored: a snapshot. Joined: a running ensemble."
                     restoreFrom:
                       description: The snapshot that every member began with.
                       type: object
@@ -2502,6 +3148,28 @@ spec:
                       items:
                         type: integer
                       description: Ids of the observers.
+                    foreignServers:
+                      description: Those of the voters and observers that are no members of this resource.
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          id:
+                            type: integer
+                            description: Its server id, N of server.N.
+                          role:
+                            type: string
+                            enum:
+                              - participant
+                              - observer
+                            description: A participant votes.
+                          address:
+                            type: string
+                            description: The value of its server.N line.
+                        required:
+                          - id
+                          - role
+                          - address
                   required:
                     - version
                     - voters
@@ -2626,6 +3294,9 @@ spec:
             - rule: "!has(oldSelf.spec.storage.transactionLog) || has(self.spec.storage.transactionLog)"
               message: "storage.transactionLog cannot be removed: its volumes have the newest writes; restore a backup into a new cluster"
               fieldPath: .spec.storage.transactionLog
+            - rule: "!has(self.spec.bootstrap) || !has(self.spec.bootstrap.join) || self.spec.bootstrap.join.servers.all(line, [int('0' + line.find('[0-9]{1,3}')) - self.spec.serverIdOffset].all(id, id < 1 || id > 25))"
+              message: "the 25 ids after serverIdOffset belong to this cluster, and a server of bootstrap.join has one of them: choose another offset, such as 30 or 60"
+              fieldPath: .spec.serverIdOffset
             - rule: "('minSessionTimeout' in self.spec.config && string(self.spec.config['minSessionTimeout']).matches(r'^-?\\d{1,10}$') ? int(string(self.spec.config['minSessionTimeout'])) : 2 * self.spec.tickTimeMs) <= ('maxSessionTimeout' in self.spec.config && string(self.spec.config['maxSessionTimeout']).matches(r'^-?\\d{1,10}$') ? int(string(self.spec.config['maxSessionTimeout'])) : 20 * self.spec.tickTimeMs)"
               message: config.minSessionTimeout (default 2 * tickTimeMs) must not be above config.maxSessionTimeout (default 20 * tickTimeMs)
               fieldPath: .spec.config
@@ -2635,6 +3306,30 @@ spec:
             - rule: "!has(self.spec.sidecars) || !has(self.spec.initContainers) || self.spec.sidecars.all(a, self.spec.initContainers.all(b, a.name != b.name))"
               message: "a sidecar and an init container must not have the same name: rename one"
               fieldPath: .spec.sidecars
+            - rule: has(self.spec.clientAuthentication.caSecret) || self.spec.listeners.all(one, !('x509' in one.authentication))
+              message: "authentication x509 needs clientAuthentication.caSecret: a Secret with the CA of the clients in ca.crt"
+              fieldPath: .spec.listeners
+            - rule: has(self.spec.clientAuthentication.usersSecret) || self.spec.listeners.all(one, one.authentication.all(scheme, scheme == 'x509'))
+              message: "authentication sasl and digest need clientAuthentication.usersSecret: a Secret with a password for each user"
+              fieldPath: .spec.listeners
+            - rule: self.spec.networkPolicy.enabled || self.spec.listeners.all(one, !has(one.allowFrom))
+              message: "allowFrom has no effect without the NetworkPolicy: remove it, or set networkPolicy.enabled to true"
+              fieldPath: .spec.listeners
+            - rule: has(self.spec.multiCluster) == has(oldSelf.spec.multiCluster) && (!has(self.spec.multiCluster) || self.spec.multiCluster.domain == oldSelf.spec.multiCluster.domain)
+              message: "multiCluster.domain cannot be added, changed or removed: it is part of the addresses of the members; create a new cluster"
+              fieldPath: .spec.multiCluster
+            - rule: "!has(self.spec.multiCluster) || !self.spec.tls.enabled || has(self.spec.tls.issuerRef)"
+              message: "multiCluster needs tls.issuerRef: the members of all clusters must have certificates of the same root CA"
+              fieldPath: .spec.tls
+            - rule: "!has(self.spec.multiCluster) || self.spec.tls.enabled == oldSelf.spec.tls.enabled"
+              message: "tls.enabled cannot be changed with multiCluster: the members would lose contact with those of the other clusters"
+              fieldPath: .spec.tls
+            - rule: "!has(self.spec.multiCluster) || !self.spec.networkPolicy.enabled || has(self.spec.networkPolicy.members)"
+              message: "multiCluster needs networkPolicy.members: list the networks from which the members and operators of the clusters connect"
+              fieldPath: .spec.networkPolicy
+            - rule: has(self.spec.multiCluster) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.join)
+              message: "bootstrap.join needs multiCluster: the addresses and the session secret that the parts of the ensemble share"
+              fieldPath: .spec.bootstrap
             - rule: "!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated"
               message: "hibernated cannot be changed while paused is set: set paused to false first"
               fieldPath: .spec.hibernated

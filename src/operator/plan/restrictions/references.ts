@@ -4,6 +4,7 @@ import type { ExtraVariable } from '../../../api/pod-extensions.ts';
 import type { RestrictedKind } from '../../../api/restrictions.ts';
 import type { ServiceOptions } from '../../../api/services.ts';
 import { serviceAccountName } from '../../resources/service-account.ts';
+import { hostOf, joinedServers } from '../state/foreign-servers.ts';
 
 /** Something outside a resource that its manifest names. */
 export interface Reference {
@@ -34,6 +35,10 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...entries('annotations', 'spec.serviceAccount.annotations', spec.serviceAccount?.annotations),
     ...extensionReferences(spec),
     ...listenerReferences(spec),
+    ...joinedServers(cluster).flatMap((server) => named('endpoints', 'spec.bootstrap.join', hostOf(server))),
+    ...(spec.multiCluster?.peerDomains ?? []).flatMap((domain) =>
+      named('endpoints', 'spec.multiCluster.peerDomains', domain),
+    ),
     ...credential('secrets', 'spec.multiCluster.sessionSecret', spec.multiCluster?.sessionSecret.name),
     ...serviceReferences('spec.multiCluster.service', spec.multiCluster?.service ?? {}),
   ];
@@ -78,8 +83,15 @@ function listenerReferences(spec: CoordinationClusterSpec): Reference[] {
   ];
 }
 
-function serviceReferences(field: string, { annotations, labels }: ServiceOptions): Reference[] {
-  return [...entries('annotations', field, annotations), ...entries('labels', field, labels)];
+function serviceReferences(
+  field: string,
+  { annotations, labels, type }: ServiceOptions & { readonly type?: string },
+): Reference[] {
+  return [
+    ...entries('annotations', field, annotations),
+    ...entries('labels', field, labels),
+    ...named('serviceTypes', field, type === 'ClusterIP' ? undefined : type),
+  ];
 }
 
 function variableReferences(field: string, variables: readonly ExtraVariable[] = []): Reference[] {
