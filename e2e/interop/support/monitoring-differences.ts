@@ -30,7 +30,7 @@ const MISSING_METRICS: Readonly<Record<string, string>> = {
     response_packet_cache_hits response_packet_cache_misses response_packet_get_children_cache_hits
     response_packet_get_children_cache_misses add_dead_watcher_stall_time dead_watchers_queued dead_watchers_cleared
     dead_watchers_cleaner_latency jvm_pause_time_ms`,
-  'TLS is not implemented yet.': `
+  '`zabkeeper_tls_failures_total` counts failures of TLS by reason, and the command `connections` lists plaintext clients.': `
     non_mtls_remote_conn_count non_mtls_local_conn_count outstanding_tls_handshake tls_handshake_exceeded unsuccessful_handshake
     insecure_admin_count`,
   'Only stale requests that are dropped are counted.': 'stale_requests stale_replies',
@@ -88,9 +88,10 @@ export const differences: readonly Difference[] = [
     zabkeeper: /^stmk needs the mask/,
   },
   {
-    reason: 'Apache ZooKeeper lists the connection of the four-letter word itself.',
+    reason: 'Both list the connection of the four-letter word itself, but Apache ZooKeeper at a random position.',
     commands: ['cons'],
     apache: /,sent=<integer>\)$/,
+    zabkeeper: /,sent=<integer>\)$/,
   },
   {
     reason: 'Apache ZooKeeper keeps the groups of sessions that have all been extended.',
@@ -115,7 +116,7 @@ export const differences: readonly Difference[] = [
     apache: /queued_packets: number$/,
   },
   {
-    reason: 'TLS is not implemented yet.',
+    reason: 'The command `connections` lists plaintext clients.',
     commands: ['server_stats', 'stats'],
     apache: /non_mtls(local|remote)_conn_count/,
   },

@@ -90,6 +90,8 @@ export interface ConnectionsView {
   readonly counts: ConnectionCounts;
   /** The connection of a client; undefined if it is closed. */
   get(client: ClientId): ConnectionInfo | undefined;
+  /** The connections that have sent no request yet, or a four-letter word. */
+  sessionless(): readonly ConnectionInfo[];
 }
 
 /** An open client connection. */

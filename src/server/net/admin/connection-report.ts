@@ -45,12 +45,14 @@ const OPERATION_NAMES = new Map<number, string>([
 
 /** The lines of `cons` or, if `isBrief`, of `stat`. */
 export function* connectionLines(view: ServerView, isBrief: boolean): Generator<string> {
-  const describe = (client: ClientInfo, connection: ConnectionInfo): string => {
-    const { address, outstanding, received, sent, sessionId } = client;
+  const lineOf = ({ address, port }: ConnectionInfo, values: string): string =>
+    ` /${address}:${port}[${INTEREST_OPS}](${values})\n`;
+  for (const [client, connection] of openConnections(view)) {
+    const { outstanding, received, sent, sessionId } = client;
     const details = isBrief || sessionId === 0n ? '' : `,${sessionText(client, connection)}`;
-    return ` /${address}:${connection.port}[${INTEREST_OPS}](queued=${outstanding},recved=${received},sent=${sent}${details})\n`;
-  };
-  for (const [client, connection] of openConnections(view)) yield describe(client, connection);
+    yield lineOf(connection, `queued=${outstanding},recved=${received},sent=${sent}${details}`);
+  }
+  for (const connection of view.connections.sessionless()) yield lineOf(connection, 'queued=0,recved=0,sent=0');
   yield '\n';
 }
 

@@ -87,6 +87,10 @@ export class ClientListener implements ConnectionsView {
     return this.#connections.get(client);
   }
 
+  sessionless(): readonly ConnectionInfo[] {
+    return [...this.#sessionless.keys()];
+  }
+
   /** Discards the latencies of each connection (`crst`). */
   resetLatencies(): void {
     for (const connection of this.#connections.values()) connection.latency = new ConnectionLatency();
