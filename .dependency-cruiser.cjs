@@ -62,6 +62,7 @@ const subfolders = {
       status: ['shared', 'state', 'tls', 'duties'],
       steps: ['shared', 'state', 'tls', 'duties'],
       backup: ['shared'],
+      'take-over': ['shared', 'state', 'duties', 'status', 'steps'],
     },
   },
 };

@@ -23,7 +23,14 @@ const decisions = readdirSync(join(DOCS, 'decisions'))
   .toSorted();
 
 export const sidebar: DefaultTheme.Sidebar = [
-  group('Get started', 'guide/quick-start', 'guide/connect', 'guide/client-libraries', 'guide/clickhouse'),
+  group(
+    'Get started',
+    'guide/quick-start',
+    'guide/connect',
+    'guide/client-libraries',
+    'guide/move-in',
+    'guide/clickhouse',
+  ),
   group(
     'Operate',
     'guide/install',

@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { DESTINATIONS, snapshotLocation } from './backup-destination.ts';
 import { exactlyOneOf, rule, validated } from './cel.ts';
 import { objectName } from './common-schemas.ts';
+import { takeOver } from './take-over.ts';
 
 const sha256 = z
   .string()
@@ -66,8 +67,13 @@ export const bootstrap = z
       .describe('The snapshot that every member restores before it starts. Sessions and ephemeral znodes are left out.')
       .optional(),
     join: join.optional(),
+    takeOver: takeOver.optional(),
   })
-  .meta(validated(exactlyOneOf('bootstrap', { restore: 'a snapshot', join: 'a running ensemble' })))
+  .meta(
+    validated(
+      exactlyOneOf('bootstrap', { restore: 'a snapshot', join: 'a running ensemble', takeOver: 'one to replace' }),
+    ),
+  )
   .describe('What a new ensemble begins with. Default: an empty tree. Has no effect once the ensemble is formed.');
 
 /** See {@link restoreSource}. */

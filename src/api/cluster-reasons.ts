@@ -40,6 +40,68 @@ export const CLUSTER_REASONS = {
   Hibernating: waiting('Hibernated', 'spec.hibernated is true, and pods are still terminating.'),
   Hibernated: suspended('Hibernated', 'spec.hibernated is true. No member runs, all volumes are kept.'),
 
+  // Taking over a running ensemble.
+  TakingOver: working(
+    'TakingOver',
+    'The operator carries out spec.bootstrap.takeOver. The message names the current step.',
+  ),
+  OnTrial: suspended(
+    'TakingOver',
+    'zabkeeper serves the data of the source. Set spec.bootstrap.takeOver.goal to Complete or Revert.',
+  ),
+  TakeOverReverted: suspended(
+    'TakingOver',
+    'The source runs as before the take-over. Delete the cluster, or set another goal.',
+  ),
+  Attached: suspended(
+    'Attached',
+    'The members observe another ensemble, which does not list them. The condition Ready is True with this reason.',
+  ),
+  ConsentMissing: blocked(
+    'Blocked',
+    'The StatefulSet or Secret of a take-over needs the annotation zabkeeper.dev/take-over-by with the name of the cluster.',
+  ),
+  CredentialsRejected: blocked(
+    'Blocked',
+    'A server of the source does not let the user of credentialsSecret reconfigure. Correct the Secret, or add the lines of the message to its zoo.cfg.',
+  ),
+  ManifestUnlikeSource: blocked(
+    'Blocked',
+    'The manifest lacks settings that the source has. Nothing was changed. Set the fields that the message names.',
+  ),
+  SourceUnsupported: blocked(
+    'Blocked',
+    'The source has a version, feature or layout that cannot be taken over. Nothing was changed. The message says what to change.',
+  ),
+  SourceInconsistent: blocked(
+    'Blocked',
+    'The servers do not form one ensemble, or no longer the one that the take-over began with. Correct the list of servers, or revert.',
+  ),
+  SourceClaimed: blocked(
+    'Blocked',
+    'Another take-over of the same source is in progress. Complete or revert one of them.',
+  ),
+  SourceRecreated: blocked(
+    'Blocked',
+    'Helm, an operator or a GitOps tool has written the StatefulSet of the source during the take-over. Suspend it, then delete the StatefulSet with --cascade=orphan.',
+  ),
+  SourceUnavailable: blocked(
+    'TakingOver',
+    'A server does not serve. The take-over changes nothing until it does, and then continues by itself.',
+  ),
+  SourceNeedsConfiguration: blocked(
+    'TakingOver',
+    'The source does not allow reconfiguration. Add the lines of the message to zoo.cfg of the server that it names, and restart that server.',
+  ),
+  TakeOverStalled: blocked(
+    'Blocked',
+    'A pod cannot start, or the saved manifest is missing. The other servers keep serving. Correct the cause, or set goal to Revert.',
+  ),
+  OldServersRunning: blocked(
+    'TakingOver',
+    'The old servers have left the ensemble. Move their clients and stop them; then the members switch to TLS.',
+  ),
+
   // The manifest cannot be carried out.
   NotAllowed: blocked(
     'Blocked',

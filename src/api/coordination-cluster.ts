@@ -12,6 +12,7 @@ import { podAnnotations, podLabels, podResources } from './pods.ts';
 import { scheduling } from './scheduling.ts';
 import { tlsSpec, tlsStatus } from './tls.ts';
 import { serviceAnnotations, serviceLabels } from './services.ts';
+import { takeOverStatus } from './take-over.ts';
 
 /** How the API server names the kind. */
 export const COORDINATION_CLUSTER = {
@@ -279,9 +280,9 @@ export const bootstrapLatch = z
       ),
     id: z.string().describe('The UID of the resource that this bootstrap belongs to.'),
     origin: z
-      .enum(['Fresh', 'ExistingVolumes', 'Restored', 'Joined'])
+      .enum(['Fresh', 'ExistingVolumes', 'Restored', 'Joined', 'TakenOver'])
       .describe(
-        'What the ensemble began with. Fresh: an empty tree. ExistingVolumes: the volumes of an earlier cluster of this name. Restored: a snapshot. Joined: a running ensemble.',
+        'What the ensemble began with. Fresh: an empty tree. ExistingVolumes: the volumes of an earlier cluster of this name. Restored: a snapshot. Joined, TakenOver: a running ensemble.',
       ),
     restoreFrom: restoreSource.optional().describe('The snapshot that every member began with.'),
     replicas: z.int().describe('How many members formed the ensemble.'),
@@ -302,6 +303,8 @@ export const bootstrapLatch = z
 /** The state of the cluster in one word, as `kubectl get` shows it. */
 export const CLUSTER_PHASES = [
   'Bootstrapping',
+  'TakingOver',
+  'Attached',
   'Ready',
   'Updating',
   'Scaling',
@@ -361,6 +364,9 @@ export const coordinationClusterStatus = z
     bootstrap: bootstrapLatch.optional().describe('How the ensemble was formed.'),
     membership: membershipStatus.optional().describe('The voting configuration, as a leader last reported it.'),
     tls: tlsStatus.optional().describe('TLS between the members, and the certificates in use.'),
+    takeOver: takeOverStatus
+      .optional()
+      .describe('The source of spec.bootstrap.takeOver, and how far the take-over is.'),
     snapshotProblem: z
       .object({
         observedGeneration: z.int().describe('The generation of the manifest that names the snapshot.'),
@@ -408,7 +414,7 @@ const validatedParts = z.object({
 });
 
 /** Fields that cannot be derived again from what is observed. */
-const PERMANENT_FIELDS: ReadonlySet<string> = new Set(['bootstrap', 'membership']);
+const PERMANENT_FIELDS: ReadonlySet<string> = new Set(['bootstrap', 'membership', 'takeOver']);
 
 /**
  * Reads a status that another version of the operator may have written. Fields with unknown values are dropped, since the next reconcile

@@ -25,6 +25,7 @@ import { podExtensionRules } from './pod-extensions.ts';
 import type { ResourceDefinition } from './custom-resource-definition.ts';
 import { LISTENER_RULES } from './listeners.ts';
 import { MULTI_CLUSTER_RULES } from './multi-cluster.ts';
+import { TAKE_OVER_RULES } from './take-over.ts';
 
 /** In CEL: the ensemble has not been formed yet. */
 const NOT_FORMED = "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed'";
@@ -78,6 +79,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
       ...podExtensionRules,
       ...LISTENER_RULES,
       ...MULTI_CLUSTER_RULES,
+      ...TAKE_OVER_RULES,
       rule(
         '!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated',
         'hibernated cannot be changed while paused is set: set paused to false first',

@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { addAccessCommands } from './access-commands.ts';
+import { addAssessCommand } from './assess/assess-command.ts';
 import { addBackupCommands } from './backup-commands.ts';
 import { singleCommandContext } from './command-context.ts';
 import { addCompletionCommand } from './completion-scripts.ts';
@@ -40,6 +41,7 @@ ${EXIT_STATUS}`,
   addZnodeCommands(program, context);
   program.commandsGroup('Members of the ensemble:');
   addEnsembleCommands(program, context);
+  addAssessCommand(program);
   program.commandsGroup('Access:');
   addAccessCommands(program);
   program.commandsGroup('Backups:');

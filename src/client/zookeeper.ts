@@ -63,7 +63,8 @@ export const OPEN_ACL: readonly Acl[] = [{ perms: Perm.all, scheme: 'world', id:
 /** Accepts every version of a znode or of the configuration. */
 const ANY_VERSION = -1;
 
-const CONFIG_PATH = '/zookeeper/config';
+/** The znode with the members of the ensemble. */
+export const CONFIG_PATH = '/zookeeper/config';
 
 /**
  * A client of a ZooKeeper ensemble. It connects in the background and keeps its session when it reconnects to another server.

@@ -140,6 +140,10 @@ export const ERROR_CODES = {
       'The target of a restore is a running server, or a data directory that is not empty. A restore never overwrites data.',
     remedy: 'Stop the server, and restore into an empty data directory.',
   },
+  ZK_TAKE_OVER_BLOCKED: {
+    meaning: '`zabctl assess` found a reason why the ensemble cannot be taken over as it is.',
+    remedy: 'Change what the message names, and run the command again.',
+  },
   ZK_OUTPUT_FAILED: {
     meaning: '`zabctl` could not write its result to stdout. The command itself succeeded.',
     remedy: 'If stdout is a file, free space on its disk. Do not repeat a write before you have checked the znode.',

@@ -10,6 +10,8 @@ import type { ClusterPhase } from '../api/coordination-cluster.ts';
 import { code, codeBlock, page, prose, table, type Blocks } from './markdown.ts';
 
 const PHASES: Readonly<Record<ClusterPhase, string>> = {
+  TakingOver: 'A running ensemble is being taken over. `status.takeOver.stage` says how far that is.',
+  Attached: 'The members only observe another ensemble.',
   Bootstrapping: 'The ensemble is being formed for the first time. Clients are admitted at the end.',
   Ready: 'Every member serves and matches the manifest.',
   Updating: 'Members are restarted one at a time, or volumes are growing. Clients are served.',

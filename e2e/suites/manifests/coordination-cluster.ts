@@ -314,6 +314,32 @@ const CHANGES: InvalidManifests = {
   },
 };
 
+const takingOver = (takeOver: object): object => ({ bootstrap: { takeOver } });
+
+const TAKE_OVER: InvalidManifests = {
+  'a take-over without a source': { spec: takingOver({}), message: /takeOver must have exactly one of statefulSet/ },
+  'a source without a port': {
+    spec: takingOver({ servers: ['zk1'], goal: 'Attach' }),
+    message: /a server must be host:port/,
+  },
+  'a source without credentials': {
+    spec: takingOver({ servers: ['zk1:2181'] }),
+    message: /servers needs credentialsSecret/,
+  },
+  'an attached StatefulSet': {
+    spec: takingOver({ statefulSet: 'zk', goal: 'Attach' }),
+    message: /goal Attach needs servers/,
+  },
+  'the name of its source': {
+    spec: takingOver({ statefulSet: 'invalid' }),
+    message: /needs another name than the StatefulSet/,
+  },
+  'a hibernated take-over': {
+    spec: { ...takingOver({ statefulSet: 'zk' }), hibernated: true },
+    message: /hibernated cannot be set during a take-over/,
+  },
+};
+
 /** Invalid CoordinationClusters. */
 export const COORDINATION_CLUSTER: InvalidManifests = {
   ...SIZE,
@@ -323,4 +349,5 @@ export const COORDINATION_CLUSTER: InvalidManifests = {
   ...CONFIG,
   ...PODS,
   ...CHANGES,
+  ...TAKE_OVER,
 };

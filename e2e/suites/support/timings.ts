@@ -12,6 +12,12 @@ export const TARGETS_MS = {
   'pause of writes: rolling restart': 1_000,
   "pause of writes: the leader's pod is deleted": 1_000,
   "pause of writes: the leader's process is killed": 3_000,
+  'take-over of three Apache servers in place': 180_000,
+  'pause of writes: take-over': 3_000,
+  'way back to Apache ZooKeeper': 180_000,
+  'pause of writes: way back': 3_000,
+  'complete take-over, with new names and TLS': 600_000,
+  'pause of writes: complete take-over': 3_000,
 } as const;
 
 /** A key of {@link TARGETS_MS}. */

@@ -11,10 +11,13 @@ import { splitKey } from '../kube/informer/object-cache.ts';
 import type { WorkResult } from '../kube/queue/workers.ts';
 import type { Observed, Plan, PlanSettings, Reconfiguration } from '../plan/model.ts';
 import { planCluster } from '../plan/plan.ts';
+import { clusterViolation } from '../plan/restrictions/violations.ts';
+import { pendingTakeOver, planTakeOver } from '../plan/take-over/plan-take-over.ts';
 import { canonicalJson } from '../resources/fingerprint.ts';
 import { AppliedObjects } from './applied-objects.ts';
 import { executeSteps, isDestructive } from './execute-steps.ts';
 import { observe, type ObservationSources } from './observe.ts';
+import { observeSource } from './observe-source.ts';
 import { adminTls } from './observe-tls.ts';
 import { parseOrReport } from './parse-resource.ts';
 import { ReconfigAttempts } from './reconfig-attempts.ts';
@@ -81,6 +84,14 @@ export class ClusterController {
   async #plan(cluster: CoordinationCluster): Promise<{ observed: Observed; plan: Plan }> {
     const { settings, events, sources: shared } = this.#options;
     const sources = { ...shared, client: withSecretAccess(shared.client, cluster, events) };
+    const takeOver = pendingTakeOver(cluster);
+    if (takeOver !== undefined) {
+      const observed = await observe(cluster, sources, 'api');
+      // The operator does not connect to endpoints that its restrictions forbid.
+      const allowed = clusterViolation(cluster, [], settings) === undefined ? takeOver : { ...takeOver, servers: [] };
+      const source = await observeSource(cluster, allowed, observed.pods, sources.client);
+      return { observed, plan: planTakeOver(cluster, takeOver, observed, source, settings) };
+    }
     const cached = await observe(cluster, sources, 'cache');
     const plan = planCluster(cluster, cached, settings);
     if (!plan.steps.some((step) => isDestructive(step, cached.existing))) return { observed: cached, plan };
@@ -90,12 +101,12 @@ export class ClusterController {
 
   async #reconfigure(
     cluster: CoordinationCluster,
-    change: Reconfiguration,
+    { user, ...change }: Reconfiguration,
     { superUser, pods, tls }: Observed,
   ): Promise<ReconfigureOutcome> {
     if (superUser === undefined) return { result: 'unknown', why: 'the Secret of the super user does not exist yet' };
     const pod = pods.find(({ metadata }) => metadata.name === change.through.podName);
-    const outcome = await this.#options.reconfigure(change, superUser, pod && adminTls(cluster, tls, pod));
+    const outcome = await this.#options.reconfigure(change, user ?? superUser, pod && adminTls(cluster, tls, pod));
     return this.#reconfigAttempts.recordOutcome(cluster.metadata.uid ?? '', change, outcome);
   }
 

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../api/objects.ts';
 import { CodedError } from '../../common/errors.ts';
 import type { Logger } from '../../common/types.ts';
-import { isNotFound, isPermanent, type ApiError } from '../kube/client/errors.ts';
+import { isConflict, isNotFound, isPermanent, type ApiError } from '../kube/client/errors.ts';
 import type { KubeClient } from '../kube/client/kube-client.ts';
 import type { Pki } from '../pki/pki.ts';
 import type { Observed, PlannedEvent, Reconfiguration, Step, StepFailure } from '../plan/model.ts';
@@ -118,6 +118,12 @@ async function executeStep(
       const { kind, name, uid, resourceVersion } = step;
       logger.info('deleting', { kind, name, namespace, uid });
       const preconditions = { uid, ...(resourceVersion === undefined ? {} : { resourceVersion }) };
+      if (step.successor !== undefined) {
+        await client.create(KINDS[kind], step.successor, { dryRun: 'All' }).catch((error: unknown) => {
+          // The API server finds the name taken only after validation and admission have passed.
+          if (!isConflict(error)) throw error;
+        });
+      }
       await client.delete(
         KINDS[kind],
         namespace,
@@ -125,6 +131,12 @@ async function executeStep(
         preconditions,
         step.keepsDependents === true ? 'Orphan' : 'Background',
       );
+      return undefined;
+    }
+    case 'patchService': {
+      const { name, resourceVersion, spec } = step;
+      logger.info('changing a Service', { name, namespace });
+      await client.mergePatch(KINDS.Service, namespace, name, { metadata: { resourceVersion }, spec });
       return undefined;
     }
     case 'expandClaim': {
@@ -215,6 +227,8 @@ function describe(step: Step): string {
       return `writing Secret ${step.secret.metadata.name}`;
     case 'delete':
       return `deleting ${step.kind} ${step.name}`;
+    case 'patchService':
+      return `the change of Service ${step.name}`;
     case 'expandClaim':
       return `the expansion of volume ${step.name} to ${step.size}`;
     case 'patchMetadata':

@@ -172,6 +172,8 @@ export type Step =
       readonly resourceVersion?: string | undefined;
       /** As `kubectl delete --cascade=orphan`. */
       readonly keepsDependents?: boolean;
+      /** The object that a later step creates in its place. Nothing is deleted if it would be rejected. */
+      readonly successor?: KubeObject;
       /** Recorded before the deletion: a crash in between repeats the Event, which Kubernetes merges; otherwise it could be lost. */
       readonly announce?: PlannedEvent;
     }
@@ -195,6 +197,14 @@ export type Step =
     }
   /** Creates keys and certificates, and writes them into the Secret: over its resource version, or else as a new object. */
   | { readonly do: 'issueCertificates'; readonly secret: KubeObject; readonly order: CertificateOrder }
+  /** A JSON merge patch of a Service that is not the operator's. */
+  | {
+      readonly do: 'patchService';
+      readonly name: string;
+      readonly resourceVersion: string | undefined;
+      readonly spec: object;
+      readonly announce: PlannedEvent;
+    }
   | Reconfiguration
   | {
       readonly do: 'setFinalizers';
@@ -212,6 +222,8 @@ export interface Reconfiguration {
   readonly joining?: string;
   /** The id of the member that leaves. */
   readonly leaving?: number;
+  /** Default: the super user of the cluster. */
+  readonly user?: SuperUser;
   /** The reconfiguration fails unless this is the current version of the configuration. */
   readonly version: string;
   /** Recorded before. */

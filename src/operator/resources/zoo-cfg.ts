@@ -4,6 +4,7 @@ import { listenerKeys } from './listeners/member-ports.ts';
 import { memberSlots, PORTS, serverLine } from './names.ts';
 import { SESSION_SECRET_FILE } from './operator-secret.ts';
 import { memberTlsKeys } from './tls/mounts.ts';
+import { takeOverKeys, takeOverServers } from './take-over/member-config.ts';
 
 /** Mount path of the volume with the transaction log and the snapshots. */
 export const DATA_DIRECTORY = '/data';
@@ -31,7 +32,7 @@ const DEFAULTS: Readonly<Record<string, string | number>> = {
 export function zooCfg(ensemble: Ensemble): string {
   const servers = memberSlots(ensemble.cluster, ensemble.sizes).map(serverLine);
   const foreign = (ensemble.foreignServers ?? []).map(({ id, address }) => `server.${id}=${address}`);
-  return [...zooCfgKeys(ensemble), ...servers, ...foreign, ''].join('\n');
+  return [...zooCfgKeys(ensemble), ...(takeOverServers(ensemble.cluster) ?? [...servers, ...foreign]), ''].join('\n');
 }
 
 /**
@@ -62,6 +63,7 @@ export function zooCfgKeys(ensemble: Ensemble): string[] {
     'admin.serverPort': PORTS.admin,
     'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
     'metricsProvider.httpPort': PORTS.metrics,
+    ...takeOverKeys(ensemble.cluster),
   };
   return Object.keys(keys)
     .filter((key) => keys[key] !== undefined)

@@ -2865,9 +2865,54 @@ spec:
                       required:
                         - servers
                       description: A running ensemble that the members join instead of forming one. serverIdOffset must keep their ids apart from its ids.
+                    takeOver:
+                      type: object
+                      properties:
+                        statefulSet:
+                          description: A StatefulSet of this namespace, whose servers are replaced on their own volumes. It must have the annotation zabkeeper.dev/take-over-by with the name of this cluster.
+                          type: string
+                          maxLength: 63
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: bootstrap.takeOver.statefulSet must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                        servers:
+                          description: All servers of an ensemble elsewhere, as host:port. The host is that of the server.N line, the port is the client port.
+                          minItems: 1
+                          maxItems: 32
+                          type: array
+                          items:
+                            type: string
+                            maxLength: 260
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[^[:space:],/]+:[0-9]{1,5}$')
+                                message: a server must be host:port, such as zk1.example.com:2181
+                        credentialsSecret:
+                          description: "With servers: a Secret with the username and password of a user that may reconfigure the ensemble. It must have the annotation zabkeeper.dev/take-over-by with the name of this cluster."
+                          type: string
+                          maxLength: 253
+                          x-kubernetes-validations:
+                            - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                              message: bootstrap.takeOver.credentialsSecret must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                        goal:
+                          default: Trial
+                          description: "How far to go. Trial: zabkeeper serves the data, and everything can be reverted. Complete: the old servers leave, which is final. Revert: restore the source as it was. Attach: only observe an ensemble elsewhere, for backups and metrics. Default: Trial."
+                          type: string
+                          enum:
+                            - Trial
+                            - Complete
+                            - Revert
+                            - Attach
+                      x-kubernetes-validations:
+                        - rule: "[has(self.statefulSet), has(self.servers)].filter(isSet, isSet).size() == 1"
+                          message: bootstrap.takeOver must have exactly one of statefulSet (in this namespace) and servers (an ensemble elsewhere)
+                        - rule: self.goal != 'Attach' || has(self.servers)
+                          message: "goal Attach needs servers: list them instead of statefulSet"
+                        - rule: "!has(self.servers) || has(self.credentialsSecret) || self.goal in ['Attach', 'Revert']"
+                          message: "servers needs credentialsSecret: name a Secret with the username and password for reconfig"
+                      description: A running ensemble of Apache ZooKeeper to take over without downtime.
                   x-kubernetes-validations:
-                    - rule: "[has(self.restore), has(self.join)].filter(isSet, isSet).size() == 1"
-                      message: bootstrap must have exactly one of restore (a snapshot) and join (a running ensemble)
+                    - rule: "[has(self.restore), has(self.join), has(self.takeOver)].filter(isSet, isSet).size() == 1"
+                      message: bootstrap must have exactly one of restore (a snapshot), join (a running ensemble) and takeOver (one to replace)
                   description: "What a new ensemble begins with. Default: an empty tree. Has no effect once the ensemble is formed."
             status:
               type: object
@@ -2880,6 +2925,8 @@ spec:
                   type: string
                   enum:
                     - Bootstrapping
+                    - TakingOver
+                    - Attached
                     - Ready
                     - Updating
                     - Scaling
@@ -3000,7 +3047,8 @@ spec:
                         - ExistingVolumes
                         - Restored
                         - Joined
-                      description: "What the ensemble began with. Fresh: an empty tree. ExistingVolumes: the volumes of an earlier cluster of this name. Restored: a snapshot. Joined: a running ensemble."
+                        - TakenOver
+                      description: "What the ensemble began with. Fresh: an empty tree. ExistingVolumes: the volumes of an earlier cluster of this name. Restored: a snapshot. Joined, TakenOver: a running ensemble."
                     restoreFrom:
                       description: The snapshot that every member began with.
                       type: object
@@ -3223,6 +3271,130 @@ spec:
                           - expiresAt
                   required:
                     - mode
+                takeOver:
+                  description: The source of spec.bootstrap.takeOver, and how far the take-over is.
+                  type: object
+                  properties:
+                    id:
+                      type: string
+                      description: The UID of the resource that this take-over belongs to.
+                    stage:
+                      type: string
+                      enum:
+                        - Replacing
+                        - Joining
+                        - Trial
+                        - Attached
+                        - Reverting
+                        - Reverted
+                        - Moving
+                        - Retiring
+                        - Securing
+                        - Completed
+                      description: "Replacing: the pods of the StatefulSet change to zabkeeper. Joining: the members of this cluster synchronize. Trial, Attached, Reverted: that goal is reached. Reverting: on the way back. Moving: the old servers lose their votes; from here on there is no way back. Retiring: they are stopped. Securing: the members restart with TLS and secret session passwords."
+                    startedAt:
+                      type: string
+                      format: date-time
+                      description: When the source was examined.
+                    zxid:
+                      type: string
+                      description: The last transaction of the source at that time.
+                    reconfigEnabled:
+                      type: boolean
+                      description: The source allowed reconfiguration at that time.
+                    attachOnly:
+                      type: boolean
+                      description: It began with the goal Attach.
+                    replicas:
+                      type: integer
+                      description: How many members of this cluster join. Scaling waits for the end of the take-over.
+                    servers:
+                      maxItems: 32
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          id:
+                            type: integer
+                            description: Its server id.
+                          name:
+                            type: string
+                            description: Its pod, or its client address.
+                          host:
+                            type: string
+                            description: The host of its server.N line.
+                          quorumPort:
+                            type: integer
+                            description: Its quorum port.
+                          electionPort:
+                            type: integer
+                            description: Its election port.
+                          clientPort:
+                            description: The client port of its server.N line.
+                            type: integer
+                          role:
+                            type: string
+                            enum:
+                              - participant
+                              - observer
+                            description: Whether it votes.
+                        required:
+                          - id
+                          - name
+                          - host
+                          - quorumPort
+                          - electionPort
+                          - role
+                      description: The servers of the source.
+                    statefulSet:
+                      description: The detected layout of the StatefulSet.
+                      type: object
+                      properties:
+                        uid:
+                          type: string
+                          description: The UID of the original StatefulSet.
+                        generation:
+                          type: integer
+                          description: Its generation.
+                        manifestSha256:
+                          type: string
+                          description: The checksum of the manifest that is kept for the way back.
+                        container:
+                          type: string
+                          description: The container that runs ZooKeeper.
+                        clientPort:
+                          type: integer
+                          description: Its client port.
+                        dataDir:
+                          type: string
+                          description: Its directory for snapshots.
+                        dataLogDir:
+                          type: string
+                          description: Its directory for the transaction log.
+                        runAsUser:
+                          description: Its user, unless that is root or is set by the image.
+                          type: integer
+                        fsGroup:
+                          description: The group of its volumes.
+                          type: integer
+                      required:
+                        - uid
+                        - generation
+                        - manifestSha256
+                        - container
+                        - clientPort
+                        - dataDir
+                        - dataLogDir
+                  required:
+                    - id
+                    - stage
+                    - startedAt
+                    - zxid
+                    - reconfigEnabled
+                    - attachOnly
+                    - replicas
+                    - servers
+                  x-kubernetes-map-type: atomic
                 snapshotProblem:
                   description: Why the snapshot of spec.bootstrap.restore cannot be restored.
                   type: object
@@ -3334,6 +3506,21 @@ spec:
             - rule: has(self.spec.multiCluster) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.join)
               message: "bootstrap.join needs multiCluster: the addresses and the session secret that the parts of the ensemble share"
               fieldPath: .spec.bootstrap
+            - rule: self.spec.?bootstrap.?takeOver.?statefulSet.orValue('') != self.metadata.name
+              message: "the cluster needs another name than the StatefulSet that it takes over: both exist at the same time"
+              fieldPath: .spec.bootstrap
+            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.spec.?bootstrap.?takeOver.?goal.orValue('') != '' && (!has(oldSelf.spec.bootstrap.takeOver.statefulSet) || has(self.spec.bootstrap.takeOver.statefulSet) && self.spec.bootstrap.takeOver.statefulSet == oldSelf.spec.bootstrap.takeOver.statefulSet) && (!has(oldSelf.spec.bootstrap.takeOver.servers) || has(self.spec.bootstrap.takeOver.servers) && self.spec.bootstrap.takeOver.servers == oldSelf.spec.bootstrap.takeOver.servers) && self.spec.clusterDomain == oldSelf.spec.clusterDomain"
+              message: "the source and clusterDomain cannot be changed during a take-over: set goal to Revert first"
+              fieldPath: .spec.bootstrap
+            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || !(self.status.takeOver.stage in ['Moving', 'Retiring', 'Securing', 'Completed']) || self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Complete'"
+              message: "goal must stay Complete: the old servers are leaving, which cannot be reverted"
+              fieldPath: .spec.bootstrap
+            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Revert' || (self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Attach') == self.status.takeOver.attachOnly"
+              message: "goal cannot be changed to or from Attach: set it to Revert first"
+              fieldPath: .spec.bootstrap
+            - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || !self.spec.hibernated || self.?status.?bootstrap.hasValue()
+              message: "hibernated cannot be set during a take-over: use paused"
+              fieldPath: .spec.hibernated
             - rule: "!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated"
               message: "hibernated cannot be changed while paused is set: set paused to false first"
               fieldPath: .spec.hibernated

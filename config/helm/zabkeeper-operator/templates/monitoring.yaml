@@ -300,7 +300,7 @@ spec:
         - alert: ZabkeeperClusterUnavailable
           expr: |
             max by (namespace, name) (zabkeeper_operator_cluster_condition{type="Available"}) == 0
-            unless max by (namespace, name) (zabkeeper_operator_cluster_phase{phase=~"Bootstrapping|Hibernated|WakingUp|Deleting"}) == 1
+            unless max by (namespace, name) (zabkeeper_operator_cluster_phase{phase=~"Bootstrapping|TakingOver|Hibernated|WakingUp|Deleting"}) == 1
           for: 1m
           labels:
             severity: critical

@@ -249,9 +249,9 @@ export class KubeClient {
   }
 
   /** @throws ApiError 409 if the object exists */
-  async create<T extends KubeObject>(type: ResourceLocation, object: T): Promise<T> {
+  async create<T extends KubeObject>(type: ResourceLocation, object: T, options: { dryRun?: 'All' } = {}): Promise<T> {
     const path = resourcePath(type, object.metadata.namespace);
-    const query = { fieldManager: this.#options.fieldManager };
+    const query = { fieldManager: this.#options.fieldManager, ...options };
     return await this.#write<T>({ method: HttpMethod.POST, path, query, body: object });
   }
 

@@ -18,6 +18,7 @@ import { planRestore } from './restore.ts';
 import { planRollout } from './rollout.ts';
 import { planScaling } from './scaling.ts';
 import { planStorage } from './storage.ts';
+import { secureTakeOver } from './take-over.ts';
 
 /** One row of {@link DUTIES}. */
 export interface DutyEntry {
@@ -58,6 +59,7 @@ export const DUTIES: readonly DutyEntry[] = [
   { run: planRollout, condition: 'Updated', runs: 'members' },
   { run: planScaling, condition: 'AtDesiredScale', runs: 'members' },
   { run: advertiseClientPorts, condition: 'Updated', runs: 'together' },
+  { run: secureTakeOver, runs: 'together' },
   { run: retryPodCreation, runs: 'together' },
   { run: provideLogVolumes, runs: 'together' },
   { run: routeClients, runs: 'together', actsFirst: true },

@@ -41,6 +41,11 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ),
     ...credential('secrets', 'spec.multiCluster.sessionSecret', spec.multiCluster?.sessionSecret.name),
     ...serviceReferences('spec.multiCluster.service', spec.multiCluster?.service ?? {}),
+    // Only the operator reads it.
+    ...named('secrets', 'spec.bootstrap.takeOver', spec.bootstrap?.takeOver?.credentialsSecret),
+    ...(spec.bootstrap?.takeOver?.servers ?? []).flatMap((server) =>
+      named('endpoints', 'spec.bootstrap.takeOver', server),
+    ),
   ];
 }
 

@@ -1,5 +1,6 @@
 import type { StatefulSet } from '../../resources/kubernetes.ts';
 import type { MemberRole } from '../../resources/names.ts';
+import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import type { Observed } from '../model.ts';
 
 /** The StatefulSet that creates the pods of this role, as observed. */
@@ -8,12 +9,12 @@ export function observedSet(observed: Observed, role: MemberRole): StatefulSet |
 }
 
 /** Whether Kubernetes acts on the StatefulSet as it is now, and not on an earlier generation. */
-export function isObservedByKubernetes({ metadata, status }: StatefulSet): boolean {
+export function isObservedByKubernetes({ metadata, status }: StatefulSet | SourceSet): boolean {
   return (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);
 }
 
 /** The names of the pods that the StatefulSet creates. */
-export function podNames({ metadata, spec }: StatefulSet, replicas = spec.replicas): string[] {
+export function podNames({ metadata, spec }: StatefulSet | SourceSet, replicas = spec.replicas): string[] {
   const first = spec.ordinals?.start ?? 0;
   return Array.from({ length: replicas }, (_, index) => `${metadata.name}-${first + index}`);
 }

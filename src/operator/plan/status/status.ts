@@ -8,6 +8,7 @@ import type {
 } from '../../../api/coordination-cluster.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import { selectorString } from '../../resources/names.ts';
+import { nextTakeOver } from '../duties/take-over.ts';
 import { parseQuantity } from '../shared/quantity.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -61,6 +62,7 @@ export function clusterStatus(
     bootstrap: latch ?? state.latch ?? previous?.bootstrap,
     membership: recordedMembership(state, latch),
     tls: tlsStatusOf(state),
+    takeOver: nextTakeOver(state, findings),
     snapshotProblem:
       snapshotProblem === undefined ? undefined : { observedGeneration: generation, detail: snapshotProblem },
     conditions: nextConditions(previous?.conditions ?? [], clusterConditions(state, findings), generation, now),

@@ -32,13 +32,11 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   );
   const sizes = outcomes.findLast(({ result }) => result.sizes !== undefined)?.result.sizes ?? state.currentSizes;
   const ensemble = ensembleOf(state, sizes);
-  const { cluster, observed } = state;
+  const { cluster } = state;
   return [
     ...addFinalizer(cluster),
     ...first.flatMap(stepsOf),
-    ...(observed.superUser === undefined
-      ? [{ do: 'create', kind: 'Secret', object: operatorSecret(cluster, observed.derivedSecrets) } as const]
-      : []),
+    ...createSecret(state),
     ...clusterObjects(state, ensemble),
     ...deleteUnusedConfigMaps(state, ensemble),
     ...others.flatMap(stepsOf),
@@ -47,7 +45,15 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   ];
 }
 
-function addFinalizer({ metadata: { finalizers = [] } }: CoordinationCluster): readonly Step[] {
+/** Creates the Secret of the super user if it is missing. */
+export function createSecret({ cluster, observed }: ClusterState): readonly Step[] {
+  return observed.superUser === undefined
+    ? [{ do: 'create', kind: 'Secret', object: operatorSecret(cluster, observed.derivedSecrets) }]
+    : [];
+}
+
+/** Adds the operator's finalizer if it is missing. */
+export function addFinalizer({ metadata: { finalizers = [] } }: CoordinationCluster): readonly Step[] {
   if (finalizers.includes(CLUSTER_FINALIZER)) return [];
   return [{ do: 'setFinalizers', finalizers: [...finalizers, CLUSTER_FINALIZER] }];
 }

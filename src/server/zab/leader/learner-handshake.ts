@@ -27,8 +27,11 @@ export function readLearnerInfo(
   if (protocolVersion < QUORUM_PROTOCOL_VERSION) {
     throwViolation(`learner ${serverId} uses the protocol of ZooKeeper 3.3 or older; upgrade it`);
   }
-  const { membership, nextMembership } = context;
-  if (configVersion > (nextMembership ?? membership).version) {
+  const { membership, nextMembership, config } = context;
+  // While reconfigEnabled is switched on member by member, a learner may have the initial configuration with the version that an earlier
+  // leader gave it. That is no reconfiguration, and rejecting it could leave a static leader without a quorum.
+  const isOnlyVersioned = config.readMembership === undefined && configVersion === makeZxid(epochOf(configVersion), 0);
+  if (configVersion > (nextMembership ?? membership).version && !isOnlyVersioned) {
     throwViolation(`learner ${serverId} has a newer configuration than this server: ${formatZxid(configVersion)}`);
   }
   const acceptedEpoch = epochOf(zxid);

@@ -1,0 +1,25 @@
+#!/bin/bash
+# Starts Apache ZooKeeper from the variables that Bitnami's chart sets, with the directories of Bitnami's image.
+set -euo pipefail
+data=/bitnami/zookeeper/data
+config=/opt/bitnami/zookeeper/conf/zoo.cfg
+mkdir -p "$data"
+{
+  echo "dataDir=$data"
+  echo "clientPort=$ZOO_PORT_NUMBER"
+  echo "tickTime=$ZOO_TICK_TIME"
+  echo "initLimit=$ZOO_INIT_LIMIT"
+  echo "syncLimit=$ZOO_SYNC_LIMIT"
+  echo "maxClientCnxns=$ZOO_MAX_CLIENT_CNXNS"
+  echo "4lw.commands.whitelist=$ZOO_4LW_COMMANDS_WHITELIST"
+  echo "quorumListenOnAllIPs=true"
+  echo "admin.enableServer=false"
+  for server in $ZOO_SERVERS; do
+    echo "server.${server##*::}=${server%::*};$ZOO_PORT_NUMBER"
+    [[ $server != "$HOSTNAME".* ]] || echo "${server##*::}" >"$data/myid"
+  done
+  # Lets a test edit the configuration of one server, as the administrator of a VM does.
+  [ ! -f /bitnami/zookeeper/extra.cfg ] || cat /bitnami/zookeeper/extra.cfg
+} >"$config"
+exec java -Dlogback.configurationFile=/opt/zookeeper/logback.xml -cp '/opt/zookeeper/lib/*' \
+  org.apache.zookeeper.server.quorum.QuorumPeerMain "$config"

@@ -1,0 +1,73 @@
+"""Runs clients that write until the input ends, and checks them. Usage: sessions_workload.py HOSTS PATH CLIENTS.
+
+Each client counts in an ephemeral znode with conditional writes, so a lost write or a lost session fails its next request. Prints
+`started`, and at the end one line of JSON.
+"""
+import json
+import logging
+import sys
+import threading
+import time
+
+from kazoo.client import KazooClient
+from kazoo.exceptions import ConnectionLoss
+
+PAUSE_S = 0.5
+
+logging.disable(logging.WARNING)
+hosts, path, count = sys.argv[1], sys.argv[2], int(sys.argv[3])
+stop = threading.Event()
+failures = []
+acknowledged = [[] for _ in range(count)]
+
+
+def count_up(client, znode, times):
+    version, is_unknown = 0, False
+    while True:
+        is_last = stop.wait(0 if is_unknown else PAUSE_S)
+        try:
+            if is_unknown:
+                client.sync(znode)
+                data, stat = client.get(znode)
+                assert stat.version in (version, version + 1) and int(data) == stat.version, (version, data, stat)
+                version, is_unknown = stat.version, False
+            version = client.set(znode, b'%d' % (version + 1), version).version
+        except ConnectionLoss:
+            is_unknown = True
+            continue
+        times.append(time.monotonic())
+        if is_last:
+            return
+
+
+def run(client, znode, times):
+    try:
+        count_up(client, znode, times)
+    except Exception as error:
+        failures.append(f'{znode} at {time.strftime("%T")}: {error!r}')
+    client.stop()
+
+
+def longest_pause_ms(times):
+    return round(1000 * max((later - earlier for earlier, later in zip(times, times[1:])), default=0))
+
+
+threads = []
+for number, times in enumerate(acknowledged):
+    client = KazooClient(hosts=hosts, timeout=30, connection_retry={'max_tries': -1, 'delay': 0.1, 'max_delay': 0.3})
+    client.start(timeout=60)
+    znode = client.create(f'{path}/{number}', b'0', ephemeral=True, makepath=True)
+    threads.append(threading.Thread(target=run, args=(client, znode, times)))
+    threads[-1].start()
+print('started', flush=True)
+sys.stdin.read()
+stop.set()
+for thread in threads:
+    thread.join()
+everything = sorted(moment for times in acknowledged for moment in times)
+print(json.dumps({
+    'failures': failures,
+    'writes': len(everything),
+    'pauseMs': longest_pause_ms(everything),
+    'clientPauseMs': max(map(longest_pause_ms, acknowledged)),
+}))

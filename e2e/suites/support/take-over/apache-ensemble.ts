@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { resolve } from 'node:path';
+import { runProgram } from '../../../support/run-program.ts';
+import { apply, kubectl } from '../kubectl.ts';
+
+/** Has Apache ZooKeeper and Kafka. */
+export const APACHE_IMAGE = 'zabkeeper-e2e-apache:dev';
+
+/** The pods of the source. */
+export const SOURCE_PODS = ['zookeeper-0', 'zookeeper-1', 'zookeeper-2'];
+
+/** Not the default, so that the ids do not follow from the names of the pods. */
+const MIN_SERVER_ID = 4;
+
+const labels = {
+  'app.kubernetes.io/name': 'zookeeper',
+  'app.kubernetes.io/instance': 'zookeeper',
+  'app.kubernetes.io/component': 'zookeeper',
+};
+const PORTS = Object.entries({ client: 2181, follower: 2888, election: 3888 });
+
+/** The hosts of the `server.N` lines. */
+export function sourceHosts(namespace: string): string[] {
+  return SOURCE_PODS.map((pod) => `${pod}.zookeeper-headless.${namespace}.svc.cluster.local`);
+}
+
+/** Starts three servers of Apache ZooKeeper with the objects, names, variables, directories and user of Bitnami's chart. */
+export async function installApacheEnsemble(namespace: string): Promise<void> {
+  const program = resolve(import.meta.dirname, '../../../kind/build-apache-image.sh');
+  const { exitCode, output } = await runProgram({ program, args: [], timeoutMs: 900_000 });
+  assert.equal(exitCode, 0, output);
+  const ports = PORTS.map(([name, port]) => ({ name: `tcp-${name}`, port, targetPort: name }));
+  const service = (name: string, spec: object): object => ({
+    apiVersion: 'v1',
+    kind: 'Service',
+    metadata: { name, namespace, labels },
+    spec: { selector: labels, ports, ...spec },
+  });
+  await apply(service('zookeeper', {}));
+  await apply(service('zookeeper-headless', { clusterIP: 'None', publishNotReadyAddresses: true }));
+  await apply(sourceStatefulSet(namespace));
+  await kubectl(['-n', namespace, 'rollout', 'status', 'statefulset/zookeeper'], { timeoutMs: 300_000 });
+}
+
+/** The manifest that the chart applies. */
+export function sourceStatefulSet(namespace: string): object {
+  const variables = {
+    ZOO_DATA_LOG_DIR: '',
+    ZOO_PORT_NUMBER: '2181',
+    ZOO_TICK_TIME: '2000',
+    ZOO_INIT_LIMIT: '10',
+    ZOO_SYNC_LIMIT: '5',
+    ZOO_MAX_CLIENT_CNXNS: '60',
+    ZOO_4LW_COMMANDS_WHITELIST: 'srvr, mntr, ruok',
+    ZOO_ENABLE_AUTH: 'no',
+    ZOO_SERVERS: sourceHosts(namespace)
+      .map((host, index) => `${host}:2888:3888::${MIN_SERVER_ID + index}`)
+      .join(' '),
+  };
+  const container = {
+    name: 'zookeeper',
+    image: APACHE_IMAGE,
+    imagePullPolicy: 'Never',
+    command: ['/opt/zookeeper/start-zookeeper.sh'],
+    env: Object.entries(variables).map(([name, value]) => ({ name, value })),
+    ports: PORTS.map(([name, containerPort]) => ({ name, containerPort })),
+    resources: { requests: { cpu: '100m' } },
+    // Like the chart's `ruok`, it succeeds without a quorum.
+    readinessProbe: { tcpSocket: { port: 'client' }, periodSeconds: 5 },
+    securityContext: {
+      runAsUser: 1001,
+      runAsGroup: 1001,
+      runAsNonRoot: true,
+      allowPrivilegeEscalation: false,
+      capabilities: { drop: ['ALL'] },
+      seccompProfile: { type: 'RuntimeDefault' },
+    },
+    volumeMounts: [
+      { name: 'empty-dir', mountPath: '/opt/bitnami/zookeeper/conf', subPath: 'app-conf-dir' },
+      { name: 'data', mountPath: '/bitnami/zookeeper' },
+    ],
+  };
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'StatefulSet',
+    metadata: { name: 'zookeeper', namespace, labels },
+    spec: {
+      replicas: SOURCE_PODS.length,
+      serviceName: 'zookeeper-headless',
+      podManagementPolicy: 'Parallel',
+      selector: { matchLabels: labels },
+      template: {
+        metadata: { labels },
+        spec: {
+          automountServiceAccountToken: false,
+          securityContext: { fsGroup: 1001 },
+          containers: [container],
+          volumes: [{ name: 'empty-dir', emptyDir: {} }],
+        },
+      },
+      volumeClaimTemplates: [
+        {
+          metadata: { name: 'data' },
+          spec: { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } },
+        },
+      ],
+    },
+  };
+}

@@ -1,0 +1,40 @@
+import assert from 'node:assert/strict';
+import { apply, kubectl } from '../kubectl.ts';
+import { APACHE_IMAGE } from './apache-ensemble.ts';
+
+const JAVA = ['java', '-cp', '/opt/kafka/classes:/opt/kafka/lib/*'];
+
+/** Starts a Kafka broker in ZooKeeper mode. It is never restarted. */
+export async function startKafka(namespace: string, connectString: string): Promise<void> {
+  const overrides = Object.entries({
+    'zookeeper.connect': `${connectString}/kafka`,
+    'zookeeper.connection.timeout.ms': 120_000,
+    'advertised.listeners': 'PLAINTEXT://127.0.0.1:9092',
+    'auto.create.topics.enable': false,
+    'log.cleaner.enable': false,
+  }).flatMap((entry) => ['--override', entry.join('=')]);
+  const container = {
+    name: 'kafka',
+    image: APACHE_IMAGE,
+    imagePullPolicy: 'Never',
+    command: [...JAVA, 'kafka.Kafka', '/dev/null', ...overrides],
+    resources: { requests: { cpu: '100m' } },
+    readinessProbe: { tcpSocket: { port: 9092 } },
+  };
+  const spec = { restartPolicy: 'Never', terminationGracePeriodSeconds: 0, containers: [container] };
+  await apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'kafka', namespace }, spec });
+  await kubectl(['-n', namespace, 'wait', 'pod/kafka', '--for=condition=Ready', '--timeout=240s'], {
+    timeoutMs: 250_000,
+  });
+}
+
+/** Creates a topic, which needs writes and watches in ZooKeeper, and asserts that it works and that the broker has its first session. */
+export async function verifyKafka(namespace: string, topic: string): Promise<void> {
+  const client = ['-n', namespace, 'exec', 'kafka', '--', ...JAVA, '-Dnodes=127.0.0.1:9092', 'TopicClient'];
+  for (const command of ['create', 'write', 'verify'])
+    await kubectl([...client, command, topic, '0', '100'], { timeoutMs: 120_000 });
+  const log = await kubectl(['-n', namespace, 'logs', 'kafka']);
+  const sessions = new Set(log.match(/session id = 0x\w+/g));
+  // The broker creates its chroot in a session of its own.
+  assert.equal(sessions.size, 2, [...sessions].join());
+}

@@ -1,0 +1,48 @@
+import assert from 'node:assert/strict';
+import { randomUUID } from 'node:crypto';
+import type { ClientPod } from '../client-pod.ts';
+import type { ClusterUnderTest } from '../cluster.ts';
+import { kubectl } from '../kubectl.ts';
+
+const CLIENTS = 20;
+
+/** Long enough for all restarts of one goal on a busy machine. */
+export const GOAL_TIMEOUT_MS = 900_000;
+
+/** `syncLimit`: after a longer pause, the servers have waited for a timeout, and not only for an election. */
+const PAUSE_MAX_MS = 10_000;
+
+interface Result {
+  readonly failures: readonly string[];
+  readonly pauseMs: number;
+}
+
+/** Runs an action while 20 clients write, and asserts that they lose no write and no session. */
+export async function underWorkload(
+  client: ClientPod,
+  hosts: string,
+  action: () => Promise<unknown>,
+): Promise<{ durationMs: number; pauseMs: number }> {
+  const script = await client.background('sessions_workload', hosts, `/workload-${randomUUID()}`, String(CLIENTS));
+  await script.waitForLines('all clients write', (lines) => lines.length > 0, 120_000);
+  const startMs = performance.now();
+  try {
+    await action();
+  } finally {
+    await script.finish();
+  }
+  const durationMs = performance.now() - startMs;
+  const summary = script.lines.at(-1) ?? '';
+  process.stdout.write(`${summary}\n`);
+  const { failures, pauseMs } = JSON.parse(summary) as Result;
+  assert.deepEqual(failures, []);
+  assert.ok(pauseMs < PAUSE_MAX_MS, `writes paused for ${pauseMs} ms`);
+  return { durationMs, pauseMs };
+}
+
+/** Changes the goal, and waits until the condition Ready has this reason. */
+export async function reachGoal(cluster: ClusterUnderTest, goal: string, reason: string): Promise<void> {
+  const patch = JSON.stringify({ spec: { bootstrap: { takeOver: { goal } } } });
+  await kubectl(['-n', cluster.namespace, 'patch', 'cc', cluster.name, '--type=merge', '-p', patch]);
+  await cluster.waitForCondition('Ready', { reason }, GOAL_TIMEOUT_MS);
+}

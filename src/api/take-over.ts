@@ -1,0 +1,147 @@
+import { z } from 'zod';
+import { celList, exactlyOneOf, rule, validated, type ValidationRule } from './cel.ts';
+import { objectName, timestamp } from './common-schemas.ts';
+
+const SERVERS_MAX = 32;
+
+/** A running ensemble that a cluster takes over. */
+export const takeOver = z
+  .object({
+    statefulSet: objectName('bootstrap.takeOver.statefulSet', 63)
+      .optional()
+      .describe(
+        'A StatefulSet of this namespace, whose servers are replaced on their own volumes. It must have the annotation zabkeeper.dev/take-over-by with the name of this cluster.',
+      ),
+    servers: z
+      .array(
+        z
+          .string()
+          .max(260)
+          .meta(
+            validated(
+              rule(
+                "self.matches('^[^[:space:],/]+:[0-9]{1,5}$')",
+                'a server must be host:port, such as zk1.example.com:2181',
+              ),
+            ),
+          ),
+      )
+      .min(1)
+      .max(SERVERS_MAX)
+      .optional()
+      .describe(
+        'All servers of an ensemble elsewhere, as host:port. The host is that of the server.N line, the port is the client port.',
+      ),
+    credentialsSecret: objectName('bootstrap.takeOver.credentialsSecret')
+      .optional()
+      .describe(
+        'With servers: a Secret with the username and password of a user that may reconfigure the ensemble. It must have the annotation zabkeeper.dev/take-over-by with the name of this cluster.',
+      ),
+    goal: z
+      .enum(['Trial', 'Complete', 'Revert', 'Attach'])
+      .default('Trial')
+      .describe(
+        'How far to go. Trial: zabkeeper serves the data, and everything can be reverted. Complete: the old servers leave, which is final. Revert: restore the source as it was. Attach: only observe an ensemble elsewhere, for backups and metrics.',
+      ),
+  })
+  .meta(
+    validated(
+      exactlyOneOf('bootstrap.takeOver', { statefulSet: 'in this namespace', servers: 'an ensemble elsewhere' }),
+      rule("self.goal != 'Attach' || has(self.servers)", 'goal Attach needs servers: list them instead of statefulSet'),
+      rule(
+        "!has(self.servers) || has(self.credentialsSecret) || self.goal in ['Attach', 'Revert']",
+        'servers needs credentialsSecret: name a Secret with the username and password for reconfig',
+      ),
+    ),
+  )
+  .describe('A running ensemble of Apache ZooKeeper to take over without downtime.');
+
+/** The stages from which there is no way back. */
+export const FINAL_STAGES = ['Moving', 'Retiring', 'Securing', 'Completed'] as const;
+
+const sourceServer = z.object({
+  id: z.int().describe('Its server id.'),
+  name: z.string().describe('Its pod, or its client address.'),
+  host: z.string().describe('The host of its server.N line.'),
+  quorumPort: z.int().describe('Its quorum port.'),
+  electionPort: z.int().describe('Its election port.'),
+  clientPort: z.int().optional().describe('The client port of its server.N line.'),
+  role: z.enum(['participant', 'observer']).describe('Whether it votes.'),
+});
+
+const sourceLayout = z.object({
+  uid: z.string().describe('The UID of the original StatefulSet.'),
+  generation: z.int().describe('Its generation.'),
+  manifestSha256: z.string().describe('The checksum of the manifest that is kept for the way back.'),
+  container: z.string().describe('The container that runs ZooKeeper.'),
+  clientPort: z.int().describe('Its client port.'),
+  dataDir: z.string().describe('Its directory for snapshots.'),
+  dataLogDir: z.string().describe('Its directory for the transaction log.'),
+  runAsUser: z.int().optional().describe('Its user, unless that is root or is set by the image.'),
+  fsGroup: z.int().optional().describe('The group of its volumes.'),
+});
+
+/** What was found before the first change, and how far the take-over is. */
+export const takeOverStatus = z
+  .object({
+    id: z.string().describe('The UID of the resource that this take-over belongs to.'),
+    stage: z
+      .enum(['Replacing', 'Joining', 'Trial', 'Attached', 'Reverting', 'Reverted', ...FINAL_STAGES])
+      .describe(
+        'Replacing: the pods of the StatefulSet change to zabkeeper. Joining: the members of this cluster synchronize. Trial, Attached, Reverted: that goal is reached. Reverting: on the way back. Moving: the old servers lose their votes; from here on there is no way back. Retiring: they are stopped. Securing: the members restart with TLS and secret session passwords.',
+      ),
+    startedAt: timestamp.describe('When the source was examined.'),
+    zxid: z.string().describe('The last transaction of the source at that time.'),
+    reconfigEnabled: z.boolean().describe('The source allowed reconfiguration at that time.'),
+    attachOnly: z.boolean().describe('It began with the goal Attach.'),
+    replicas: z.int().describe('How many members of this cluster join. Scaling waits for the end of the take-over.'),
+    servers: z.array(sourceServer).max(SERVERS_MAX).describe('The servers of the source.'),
+    statefulSet: sourceLayout.optional().describe('The detected layout of the StatefulSet.'),
+  })
+  .meta({ 'x-kubernetes-map-type': 'atomic' });
+
+const NOT_ACTIVE =
+  "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue()";
+const GOAL = "self.spec.?bootstrap.?takeOver.?goal.orValue('')";
+
+/** Without optional values: the API server cannot estimate the cost of comparing two of them. */
+function unchanged(field: string): string {
+  const path = `spec.bootstrap.takeOver.${field}`;
+  return `(!has(oldSelf.${path}) || has(self.${path}) && self.${path} == oldSelf.${path})`;
+}
+
+/** The rules of a CoordinationCluster that compare `takeOver` with other fields. */
+export const TAKE_OVER_RULES: readonly ValidationRule[] = [
+  rule(
+    "self.spec.?bootstrap.?takeOver.?statefulSet.orValue('') != self.metadata.name",
+    'the cluster needs another name than the StatefulSet that it takes over: both exist at the same time',
+    '.spec.bootstrap',
+  ),
+  rule(
+    `${NOT_ACTIVE} || ${GOAL} != '' && ${unchanged('statefulSet')} && ${unchanged('servers')} && self.spec.clusterDomain == oldSelf.spec.clusterDomain`,
+    'the source and clusterDomain cannot be changed during a take-over: set goal to Revert first',
+    '.spec.bootstrap',
+  ),
+  rule(
+    `${NOT_ACTIVE} || !(self.status.takeOver.stage in ${celList(FINAL_STAGES)}) || ${GOAL} == 'Complete'`,
+    'goal must stay Complete: the old servers are leaving, which cannot be reverted',
+    '.spec.bootstrap',
+  ),
+  rule(
+    `${NOT_ACTIVE} || ${GOAL} == 'Revert' || (${GOAL} == 'Attach') == self.status.takeOver.attachOnly`,
+    'goal cannot be changed to or from Attach: set it to Revert first',
+    '.spec.bootstrap',
+  ),
+  rule(
+    `${GOAL} == '' || !self.spec.hibernated || self.?status.?bootstrap.hasValue()`,
+    'hibernated cannot be set during a take-over: use paused',
+    '.spec.hibernated',
+  ),
+];
+
+/** See {@link takeOver}. */
+export type TakeOver = z.output<typeof takeOver>;
+/** See {@link takeOverStatus}. */
+export type TakeOverStatus = z.output<typeof takeOverStatus>;
+/** Where and how the servers of a StatefulSet keep their data. */
+export type SourceLayout = z.output<typeof sourceLayout>;

@@ -1,0 +1,56 @@
+import type { Command } from 'commander';
+import { parseConnectString } from '../../client/connect-string.ts';
+import { probeServer, sendFourLetterWord } from '../../client/probe.ts';
+import { CodedError } from '../../common/errors.ts';
+import { findSourceProblem } from '../../common/source-ensemble.ts';
+import { explainUnsupportedSettings } from '../../common/source-settings.ts';
+import { openClient } from '../command-context.ts';
+import { readGlobalOptions, type GlobalOptions } from '../global-options.ts';
+import { examples } from '../help.ts';
+import { asLines, print } from '../output.ts';
+import { explainUnsupportedAcls, sampleAcls, type AclSample } from './acl-sample.ts';
+import { describeEnsemble, describeServers, describeTakeOver } from './report.ts';
+
+/** Adds the dry run of a take-over. */
+export function addAssessCommand(program: Command): void {
+  program
+    .command('assess')
+    .summary('check whether an ensemble can be taken over')
+    .description(
+      'Examine a running ensemble of Apache ZooKeeper without changing it: versions, leader, size, clients, obstacles, and the steps of a take-over. The result is more complete if the servers allow the four-letter words conf, cons and mntr.',
+    )
+    .argument('<servers>', 'all servers of the ensemble, as host:port,host:port')
+    .addHelpText('after', examples('zabctl assess zk1:2181,zk2:2181,zk3:2181'))
+    .action((servers: string) => assess(servers, readGlobalOptions(program)));
+}
+
+async function assess(connectString: string, options: GlobalOptions): Promise<void> {
+  const { timeoutMs } = options;
+  const addresses = parseConnectString(connectString).servers.map(({ host, port }) =>
+    host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
+  );
+  const answers = await Promise.all(addresses.map((address) => probeServer(address, { timeoutMs, withDetails: true })));
+  const probes = new Map(addresses.map((address, index) => [address, answers[index]]));
+  await print(asLines(describeServers(probes)));
+  rejectIf(findSourceProblem(probes)?.message);
+
+  const leader = answers.find((probe) => probe?.mode === 'leader') ?? {};
+  const connections = await Promise.all(addresses.map((address) => sendFourLetterWord(address, 'cons', timeoutMs)));
+  const acls = await readAcls({ ...options, server: addresses.join(',') });
+  await print(asLines(describeEnsemble(leader, connections.join(''), acls)));
+  rejectIf(explainUnsupportedSettings(leader.settings ?? {}) ?? explainUnsupportedAcls(acls));
+  await print(asLines(describeTakeOver(leader)));
+}
+
+async function readAcls(options: GlobalOptions): Promise<AclSample> {
+  const { zk } = openClient(options);
+  try {
+    return await sampleAcls(zk);
+  } finally {
+    await zk.close();
+  }
+}
+
+function rejectIf(obstacle: string | undefined): void {
+  if (obstacle !== undefined) throw new CodedError('ZK_TAKE_OVER_BLOCKED', obstacle);
+}

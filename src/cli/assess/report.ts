@@ -1,0 +1,74 @@
+import {
+  DNS_CACHE_MS,
+  freeIdOffset,
+  isDynamic,
+  requiredMebibytes,
+  type ServerProbe,
+} from '../../common/source-ensemble.ts';
+import { settingsToKeep } from '../../common/source-settings.ts';
+import type { AclSample } from './acl-sample.ts';
+
+// For the estimate: starting a pod whose image is on the node, and loading or transferring the tree.
+const START_SECONDS = 15;
+const ZNODES_PER_SECOND = 100_000;
+const BYTES_PER_SECOND = 50e6;
+
+/** Completing starts each member this often: for reconfiguration, under its new name, in three passes to TLS, and for session passwords. */
+const STARTS_TO_COMPLETE = 6;
+
+/** One line for each server. */
+export function describeServers(probes: ReadonlyMap<string, ServerProbe | undefined>): string[] {
+  const lines = [...probes].map(([address, probe]) => {
+    if (probe?.mode === undefined) return `  ${address}  ${probe === undefined ? 'no answer' : 'not serving'}`;
+    const product = probe.isZabkeeper === true ? 'zabkeeper' : `ZooKeeper ${probe.version}`;
+    return `  ${address}  ${probe.mode}, ${product}, connections: ${probe.connections}`;
+  });
+  return ['Servers:', ...lines];
+}
+
+/** Size, clients and features. @param connections The answers to `cons`. */
+export function describeEnsemble(
+  { znodes, dataBytes, settings = {}, configuration }: ServerProbe,
+  connections: string,
+  acls: AclSample,
+): string[] {
+  const hosts = [...connections.matchAll(/^ \/(\S+):\d+\[.*sid=/gm)].map(([, host = '']) => host);
+  const clients = [...Map.groupBy(hosts, (host) => host)].map(([host, { length }]) => `${host} (${length})`);
+  const unknown = (word: string): string => `unknown (add ${word} to 4lw.commands.whitelist)`;
+  const unreadable = acls.unreadable === 0 ? '' : `; ${acls.unreadable} are not readable without --auth`;
+  return [
+    `Znodes: ${znodes}`,
+    `Data: ${dataBytes === undefined ? unknown('mntr') : `${dataBytes} bytes`}`,
+    `Clients: ${connections.includes('queued=') ? clients.join(', ') || 'none' : unknown('cons')}`,
+    `Data directory: ${settings['dataDir'] ?? unknown('conf')}`,
+    `Reconfiguration: ${configuration !== undefined && isDynamic(configuration) ? 'enabled' : 'disabled'}`,
+    `ACL schemes: ${[...acls.schemes.keys()].join(', ')} (in ${acls.znodes} znodes${unreadable})`,
+  ];
+}
+
+/** What will happen, how long it takes, and what the manifest needs. */
+export function describeTakeOver(leader: ServerProbe): string[] {
+  const { znodes = 0, dataBytes = 0, settings = {}, configuration } = leader;
+  const servers = configuration?.servers ?? [];
+  const startSeconds = START_SECONDS + znodes / ZNODES_PER_SECOND + dataBytes / BYTES_PER_SECOND;
+  const duration = (starts: number): string =>
+    `about ${Math.ceil((starts * startSeconds + DNS_CACHE_MS / 1000) / 60)} minutes`;
+  const isReconfigurable = configuration !== undefined && isDynamic(configuration);
+  const config = Object.entries(settingsToKeep(settings)).map(([key, value]) => `    ${key}: "${value}"`);
+  return [
+    '',
+    'No obstacle was found. A take-over has these steps:',
+    `  Trial of a StatefulSet: its ${servers.length} pods restart with zabkeeper, the leader last; ${duration(servers.length)}.`,
+    `  Trial from elsewhere: ${isReconfigurable ? '' : 'you restart each server with two more lines in zoo.cfg, then '}new members join as observers; ${duration(1)}.`,
+    `  Complete: the new members get votes, the old servers leave, TLS is switched on; ${duration(STARTS_TO_COMPLETE * servers.length)}.`,
+    '',
+    `Each member needs ${requiredMebibytes(leader)} MiB of memory or more for this tree. The spec of the CoordinationCluster needs:`,
+    `  serverIdOffset: ${freeIdOffset(servers)}`,
+    ...(settings['tickTime'] === undefined ? [] : [`  tickTimeMs: ${settings['tickTime']}`]),
+    ...(config.length === 0 ? [] : ['  config:', ...config]),
+    '',
+    'The client port does not show the following; check zoo.cfg and the JVM flags.',
+    '  Not supported during a take-over: sslQuorum, quorum.auth.*, SASL, authProvider.*, oraclePath.',
+    '  To repeat in spec.config: jute.maxbuffer, skipACL, extendedTypesEnabled, enforceQuota, localSessionsEnabled.',
+  ];
+}

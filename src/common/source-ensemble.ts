@@ -1,0 +1,174 @@
+// What can be learned about a running ensemble through its client ports, and whether it can be taken over. The operator and
+// `zabctl assess` share it, so that the dry run predicts what the operator decides.
+
+/** The answers of one server. A server without a quorum reports none of the fields. */
+export interface ServerProbe {
+  /** As `3.9.5`, without the build. */
+  readonly version?: string | undefined;
+  readonly isZabkeeper?: boolean | undefined;
+  readonly mode?: 'leader' | 'follower' | 'observer' | 'standalone' | undefined;
+  readonly zxid?: number | undefined;
+  readonly znodes?: number | undefined;
+  readonly connections?: number | undefined;
+  /** Read in a new session after a `sync`. So the server is part of a working quorum, and up to date. */
+  readonly configuration?: SourceConfiguration | undefined;
+  /** Whether it accepts the credentials of the probe for a reconfiguration. */
+  readonly acceptsCredentials?: boolean | undefined;
+  /** The answer to `conf`; empty if the server does not allow that command. */
+  readonly settings?: Readonly<Record<string, string>> | undefined;
+  /** From `mntr`, if the server allows that command. */
+  readonly dataBytes?: number | undefined;
+}
+
+/** A `server.N` line. */
+export interface SourceServer {
+  readonly id: number;
+  readonly host: string;
+  readonly quorumPort: number;
+  readonly electionPort: number;
+  readonly role: 'participant' | 'observer';
+  readonly clientPort?: number | undefined;
+}
+
+/** The content of `/zookeeper/config`. */
+export interface SourceConfiguration {
+  /** In hexadecimal. */
+  readonly version: string;
+  /** In ascending order of id. */
+  readonly servers: readonly SourceServer[];
+  /** Groups, weights, and servers with several addresses. */
+  readonly otherLines: readonly string[];
+}
+
+/** Why an ensemble cannot be taken over as it is. */
+export interface SourceProblem {
+  readonly reason: 'SourceUnavailable' | 'SourceUnsupported' | 'SourceInconsistent' | 'SourceClaimed';
+  readonly message: string;
+}
+
+/** With fewer voters, an ensemble stops while one of them is replaced. */
+export const SOURCE_VOTERS_MIN = 3;
+
+const SERVER_LINE =
+  /^server\.(\d+)=([\w.-]+|\[[\da-fA-F:.]+\]):(\d+):(\d+):(participant|observer)(?:;(?:\S+:)?(\d+))?$/;
+
+/** Parses `/zookeeper/config`, in which every server writes the lines in the same normal form. */
+export function parseSourceConfiguration(text: string): SourceConfiguration {
+  const servers: SourceServer[] = [];
+  const otherLines: string[] = [];
+  for (const line of text.split('\n').filter((each) => each !== '' && !each.startsWith('version='))) {
+    const [, id, host, quorumPort, electionPort, role, clientPort] = SERVER_LINE.exec(line) ?? [];
+    if (host === undefined) {
+      otherLines.push(line);
+      continue;
+    }
+    servers.push({
+      id: Number(id),
+      host,
+      quorumPort: Number(quorumPort),
+      electionPort: Number(electionPort),
+      role: role === 'observer' ? 'observer' : 'participant',
+      ...(clientPort === undefined ? {} : { clientPort: Number(clientPort) }),
+    });
+  }
+  const version = /^version=([\da-f]+)$/m.exec(text)?.[1] ?? '0';
+  return { version, servers: servers.toSorted((a, b) => a.id - b.id), otherLines };
+}
+
+/** The line of a server without its client port, which may differ between the files of a static ensemble. */
+export function peerLine({ id, host, quorumPort, electionPort, role }: SourceServer): string {
+  return `server.${id}=${host}:${quorumPort}:${electionPort}:${role}`;
+}
+
+/** Whether two configurations have the same servers in the same roles. */
+export function hasSameServers(a: SourceConfiguration, b: SourceConfiguration): boolean {
+  return a.servers.map(peerLine).join() === b.servers.map(peerLine).join();
+}
+
+/** Only a leader with `reconfigEnabled=true` gives the configuration a version (ZOOKEEPER-1783). */
+export function isDynamic({ version }: SourceConfiguration): boolean {
+  return version !== '0';
+}
+
+/** The `key=value` lines of a zoo.cfg, or of the answer to `conf`. */
+export function parseSettings(text: string): Record<string, string> {
+  const lines = [...text.matchAll(/^[ \t]*([\w.]+)[ \t]*=(.*)$/gm)];
+  return Object.fromEntries(lines.map(([, key = '', value = '']) => [key, value.trim()]));
+}
+
+/** A value of `spec.serverIdOffset` above all ids of the source: ZooKeeper accepts election connections only from higher ids. */
+export function freeIdOffset(servers: readonly SourceServer[]): number {
+  return Math.ceil(Math.max(1, ...servers.map(({ id }) => id)) / 10) * 10;
+}
+
+const BYTES_PER_ZNODE = 200;
+
+/** A member rejects writes when its data takes a quarter of its memory. This leaves room for twice the present data. */
+const MEMORY_PER_DATA = 8;
+
+/** How much memory a member should have for the tree of this server, in MiB. */
+export function requiredMebibytes({ znodes = 0, dataBytes = 0 }: ServerProbe): number {
+  return Math.ceil(((znodes * BYTES_PER_ZNODE + dataBytes) * MEMORY_PER_DATA) / 2 ** 20);
+}
+
+/** The first reason against a take-over. @param probes All servers of the ensemble by name; undefined for one that did not answer. */
+export function findSourceProblem(probes: ReadonlyMap<string, ServerProbe | undefined>): SourceProblem | undefined {
+  const serving: (ServerProbe & { name: string; configuration: SourceConfiguration })[] = [];
+  for (const [name, probe] of probes) {
+    const problem = probe && unsupportedServer(name, probe);
+    if (problem !== undefined) return problem;
+    if (probe?.configuration === undefined) return { reason: 'SourceUnavailable', message: whyNotServing(name, probe) };
+    serving.push({ ...probe, name, configuration: probe.configuration });
+  }
+  const [first] = serving;
+  if (first === undefined) return { reason: 'SourceUnavailable', message: 'The source has no servers. Start them' };
+  const { servers } = first.configuration;
+  const leaders = serving.filter(({ mode }) => mode === 'leader');
+  const stranger = serving.find((each) => !hasSameServers(each.configuration, first.configuration)) ?? leaders[1];
+  if (stranger !== undefined) {
+    const message = `${first.name} and ${stranger.name} report different servers or leaders. Name the servers of one ensemble only, and give all of them the same server.N lines`;
+    return { reason: 'SourceInconsistent', message };
+  }
+  if (serving.some(({ isZabkeeper }) => isZabkeeper !== first.isZabkeeper)) {
+    const message = 'Some servers run zabkeeper already, so another take-over is in progress. Complete or revert it';
+    return { reason: 'SourceClaimed', message };
+  }
+  if (servers.length !== serving.length) {
+    const message = `The ensemble has ${servers.length} servers (${servers.map(({ host }) => host).join(', ')}), but ${serving.length} are named. Name each of them once. If some belong to another take-over, complete or revert that first`;
+    return { reason: 'SourceInconsistent', message };
+  }
+  if (leaders.length === 0) return { reason: 'SourceUnavailable', message: 'The source is electing a leader' };
+  return undefined;
+}
+
+/** What is wrong with a server whose probe has no configuration, and what to do. */
+export function whyNotServing(name: string, probe: ServerProbe | undefined): string {
+  if (probe === undefined) return `${name} does not answer on its plaintext client port. It must run and be reachable`;
+  return probe.mode === undefined
+    ? `${name} has no leader. It must reach the quorum and election ports of the other servers, also through NetworkPolicies`
+    : `${name} opens no session. It must have a quorum, and accept clients without SASL`;
+}
+
+function unsupportedServer(name: string, { version, mode, configuration }: ServerProbe): SourceProblem | undefined {
+  const unsupported = (why: string): SourceProblem => ({ reason: 'SourceUnsupported', message: `${name} ${why}` });
+  if (version !== undefined && !/^3\.[5-9]\./.test(version)) {
+    return unsupported(`runs ZooKeeper ${version}. Change it to a version from 3.5 to 3.9 first`);
+  }
+  const [otherLine] = configuration?.otherLines ?? [];
+  if (otherLine !== undefined) {
+    return unsupported(`has the line ${otherLine}. Remove groups, weights and multiple addresses first`);
+  }
+  const voters = configuration?.servers.filter(({ role }) => role === 'participant');
+  if (mode === 'standalone' || (voters !== undefined && voters.length < SOURCE_VOTERS_MIN)) {
+    return unsupported(
+      `has fewer than ${SOURCE_VOTERS_MIN} voters. Add servers first, or stop it and restore its snapshot`,
+    );
+  }
+  if (configuration?.servers.some(({ host }) => host === '0.0.0.0') === true) {
+    return unsupported('lists itself as 0.0.0.0. Write its host name there, and set quorumListenOnAllIPs=true');
+  }
+  return undefined;
+}
+
+/** How long a server may resolve the name of a pod to its former address: 30 seconds in CoreDNS, and 30 more in a JVM. */
+export const DNS_CACHE_MS = 60_000;

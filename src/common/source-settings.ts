@@ -1,0 +1,39 @@
+/** Settings that clients depend on, with their defaults in both servers. */
+function clientVisibleDefaults(tickTimeMs: number): Readonly<Record<string, string>> {
+  return {
+    'DigestAuthenticationProvider.digestAlg': 'SHA-1',
+    enforceQuota: 'false',
+    extendedTypesEnabled: 'false',
+    'jute.maxbuffer': '1048575',
+    localSessionsEnabled: 'false',
+    localSessionsUpgradingEnabled: 'false',
+    maxClientCnxns: '60',
+    maxSessionTimeout: String(20 * tickTimeMs),
+    minSessionTimeout: String(2 * tickTimeMs),
+    'readonlymode.enabled': 'false',
+    skipACL: 'no',
+  };
+}
+
+/** The settings of a source that `spec.config` has to repeat, because clients would notice the default. */
+export function settingsToKeep(settings: Readonly<Record<string, string>>): Record<string, string> {
+  const defaults = Object.entries(clientVisibleDefaults(Number(settings['tickTime'] ?? 2000)));
+  return Object.fromEntries(
+    defaults.flatMap(([key, standard]) => {
+      const value = settings[key] ?? standard;
+      return value === standard || value === '-1' ? [] : [[key, value]];
+    }),
+  );
+}
+
+const UNSUPPORTED_KEY =
+  /^(secureClientPort|client\.portUnification|sslQuorum|quorum\.auth\.enableSasl|authProvider\..+|java\.security\.auth\.login\.config|oraclePath|observerMasterPort)$/;
+
+/** Says which features of a source the new members would not offer during a take-over; undefined if there are none. */
+export function explainUnsupportedSettings(settings: Readonly<Record<string, string>>): string | undefined {
+  const keys = Object.entries(settings)
+    .filter(([key, value]) => UNSUPPORTED_KEY.test(key) && !['', '0', '-1', 'false', 'no'].includes(value))
+    .map(([key]) => key);
+  if (keys.length === 0) return undefined;
+  return `The source uses ${keys.join(', ')}, which a take-over does not support. Switch that off until it is complete, or stop the source and restore its snapshot`;
+}

@@ -1,0 +1,172 @@
+import { SERVER_ID_MAX, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { TakeOver, TakeOverStatus } from '../../../api/take-over.ts';
+import {
+  findSourceProblem,
+  freeIdOffset,
+  isDynamic,
+  requiredMebibytes,
+  SOURCE_VOTERS_MIN,
+  type ServerProbe,
+  type SourceServer,
+} from '../../../common/source-ensemble.ts';
+import { explainUnsupportedSettings, settingsToKeep } from '../../../common/source-settings.ts';
+import { formatZxid } from '../../../common/zxid.ts';
+import { revisionOf } from '../../resources/take-over/interim-sets.ts';
+import { saveManifest } from '../../resources/take-over/saved-manifest.ts';
+import { CONSENT_ANNOTATION, type SourcePodSpec } from '../../resources/take-over/source-objects.ts';
+import { isTerminating } from '../shared/objects.ts';
+import { parseQuantity } from '../shared/quantity.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { podNames } from '../state/stateful-sets.ts';
+import { declaredSettings, detectStorage, findServer } from './layout.ts';
+import { hold, proceed, type Action, type Decision, type ObservedSource } from './model.ts';
+
+type Settings = Readonly<Record<string, string>>;
+
+/** Examines the source without changing it. The decision has a record only if the take-over can start. */
+export function assess(own: ClusterState, spec: TakeOver, source: ObservedSource): Decision {
+  const { claims, foreignClaims = [] } = own.observed;
+  const volumes = [...claims.map(({ metadata }) => metadata.name), ...foreignClaims];
+  if (volumes.length > 0) {
+    return hold(
+      'ExistingVolumesUnusable',
+      `The volumes ${volumes.join(', ')} exist already, and may hold the data of another ensemble. To continue with them, remove spec.bootstrap. Otherwise give this cluster another name`,
+    );
+  }
+  return spec.statefulSet === undefined
+    ? assessServers(own, spec, spec.servers ?? [], source, {})
+    : assessStatefulSet(own, spec, source);
+}
+
+function assessStatefulSet(own: ClusterState, spec: TakeOver, source: ObservedSource): Decision {
+  const { set, pods, services, files, probes } = source;
+  const { name } = own.cluster.metadata;
+  const shown = `StatefulSet ${spec.statefulSet}`;
+  if (set === undefined || isTerminating(set)) {
+    return hold('SourceUnavailable', `${shown} does not exist in this namespace. Correct takeOver.statefulSet`);
+  }
+  const consent = set.metadata.annotations?.[CONSENT_ANNOTATION];
+  if ((consent ?? name) !== name || [set, ...pods].some((object) => revisionOf(object) !== undefined)) {
+    return hold(
+      'SourceClaimed',
+      `${shown} belongs to another take-over. Complete or revert that one, and see its annotation ${CONSENT_ANNOTATION}`,
+    );
+  }
+  if (consent === undefined) {
+    return hold(
+      'ConsentMissing',
+      `${shown} does not allow the take-over. Run: kubectl annotate statefulset ${spec.statefulSet} ${CONSENT_ANNOTATION}=${name}`,
+    );
+  }
+  const server = findServer(set.spec.template.spec);
+  if (server === undefined) return hold('SourceUnsupported', `${shown} has no container port named client. Add it`);
+  const { serviceName } = set.spec;
+  if (services.find(({ metadata }) => metadata.name === serviceName)?.spec.publishNotReadyAddresses !== true) {
+    return hold(
+      'SourceUnsupported',
+      `A new pod needs its DNS name before it is ready. Run: kubectl patch service ${serviceName} -p '{"spec":{"publishNotReadyAddresses":true}}'`,
+    );
+  }
+  const { container, clientPort } = server;
+  const declared = declaredSettings(container, files);
+  const decision = assessServers(own, spec, podNames(set), source, declared);
+  const [pod] = pods;
+  if (decision.record === undefined || pod === undefined) return { report: decision.report };
+  const settings = { ...declared, ...probes.get(pod.metadata.name)?.settings };
+  const storage = detectStorage(set, pod.spec as SourcePodSpec, container, settings);
+  if ('problem' in storage) return hold('SourceUnsupported', `${shown} ${storage.problem}`);
+  const { configMap, sha256: manifestSha256 } = saveManifest(own.cluster, set);
+  const { uid = '', generation = 0 } = set.metadata;
+  const statefulSet = { uid, generation, manifestSha256, container: container.name, clientPort, ...storage };
+  return {
+    ...proceed(`The manifest of ${shown} is kept in ConfigMap ${configMap.metadata.name}`, [
+      { do: 'apply', kind: 'ConfigMap', object: configMap },
+    ]),
+    record: { ...decision.record, stage: 'Replacing', statefulSet },
+  };
+}
+
+function assessServers(
+  { cluster, now }: ClusterState,
+  { goal }: TakeOver,
+  names: readonly string[],
+  source: ObservedSource,
+  declared: Settings,
+): Decision {
+  const probes = new Map(names.map((name) => [name, source.probes.get(name)]));
+  const leader = [...probes.values()].find((probe) => probe?.mode === 'leader');
+  const settings = { ...declared, ...leader?.settings };
+  const unsupported = explainUnsupportedSettings(settings);
+  if (unsupported !== undefined) return hold('SourceUnsupported', unsupported);
+  const problem = findSourceProblem(probes);
+  if (problem !== undefined || leader?.configuration === undefined) {
+    return { report: problem ?? { reason: 'SourceUnavailable', message: 'The source has no leader' } };
+  }
+  const servers: TakeOverStatus['servers'] = [];
+  for (const server of leader.configuration.servers) {
+    const name = names.find((each) => isNameOf(server, each) && !servers.some((known) => known.name === each));
+    if (name === undefined) {
+      return hold(
+        'SourceInconsistent',
+        `server.${server.id} has the host ${server.host}, which is none of ${names.join(', ')}. List the hosts of the server.N lines in takeOver.servers`,
+      );
+    }
+    servers.push({ ...server, name });
+  }
+  const attachOnly = goal === 'Attach';
+  return (
+    checkIds(cluster, servers) ??
+    checkManifest(cluster, attachOnly, leader, settings) ?? {
+      ...proceed(`The source has ${servers.length} servers of version ${leader.version}`),
+      record: {
+        id: cluster.metadata.uid ?? '',
+        stage: 'Joining',
+        startedAt: now,
+        zxid: formatZxid(leader.zxid ?? 0),
+        reconfigEnabled: isDynamic(leader.configuration),
+        attachOnly,
+        replicas: cluster.spec.replicas,
+        servers,
+      },
+    }
+  );
+}
+
+/** @param name A pod, or `host:port`. */
+function isNameOf({ host, clientPort }: SourceServer, name: string): boolean {
+  if (host.startsWith(`${name}.`)) return true;
+  return clientPort === undefined ? name.startsWith(`${host}:`) : name === `${host}:${clientPort}`;
+}
+
+function checkIds({ spec }: CoordinationCluster, servers: readonly SourceServer[]): Action | undefined {
+  if (servers.every(({ id }) => id <= spec.serverIdOffset)) return undefined;
+  return hold(
+    'ManifestUnlikeSource',
+    `The new members need ids above those of the source, and up to ${SERVER_ID_MAX}. Delete this CoordinationCluster, which has changed nothing, and create it with serverIdOffset: ${freeIdOffset(servers)}`,
+  );
+}
+
+/** The manifest stays the only description of the ensemble, so settings of the source are demanded and not inherited. */
+function checkManifest(
+  { spec }: CoordinationCluster,
+  attachOnly: boolean,
+  leader: ServerProbe,
+  settings: Settings,
+): Action | undefined {
+  const fields = Object.entries(settingsToKeep(settings))
+    .filter(([key]) => !(key in spec.config))
+    .map(([key, value]) => `spec.config.${key} to "${value}"`);
+  const { tickTime = spec.tickTimeMs } = settings;
+  if (Number(tickTime) !== spec.tickTimeMs) fields.push(`spec.tickTimeMs to ${tickTime}`);
+  if (!attachOnly && spec.replicas < SOURCE_VOTERS_MIN) fields.push(`spec.replicas to ${SOURCE_VOTERS_MIN} or more`);
+  const memory = spec.resources.limits?.['memory'];
+  const required = requiredMebibytes(leader);
+  if (memory !== undefined && parseQuantity(String(memory)) < required * 2 ** 20) {
+    fields.push(`spec.resources.limits.memory to ${required}Mi or more`);
+  }
+  if (fields.length === 0) return undefined;
+  return hold(
+    'ManifestUnlikeSource',
+    `The new members would not serve clients as the source does. Set ${fields.join(', ')}`,
+  );
+}

@@ -1,0 +1,118 @@
+import type { SourceLayout } from '../../../api/take-over.ts';
+import { interimConfigMap, interimSet, revisionOf, zabkeeperSet } from '../../resources/take-over/interim-sets.ts';
+import { findManifest, takeOverPrefix } from '../../resources/take-over/saved-manifest.ts';
+import type { SourceSet } from '../../resources/take-over/source-objects.ts';
+import type { Step } from '../model.ts';
+import { deleteIfUnchanged } from '../shared/deletions.ts';
+import { isTerminating } from '../shared/objects.ts';
+import { isObservedByKubernetes } from '../state/stateful-sets.ts';
+import { hold, proceed, type Action } from './model.ts';
+import { joiningEnsemble } from './own-members.ts';
+import { restartNext } from './restarts.ts';
+import { awaitServing, isFinal, type Server, type TakeOverState } from './state.ts';
+
+/** Makes every pod of the source run zabkeeper. */
+export function replaceServers(state: TakeOverState): Action | undefined {
+  return withManifest(state, (manifest, layout) => {
+    const { record, oldServers, source, listed } = state;
+    const ensemble = joiningEnsemble(state);
+    const config = interimConfigMap(ensemble, record, layout, record.reconfigEnabled || isFinal(record));
+    const wanted = zabkeeperSet(ensemble, manifest, layout, config);
+    if (!source.configMaps.some(({ metadata }) => metadata.name === config.metadata.name)) {
+      return proceed('Writing zoo.cfg', [{ do: 'apply', kind: 'ConfigMap', object: config }]);
+    }
+    const outdated = oldServers.filter(
+      ({ pod }) => pod !== undefined && revisionOf(pod) !== revisionOf(wanted.spec.template),
+    );
+    const purpose = isFinal(record) ? 'with reconfigEnabled=true' : 'with zabkeeper';
+    return (
+      (source.set?.metadata.uid === layout.uid ? awaitServing(state, oldServers) : undefined) ??
+      exchangeSet(state, layout, wanted) ??
+      restartNext(state, outdated, purpose, runsZabkeeper) ??
+      // Once the new members vote, a failed old one is removed instead.
+      (listed.some(({ isOwn }) => isOwn) ? undefined : awaitServing(state, oldServers))
+    );
+  });
+}
+
+/** Makes every pod run the original server again, and then restores the original StatefulSet. */
+export function restoreServers(state: TakeOverState): Action | undefined {
+  const {
+    oldServers,
+    source: { set },
+  } = state;
+  const outdated = oldServers.filter(runsZabkeeper);
+  const isOriginal =
+    set !== undefined && !isTerminating(set) && (revisionOf(set) ?? revisionOf(set.spec.template)) === undefined;
+  if (isOriginal && outdated.length === 0) return undefined;
+  return withManifest(state, (manifest, layout) => {
+    const waiting = awaitServing(state, oldServers);
+    if (outdated.length === 0 && waiting === undefined) return exchangeSet(state, layout, manifest);
+    return (
+      exchangeSet(state, layout, interimSet(manifest)) ??
+      restartNext(state, outdated, 'with its original server', runsZabkeeper) ??
+      waiting
+    );
+  });
+}
+
+/**
+ * Stops the pods of the source. Its StatefulSet stays without replicas: a tool that creates a missing one would start a second
+ * ensemble with outdated data.
+ */
+export function stopServers(state: TakeOverState): Action | undefined {
+  const {
+    record,
+    source: { set, pods },
+  } = state;
+  if (set?.spec.replicas === 0) return pods.length === 0 ? undefined : proceed('Waiting for the old pods to terminate');
+  if (set === undefined && pods.length === 0) return undefined;
+  return withManifest(state, (manifest, layout) => {
+    const ensemble = joiningEnsemble(state);
+    const running = zabkeeperSet(ensemble, manifest, layout, interimConfigMap(ensemble, record, layout, true));
+    return exchangeSet(state, layout, interimSet(running, { replicas: 0 }));
+  });
+}
+
+function runsZabkeeper({ pod }: Server): boolean {
+  return revisionOf(pod) !== undefined;
+}
+
+/** There is nothing to do for a source that is no StatefulSet. */
+function withManifest(
+  { record: { statefulSet: layout }, source, own }: TakeOverState,
+  act: (manifest: SourceSet, layout: SourceLayout) => Action | undefined,
+): Action | undefined {
+  if (layout === undefined) return undefined;
+  const manifest = findManifest(source.configMaps, layout.manifestSha256);
+  if (manifest !== undefined) return act(manifest, layout);
+  return hold(
+    'TakeOverStalled',
+    `ConfigMap ${takeOverPrefix(own.cluster)}source-* with the original manifest is missing or was changed. Restore it. Or delete the StatefulSet with --cascade=orphan, install it again, and set goal to Revert`,
+  );
+}
+
+/**
+ * Replaces the StatefulSet and keeps its pods. It is never patched: a merge could leave fields of both servers, and a generation above
+ * the first proves that something else has written to it.
+ */
+function exchangeSet({ source: { set } }: TakeOverState, layout: SourceLayout, wanted: SourceSet): Action | undefined {
+  const { name } = wanted.metadata;
+  const exchanging = (steps: readonly Step[]): Action =>
+    proceed(`Replacing StatefulSet ${name}; its pods keep running`, steps);
+  if (set === undefined) return exchanging([{ do: 'create', kind: 'StatefulSet', object: wanted }]);
+  if (isTerminating(set)) return exchanging([]);
+  const { uid, generation } = set.metadata;
+  const isKnown =
+    uid === layout.uid ? generation === layout.generation : revisionOf(set) !== undefined && generation === 1;
+  if (!isKnown) {
+    return hold(
+      'SourceRecreated',
+      `Something else has changed or created StatefulSet ${name}. Suspend the operator or GitOps tool that manages it, then run: kubectl delete statefulset ${name} --cascade=orphan`,
+    );
+  }
+  if (revisionOf(set) === revisionOf(wanted)) return isObservedByKubernetes(set) ? undefined : exchanging([]);
+  const [deletion] = deleteIfUnchanged('StatefulSet', set);
+  // An admission policy or a quota that rejects the successor must not leave the pods without a StatefulSet.
+  return exchanging(deletion === undefined ? [] : [{ ...deletion, keepsDependents: true, successor: wanted }]);
+}

@@ -1,0 +1,102 @@
+import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
+import type { SourceLayout } from '../../../api/take-over.ts';
+import { parseSettings } from '../../../common/source-ensemble.ts';
+import {
+  persistentMounts,
+  type SourceContainer,
+  type SourcePodSpec,
+  type SourceSet,
+} from '../../resources/take-over/source-objects.ts';
+import type { ObservedSource } from './model.ts';
+
+type Settings = Readonly<Record<string, string>>;
+
+const BITNAMI_VOLUME = '/bitnami/zookeeper';
+const BITNAMI_USER = 1001;
+
+/** The variables from which Bitnami's image and the official one write zoo.cfg. */
+const KEYS_BY_VARIABLE: Settings = {
+  ZOO_DATA_DIR: 'dataDir',
+  ZOO_DATA_LOG_DIR: 'dataLogDir',
+  ZOO_TICK_TIME: 'tickTime',
+  ZOO_MAX_CLIENT_CNXNS: 'maxClientCnxns',
+  ZOO_MAX_SESSION_TIMEOUT: 'maxSessionTimeout',
+  ZOO_ENABLE_AUTH: 'authProvider.1',
+  ZOO_ENABLE_QUORUM_AUTH: 'quorum.auth.enableSasl',
+  ZOO_TLS_CLIENT_ENABLE: 'secureClientPort',
+  ZOO_TLS_QUORUM_ENABLE: 'sslQuorum',
+};
+
+/** The container that runs ZooKeeper, and its client port. */
+export function findServer({
+  containers,
+}: SourcePodSpec): { container: SourceContainer; clientPort: number } | undefined {
+  const candidates = containers.flatMap((container) =>
+    (container.ports ?? [])
+      .filter(({ name = '', containerPort }) => name.endsWith('client') || containerPort === DEFAULT_CLIENT_PORT)
+      .map(({ containerPort }) => ({ container, clientPort: containerPort })),
+  );
+  return candidates[0];
+}
+
+/** The keys of zoo.cfg as far as the manifest shows them: the defaults of the image, variables, JVM flags, and a mounted zoo.cfg. */
+export function declaredSettings(container: SourceContainer, files: ObservedSource['files']): Settings {
+  const settings: Record<string, string> = isBitnami(container) ? { dataDir: `${BITNAMI_VOLUME}/data` } : {};
+  const variables = (container.env ?? []).map(({ name, value = '' }) => [name, value] as const);
+  for (const [name, value] of [...Object.entries(files), ...variables]) {
+    const key = KEYS_BY_VARIABLE[name] ?? /^ZOO_CFG_(.+)/.exec(name)?.[1]?.replaceAll('_', '.');
+    if (key !== undefined && value !== '') settings[key] = value;
+    if (name === 'ZOO_CFG_EXTRA' || name.endsWith('JVMFLAGS')) {
+      Object.assign(settings, parseSettings(value.replaceAll(/(^|\s+)(-D(zookeeper\.)?)?/g, '\n')));
+    }
+  }
+  return { ...settings, ...parseSettings(files['zoo.cfg'] ?? '') };
+}
+
+/**
+ * Where the servers keep their data and which user owns it, or why that is not certain.
+ *
+ * @param running A pod. Admission may have given it a user that the template lacks, as OpenShift does.
+ */
+export function detectStorage(
+  set: SourceSet,
+  running: SourcePodSpec,
+  container: SourceContainer,
+  { dataDir: reportedData, dataLogDir: reportedLog }: Settings,
+): Pick<SourceLayout, 'dataDir' | 'dataLogDir' | 'runAsUser' | 'fsGroup'> | { readonly problem: string } {
+  if (reportedData === undefined) return { problem: 'does not show its dataDir. Add conf to 4lw.commands.whitelist' };
+  const dataDir = baseDirectory(reportedData);
+  const dataLogDir = baseDirectory(reportedLog ?? reportedData);
+  const mounts = persistentMounts(set, container);
+  const used = [dataDir, dataLogDir].map((directory) => mountOf(directory, container));
+  if (!used.every((mount) => mount !== undefined && mounts.includes(mount))) {
+    return {
+      problem: `does not keep both ${dataDir} and ${dataLogDir} on volumeClaimTemplates. Use takeOver.servers instead`,
+    };
+  }
+  // A server that starts without its log would vote without transactions that it has acknowledged.
+  const unexplained = reportedLog === undefined ? mounts.find((mount) => !used.includes(mount)) : undefined;
+  if (unexplained !== undefined) {
+    return { problem: `may keep its transaction log in ${unexplained.mountPath}. Add conf to 4lw.commands.whitelist` };
+  }
+  const user =
+    running.containers.find(({ name }) => name === container.name)?.securityContext?.runAsUser ??
+    running.securityContext?.runAsUser ??
+    (isBitnami(container) ? BITNAMI_USER : undefined);
+  return { dataDir, dataLogDir, runAsUser: user === 0 ? undefined : user, fsGroup: running.securityContext?.fsGroup };
+}
+
+/** `conf` reports the subdirectory that ZooKeeper creates. */
+function baseDirectory(path: string): string {
+  return path.replace(/(\/version-2)?\/*$/, '');
+}
+
+function mountOf(directory: string, { volumeMounts = [] }: SourceContainer) {
+  return volumeMounts
+    .filter(({ mountPath }) => `${directory}/`.startsWith(`${mountPath.replace(/\/$/, '')}/`))
+    .toSorted((a, b) => b.mountPath.length - a.mountPath.length)[0];
+}
+
+function isBitnami({ volumeMounts = [] }: SourceContainer): boolean {
+  return volumeMounts.some(({ mountPath }) => mountPath === BITNAMI_VOLUME);
+}

@@ -1,0 +1,72 @@
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import { listeners } from '../../../api/listeners.ts';
+import type { Ensemble } from '../../resources/ensemble.ts';
+import { TEMPLATE_HASH_ANNOTATION } from '../../resources/names.ts';
+import { templateFingerprint } from '../../resources/pod-template.ts';
+import { clientService } from '../../resources/services.ts';
+import type { Step } from '../model.ts';
+import { deleteByUid } from '../shared/deletions.ts';
+import { isTerminating } from '../shared/objects.ts';
+import { isVolumeOf } from '../shared/ownership.ts';
+import { ensembleOf } from '../state/cluster-state.ts';
+import { isObservedByKubernetes } from '../state/stateful-sets.ts';
+import { clusterObjects } from '../steps/cluster-objects.ts';
+import { proceed, type Action } from './model.ts';
+import { restartNext } from './restarts.ts';
+import { awaitServing, hasOriginalData, type TakeOverState } from './state.ts';
+
+/** The cluster without the protections that would lock out the servers and clients of the source. */
+export function withoutProtections(cluster: CoordinationCluster): CoordinationCluster {
+  const { spec } = cluster;
+  return {
+    ...cluster,
+    spec: {
+      ...spec,
+      tls: { ...spec.tls, enabled: false },
+      networkPolicy: { ...spec.networkPolicy, enabled: false },
+      listeners: listeners.parse(undefined),
+    },
+  };
+}
+
+/** What the objects of the joining members are built from. */
+export function joiningEnsemble({ own, record }: TakeOverState): Ensemble {
+  return ensembleOf(own, { participant: record.replicas, observer: 0 });
+}
+
+/** The objects that run the cluster's own members. Without a latch, these get no permission to begin with an empty tree. */
+export function memberObjects(state: TakeOverState): readonly Step[] {
+  const { own } = state;
+  return [
+    ...clusterObjects(own, joiningEnsemble(state)),
+    { do: 'apply', kind: 'Service', object: clientService(own.cluster, true) },
+  ];
+}
+
+/** Waits until the own members have synchronized, and restarts those that differ from the manifest. */
+export function synchronizeMembers(state: TakeOverState): Action | undefined {
+  const { own, newServers } = state;
+  const { statefulSet: set } = own.observed;
+  const wanted = templateFingerprint(joiningEnsemble(state), 'participant');
+  if (set?.spec.template.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION] !== wanted || !isObservedByKubernetes(set)) {
+    return proceed('Applying the StatefulSet of the new members');
+  }
+  const outdated = newServers.filter(
+    ({ pod }) => pod !== undefined && pod.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION] !== wanted,
+  );
+  return restartNext(state, outdated, 'with the current manifest', () => true) ?? awaitServing(state, newServers);
+}
+
+/** Deletes own members that the configuration does not list. Their volumes are deleted only while the source proves to have the data. */
+export function removeMembers(state: TakeOverState): Action | undefined {
+  const { cluster, observed } = state.own;
+  const message = 'Deleting the new members and their volumes';
+  if (observed.statefulSet !== undefined) return proceed(message, deleteByUid('StatefulSet', observed.statefulSet));
+  const claims = observed.claims.filter((claim) => isVolumeOf(cluster, claim));
+  if (claims.length + observed.pods.length === 0) return undefined;
+  if (!hasOriginalData(state)) return isTerminating(cluster) ? undefined : awaitServing(state, []);
+  return proceed(
+    message,
+    claims.flatMap((claim) => deleteByUid('PersistentVolumeClaim', claim)),
+  );
+}

@@ -1,0 +1,200 @@
+import assert from 'node:assert/strict';
+import { describe, it } from 'node:test';
+import { parseSourceConfiguration } from '../../../common/source-ensemble.ts';
+import type { ConfigMap } from '../../resources/kubernetes.ts';
+import { revisionOf } from '../../resources/take-over/interim-sets.ts';
+import { FakeTakeOver } from './testing/fake-take-over.ts';
+import { SOURCE_PODS, sourceSet } from './testing/sources.ts';
+
+const NEW_PODS = ['test-10', 'test-11', 'test-12'];
+
+function assertHolds(world: FakeTakeOver, reason: string, message = /./): void {
+  world.run(15);
+  assert.equal(world.cluster.condition('Ready').reason, reason, world.cluster.status.message ?? '');
+  assert.match(world.cluster.status.message ?? '', message);
+}
+
+function assertOriginal({ namespace, configuration, voters }: FakeTakeOver): void {
+  assert.deepEqual(namespace.set('zk')?.spec, sourceSet().spec);
+  assert.deepEqual(namespace.list('Pod').map(revisionOf), [undefined, undefined, undefined]);
+  assert.deepEqual([voters, configuration.servers.length], [SOURCE_PODS, 3]);
+}
+
+function revert(world: FakeTakeOver): void {
+  world.setGoal('Revert');
+  world.run(1);
+  world.runUntil(() => world.cluster.condition('Ready').reason === 'TakeOverReverted');
+  assertOriginal(world);
+}
+
+/** Continues to the end, and stops the old servers when the status asks for it. */
+function complete(world: FakeTakeOver, beforeEachRound: () => unknown = () => undefined): void {
+  world.runUntil(() => {
+    beforeEachRound();
+    if (world.cluster.status.conditions?.[0]?.reason === 'OldServersRunning')
+      world.crashes = ({ metadata }) => SOURCE_PODS.includes(metadata.name);
+    return world.stage === 'Securing';
+  });
+  assert.deepEqual(world.voters, NEW_PODS);
+  assert.equal(world.cluster.status.bootstrap?.origin, 'TakenOver');
+}
+
+for (const situation of ['statefulSet', 'servers'] as const) {
+  describe(`the take-over of ${situation}`, () => {
+    /** A new take-over after each number of reconciles, up to this stage. */
+    function* everyMoment(lastStage: string): Generator<FakeTakeOver> {
+      for (let rounds = 0; ; rounds++) {
+        const world = new FakeTakeOver(situation, 'Complete');
+        world.run(rounds);
+        if (world.stage === lastStage) return;
+        assert.ok(rounds < 200, world.cluster.status.message ?? '');
+        yield world;
+      }
+    }
+
+    it('completes and reverts although the operator crashes between any two writes', () => {
+      const crashRepeatedly = (world: FakeTakeOver): void => {
+        for (let writes = 1; world.reconcile(writes) > writes + 1;) writes++;
+      };
+      const world = new FakeTakeOver(situation, 'Trial');
+      for (const [goal, stage] of [
+        ['Trial', 'Trial'],
+        ['Revert', 'Reverted'],
+      ] as const) {
+        world.setGoal(goal);
+        world.runUntil(() => {
+          crashRepeatedly(world);
+          return world.stage === stage;
+        });
+      }
+      assertOriginal(world);
+      world.setGoal('Complete');
+      complete(world, () => crashRepeatedly(world));
+    });
+
+    it('can be paused and reverted at every moment before the last step', () => {
+      for (const world of everyMoment('Moving')) {
+        world.cluster.edit({ paused: true });
+        assert.equal(world.reconcile(), 1, 'only the status is written');
+        world.cluster.edit({ paused: false });
+        revert(world);
+      }
+    });
+
+    it('survives the failure of one or two old servers at every moment', () => {
+      let count = 0;
+      for (const world of everyMoment('Retiring')) {
+        const failed = new Set(SOURCE_PODS.slice(0, 1 + (count++ % 2)));
+        world.crashes = ({ metadata }) => failed.has(metadata.name);
+        world.tick();
+        world.run(4);
+        world.crashes = () => false;
+        world.tick();
+        complete(world);
+      }
+    });
+
+    it('is reverted when its manifest is deleted', () => {
+      const world = new FakeTakeOver(situation, 'Trial');
+      world.runUntil(() => world.stage === 'Trial');
+      world.cluster.delete();
+      world.runUntil(() => world.cluster.isGone);
+      assertOriginal(world);
+    });
+
+    it('stops at a member that cannot read the data, and can be reverted', () => {
+      const world = new FakeTakeOver(situation, 'Complete');
+      world.crashes = (pod) => revisionOf(pod) !== undefined || NEW_PODS.includes(pod.metadata.name);
+      assertHolds(world, 'TakeOverStalled', /cannot read snapshot/);
+      assert.equal(world.leader, 'zk-1');
+      revert(world);
+    });
+
+    it('stops when the source is replaced by another ensemble', () => {
+      const world = new FakeTakeOver(situation, 'Complete');
+      world.run(3);
+      world.answers = () => ({ zxid: 5 });
+      assertHolds(world, 'SourceInconsistent', /its data was replaced/);
+    });
+  });
+}
+
+describe('a StatefulSet', () => {
+  it('has each pod replaced once, the leader last, with reconfiguration still disabled', () => {
+    const world = new FakeTakeOver('statefulSet', 'Trial');
+    world.runUntil(() => world.stage === 'Trial');
+    assert.deepEqual(world.restarted, ['zk-2', 'zk-0', 'zk-1']);
+    const [config] = world.namespace.list<ConfigMap>('ConfigMap', 'test-take-over-config');
+    assert.match(
+      config?.data['zoo.cfg'] ?? '',
+      /reconfigEnabled=false\nserver.1=zk-0.zk-headless:2888:3888:participant;2181/,
+    );
+  });
+
+  it('that another tool creates again stops the take-over until it is orphaned', () => {
+    const world = new FakeTakeOver('statefulSet', 'Complete');
+    world.runUntil(() => world.namespace.set('zk') === undefined);
+    world.namespace.put(sourceSet());
+    assertHolds(world, 'SourceRecreated', /--cascade=orphan/);
+    assert.deepEqual(world.restarted, []);
+    world.namespace.delete('StatefulSet', 'zk');
+    complete(world);
+  });
+
+  it('is not restored from a forged manifest', () => {
+    const world = new FakeTakeOver('statefulSet', 'Trial');
+    world.runUntil(() => world.stage === 'Trial');
+    const data = { 'statefulset.json': JSON.stringify(sourceSet({ name: 'forged' })) };
+    for (const saved of world.namespace.list('ConfigMap', 'test-take-over-source'))
+      world.namespace.put(saved, { data });
+    world.setGoal('Revert');
+    assertHolds(world, 'TakeOverStalled', /missing or was changed/);
+  });
+});
+
+describe('an ensemble elsewhere', () => {
+  it('without reconfiguration gets the lines for one server at a time, the leader last', () => {
+    const world = new FakeTakeOver('servers', 'Complete');
+    const edited = new Set<string>();
+    world.configuration = { ...world.configuration, version: '0' };
+    world.answers = (pod) => ({ acceptsCredentials: edited.has(pod) });
+    for (const pod of ['zk-0', 'zk-2', 'zk-1']) {
+      assertHolds(
+        world,
+        'SourceNeedsConfiguration',
+        new RegExp(`"reconfigEnabled=true" and ".*superDigest=super:.*" in zoo.cfg of ${pod}`),
+      );
+      edited.add(pod);
+    }
+    world.configuration = { ...world.configuration, version: '1' };
+    complete(world);
+  });
+
+  it('gets no members with wrong credentials', () => {
+    const world = new FakeTakeOver('servers', 'Complete');
+    world.answers = () => ({ acceptsCredentials: false });
+    assertHolds(world, 'CredentialsRejected');
+    assertOriginal(world);
+  });
+
+  it('belongs to the take-over that adds a member first, even with the same id', () => {
+    const world = new FakeTakeOver('servers', 'Complete');
+    world.run(3);
+    const servers = [
+      ...world.configuration.servers,
+      ...parseSourceConfiguration('server.11=other:2888:3888:observer').servers,
+    ];
+    world.configuration = { ...world.configuration, servers };
+    assertHolds(world, 'SourceClaimed', /server.11=other/);
+    world.setGoal('Revert');
+    assertHolds(world, 'TakeOverReverted');
+    assert.deepEqual(world.configuration.servers, servers);
+  });
+
+  it('is not reconfigured for attached members', () => {
+    const world = new FakeTakeOver('servers', 'Attach');
+    assertHolds(world, 'Attached');
+    revert(world);
+    assert.equal(world.configuration.version, '1');
+  });
+});

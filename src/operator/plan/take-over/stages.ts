@@ -1,0 +1,129 @@
+import type { TakeOverStatus } from '../../../api/take-over.ts';
+import type { Step } from '../model.ts';
+import { deleteByUid } from '../shared/deletions.ts';
+import { redirectServices } from './client-services.ts';
+import { replaceServers, restoreServers, stopServers } from './in-place.ts';
+import { assignRole, prepareSource, removeServers } from './membership.ts';
+import { hold, proceed, type Action, type Decision, type ObservedSource } from './model.ts';
+import { memberObjects, removeMembers, synchronizeMembers } from './own-members.ts';
+import { checkIdentity, type TakeOverState } from './state.ts';
+
+// Each path is a list of goals, and the first one that is not reached yields the action. The recorded stage only tells whether the
+// way back is still open; everything else is observed again in every reconcile.
+
+type Staged = Action & { readonly stage: TakeOverStatus['stage'] };
+
+/** The next action of a take-over that has started. */
+export function advance(state: TakeOverState): Decision {
+  const { stage, ...action } = followPath(state);
+  return { ...action, record: { ...state.record, stage } };
+}
+
+/** Deletes the saved manifest and the interim zoo.cfg. */
+export function deleteConfigMaps({ configMaps }: ObservedSource): readonly Step[] {
+  return configMaps.flatMap((configMap) => deleteByUid('ConfigMap', configMap));
+}
+
+/** The report of a source that is as it was. */
+export const REVERTED = hold(
+  'TakeOverReverted',
+  'The source is as it was. Delete this CoordinationCluster, or set another goal',
+);
+
+function followPath(state: TakeOverState): Staged {
+  const { record, goal } = state;
+  if (record.stage === 'Moving') return withMembers(state, move(state));
+  if (record.stage === 'Retiring') return withMembers(state, retire(state));
+  if (goal === 'Revert') return revert(state);
+  if (record.attachOnly) return withMembers(state, attach(state));
+  return record.statefulSet === undefined ? join(state) : replace(state);
+}
+
+function replace(state: TakeOverState): Staged {
+  const replacing = checkIdentity(state) ?? replaceServers(state);
+  if (replacing !== undefined) return { ...replacing, stage: 'Replacing' };
+  if (state.goal === 'Complete') return withMembers(state, commitAfter(synchronizeMembers(state)));
+  return { ...(removeMembers(state) ?? onTrial('All pods of the source run zabkeeper')), stage: 'Trial' };
+}
+
+function join(state: TakeOverState): Staged {
+  const { newServers, goal, own } = state;
+  const preparing = checkIdentity(state) ?? prepareSource(state);
+  if (preparing !== undefined && own.observed.statefulSet === undefined) return { ...preparing, stage: 'Joining' };
+  const action =
+    preparing ??
+    synchronizeMembers(state) ??
+    assignRole(
+      state,
+      newServers.filter(({ role }) => role === undefined),
+      'observer',
+    ) ??
+    assignRole(state, newServers, goal === 'Complete' ? 'participant' : 'observer');
+  const isOnTrial = action === undefined && goal !== 'Complete';
+  return withMembers(
+    state,
+    isOnTrial ? { ...onTrial('The new members serve as observers'), stage: 'Trial' } : commitAfter(action),
+  );
+}
+
+function attach(state: TakeOverState): Staged {
+  const action = synchronizeMembers(state);
+  if (action !== undefined) return { ...action, stage: state.record.stage === 'Attached' ? 'Attached' : 'Joining' };
+  return { ...hold('Attached', 'The members observe the source, whose configuration is unchanged'), stage: 'Attached' };
+}
+
+/** The status is written only over the manifest that was read, so a concurrent change of the goal to Revert either wins or is rejected. */
+function commitAfter(action: Action | undefined): Staged {
+  if (action !== undefined) return { ...action, stage: 'Joining' };
+  return { ...proceed('The new members have all data. From now on the take-over cannot be reverted'), stage: 'Moving' };
+}
+
+function move(state: TakeOverState): Staged {
+  const { oldServers, newServers } = state;
+  const action =
+    checkIdentity(state) ??
+    replaceServers(state) ??
+    synchronizeMembers(state) ??
+    assignRole(state, newServers, 'participant') ??
+    redirectServices(state) ??
+    removeServers(state, oldServers, newServers);
+  return action === undefined
+    ? { ...proceed('The old servers have left'), stage: 'Retiring' }
+    : { ...action, stage: 'Moving' };
+}
+
+/** A server that has left still serves clients. TLS between the members would cut it off, so that waits until it is stopped. */
+function retire(state: TakeOverState): Staged {
+  const running = state.oldServers.filter(({ probe }) => probe !== undefined).map(({ name }) => name);
+  const action =
+    stopServers(state) ??
+    (running.length === 0
+      ? synchronizeMembers(state)
+      : hold(
+          'OldServersRunning',
+          `Move the remaining clients to the new members. Then stop ${running.join(', ')} for good`,
+        ));
+  if (action !== undefined) return { ...action, stage: 'Retiring' };
+  return { ...proceed('The old servers are stopped', deleteConfigMaps(state.source)), stage: 'Securing' };
+}
+
+function revert(state: TakeOverState): Staged {
+  const { record, oldServers, newServers, own } = state;
+  const mayBeListed = record.statefulSet === undefined && !record.attachOnly && own.observed.statefulSet !== undefined;
+  const action =
+    (mayBeListed ? removeServers(state, newServers, oldServers) : undefined) ??
+    restoreServers(state) ??
+    removeMembers(state);
+  return action === undefined ? { ...REVERTED, stage: 'Reverted' } : { ...action, stage: 'Reverting' };
+}
+
+function onTrial(what: string): Action {
+  return hold(
+    'OnTrial',
+    `${what}. Set goal to Revert, or to Complete once no client uses the host names of the old servers`,
+  );
+}
+
+function withMembers(state: TakeOverState, staged: Staged): Staged {
+  return { ...staged, steps: [...memberObjects(state), ...(staged.steps ?? [])] };
+}

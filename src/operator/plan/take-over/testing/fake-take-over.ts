@@ -1,0 +1,249 @@
+import assert from 'node:assert/strict';
+import type { CoordinationCluster } from '../../../../api/coordination-cluster.ts';
+import type { TakeOver } from '../../../../api/take-over.ts';
+import { isDynamic, parseSourceConfiguration, type ServerProbe } from '../../../../common/source-ensemble.ts';
+import type { ConfigMap, Pod, StatefulSet } from '../../../resources/kubernetes.ts';
+import { superUser } from '../../../resources/operator-secret.ts';
+import { revisionOf } from '../../../resources/take-over/interim-sets.ts';
+import type { SourcePodSpec, SourceService } from '../../../resources/take-over/source-objects.ts';
+import type { Observed, Reconfiguration, Step } from '../../model.ts';
+import { isTerminating } from '../../shared/objects.ts';
+import { FakeCluster } from '../../testing/fake-cluster.ts';
+import type { ObservedSource } from '../model.ts';
+import { pendingTakeOver, planTakeOver } from '../plan-take-over.ts';
+import { isFinal } from '../state.ts';
+import { FakeNamespace } from './fake-namespace.ts';
+import { SOURCE_PODS, sourceService, sourceSet } from './sources.ts';
+
+/** Where the source runs. One elsewhere has dynamic reconfiguration, unless a test changes that. */
+export type Situation = 'statefulSet' | 'servers';
+
+const SOURCE_USER = superUser('of the source');
+const podOf = (host: string): string => host.split('.')[0] ?? '';
+const addressOf = (pod: string): string => `${pod}.zk-headless:2181`;
+
+/** For tests: the source `zk`, the cluster `test`, and an operator whose writes are checked for safety. */
+export class FakeTakeOver {
+  readonly namespace = new FakeNamespace();
+  /** Holds the CoordinationCluster. */
+  readonly cluster: FakeCluster;
+  configuration = parseSourceConfiguration(
+    SOURCE_PODS.map((pod, index) => `server.${index + 1}=${pod}.zk-headless:2888:3888:participant;2181`).join('\n'),
+  );
+  leader: string | undefined = 'zk-1';
+  /** The pods that the operator has deleted, in this order. */
+  readonly restarted: string[] = [];
+  /** Whether the server of a pod fails to start. */
+  crashes: (pod: Pod) => boolean = () => false;
+  /** Changes the answers of a server. */
+  answers: (pod: string) => ServerProbe = () => ({});
+  files: ObservedSource['files'] = {};
+  readonly #situation: Situation;
+
+  constructor(situation: Situation, goal: TakeOver['goal'], set = sourceSet()) {
+    this.#situation = situation;
+    const source = situation === 'statefulSet' ? { statefulSet: 'zk' } : { servers: SOURCE_PODS.map(addressOf) };
+    this.cluster = new FakeCluster({ serverIdOffset: 10, bootstrap: { takeOver: { ...source, goal } } });
+    if (situation === 'servers') this.configuration = { ...this.configuration, version: '1' };
+    for (const object of [set, sourceService('zk'), sourceService('zk-headless')]) this.namespace.put(object);
+    this.namespace.tick();
+    this.tick();
+  }
+
+  get stage(): string | undefined {
+    return this.cluster.status.takeOver?.stage;
+  }
+
+  get isFinal(): boolean {
+    const { takeOver } = this.cluster.status;
+    return takeOver !== undefined && isFinal(takeOver);
+  }
+
+  /** The pods of the voters. */
+  get voters(): string[] {
+    return this.configuration.servers.filter(({ role }) => role === 'participant').map(({ host }) => podOf(host));
+  }
+
+  setGoal(goal: TakeOver['goal']): void {
+    this.cluster.edit({ bootstrap: { takeOver: { ...this.cluster.resource.spec.bootstrap?.takeOver, goal } } });
+  }
+
+  /** Reconciles until a condition holds. */
+  runUntil(isDone: () => boolean): void {
+    for (let round = 0; !isDone(); round++) {
+      assert.ok(round < 200, `stuck at: ${this.cluster.status.message}`);
+      this.run(1);
+    }
+  }
+
+  run(rounds: number): void {
+    for (let round = 0; round < rounds; round++) {
+      this.reconcile();
+      this.tick();
+    }
+  }
+
+  /** @param writesMax The operator crashes after this many writes. @returns how many it planned */
+  reconcile(writesMax = Infinity): number {
+    const spec = this.cluster.isGone ? undefined : pendingTakeOver(this.cluster.resource);
+    if (spec === undefined) return 0;
+    const { steps, status } = planTakeOver(this.cluster.resource, spec, this.#observe(), this.#observeSource(), {
+      defaultImage: 'zabkeeper:test',
+      operatorNamespace: 'zabkeeper-system',
+    });
+    for (const step of steps.slice(0, writesMax)) this.#perform(step);
+    if (status !== undefined && steps.length < writesMax) this.#update({ status });
+    return steps.length + 1;
+  }
+
+  /** Pods start, and the voters elect a leader. */
+  tick(): void {
+    this.namespace.tick();
+    const running = this.voters.filter((name) => this.#isRunning(name));
+    if (running.length <= this.voters.length / 2) this.leader = undefined;
+    else if (!running.includes(this.leader ?? '')) this.leader = running.at(-1);
+    for (const pod of this.namespace.list<Pod>('Pod')) {
+      const { name, creationTimestamp: startedAt } = pod.metadata;
+      const conditions = [
+        { type: 'Ready', status: this.#isRunning(name) && this.leader !== undefined ? 'True' : 'False' },
+      ];
+      const container = this.crashes(pod)
+        ? {
+            state: { waiting: { reason: 'CrashLoopBackOff' } },
+            lastState: { terminated: { exitCode: 1, message: 'cannot read snapshot.5' } },
+          }
+        : { state: { running: { startedAt } } };
+      const containerStatuses = [{ name: (pod.spec as SourcePodSpec).containers[0]?.name, ...container }];
+      this.namespace.put(pod, { status: { podIP: name, conditions, containerStatuses } });
+    }
+  }
+
+  #update(change: Partial<CoordinationCluster>): void {
+    this.cluster.resource = { ...this.cluster.resource, ...change };
+  }
+
+  #isRunning(name: string): boolean {
+    const pod = this.namespace.pod(name);
+    return (
+      pod !== undefined &&
+      !isTerminating(pod) &&
+      !this.crashes(pod) &&
+      pod.metadata.creationTimestamp !== this.namespace.now
+    );
+  }
+
+  #allowsReconfig(name: string): boolean {
+    const pod = this.namespace.pod(name);
+    if (revisionOf(pod) === undefined) return name.startsWith('test') || this.#situation === 'servers';
+    const [configMap] = this.namespace.list<ConfigMap>('ConfigMap', pod?.spec?.volumes?.[0]?.configMap?.name);
+    return configMap?.data['zoo.cfg']?.includes('reconfigEnabled=true') === true;
+  }
+
+  #observe(): Observed {
+    const { namespace } = this;
+    return {
+      ...this.cluster.observe(),
+      now: namespace.now,
+      statefulSet: namespace.list<StatefulSet>('StatefulSet', 'test')[0],
+      pods: namespace.list('Pod', 'test'),
+      claims: namespace.list('PersistentVolumeClaim', 'data-test'),
+    };
+  }
+
+  #observeSource(): ObservedSource {
+    const { namespace, leader, configuration, files } = this;
+    const isElsewhere = this.#situation === 'servers';
+    const probes = new Map<string, ServerProbe>();
+    for (const { name } of namespace.list('Pod').map(({ metadata }) => metadata)) {
+      if (!this.#isRunning(name)) continue;
+      const mode = name === leader ? 'leader' : 'follower';
+      const probe = {
+        version: '3.9.5',
+        mode,
+        zxid: 2 ** 33,
+        configuration,
+        acceptsCredentials: true,
+        ...this.answers(name),
+      } as const;
+      probes.set(isElsewhere && SOURCE_PODS.includes(name) ? addressOf(name) : name, leader === undefined ? {} : probe);
+    }
+    if (isElsewhere) return { pods: [], services: [], configMaps: [], files, probes, credentials: SOURCE_USER };
+    return {
+      set: namespace.set('zk'),
+      pods: namespace.list('Pod', 'zk'),
+      services: namespace.list('Service'),
+      configMaps: namespace.list('ConfigMap', 'test-take-over'),
+      files,
+      probes,
+    };
+  }
+
+  #perform(step: Step): void {
+    const { namespace } = this;
+    if (step.do === 'reconfigure') this.#reconfigure(step);
+    else if (step.do === 'delete') this.#delete(step);
+    else if (step.do === 'patchService') {
+      const selector = { 'app.kubernetes.io/instance': 'test' };
+      namespace.put(sourceService(step.name), { spec: { ...step.spec, selector } });
+    } else if ('object' in step && step.kind !== 'Secret') {
+      assert.ok(!JSON.stringify(step.object).includes('--initialize'), 'no member may begin with an empty tree');
+      assert.notEqual(step.kind, 'NetworkPolicy', 'the old servers are not locked out');
+      if (step.do === 'create') assert.equal(namespace.set(step.object.metadata.name), undefined);
+      namespace.put(step.object);
+      if (step.do === 'create') this.#checkSourceSet();
+    } else this.cluster.perform(step);
+  }
+
+  #checkSourceSet(): void {
+    const { replicas, updateStrategy } = this.namespace.set('zk')?.spec ?? {};
+    if (replicas === 0) {
+      assert.ok(!SOURCE_PODS.some((name) => this.voters.includes(name)), 'no voter is stopped');
+      assert.equal(this.namespace.list<SourceService>('Service', 'zk')[0]?.spec.selector?.['app'], undefined);
+    }
+    const hasZabkeeper = this.namespace.list('Pod', 'zk').some((pod) => revisionOf(pod) !== undefined);
+    if (hasZabkeeper) assert.deepEqual(updateStrategy, { type: 'OnDelete' }, 'Kubernetes restarts no server');
+  }
+
+  #delete({ kind, name, keepsDependents }: Extract<Step, { do: 'delete' }>): void {
+    const { namespace } = this;
+    assert.ok(!name.startsWith('data-zk'), 'the volumes of the source stay');
+    if (kind === 'Pod') {
+      assert.ok(namespace.set(name.replace(/-\d+$/, '')), 'a StatefulSet creates the pod again');
+      if (this.#isRunning(name))
+        assert.ok(
+          this.voters.every((voter) => this.#isRunning(voter)),
+          'one voter at a time is down',
+        );
+      this.restarted.push(name);
+    }
+    if (kind === 'StatefulSet' && keepsDependents !== true) {
+      for (const { metadata } of namespace.list('Pod', name)) {
+        assert.ok(
+          !this.configuration.servers.some(({ host }) => podOf(host) === metadata.name),
+          'no listed server is deleted',
+        );
+        namespace.delete('Pod', metadata.name);
+      }
+    }
+    namespace.delete(kind, name);
+  }
+
+  #reconfigure({ joining = '', leaving, version, user, through }: Reconfiguration): void {
+    const leader = this.leader ?? '';
+    assert.equal(podOf(through.podName), leader);
+    assert.equal(version, this.configuration.version);
+    assert.equal(user === SOURCE_USER, this.#situation === 'servers' && SOURCE_PODS.includes(leader));
+    assert.ok(
+      this.voters.every((name) => !this.#isRunning(name) || this.#allowsReconfig(name)),
+      'all voters apply it',
+    );
+    assert.ok(
+      this.isFinal || (isDynamic(this.configuration) && (leaving ?? Infinity) > SOURCE_PODS.length),
+      'the way back stays open',
+    );
+    const added = parseSourceConfiguration(joining).servers;
+    const kept = this.configuration.servers.filter(({ id }) => id !== leaving && id !== added[0]?.id);
+    this.configuration = { version: String(Number(version) + 1), servers: [...kept, ...added], otherLines: [] };
+    assert.ok(this.voters.filter((name) => this.#isRunning(name)).length > this.voters.length / 2, 'a quorum remains');
+  }
+}

@@ -1,0 +1,137 @@
+import type { ObjectMeta } from '../../../api/objects.ts';
+import type { SourceLayout, TakeOverStatus } from '../../../api/take-over.ts';
+import { CONFIGURABLE_KEYS, KEYS_WITH_A_FIELD, SUPER_DIGEST_KEY } from '../../../api/zoo-cfg-keys.ts';
+import { STOP_DELAY_VARIABLE } from '../../../common/environment-variables.ts';
+import type { Ensemble } from '../ensemble.ts';
+import { fingerprint } from '../fingerprint.ts';
+import type { ConfigMap, Probe } from '../kubernetes.ts';
+import { namespaceOf, PORTS } from '../names.ts';
+import { podTemplate, STOP_DELAY_MS } from '../pod-template.ts';
+import { CONFIG_DIRECTORY, zooCfgKeys } from '../zoo-cfg.ts';
+import { sourceLines } from './member-config.ts';
+import { takeOverConfigMap } from './saved-manifest.ts';
+import { persistentMounts, type SourcePodSpec, type SourceSet } from './source-objects.ts';
+
+// The StatefulSets that stand in for the source. They have its name, selector and claim templates, so they adopt its pods, and create
+// new ones with the same host names and volumes. They have no owner, so that nothing deletes the servers along with something else.
+
+const REVISION_ANNOTATION = 'zabkeeper.dev/take-over-revision';
+const CONFIG_VOLUME = 'zabkeeper-config';
+
+/** The keys that mean the same in a pod of the source as in one of the operator's own. */
+const SHARED_KEYS: ReadonlySet<string> = new Set([
+  ...CONFIGURABLE_KEYS,
+  ...Object.keys(KEYS_WITH_A_FIELD),
+  SUPER_DIGEST_KEY,
+  'admin.serverPort',
+  'db.autocreate',
+  'quorumListenOnAllIPs',
+  'standaloneEnabled',
+]);
+
+/** A pod has to run where its volume is, and resolve the names that its predecessor did. */
+const INHERITED_POD_FIELDS: ReadonlySet<string> = new Set([
+  'affinity',
+  'dnsConfig',
+  'dnsPolicy',
+  'hostAliases',
+  'nodeSelector',
+  'priorityClassName',
+  'schedulerName',
+  'tolerations',
+  'topologySpreadConstraints',
+]);
+
+/** The hash of an interim StatefulSet, or of the template of a pod that runs zabkeeper. Undefined for the source's own objects. */
+export function revisionOf(
+  object: { readonly metadata: Pick<ObjectMeta, 'annotations'> } | undefined,
+): string | undefined {
+  return object?.metadata.annotations?.[REVISION_ANNOTATION];
+}
+
+/**
+ * The zoo.cfg of zabkeeper in the pods of the source.
+ *
+ * @param reconfigEnabled Must be as in the source while it can return: a static leader of Apache ZooKeeper rejects followers whose
+ *   configuration has a version.
+ */
+export function interimConfigMap(
+  ensemble: Ensemble,
+  record: TakeOverStatus,
+  { dataDir, dataLogDir, clientPort }: SourceLayout,
+  reconfigEnabled: boolean,
+): ConfigMap {
+  const shared = zooCfgKeys(ensemble).filter((line) => SHARED_KEYS.has(line.slice(0, line.indexOf('='))));
+  const own = Object.entries({ dataDir, dataLogDir, clientPort, reconfigEnabled }).map((entry) => entry.join('='));
+  return takeOverConfigMap(ensemble.cluster, 'config', {
+    'zoo.cfg': [...shared, ...own, ...sourceLines(record), ''].join('\n'),
+  });
+}
+
+/** Runs zabkeeper in the pods of the source. */
+export function zabkeeperSet(
+  ensemble: Ensemble,
+  source: SourceSet,
+  layout: SourceLayout,
+  config: ConfigMap,
+): SourceSet {
+  const { metadata } = source.spec.template;
+  const spec = podSpec(ensemble, source, layout, config);
+  const annotations = { ...metadata.annotations, [REVISION_ANNOTATION]: fingerprint(spec) };
+  return interimSet(source, { template: { metadata: { ...metadata, annotations }, spec } });
+}
+
+/** The source with some changes, as a StatefulSet that never restarts a pod and never deletes a volume. */
+export function interimSet(source: SourceSet, changes: Partial<SourceSet['spec']> = {}): SourceSet {
+  const spec = {
+    ...source.spec,
+    ...changes,
+    podManagementPolicy: 'Parallel',
+    updateStrategy: { type: 'OnDelete' },
+    persistentVolumeClaimRetentionPolicy: { whenDeleted: 'Retain', whenScaled: 'Retain' },
+  };
+  const annotations = { [REVISION_ANNOTATION]: fingerprint(spec) };
+  return { ...source, metadata: { name: source.metadata.name, namespace: namespaceOf(source), annotations }, spec };
+}
+
+function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, config: ConfigMap): SourcePodSpec {
+  const { spec: own } = podTemplate(ensemble, 'participant', false);
+  const { spec: old } = source.spec.template;
+  const { container: name, runAsUser, fsGroup } = layout;
+  const predecessor = old.containers.find((container) => container.name === name) ?? { name };
+  const [server] = own.containers;
+  const successor = {
+    ...server,
+    // With another name, `kubectl apply` of the old manifest would add a second server on the same volume.
+    name,
+    // The id comes from the file myid. So a server does not start in a directory that was detected wrongly.
+    args: ['server', `${CONFIG_DIRECTORY}/zoo.cfg`],
+    env: [{ name: STOP_DELAY_VARIABLE, value: String(STOP_DELAY_MS) }],
+    // The Services of the source refer to their names.
+    ports: predecessor.ports ?? [],
+    startupProbe: byNumber(server.startupProbe),
+    livenessProbe: byNumber(server.livenessProbe),
+    readinessProbe: byNumber(server.readinessProbe),
+    securityContext: { ...server.securityContext, ...(runAsUser === undefined ? {} : { runAsUser }) },
+    volumeMounts: [...persistentMounts(source, predecessor), { name: CONFIG_VOLUME, mountPath: CONFIG_DIRECTORY }],
+  };
+  return {
+    ...Object.fromEntries(Object.entries(old).filter(([field]) => INHERITED_POD_FIELDS.has(field))),
+    terminationGracePeriodSeconds: own.terminationGracePeriodSeconds,
+    automountServiceAccountToken: false,
+    enableServiceLinks: false,
+    imagePullSecrets: own.imagePullSecrets,
+    // A predecessor that ran as root has left files that its group cannot write.
+    securityContext: {
+      ...own.securityContext,
+      fsGroupChangePolicy: 'Always',
+      ...(fsGroup === undefined ? {} : { fsGroup }),
+    },
+    containers: [successor],
+    volumes: [{ name: CONFIG_VOLUME, configMap: { name: config.metadata.name } }],
+  };
+}
+
+function byNumber(probe: Probe): object {
+  return { ...probe, httpGet: { ...probe.httpGet, port: PORTS.admin } };
+}
