@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import type { CoordinationClusterSpec } from '../../../api/coordination-cluster.ts';
+import type { ConfigMap } from '../../resources/kubernetes.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
 import { RENEW_ANNOTATION, ROTATE_CA_ANNOTATION } from '../../resources/tls/secrets.ts';
 import type { MemberReport, ReportedTlsFailure } from '../model.ts';
@@ -129,6 +130,29 @@ test('a rotation waits for a member that has not loaded the new CA, or does not 
   assert.equal(loaded(cluster).authority, authority);
 });
 
+for (const [clientGracePeriodHours, activation] of [
+  [24, /^2026-01-02T00:00/],
+  [8760, /^2026-03-17T22:00/],
+] as const) {
+  test(`clients get ${clientGracePeriodHours} hours to trust a new CA, but no certificate becomes overdue`, () => {
+    const listeners = [{ name: 'secure', port: 2281, tls: 'Required' }];
+    const cluster = readyCluster({ listeners, tls: { clientGracePeriodHours } });
+    const { authority } = loaded(cluster);
+    rotate(cluster);
+    runConnected(cluster);
+    assertReadyWithoutRestart(cluster);
+    assert.equal(loaded(cluster).authority, authority);
+    const { data } = cluster.objects.get('ConfigMap/test-client') as ConfigMap;
+    assert.equal(data['ca.crt']?.trim().split('\n').length, 2);
+    const { caActivationAt = '' } = cluster.status.tls ?? {};
+    assert.match(caActivationAt, activation);
+    cluster.kubernetes.nowMs = Date.parse(caActivationAt);
+    runConnected(cluster);
+    assertReadyWithoutRestart(cluster);
+    assert.notEqual(loaded(cluster).authority, authority);
+  });
+}
+
 for (const names of [['tls'], ['admin-tls'], ['ca', 'tls'], ['ca', 'admin-tls'], ['ca', 'tls', 'admin-tls']]) {
   test(`the cluster recovers if these Secrets are deleted: ${names.join(', ')}`, () => {
     const cluster = readyCluster();
@@ -174,6 +198,7 @@ for (const enabled of [true, false]) {
     for (let second = 0; second < 60; second++) {
       runConnected(cluster, 1);
       assert.ok(cluster.write());
+      if (modes(cluster).length > 1) assert.equal(cluster.condition('TlsHealthy').status, 'False');
       if (cluster.status.phase === 'Ready') break;
       assert.equal(cluster.status.phase, 'Updating', cluster.status.message ?? '');
     }

@@ -1,4 +1,4 @@
-import { mountsCertificates } from '../../resources/tls/mode.ts';
+import { mountsCertificates, tlsModeOf } from '../../resources/tls/mode.ts';
 import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
 import type { Report } from '../model.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -69,8 +69,9 @@ function overdueRenewal({ cluster, observed, now }: ClusterState): Report | unde
   return { reason: 'CertificateExpiring', message };
 }
 
-function changingMode({ cluster, tlsMode }: ClusterState): Report | undefined {
+function changingMode({ cluster, observed, tlsMode }: ClusterState): Report | undefined {
   const target = targetMode(cluster);
-  if (tlsMode === target) return undefined;
-  return { reason: 'ChangingTlsMode', message: `Members restart in TLS mode ${tlsMode}, on the way to ${target}` };
+  if ([tlsMode, ...observed.pods.map(tlsModeOf)].every((mode) => mode === target)) return undefined;
+  const rest = tlsMode === target ? '' : `, on the way to ${target}`;
+  return { reason: 'ChangingTlsMode', message: `Members restart in TLS mode ${tlsMode}${rest}` };
 }
