@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { listeners } from '../../../api/listeners.ts';
 import type { ConfigMap, Service } from '../../resources/kubernetes.ts';
-import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
+import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 const PLAIN = { name: 'client', port: 2181 };
 
@@ -70,6 +70,19 @@ describe('listeners', () => {
       [services(cluster).length, details(cluster)['client.external-connect'], cluster.restarted],
       [2, undefined, []],
     );
+  });
+
+  test('a manifest gets no certificate for the names of another namespace', () => {
+    const domain = 'test-peers.victim.svc.cluster.local';
+    for (const spec of [
+      { listeners: [{ ...PLAIN, tls: 'Required', advertisedHost: `test-0.${domain}` }] },
+      { multiCluster: { domain, peerDomains: [], sessionSecret: { name: 'sessions' } } },
+    ]) {
+      const cluster = new FakeCluster({ ...spec, tls: { issuerRef: { name: 'shared' } } });
+      cluster.run(3);
+      assert.match(cluster.condition('Accepted').message, /belongs to another namespace/);
+      assert.deepEqual([...cluster.objects.keys()], []);
+    }
   });
 
   test('the NetworkPolicy is deleted when the manifest turns it off', () => {

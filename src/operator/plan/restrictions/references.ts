@@ -3,6 +3,7 @@ import type { CoordinationCluster, CoordinationClusterSpec } from '../../../api/
 import type { ExtraVariable } from '../../../api/pod-extensions.ts';
 import type { RestrictedKind } from '../../../api/restrictions.ts';
 import type { ServiceOptions } from '../../../api/services.ts';
+import { forPod } from '../../resources/names.ts';
 import { serviceAccountName } from '../../resources/service-account.ts';
 import { hostOf, joinedServers } from '../state/foreign-servers.ts';
 
@@ -35,6 +36,7 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...entries('annotations', 'spec.serviceAccount.annotations', spec.serviceAccount?.annotations),
     ...extensionReferences(spec),
     ...listenerReferences(spec),
+    ...certifiedHosts(cluster),
     ...joinedServers(cluster).flatMap((server) => named('endpoints', 'spec.bootstrap.join', hostOf(server))),
     ...(spec.multiCluster?.peerDomains ?? []).flatMap((domain) =>
       named('endpoints', 'spec.multiCluster.peerDomains', domain),
@@ -45,6 +47,17 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...named('secrets', 'spec.bootstrap.takeOver', spec.bootstrap?.takeOver?.credentialsSecret),
     ...(spec.bootstrap?.takeOver?.servers ?? []).flatMap((server) =>
       named('endpoints', 'spec.bootstrap.takeOver', server),
+    ),
+  ];
+}
+
+/** The hosts of the manifest's choice that an issuer signs for. Other workloads may trust that issuer, unlike the operator's own CA. */
+export function certifiedHosts({ spec }: CoordinationCluster): Reference[] {
+  if (spec.tls.issuerRef === undefined) return [];
+  return [
+    ...named('endpoints', 'spec.multiCluster.domain', spec.multiCluster?.domain),
+    ...spec.listeners.flatMap(({ tls, advertisedHost }) =>
+      tls === 'Disabled' ? [] : named('endpoints', 'spec.listeners', advertisedHost && forPod(advertisedHost, 'pod')),
     ),
   ];
 }

@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import type { PlanSettings } from '../model.ts';
 import { allows, matches } from './patterns.ts';
-import { clusterReferences, storeReferences, type Reference } from './references.ts';
+import { certifiedHosts, clusterReferences, storeReferences, type Reference } from './references.ts';
 
 // The operator creates pods for users who may have no right to create pods or to read Secrets. These checks keep them from borrowing its
 // rights. They run in every reconcile, so they also cover resources that are older than a restriction.
@@ -25,7 +25,11 @@ export function clusterViolation(
     ...clusterReferences(cluster),
     ...restores.flatMap((source) => storeReferences('spec.bootstrap.restore', source)),
   ];
-  return firstNotAllowed(cluster, references, settings) ?? exposedCredential(cluster, references, settings);
+  return (
+    firstNotAllowed(cluster, references, settings) ??
+    exposedCredential(cluster, references, settings) ??
+    borrowedName(cluster)
+  );
 }
 
 /** Why a backup or schedule may not use its destination, with the remedy; undefined if it may. */
@@ -47,6 +51,18 @@ export function trustedImage(
   const isListed = (patterns: readonly string[]): boolean =>
     patterns.some((pattern) => matches(pattern, image, namespaceOf(cluster)));
   return isListed(restrictions?.trustedImages ?? []) && isListed(restrictions?.images ?? ['*']) ? image : defaultImage;
+}
+
+/** With a shared issuer, a certificate for a name of another namespace would be that of a member of its ensembles. */
+function borrowedName(cluster: CoordinationCluster): string | undefined {
+  const borrowed = certifiedHosts(cluster).find(({ name }) => {
+    const labels = name.split('.');
+    return labels.some((label, index) => label === 'svc' && labels[index - 1] !== namespaceOf(cluster));
+  });
+  return (
+    borrowed &&
+    `${borrowed.field} asks for a certificate for ${borrowed.name}, which belongs to another namespace. Use a domain of your own`
+  );
 }
 
 function firstNotAllowed(
