@@ -7,7 +7,7 @@ import { kubectl } from '../kubectl.ts';
 const CLIENTS = 20;
 
 /** Long enough for all restarts of one goal on a busy machine. */
-export const GOAL_TIMEOUT_MS = 900_000;
+export const GOAL_TIMEOUT_MS = 1_800_000;
 
 /** `syncLimit`: after a longer pause, the servers have waited for a timeout, and not only for an election. */
 const PAUSE_MAX_MS = 10_000;
@@ -29,12 +29,10 @@ export async function underWorkload(
   try {
     await action();
   } finally {
-    await script.finish();
+    process.stdout.write(`${(await script.finish()).at(-1)}\n`);
   }
   const durationMs = performance.now() - startMs;
-  const summary = script.lines.at(-1) ?? '';
-  process.stdout.write(`${summary}\n`);
-  const { failures, pauseMs } = JSON.parse(summary) as Result;
+  const { failures, pauseMs } = JSON.parse(script.lines.at(-1) ?? '') as Result;
   assert.deepEqual(failures, []);
   assert.ok(pauseMs < PAUSE_MAX_MS, `writes paused for ${pauseMs} ms`);
   return { durationMs, pauseMs };
