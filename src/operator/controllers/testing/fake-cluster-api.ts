@@ -141,7 +141,7 @@ export class FakeClusterApi {
           }
           const kind = kindOf(type) as Kind;
           requireThat(!this.#objects(kind).some(({ metadata }) => metadata.name === name));
-          this.#cluster.perform({ do: 'create', kind, object } as Step);
+          this.#cluster.perform({ do: 'create', kind, object });
           return object;
         }),
       delete: async (type: Located, _: string, name: string, { uid, resourceVersion }: DeletePreconditions) => {
