@@ -79,16 +79,16 @@ test('the limit for data is a quarter of the memory limit', async () => {
   assert.equal(Number(/^zabkeeper_data_size_limit_bytes (\S+)$/m.exec(metrics)?.[1]), 256 * 1024 ** 2);
 });
 
-test('backup and restore run there too, and spec.podSecurityContext chooses another user of the range', async () => {
+test('backup and restore run there too, and spec.podSecurityContext chooses another group', async () => {
   await createBackupVolume(cluster.namespace, 'backups', '64Mi');
   await createBackup(cluster.namespace, 'first', { clusterRef, destination: { volume: { claimName: 'backups' } } });
   await waitForBackup(cluster.namespace, 'first');
-  const podSecurityContext = { runAsUser: ASSIGNED_ID + 7 };
+  const podSecurityContext = { runAsGroup: 7 };
   await apply(
     restored.manifest({ replicas: 1, podSecurityContext, bootstrap: { restore: { backup: { name: 'first' } } } }),
   );
   await restored.waitUntilReady();
-  assert.equal(await userAndGroup(cluster.namespace, 'restored-0'), `${ASSIGNED_ID + 7}:0`);
+  assert.equal(await userAndGroup(cluster.namespace, 'restored-0'), `${ASSIGNED_ID}:7`);
 });
 
 test('the restrictions apply to all three kinds', async () => {

@@ -8,7 +8,6 @@ import { EventRecorder } from '../../kube/event-recorder.ts';
 import { silentLogger } from '../../kube/silent-logger.ts';
 import type { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import { fakePki } from '../../plan/testing/fake-pki.ts';
-import type { Step } from '../../plan/model.ts';
 import { fingerprint } from '../../resources/fingerprint.ts';
 import { KINDS, type Kind, type Secret } from '../../resources/kubernetes.ts';
 import { ClusterController } from '../cluster-controller.ts';
