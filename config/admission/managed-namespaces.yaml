@@ -13,8 +13,10 @@ spec:
   failurePolicy: Fail
   paramKind: { apiVersion: zabkeeper.dev/v1alpha1, kind: CoordinationCluster }
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     resourceRules:
-      - { operations: [CREATE], apiGroups: [rbac.authorization.k8s.io], apiVersions: [v1], resources: [rolebindings] }
+      - { operations: [CREATE], scope: "*", apiGroups: [rbac.authorization.k8s.io], apiVersions: [v1], resources: [rolebindings] }
     objectSelector:
       matchLabels: { app.kubernetes.io/name: zabkeeper, app.kubernetes.io/component: server }
   validations:
@@ -42,8 +44,10 @@ spec:
   failurePolicy: Fail
   paramKind: { apiVersion: zabkeeper.dev/v1alpha1, kind: CoordinationBackup }
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     resourceRules:
-      - { operations: [CREATE], apiGroups: [batch], apiVersions: [v1], resources: [jobs] }
+      - { operations: [CREATE], scope: "*", apiGroups: [batch], apiVersions: [v1], resources: [jobs] }
     objectSelector:
       matchLabels: { zabkeeper.dev/task: remove }
   validations:

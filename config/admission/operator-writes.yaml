@@ -8,10 +8,15 @@ metadata:
     app.kubernetes.io/component: admission-policy
 spec:
   failurePolicy: Fail
+  # With all defaults: this field is atomic, so server-side apply by another tool would otherwise see a conflict.
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       # Everything that config/rbac lets the operator write, except Events, statuses and its Lease.
       - operations: [CREATE, UPDATE, DELETE]
+        scope: "*"
         apiVersions: ["*"]
         apiGroups: ["", apps, batch, cert-manager.io, networking.k8s.io, policy, rbac.authorization.k8s.io, zabkeeper.dev]
         resources:

@@ -12,11 +12,15 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - operations:
           - CREATE
           - UPDATE
           - DELETE
+        scope: "*"
         apiVersions:
           - "*"
         apiGroups:
@@ -120,11 +124,15 @@ metadata:
 spec:
   failurePolicy: Fail
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
     resourceRules:
       - operations:
           - CREATE
           - UPDATE
           - DELETE
+        scope: "*"
         apiVersions:
           - "*"
         apiGroups:
@@ -229,9 +237,12 @@ spec:
     apiVersion: zabkeeper.dev/v1alpha1
     kind: CoordinationCluster
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     resourceRules:
       - operations:
           - CREATE
+        scope: "*"
         apiGroups:
           - rbac.authorization.k8s.io
         apiVersions:
@@ -273,9 +284,12 @@ spec:
     apiVersion: zabkeeper.dev/v1alpha1
     kind: CoordinationBackup
   matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
     resourceRules:
       - operations:
           - CREATE
+        scope: "*"
         apiGroups:
           - batch
         apiVersions:
