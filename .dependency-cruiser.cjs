@@ -153,7 +153,7 @@ module.exports = {
       name: 'suites-that-measure',
       comment: 'What goes into the table of timings is measured while nothing else runs.',
       severity: 'error',
-      from: { path: '^e2e/suites/', pathNot: '\\.timed\\.test\\.ts$' },
+      from: { path: '^e2e/suites/', pathNot: '\\.(timed|long)\\.test\\.ts$' },
       to: { path: '^e2e/suites/support/timings\\.ts$' },
     },
   ],

@@ -101,6 +101,7 @@ export function freeIdOffset(servers: readonly SourceServer[]): number {
   return Math.ceil(Math.max(1, ...servers.map(({ id }) => id)) / 10) * 10;
 }
 
+const MEBIBYTES_MIN = 128;
 const BYTES_PER_ZNODE = 200;
 
 /** A member rejects writes when its data takes a quarter of its memory. This leaves room for twice the present data. */
@@ -108,7 +109,7 @@ const MEMORY_PER_DATA = 8;
 
 /** How much memory a member should have for the tree of this server, in MiB. */
 export function requiredMebibytes({ znodes = 0, dataBytes = 0 }: ServerProbe): number {
-  return Math.ceil(((znodes * BYTES_PER_ZNODE + dataBytes) * MEMORY_PER_DATA) / 2 ** 20);
+  return Math.max(MEBIBYTES_MIN, Math.ceil(((znodes * BYTES_PER_ZNODE + dataBytes) * MEMORY_PER_DATA) / 2 ** 20));
 }
 
 /** The first reason against a take-over. @param probes All servers of the ensemble by name; undefined for one that did not answer. */
