@@ -1,9 +1,6 @@
 import { throwInvalidConfig } from './invalid-config.ts';
 import type { Settings } from './settings.ts';
 
-/** What a port accepts. A unified port accepts both plaintext and TLS. */
-export type TlsMode = 'plain' | 'unified' | 'tls';
-
 /** Whether the connecting side must (`need`) or may (`want`) present a certificate. */
 export type ClientAuth = 'none' | 'want' | 'need';
 

@@ -50,7 +50,14 @@ test('a dump of 200,000 watches is spread over many event loop turns', async (t)
   const { connection } = await handshake(port);
   for (let batch = 0; batch < batches; batch++) {
     const existWatches = Array.from({ length: batchSize }, (_, index) => `/watched-${batch}-${index}`);
-    const watches = { relativeZxid: 0, existWatches, dataWatches: [], childWatches: [], persistentWatches: [], persistentRecursiveWatches: [] };
+    const watches = {
+      relativeZxid: 0,
+      existWatches,
+      dataWatches: [],
+      childWatches: [],
+      persistentWatches: [],
+      persistentRecursiveWatches: [],
+    };
     connection.sendUnanswered(SpecialXid.setWatches, OpCode.setWatches, (writer) =>
       writeSetWatchesRequest(writer, watches),
     );
@@ -94,8 +101,7 @@ test('with mutual TLS, only the probes answer without the certificate of an admi
     return { tls: { ca: ca.certificate, cert: certificate, key }, headers: { authorization: 'x509' } };
   };
   const administrator = await as('admin.example.com');
-  await until('the server is ready', async () => (await statusOf(admin, '/readyz')) === 200);
-  assert.equal(await statusOf(admin, '/livez'), 200);
+  for (const probe of ['/livez', '/readyz']) assert.equal(await statusOf(admin, probe), 200);
   for (const path of ['/status', '/commands/snapshot', '/commands/mntr']) {
     assert.equal(await statusOf(admin, path, SUPER_USER), 403);
     assert.equal(await statusOf(admin, path, { ...administrator, ...SUPER_USER }), 200);

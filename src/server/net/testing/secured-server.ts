@@ -4,8 +4,10 @@ import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { ZooKeeper, type ZooKeeperOptions } from '../../../client/zookeeper.ts';
 import { digestIdentity } from '../../../common/digest-hashes.ts';
+import type { ZooServer } from '../server.ts';
 import { freePorts } from './free-ports.ts';
 import { startServer } from './start-server.ts';
+import { until } from './until.ts';
 
 /** A super user: its login, its line in zoo.cfg, and its header for the admin port. */
 export const SUPER_USER = {
@@ -27,7 +29,13 @@ export async function startSecuredServer(t: TestContext, ...lines: readonly stri
   const [port = 0, adminPort = 0] = await freePorts(2);
   const directory = mkdtempSync(join(tmpdir(), 'zabkeeper-server-'));
   const base = [`dataDir=${directory}`, `clientPort=${port}`, `admin.serverPort=${adminPort}`, SUPER_USER.zooCfg];
-  let server = await startServer([...base, ...lines].join('\n'));
+  const start = async (changed: readonly string[]): Promise<ZooServer> => {
+    const started = await startServer([...base, ...lines, ...changed].join('\n'));
+    const probe = { method: 'HEAD', headers: { connection: 'close' } };
+    await until('the server is ready', async () => (await fetch(`http://127.0.0.1:${adminPort}/readyz`, probe)).ok);
+    return started;
+  };
+  let server = await start([]);
   const clients: ZooKeeper[] = [];
   t.after(async () => {
     await Promise.all(clients.map((client) => client.close()));
@@ -44,7 +52,7 @@ export async function startSecuredServer(t: TestContext, ...lines: readonly stri
     },
     restart: async (...changed: readonly string[]): Promise<void> => {
       await server.stop();
-      server = await startServer([...base, ...lines, ...changed].join('\n'));
+      server = await start(changed);
     },
   };
 }
