@@ -56,6 +56,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'explain/zab',
     'explain/simulator',
     'explain/operator',
+    'explain/threat-model',
     'explain/comparison',
     'explain/compatibility',
     'explain/limits',
