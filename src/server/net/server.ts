@@ -41,6 +41,7 @@ import { LearnerListener } from './peer-ports/learner-listener.ts';
 import { PeerSecurity } from './peer-ports/peer-security.ts';
 import { RejectionLog } from './rejection-log.ts';
 import type { ServerView, StatsKind } from './server-view.ts';
+import { limitHttp } from './tcp/http-limits.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
 import type { TlsAcceptor } from './tls/acceptor.ts';
 import { ServerTls } from './tls/server-tls.ts';
@@ -297,6 +298,7 @@ export class ZooServer {
   async #startHttp(name: 'admin' | 'metrics', http: HttpConfig, create: () => Promise<HttpServer>): Promise<void> {
     if (!http.enabled) return;
     const server = await create();
+    limitHttp(server, name, this.#rejections);
     const purpose = name === 'admin' ? 'admin commands' : 'metrics';
     try {
       await listen(server, http, purpose);

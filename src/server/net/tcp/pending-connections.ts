@@ -4,18 +4,19 @@ import { remoteAddressOf } from './sockets.ts';
 /** The limits of {@link PendingConnections}. */
 export interface PendingLimits {
   readonly countMax: number;
-  readonly timeoutMs: number;
+  /** Default: no limit. */
+  readonly timeoutMs?: number;
   /** Called for each connection that is closed because of a limit. */
   exceeded(limit: 'count' | 'time', address: string): void;
 }
 
 /**
- * Limits the number and age of connections that have not completed a handshake. Rejecting new connections at the limit would let
+ * Limits the number and age of connections that are not authenticated. Rejecting new connections at the limit would let
  * an attacker lock all others out. Instead, the address with the most connections loses its oldest one.
  */
 export class PendingConnections {
   readonly #limits: PendingLimits;
-  readonly #entries = new Map<Socket, { readonly address: string; readonly timer: NodeJS.Timeout }>();
+  readonly #entries = new Map<Socket, { readonly address: string; readonly timer: NodeJS.Timeout | undefined }>();
   readonly #byAddress = new Map<string, Set<Socket>>();
 
   constructor(limits: PendingLimits) {
@@ -24,7 +25,9 @@ export class PendingConnections {
 
   add(socket: Socket): void {
     const address = remoteAddressOf(socket);
-    const timer = setTimeout(() => this.#close(socket, 'time', address), this.#limits.timeoutMs);
+    const { timeoutMs } = this.#limits;
+    const timer =
+      timeoutMs === undefined ? undefined : setTimeout(() => this.#close(socket, 'time', address), timeoutMs);
     this.#entries.set(socket, { address, timer });
     this.#byAddress.set(address, (this.#byAddress.get(address) ?? new Set<Socket>()).add(socket));
     socket.on('error', () => undefined);
