@@ -1,6 +1,10 @@
 import { once } from 'node:events';
 import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
+import { CodedError } from '../common/errors.ts';
 import type { ClientTls } from './tls.ts';
+
+/** More than `/status` has, even with the longest certificates in all of its TLS failures. */
+const JSON_BYTES_MAX = 1024 * 1024;
 
 /** The options of {@link adminRequest}. */
 export interface AdminRequestOptions {
@@ -31,6 +35,26 @@ export async function adminRequest(
       : process.getBuiltinModule('node:https').request(`https://${address}${path}`, options);
   // Errors after the response has started are handled where its body is read.
   outgoing.on('error', () => undefined);
+  // After status 101, Node closes the request with neither a response nor an error, and ignores the signal.
+  outgoing.once('upgrade', (_, socket) => {
+    socket.destroy();
+    outgoing.emit('error', new CodedError('ZK_FRAME_MALFORMED', `${address} is no admin port: it switches protocols`));
+  });
   const [response] = (await once(outgoing.end(), 'response')) as [IncomingMessage];
   return response;
+}
+
+/**
+ * Reads a short JSON response of a server that is not trusted.
+ * @throws CodedError ZK_FRAME_TOO_LONG
+ */
+export async function readJson(response: IncomingMessage): Promise<unknown> {
+  let text = '';
+  for await (const chunk of response.setEncoding('utf8')) {
+    text += String(chunk);
+    if (text.length > JSON_BYTES_MAX) {
+      throw new CodedError('ZK_FRAME_TOO_LONG', `the response of the admin port has more than ${JSON_BYTES_MAX} bytes`);
+    }
+  }
+  return JSON.parse(text);
 }

@@ -55,13 +55,19 @@ export class Connection {
   #heartbeatTimer: NodeJS.Timeout | undefined;
 
   /** @param timeoutMs Time limit for the TCP connection and the handshake together. */
-  constructor(socket: Socket, handshake: ConnectRequest, timeoutMs: number, events: ConnectionEvents) {
+  constructor(
+    socket: Socket,
+    handshake: ConnectRequest,
+    timeoutMs: number,
+    events: ConnectionEvents,
+    replyBytesMax = REPLY_BYTES_MAX,
+  ) {
     this.#events = events;
     this.#timeoutMs = timeoutMs;
     this.#socket = socket;
     const splitter = new FrameSplitter(
       { frame: (frame) => this.#receive(frame), fourLetterWord: () => undefined },
-      REPLY_BYTES_MAX,
+      replyBytesMax,
       false,
     );
     socket.setNoDelay(true);

@@ -15,6 +15,10 @@ export interface ProbeOptions {
 }
 
 const ANSWER_LENGTH_MAX = 16 * 2 ** 20;
+/** A manifest can make the operator probe dozens of hostile servers at once. */
+const PROBE_BYTES_MAX = 512 * 1024;
+/** The handshake, sync, getConfig, the test of the credentials, and closeSession. */
+const REQUESTS_PER_SESSION = 5;
 const MODES = ['leader', 'follower', 'observer', 'standalone'] as const;
 
 /** No znode has this version, so a write with it is checked against the ACL and then fails. */
@@ -25,6 +29,7 @@ export async function sendFourLetterWord(
   address: string,
   word: string,
   timeoutMs: number,
+  lengthMax = ANSWER_LENGTH_MAX,
 ): Promise<string | undefined> {
   try {
     const [server] = parseConnectString(address).servers;
@@ -33,7 +38,7 @@ export async function sendFourLetterWord(
     let answer = '';
     for await (const chunk of socket) {
       answer += String(chunk);
-      if (answer.length > ANSWER_LENGTH_MAX) return undefined;
+      if (answer.length > lengthMax) return undefined;
     }
     return answer;
   } catch {
@@ -43,7 +48,7 @@ export async function sendFourLetterWord(
 
 /** Examines a server of Apache ZooKeeper or zabkeeper through its client port, and changes no znode. Undefined if it does not answer. */
 export async function probeServer(address: string, options: ProbeOptions): Promise<ServerProbe | undefined> {
-  const send = (word: string) => sendFourLetterWord(address, word, options.timeoutMs);
+  const send = (word: string) => sendFourLetterWord(address, word, options.timeoutMs, PROBE_BYTES_MAX);
   // The only command that every server allows.
   const summary = await send('srvr');
   if (summary === undefined) return undefined;
@@ -69,7 +74,12 @@ function numberAfter(label: string, text: string): number | undefined {
 }
 
 async function probeInSession(address: string, { timeoutMs, credentials }: ProbeOptions): Promise<ServerProbe> {
-  const client = new ZooKeeper(address, { requestTimeoutMs: timeoutMs, sessionTimeoutMs: timeoutMs });
+  const client = new ZooKeeper(address, {
+    requestTimeoutMs: timeoutMs,
+    sessionTimeoutMs: timeoutMs,
+    replyBytesMax: PROBE_BYTES_MAX,
+    signal: AbortSignal.timeout(REQUESTS_PER_SESSION * timeoutMs),
+  });
   try {
     await client.sync();
     const configuration = parseSourceConfiguration(await client.getConfig());

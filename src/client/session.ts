@@ -6,7 +6,7 @@ import { writeAuthPacket, writeSetWatchesRequest } from '../server/protocol/clie
 import type { AuthPacket } from '../server/protocol/client/requests.ts';
 import type { ServerAddress } from './connect-string.ts';
 import { Connection } from './connection.ts';
-import type { Request } from './connection.ts';
+import type { ConnectionEvents, Request } from './connection.ts';
 import { ZooKeeperError } from './errors.ts';
 import { openSocket, type ClientTls } from './tls.ts';
 import type { WatchEvent, WatchKind, Watcher } from './watches.ts';
@@ -24,6 +24,8 @@ export interface SessionOptions {
   /** How long a request may wait for a connection. */
   readonly requestTimeoutMs: number;
   readonly tls: ClientTls | undefined;
+  readonly replyBytesMax?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
   onState(state: SessionState): void;
 }
 
@@ -76,6 +78,11 @@ export class Session {
     // In random order, so that clients are distributed over the servers.
     this.#servers = options.servers.toSorted(() => Math.random() - 0.5);
     this.#connect();
+    const abort = (): void => {
+      if (!this.#isFinal()) this.#end('closed');
+    };
+    if (options.signal?.aborted === true) abort();
+    else options.signal?.addEventListener('abort', abort, { once: true });
   }
 
   get state(): SessionState {
@@ -161,7 +168,7 @@ export class Session {
   }
 
   #connect(): void {
-    const { servers, sessionTimeoutMs, tls } = this.#options;
+    const { servers, sessionTimeoutMs, tls, replyBytesMax } = this.#options;
     const server = this.#servers[this.#attempts % servers.length] ?? servers[0];
     this.#attempts++;
     const handshake = {
@@ -174,13 +181,14 @@ export class Session {
     };
     // A server that does not answer must leave time to try the others before the session expires.
     const timeoutMs = Math.max(Math.floor(sessionTimeoutMs / servers.length), 1000);
-    this.#connection = new Connection(openSocket(server, tls), handshake, timeoutMs, {
+    const events: ConnectionEvents = {
       opened: (response) => this.#opened(response),
       watchFired: ({ type, path }) => this.#dispatchWatchEvent(type, path),
       zxidSeen: (zxid) => void (this.#lastZxid = Math.max(this.#lastZxid, zxid)),
       authFailed: () => this.#end('authFailed'),
       closed: (reason) => this.#disconnected(reason),
-    });
+    };
+    this.#connection = new Connection(openSocket(server, tls), handshake, timeoutMs, events, replyBytesMax);
   }
 
   #opened({ sessionId, password, timeoutMs }: ConnectResponse): void {

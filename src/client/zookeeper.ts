@@ -21,6 +21,10 @@ export interface ZooKeeperOptions {
   readonly requestTimeoutMs?: number;
   /** Default: plaintext. */
   readonly tls?: ClientTls | undefined;
+  /** A longer reply ends the connection. Default 64 MiB. */
+  readonly replyBytesMax?: number;
+  /** Disconnects for good and fails all operations. Without it, a server that keeps the connection alive can delay them forever. */
+  readonly signal?: AbortSignal;
   /** Called whenever the session's state changes. */
   readonly onState?: (state: SessionState) => void;
 }
@@ -84,7 +88,7 @@ export class ZooKeeper {
     const { servers, chroot } = parseConnectString(connectString);
     const { sessionTimeoutMs = 10_000, requestTimeoutMs = 30_000, onState = () => undefined } = options;
     this.#chroot = chroot;
-    this.#session = new Session({ servers, sessionTimeoutMs, requestTimeoutMs, tls: options.tls, onState });
+    this.#session = new Session({ ...options, servers, sessionTimeoutMs, requestTimeoutMs, tls: options.tls, onState });
   }
 
   get state(): SessionState {

@@ -1,6 +1,5 @@
-import { json } from 'node:stream/consumers';
 import { z } from 'zod';
-import { adminRequest } from '../../client/admin-request.ts';
+import { adminRequest, readJson } from '../../client/admin-request.ts';
 import { describeSocketError, type ClientTls } from '../../client/tls.ts';
 import type { MemberReport } from '../plan/model.ts';
 import type { Pod } from '../resources/kubernetes.ts';
@@ -78,7 +77,7 @@ async function readMember(pod: Pod, access: AdminAccess): Promise<MemberReport |
       signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),
       tls: access.tls(pod),
     });
-    const { leaderId, ...report } = memberReport.parse(await json(response));
+    const { leaderId, ...report } = memberReport.parse(await readJson(response));
     return { ...report, leaderId: leaderId ?? undefined };
   } catch (error) {
     if (error instanceof Error && 'code' in error && TLS_ERROR_CODE.test(String(error.code))) {

@@ -40,6 +40,9 @@ const ANSWER_TIMEOUT_MS = 4_000;
 /** How long closing the session may take, in milliseconds; otherwise it expires by itself. */
 const CLOSE_TIMEOUT_MS = 1_000;
 
+/** Enough for any configuration. The leader may run an image that the manifest has chosen. */
+const REPLY_BYTES_MAX = 512 * 1024;
+
 /** Failures that another attempt would have too. */
 const PERMANENT: readonly ZooKeeperFailure[] = [
   'noAuth',
@@ -51,7 +54,13 @@ const PERMANENT: readonly ZooKeeperFailure[] = [
 
 /** Uses a session of its own, as the super user. */
 const reconfigure: Reconfigure = async (change, superUser, tls) => {
-  const client = new ZooKeeper(change.through.address, { requestTimeoutMs: ANSWER_TIMEOUT_MS, tls });
+  const done = new AbortController();
+  const client = new ZooKeeper(change.through.address, {
+    requestTimeoutMs: ANSWER_TIMEOUT_MS,
+    replyBytesMax: REPLY_BYTES_MAX,
+    signal: done.signal,
+    tls,
+  });
   try {
     client.addAuth('digest', `${superUser.username}:${superUser.password}`);
     const request = client.reconfig({
@@ -66,6 +75,7 @@ const reconfigure: Reconfigure = async (change, superUser, tls) => {
     return { result: PERMANENT.some((failure) => isFailure(error, failure)) ? 'rejected' : 'unknown', why };
   } finally {
     await within(client.close(), CLOSE_TIMEOUT_MS).catch(() => undefined);
+    done.abort();
   }
 };
 
