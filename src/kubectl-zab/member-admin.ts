@@ -91,7 +91,7 @@ async function request(
   try {
     const response = await adminRequest(forward.address, path, { ...options, tls, signal }).catch(noAnswer);
     const body = (await json(response).catch(noAnswer)) as { readonly error?: string };
-    if (response.statusCode !== 200)
+    if ((response.statusCode ?? 0) >= 300)
       throw rejected(`${podName} rejected ${path}: ${body.error ?? response.statusMessage}`);
     return body;
   } finally {
