@@ -65,7 +65,9 @@ class TreeDatabase implements Database {
   }
 
   get sizeBytes(): number {
-    return this.dataBytes + this.znodeCount * ZNODE_BYTES + this.#tree.acls.bytes;
+    const { blocks, acls } = this.#tree;
+    // Deleted znodes leave gaps that only data of the same size can fill. They count once they exceed the data.
+    return Math.max(this.dataBytes, Math.ceil(blocks.allocatedBytes / 2)) + this.znodeCount * ZNODE_BYTES + acls.bytes;
   }
 
   get sessions(): ReadonlyMap<SessionId, number> {

@@ -55,6 +55,12 @@ export class BlockStore {
   /** The large blocks. The reference is the negated index. */
   readonly #large: (Uint8Array | undefined)[] = [undefined];
   readonly #freeLargeIndexes: number[] = [];
+  #allocatedBytes = 0;
+
+  /** The memory of all chunks and large blocks, including free slots. */
+  get allocatedBytes(): number {
+    return this.#allocatedBytes;
+  }
 
   /** How many chunks are allocated. */
   get chunkCount(): number {
@@ -106,6 +112,7 @@ export class BlockStore {
   free(ref: BlockRef): void {
     if (ref === 0) return;
     if (ref < 0) {
+      this.#allocatedBytes -= this.memory(ref).length;
       this.#large[-ref] = undefined;
       this.#freeLargeIndexes.push(-ref);
       return;
@@ -124,6 +131,7 @@ export class BlockStore {
   #storeLarge(bytes: Uint8Array): BlockRef {
     const index = this.#freeLargeIndexes.pop() ?? this.#large.length;
     this.#large[index] = bytes;
+    this.#allocatedBytes += bytes.length;
     return -index;
   }
 
@@ -141,6 +149,7 @@ export class BlockStore {
     const chunk = { bytes, units, slotUnits, used: 0, nextUnused: 0, firstFree: NO_SLOT, listIndex: -1 };
     this.#chunks[index] = chunk;
     this.#memory[index] = bytes;
+    this.#allocatedBytes += bytes.length;
     this.#list(index, chunk);
     return index;
   }
@@ -166,6 +175,7 @@ export class BlockStore {
     if (chunk.listIndex !== -1) this.#unlist(chunk, SIZE_CLASS_OF_UNITS[chunk.slotUnits] as number);
     this.#chunks[index] = undefined;
     this.#memory[index] = NO_BYTES;
+    this.#allocatedBytes -= chunk.bytes.length;
     this.#freeChunkIndexes.push(index);
   }
 
