@@ -5,7 +5,6 @@ import type { RestrictedKind } from '../../../api/restrictions.ts';
 import type { ServiceOptions } from '../../../api/services.ts';
 import { forPod } from '../../resources/names.ts';
 import { serviceAccountName } from '../../resources/service-account.ts';
-import { hostOf, joinedServers } from '../state/foreign-servers.ts';
 
 /** Something outside a resource that its manifest names. */
 export interface Reference {
@@ -37,7 +36,9 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...extensionReferences(spec),
     ...listenerReferences(spec),
     ...certifiedHosts(cluster),
-    ...joinedServers(cluster).flatMap((server) => named('endpoints', 'spec.bootstrap.join', hostOf(server))),
+    ...(spec.bootstrap?.join?.servers ?? []).flatMap((line) =>
+      named('endpoints', 'spec.bootstrap.join', line.split(/[=:]/)[1]),
+    ),
     ...(spec.multiCluster?.peerDomains ?? []).flatMap((domain) =>
       named('endpoints', 'spec.multiCluster.peerDomains', domain),
     ),
