@@ -6,13 +6,16 @@ import json
 import logging
 import os
 import sys
+import threading
 from concurrent.futures import ThreadPoolExecutor
 
 from kazoo.client import KazooClient
 from kazoo.exceptions import KazooException
 from kazoo.handlers.threading import KazooTimeoutError
 
+# Rejections are expected. kazoo logs them, and raises some in its own thread.
 logging.disable()
+threading.excepthook = lambda _: None
 
 
 def as_file(text):
