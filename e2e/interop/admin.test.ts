@@ -10,7 +10,11 @@ import { worldAll } from './raw/records.ts';
 describe('admin commands, compared with Apache ZooKeeper in the same ensemble', () => {
   let ensemble: Ensemble;
   before(async () => {
-    const settings = { 'digest.enabled': true, 'admin.enableServer': true, 'DigestAuthenticationProvider.superDigest': digestIdentity('owner:secret', 'SHA-1') };
+    const settings = {
+      'digest.enabled': true,
+      'admin.enableServer': true,
+      'DigestAuthenticationProvider.superDigest': digestIdentity('owner:secret', 'SHA-1'),
+    };
     ensemble = await Ensemble.start({ kind: ['apache', 'zabkeeper', 'zabkeeper'], settings });
     const client = await RawConnection.open({ port: ensemble.member(1).clientPort });
     const data = Buffer.from('x');

@@ -16,7 +16,10 @@ import { createSampleTree, openOwnerSession } from './support/sample-tree.ts';
 
 const authentication = ['--auth', 'digest:owner:secret'];
 /** Allows the owner a snapshot at any time. The default is one in five minutes. */
-const unlimited = { 'admin.rateLimiterIntervalInMS': 0, 'DigestAuthenticationProvider.superDigest': digestIdentity('owner:secret', 'SHA-1') };
+const unlimited = {
+  'admin.rateLimiterIntervalInMS': 0,
+  'DigestAuthenticationProvider.superDigest': digestIdentity('owner:secret', 'SHA-1'),
+};
 /** A member with an empty disk does not vote. A restored member does. */
 const restored = { ...unlimited, 'db.autocreate': false };
 

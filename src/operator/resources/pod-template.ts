@@ -1,6 +1,10 @@
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
 import { LOCAL_CLIENT_PORT } from '../../api/ports.ts';
-import { CLIENT_PORT_VARIABLE, REJECT_LINKS_VARIABLE, STOP_DELAY_VARIABLE } from '../../common/environment-variables.ts';
+import {
+  CLIENT_PORT_VARIABLE,
+  REJECT_LINKS_VARIABLE,
+  STOP_DELAY_VARIABLE,
+} from '../../common/environment-variables.ts';
 import type { Ensemble } from './ensemble.ts';
 import { fingerprint } from './fingerprint.ts';
 import { bootstrappedVariable } from './bootstrapped.ts';

@@ -276,6 +276,8 @@ export class FakeCluster extends FaultyCluster {
         this.ensemble.reconfigure(step);
         this.kubernetes.updatePodStatuses(this.serving);
         return;
+      case 'patchService':
+        throw new Error('only a take-over patches Services');
       case 'setFinalizers':
         this.#setMetadata({ finalizers: step.finalizers });
         this.#collectGarbage();
