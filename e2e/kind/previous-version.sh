@@ -5,7 +5,7 @@
 source "$(dirname "$0")/lib.sh"
 # The newest release before this commit, so that the tests cover the upgrade that users make. Until there is one, a fixed revision.
 revision=$(git -C "$project" describe --tags --abbrev=0 --match 'v[0-9]*' --exclude '*-*' HEAD~ 2>/dev/null) ||
-  revision=e8643dad02ee869666068cdacd46199ccc1bff11
+  revision=1eff87512357aee0b7fe726c6c69545f29eacfd1
 sources=$project/.cache/previous
 acquire_lock previous-version
 
