@@ -124,7 +124,10 @@ spec:
         (variables.kind == 'NetworkPolicy' ? object.spec.podSelector : object.spec.selector)
         .?matchLabels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper'
     - message: the operator's claims may not name an existing volume
-      expression: variables.isTakenOver || variables.claimSpecs.all(claim, !has(claim.volumeName) && !has(claim.dataSourceRef))
+      expression: >-
+        variables.kind == 'PersistentVolumeClaim' && request.operation == 'UPDATE' ?
+        object.spec.?volumeName.orValue('') == oldObject.spec.?volumeName.orValue('') :
+        variables.isTakenOver || variables.claimSpecs.all(claim, !has(claim.volumeName) && !has(claim.dataSourceRef))
     - message: the operator's pods may have no access to their node
       expression: >-
         variables.podSpecs.all(pod,

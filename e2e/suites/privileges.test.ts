@@ -162,6 +162,14 @@ describe('in a managed namespace, the operator cannot', () => {
   });
 });
 
+test('the operator can label a pending claim, but cannot point it at an existing volume', async () => {
+  const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
+  await apply(object('v1', 'PersistentVolumeClaim', { spec }, { namespace }));
+  await asOperator(namespace, 'label pvc attack a=b');
+  const patch = 'patch pvc attack -p {"spec":{"volumeName":"payroll"}}';
+  await assert.rejects(asOperator(namespace, patch), { output: /may not name an existing volume/ });
+});
+
 test('in its own namespace, the operator can create only its key', async () => {
   const own = operator.split(':')[2] ?? '';
   await assert.rejects(asOperator(own, token('zabkeeper-operator-key')), /no tokens/);

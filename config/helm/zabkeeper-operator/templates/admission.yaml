@@ -94,7 +94,7 @@ spec:
     - message: the operator's NetworkPolicies and PodDisruptionBudgets may select only members
       expression: "!(variables.writtenKind in ['NetworkPolicy', 'PodDisruptionBudget']) || (variables.kind == 'NetworkPolicy' ? object.spec.podSelector : object.spec.selector) .?matchLabels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper'"
     - message: the operator's claims may not name an existing volume
-      expression: variables.isTakenOver || variables.claimSpecs.all(claim, !has(claim.volumeName) && !has(claim.dataSourceRef))
+      expression: "variables.kind == 'PersistentVolumeClaim' && request.operation == 'UPDATE' ? object.spec.?volumeName.orValue('') == oldObject.spec.?volumeName.orValue('') : variables.isTakenOver || variables.claimSpecs.all(claim, !has(claim.volumeName) && !has(claim.dataSourceRef))"
     - message: the operator's pods may have no access to their node
       expression: variables.podSpecs.all(pod, !pod.?hostNetwork.orValue(false) && !pod.?hostPID.orValue(false) && !pod.?hostIPC.orValue(false) && pod.?volumes.orValue([]).all(v, has(v.configMap) || has(v.secret) || has(v.emptyDir) || has(v.persistentVolumeClaim) || has(v.projected) || has(v.downwardAPI))) && variables.containers.all(c, !c.?securityContext.?privileged.orValue(false) && !c.?securityContext.?capabilities.?add.hasValue() && c.?ports.orValue([]).all(port, !has(port.hostPort)))
     - message: the operator's pods must run without root, capabilities and privilege escalation, and with seccomp
@@ -206,7 +206,7 @@ spec:
     - message: the operator's NetworkPolicies and PodDisruptionBudgets may select only members
       expression: "!(variables.writtenKind in ['NetworkPolicy', 'PodDisruptionBudget']) || (variables.kind == 'NetworkPolicy' ? object.spec.podSelector : object.spec.selector) .?matchLabels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper'"
     - message: the operator's claims may not name an existing volume
-      expression: variables.isTakenOver || variables.claimSpecs.all(claim, !has(claim.volumeName) && !has(claim.dataSourceRef))
+      expression: "variables.kind == 'PersistentVolumeClaim' && request.operation == 'UPDATE' ? object.spec.?volumeName.orValue('') == oldObject.spec.?volumeName.orValue('') : variables.isTakenOver || variables.claimSpecs.all(claim, !has(claim.volumeName) && !has(claim.dataSourceRef))"
     - message: the operator's pods may have no access to their node
       expression: variables.podSpecs.all(pod, !pod.?hostNetwork.orValue(false) && !pod.?hostPID.orValue(false) && !pod.?hostIPC.orValue(false) && pod.?volumes.orValue([]).all(v, has(v.configMap) || has(v.secret) || has(v.emptyDir) || has(v.persistentVolumeClaim) || has(v.projected) || has(v.downwardAPI))) && variables.containers.all(c, !c.?securityContext.?privileged.orValue(false) && !c.?securityContext.?capabilities.?add.hasValue() && c.?ports.orValue([]).all(port, !has(port.hostPort)))
     - message: the operator's pods must run without root, capabilities and privilege escalation, and with seccomp
