@@ -109,7 +109,8 @@ export class TransactionApplier {
       const needsRepair = id === ReplyCode.nodeExists && txn.type === OpCode.create;
       return resultOf(txn.type, needsRepair ? this.#repairParent(state, header, txn) : id, path);
     }
-    const stat = txn.type === OpCode.create ? undefined : statOf(tree, id);
+    // In a multi, a `create` can stand for a create2 request.
+    const stat = header.type === OpCode.create ? undefined : statOf(tree, id);
     quotas.onCreate(path, txn.data?.length ?? 0);
     if (this.#watches.count > 0) {
       const parentAcl = tree.aclOf(tree.records.int(id, IntField.parent));

@@ -134,7 +134,7 @@ export interface ApplyResult {
   /** A `ReplyCode`. */
   readonly error: number;
   readonly path: string | undefined;
-  /** Only for create2, createContainer, createTTL, setData and setACL. */
+  /** Only for create2, createContainer, createTTL, setData, setACL, and a create in a multi. */
   readonly stat: Stat | undefined;
   /** The results of the parts of a multi. */
   readonly parts: readonly ApplyResult[] | undefined;

@@ -1,5 +1,5 @@
 import type { ApplyResult, Database } from '../../database/types.ts';
-import { writeMultiResponse, type MultiResult } from '../../protocol/client/multi.ts';
+import { readMultiRequest, writeMultiResponse, type MultiResult } from '../../protocol/client/multi.ts';
 import { writeGetDataResponse } from '../../protocol/client/responses.ts';
 import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
@@ -62,7 +62,7 @@ export class WriteResponder {
         }
         break;
       case OpCode.multi:
-        writeMultiResponse(writer, (result.parts ?? []).map(multiResult));
+        writeMultiResponse(writer, multiResults(request, result));
         break;
       case OpCode.createIfNotExists:
         writer.writeString(result.parts?.[0]?.path ?? '');
@@ -109,19 +109,35 @@ function hasSessionMoved(part: ApplyResult): boolean {
   return part.error === ReplyCode.sessionMoved;
 }
 
+function multiResults(request: PendingRequest, { parts = [] }: ApplyResult): MultiResult[] {
+  const types = parts.some(({ type }) => type === OpCode.create) ? readOperationTypes(request) : [];
+  return parts.map((part, index) => multiResult(part, types[index]));
+}
+
+function readOperationTypes({ frame, offset }: PendingRequest): number[] {
+  try {
+    return readMultiRequest(new JuteReader(frame, offset)).map(({ type }) => type);
+  } catch (error) {
+    // Only the leader has parsed the request so far, and it may be Apache ZooKeeper.
+    if (!isMalformed(error)) throw error;
+    return [];
+  }
+}
+
 function keeperMultiResults(request: PendingRequest, result: ApplyResult): MultiResult[] {
   const allParts = result.parts ?? [];
-  if (result.error !== ReplyCode.ok) return allParts.map(multiResult);
+  if (result.error !== ReplyCode.ok) return allParts.map((part) => multiResult(part));
   return keeperResults(request, allParts).flatMap(({ operation: { type, path }, parts }): MultiResult[] => {
     if (type === OpCode.createIfNotExists) return [{ type, path }];
     if (type === OpCode.checkNotExists || type === OpCode.removeRecursive) return [{ type }];
-    return parts.map(multiResult);
+    return parts.map((part) => multiResult(part, type));
   });
 }
 
-function multiResult(part: ApplyResult): MultiResult {
+/** @param requestedType Distinguishes create2 from create, which are the same in the transaction of a multi. */
+function multiResult(part: ApplyResult, requestedType?: number): MultiResult {
   const { stat } = part;
-  switch (part.type) {
+  switch (part.type === OpCode.create && requestedType === OpCode.create2 ? requestedType : part.type) {
     case OpCode.create:
       return { type: OpCode.create, path: part.path ?? '' };
     case OpCode.create2:

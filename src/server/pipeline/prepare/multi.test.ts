@@ -4,6 +4,7 @@ import { encodeUtf8 } from '../../../common/utf8.ts';
 import { readMultiResponse } from '../../protocol/client/multi.ts';
 import { readPathResponse } from '../../protocol/client/responses.ts';
 import { CreateMode, OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
 import { OPEN_ACL, send } from '../testing/requests.ts';
 import { errorOf, replyTo, startSingleMember } from '../testing/single-member.ts';
 
@@ -38,6 +39,20 @@ test('a multi is atomic, and each operation sees the effects of those before it'
   ]);
   // /a has had one child (/a/b), so its counter is 1.
   assert.equal(readPathResponse(replyTo(ensemble, client, after).body), '/a/c0000000001');
+});
+
+test('a create2 in a multi is logged as a create, which ZooKeeper 3.5 can apply, and still returns its Stat', () => {
+  const { ensemble, client } = startSingleMember();
+  const xid = send.multi(client, [
+    { type: OpCode.create2, path: '/a', data: encodeUtf8('abc'), acl: OPEN_ACL, flags: 0 },
+    { type: OpCode.delete, path: '/a', version: 0 },
+  ]);
+  const [created] = readMultiResponse(replyTo(ensemble, client, xid).body);
+  assert.equal(created?.type === OpCode.create2 && created.stat.dataLength, 3);
+  const entry = ensemble.disk(1).entries.at(-1);
+  assert.ok(entry !== undefined);
+  const { txn } = decodeLogEntry(entry.bytes);
+  assert.deepEqual(txn.type === OpCode.multi && txn.parts.map(({ type }) => type), [OpCode.create, OpCode.delete]);
 });
 
 test('a multi with reads and a multiRead with writes are malformed', () => {

@@ -309,8 +309,11 @@ export class Preparer {
 
   #prepareMultiWrite(operation: MultiWrite, context: PrepareContext): Prepared {
     switch (operation.type) {
-      case OpCode.create:
       case OpCode.create2:
+        // Earlier versions of ZooKeeper, such as 3.5, silently stop applying a multi at a part of the type create2. The
+        // member that replies finds the type in the request.
+        return this.#create({ ...operation, type: OpCode.create }, context);
+      case OpCode.create:
       case OpCode.createContainer:
       case OpCode.createTTL:
         return this.#create(operation, context);
