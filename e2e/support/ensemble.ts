@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { serverMode } from './four-letter.ts';
 import { freePorts } from './free-ports.ts';
-import { Member, type MemberPorts, type Settings } from './member.ts';
+import { Member, type MemberPorts, type MemberSpec, type Settings } from './member.ts';
 import type { ServerKind } from './server-programs.ts';
 import { waitFor } from './wait-for.ts';
 
@@ -84,18 +84,19 @@ export class Ensemble {
 
   /** Replaces the server program of one stopped member and keeps its ports and data. Returns the member, not yet started. */
   replace(id: number, kind: ServerKind, settings: Settings = {}): Member {
-    const current = this.member(id);
-    if (current.isRunning) throw new Error(`member ${id} is still running; stop it first`);
-    const replacement = new Member({ ...current.spec, kind, settings: { ...current.spec.settings, ...settings } });
-    this.#members[id - 1] = replacement;
-    return replacement;
+    return this.redefine(id, { kind, settings: { ...this.member(id).spec.settings, ...settings } });
   }
 
   /** Overrides settings of one stopped member. Returns the member, not yet started. */
   configure(id: number, settings: Settings): Member {
+    return this.replace(id, this.member(id).spec.kind, settings);
+  }
+
+  /** Replaces whole fields of the spec of one stopped member. Returns the member, not yet started. */
+  redefine(id: number, changes: Partial<MemberSpec>): Member {
     const { spec, isRunning } = this.member(id);
     if (isRunning) throw new Error(`member ${id} is still running; stop it first`);
-    const replacement = new Member({ ...spec, settings: { ...spec.settings, ...settings } });
+    const replacement = new Member({ ...spec, ...changes });
     this.#members[id - 1] = replacement;
     return replacement;
   }

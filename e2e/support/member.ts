@@ -29,6 +29,8 @@ export interface MemberSpec {
   readonly settings: Settings;
   /** JVM flags of an Apache ZooKeeper member. Default: `testJvmFlags`. */
   readonly jvm?: readonly string[];
+  /** Selects another version of Apache ZooKeeper. Default: `javaClassPath()`. */
+  readonly classPath?: string;
 }
 
 export interface Exit {
@@ -75,7 +77,7 @@ export class Member {
   async start(): Promise<void> {
     if (this.#process !== undefined) throw new Error(`member ${this.spec.id} is already running`);
     await this.#writeFiles();
-    const { program, args } = serverCommand(this.spec.kind, this.zooCfg, this.spec.jvm);
+    const { program, args } = serverCommand(this.spec.kind, this.zooCfg, this.spec.jvm, this.spec.classPath);
     const log = openSync(this.logFile, 'a');
     const child = spawn(program, args, { stdio: ['ignore', log, log], cwd: this.spec.directory });
     closeSync(log);

@@ -55,9 +55,10 @@ export function javaCommand(
   mainClass: string,
   args: readonly string[],
   jvm: readonly string[] = testJvmFlags,
+  classPath = javaClassPath(),
 ): Command {
   const logging = `-Dlogback.configurationFile=${join(interopPaths.sources, 'java', 'logback.xml')}`;
-  return { program: 'java', args: [...jvm, logging, '-cp', javaClassPath(), mainClass, ...args] };
+  return { program: 'java', args: [...jvm, logging, '-cp', classPath, mainClass, ...args] };
 }
 
 /** The command line of one of this project's programs. With BUNDLE=1 it runs the bundle in `dist/` instead of the sources. */
@@ -68,8 +69,8 @@ export function nodeCommand(name: 'server' | 'zabctl', args: readonly string[]):
 }
 
 /** The command line that starts a server with this `zoo.cfg`. */
-export function serverCommand(kind: ServerKind, zooCfg: string, jvm?: readonly string[]): Command {
+export function serverCommand(kind: ServerKind, zooCfg: string, jvm?: readonly string[], classPath?: string): Command {
   return kind === 'apache'
-    ? javaCommand('org.apache.zookeeper.server.quorum.QuorumPeerMain', [zooCfg], jvm)
+    ? javaCommand('org.apache.zookeeper.server.quorum.QuorumPeerMain', [zooCfg], jvm, classPath)
     : nodeCommand('server', [zooCfg]);
 }

@@ -9,6 +9,7 @@ export const unknownOutcome = Symbol('unknown outcome');
  * A client that reconnects its session to the next member when a connection is closed. It does not repeat requests.
  */
 export class PersistentClient {
+  expiredSessions = 0;
   readonly #ports: readonly number[];
   #connection: RawConnection | undefined;
   #session: Session | undefined;
@@ -46,6 +47,7 @@ export class PersistentClient {
     const session = this.#session;
     const connection = await RawConnection.open({ port, ...(session === undefined ? {} : { session }) });
     if (connection.session.timeoutMs === 0) {
+      this.expiredSessions++;
       this.#session = undefined; // expired; the next attempt creates a new session
       return undefined;
     }

@@ -35,6 +35,11 @@ export class Writer {
     this.#thinkTimeMs = thinkTimeMs;
   }
 
+  /** How often the writer had to continue in a new session. */
+  get expiredSessions(): number {
+    return this.#client.expiredSessions;
+  }
+
   /** Starts to write, or continues after `pause`. */
   start(): void {
     this.#stopping = false;

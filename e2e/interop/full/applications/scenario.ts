@@ -1,21 +1,18 @@
 import assert from 'node:assert/strict';
 import { globSync } from 'node:fs';
 import { join } from 'node:path';
-import { inspect } from 'node:util';
 import { Ensemble } from '../../../support/ensemble.ts';
 import { serverUnderTest } from '../../../support/server-programs.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 import { installJava } from '../install.ts';
-import type { Suite, TestResult } from '../suite.ts';
+import { runSteps, type Steps } from '../steps.ts';
+import type { Suite } from '../suite.ts';
 import type { Application } from './application.ts';
 import { Deployment } from './deployment.ts';
 import { areConnected, readOwners, type Owners } from './sessions.ts';
 
 const BATCH = 1000;
 const WAIT = { timeoutMs: 300_000, intervalMs: 1000 };
-
-/** Steps by name. Each depends on those before it. */
-type Steps = Readonly<Record<string, () => Promise<void>>>;
 
 function failoverSteps(application: Application, deployment: Deployment, ensemble: Ensemble): Steps {
   const { nodeCount } = application;
@@ -64,20 +61,6 @@ function failoverSteps(application: Application, deployment: Deployment, ensembl
       await deployment.runClient('verify', 'second', 0, BATCH);
     },
   };
-}
-
-async function runSteps(steps: Steps): Promise<TestResult[]> {
-  const results: TestResult[] = [];
-  for (const [name, step] of Object.entries(steps)) {
-    const canRun = results.every(({ outcome }) => outcome === 'passed');
-    try {
-      if (canRun) await step();
-      results.push({ name, outcome: canRun ? 'passed' : 'skipped' });
-    } catch (error) {
-      results.push({ name, outcome: 'failed', detail: inspect(error) });
-    }
-  }
-  return results;
 }
 
 /** The part of a suite that runs an application on three members, through a failover of the ensemble and one of its own. */
