@@ -8,6 +8,7 @@ import { zookeeperAsync } from './clients/zookeeper-async.ts';
 import { curator } from './junit/curator.ts';
 import { zookeeper } from './junit/zookeeper.ts';
 import type { Suite } from './suite.ts';
+import { takeOverSuites } from './take-over/suites.ts';
 
 /** All suites, in the order of the table. */
 export const suites: readonly Suite[] = [
@@ -20,4 +21,5 @@ export const suites: readonly Suite[] = [
   solr,
   hbase,
   clickHouse,
+  ...takeOverSuites,
 ];
