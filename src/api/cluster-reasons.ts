@@ -290,6 +290,10 @@ export const CLUSTER_REASONS = {
     'Bootstrapping',
     'The first member is connecting to a running ensemble. If this lasts, check the addresses of its servers, the network and the certificates on both sides.',
   ),
+  ServerIdConflict: blocked(
+    'Blocked',
+    'A server of another cluster has an id in the range of this one. Running members keep serving. Delete the newer part, and create it again with another spec.serverIdOffset.',
+  ),
   ForeignVotersAbsent: degraded(
     'Voters that belong to another cluster do not serve. Bring back that cluster or the network to it; this operator never changes them.',
   ),

@@ -6,13 +6,15 @@ import { configurationIn } from '../testing/fake-ensemble.ts';
 
 const IDS = [31, 32, 33];
 const SERVERS = IDS.map((id) => `server.${id}=west-${id - 1}.example.com:2888:3888`);
+const multiCluster = { domain: 'east.test', peerDomains: ['example.com'], sessionSecret: { name: 'sessions' } };
 
 function joiningCluster(): FakeCluster {
-  return new FakeCluster({ bootstrap: { join: { servers: SERVERS } } });
+  return new FakeCluster({ multiCluster, bootstrap: { join: { servers: SERVERS } } });
 }
 
 function joinedCluster(): FakeCluster {
   const cluster = joiningCluster();
+  cluster.restrictions = { trustedImages: ['zabkeeper:*'] };
   const initialConfiguration = configurationIn(SERVERS.map((line) => `${line}:participant`).join('\n'));
   for (const id of IDS) {
     const disk = { lastWrite: 7, configuration: undefined, isCorrupt: false };
@@ -73,5 +75,38 @@ describe('a cluster that joins a running ensemble', () => {
     cluster.foreignServers.push(...lost);
     cluster.run(60);
     assert.equal(cluster.status.phase, 'Ready');
+  });
+});
+
+describe('parts with overlapping server ids', () => {
+  test('no member starts with the id of a server that it is to join', () => {
+    const cluster = new FakeCluster({ multiCluster, serverIdOffset: 30, bootstrap: { join: { servers: SERVERS } } });
+    cluster.run(5);
+    assert.deepEqual([cluster.condition('Accepted').reason, cluster.pods.size], ['ServerIdConflict', 0]);
+  });
+
+  test('neither scaling nor a deletion removes the server of the other part', () => {
+    const cluster = joinedCluster();
+    const disk = { lastWrite: 7, configuration: undefined, isCorrupt: false };
+    cluster.foreignServers.push({
+      name: 'north-3',
+      id: 4,
+      podUid: '',
+      disk,
+      initialConfiguration: configurationIn(''),
+    });
+    cluster.perform({
+      do: 'reconfigure',
+      through: { podName: 'north-3', address: '' },
+      joining: 'server.4=north-3.example.com:2888:3888:participant',
+      version: cluster.status.membership?.version ?? '',
+    });
+    cluster.tick();
+    cluster.run(5);
+    assert.deepEqual([cluster.voters, cluster.pods.size], [[1, 2, 3, 4, ...IDS], 3]);
+    assert.equal(cluster.condition('Accepted').reason, 'ServerIdConflict');
+    cluster.delete();
+    cluster.run(10);
+    assert.deepEqual([cluster.isGone, cluster.voters], [true, [4, ...IDS]]);
   });
 });

@@ -1,6 +1,15 @@
+import { OBSERVERS_MAX, VOTERS_MAX, type ForeignServer } from '../../../api/coordination-cluster.ts';
+import type { Report } from '../model.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
+import {
+  foreignVoters,
+  hostOf,
+  isForeignId,
+  isInPeerDomain,
+  joinedServers,
+  listForeign,
+} from '../state/foreign-servers.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { reconfigure } from './reconfiguration.ts';
 
@@ -16,6 +25,28 @@ export function checkForeignServers({ absentForeignVoters, isHibernated }: Clust
   return { report: { reason: 'ForeignVotersAbsent', message } };
 }
 
+/** Reports servers of other clusters with ids of this one. Scaling would remove them, or start a second server with the same id. */
+export function serverIdConflict(state: ClusterState): Report | undefined {
+  const servers = conflictingServers(state);
+  if (servers.length === 0) return undefined;
+  const { serverIdOffset } = state.cluster.spec;
+  const count = VOTERS_MAX + OBSERVERS_MAX;
+  const message =
+    `The server ids ${serverIdOffset + 1} to ${serverIdOffset + count} of this cluster overlap with ${listForeign(servers)}. Create the newer ` +
+    `part again with a serverIdOffset at least ${count} away from all others, and list only servers of other parts in bootstrap.join`;
+  return { reason: 'ServerIdConflict', message };
+}
+
+function conflictingServers({ cluster, latch, members, membership }: ClusterState): ForeignServer[] {
+  if (latch === undefined) return joinedServers(cluster).filter(({ id }) => !isForeignId(cluster, id));
+  const current = members.find(({ report }) => report?.configuration.version === membership.version);
+  return (current?.report?.configuration.servers ?? []).filter(
+    (server) =>
+      isInPeerDomain(cluster, server) &&
+      members.some(({ slot }) => slot.serverId === server.id && slot.host !== hostOf(server)),
+  );
+}
+
 /**
  * Removes the members of a deleted cluster from an ensemble that continues elsewhere: absent voters could cost it the quorum. Undefined
  * when the deletion may go on.
@@ -25,9 +56,10 @@ export function leaveEnsemble(state: ClusterState): DutyResult | undefined {
   const isOverdue = elapsedMs(cluster.metadata.deletionTimestamp ?? now, now) > LEAVE_TIMEOUT_MS;
   if (foreignVoters(membership).length === 0 || isOverdue || !members.some(({ hasLivePod }) => hasLivePod))
     return undefined;
+  const conflicting = new Set(conflictingServers(state).map(({ id }) => id));
   // Absent members first, the leader last.
   const [next] = members
-    .filter(({ isListed }) => isListed)
+    .filter(({ isListed, slot }) => isListed && !conflicting.has(slot.serverId))
     .toSorted((a, b) => Number(a.isInSync) - Number(b.isInSync) || Number(a === leader) - Number(b === leader));
   if (next === undefined) return undefined;
   const message = `Removing ${next.slot.podName} from the ensemble, which continues in other clusters`;

@@ -4,6 +4,7 @@ import type { Report } from '../model.ts';
 import { nameConflict } from '../shared/name-conflict.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { serverIdConflict } from './foreign-servers.ts';
 import { hibernationBlocker } from './terminating-claims.ts';
 
 /** Stops everything while the installer's restrictions or other objects in the namespace conflict with a valid manifest. */
@@ -11,6 +12,7 @@ export function checkPreconditions(state: ClusterState): DutyResult {
   if (state.violation !== undefined) return { report: { reason: 'NotAllowed', message: state.violation } };
   const report =
     nameConflict(state.cluster, [...state.observed.existing, ...tlsObjects(state)]) ??
+    serverIdConflict(state) ??
     damagedSecret(state) ??
     hibernationBlocker(state);
   return report === undefined ? NOTHING_TO_DO : { report };

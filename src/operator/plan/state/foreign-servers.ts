@@ -40,6 +40,11 @@ export function hostOf({ address }: ForeignServer): string {
   return address.replace(/:\d+:\d+:[a-z].*$/, '');
 }
 
+/** Whether the host of a server is in one of `multiCluster.peerDomains`. */
+export function isInPeerDomain({ spec }: CoordinationCluster, server: ForeignServer): boolean {
+  return spec.multiCluster?.peerDomains.includes(hostOf(server).replace(/^[-a-z0-9]+\./, '')) ?? false;
+}
+
 /** Foreign servers for a message: `server.31 (zk-30.west.example.com)`. */
 export function listForeign(servers: readonly ForeignServer[]): string {
   return servers.map((server) => `server.${server.id} (${hostOf(server)})`).join(', ');
