@@ -54,6 +54,26 @@ describe('a cluster that joins a running ensemble', () => {
     assert.deepEqual([cluster.isGone, cluster.voters], [true, IDS]);
   });
 
+  test('leaves the ensemble even if the operator was down for minutes after the deletion', () => {
+    const cluster = joinedCluster();
+    cluster.delete();
+    cluster.kubernetes.nowMs += 600_000;
+    cluster.run(10);
+    assert.deepEqual([cluster.isGone, cluster.voters], [true, IDS]);
+  });
+
+  test('is deleted after two minutes if its members cannot leave', () => {
+    const cluster = joinedCluster();
+    cluster.foreignServers.splice(0);
+    cluster.tick();
+    cluster.delete();
+    cluster.run(5);
+    assert.ok(!cluster.isGone);
+    cluster.kubernetes.nowMs += 120_000;
+    cluster.run(5);
+    assert.ok(cluster.isGone);
+  });
+
   test('under a foreign leader, restarts no member while a foreign voter fails its probe', () => {
     const cluster = joinedCluster();
     cluster.overrideObserved((observed) => ({ ...observed, unreadyForeignVoters: new Set([33]) }));

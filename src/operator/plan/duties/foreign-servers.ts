@@ -54,8 +54,7 @@ function conflictingServers({ cluster, latch, members, membership }: ClusterStat
 export function leaveEnsemble(state: ClusterState): DutyResult | undefined {
   const { cluster, members, membership, leader, absentForeignVoters, now } = state;
   const isOverdue = elapsedMs(cluster.metadata.deletionTimestamp ?? now, now) > LEAVE_TIMEOUT_MS;
-  if (foreignVoters(membership).length === 0 || isOverdue || !members.some(({ hasLivePod }) => hasLivePod))
-    return undefined;
+  if (foreignVoters(membership).length === 0 || !members.some(({ hasLivePod }) => hasLivePod)) return undefined;
   const conflicting = new Set(conflictingServers(state).map(({ id }) => id));
   // Absent members first, the leader last.
   const [next] = members
@@ -65,8 +64,7 @@ export function leaveEnsemble(state: ClusterState): DutyResult | undefined {
   const message = `Removing ${next.slot.podName} from the ensemble, which continues in other clusters`;
   const announce = { type: 'Normal', reason: 'MemberLeaving', message } as const;
   const isSafe = membership.isCurrent && absentForeignVoters.length === 0;
-  return {
-    report: { reason: 'Deleting', message },
-    steps: isSafe ? reconfigure(state, { leaving: next.slot.serverId, announce }) : [],
-  };
+  const steps = isSafe ? reconfigure(state, { leaving: next.slot.serverId, announce }) : [];
+  // The time may have passed while no operator ran, so it does not end a removal that is possible.
+  return isOverdue && steps.length === 0 ? undefined : { report: { reason: 'Deleting', message }, steps };
 }
