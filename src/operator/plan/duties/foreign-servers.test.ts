@@ -47,6 +47,20 @@ describe('a cluster that joins a running ensemble', () => {
     assert.deepEqual([cluster.status.phase, cluster.voters, cluster.outdated], ['Ready', [1, ...IDS], []]);
   });
 
+  test('advises a number of replicas that counts only its own voters', () => {
+    const cluster = joinedCluster();
+    cluster.edit({ replicas: 5 });
+    cluster.run(1);
+    cluster.hang('test-3');
+    cluster.run(2);
+    cluster.kubernetes.nowMs += 600_000;
+    cluster.run(2);
+    assert.match(cluster.condition('AtDesiredScale').message, /cannot join.*back to 3/);
+    cluster.hang('test-2');
+    cluster.run(15);
+    assert.match(cluster.condition('AtDesiredScale').message, /endanger the quorum.*back to 3/);
+  });
+
   test('leaves the ensemble before it is deleted', () => {
     const cluster = joinedCluster();
     cluster.delete();

@@ -28,8 +28,9 @@ export function diagnoseJoin(joiner: MemberSlot, state: ClusterState): Report | 
   return { reason: 'JoinBlocked', message };
 }
 
-function undo({ role }: MemberSlot, { cluster: { spec }, membership }: ClusterState): string {
+function undo({ role }: MemberSlot, { cluster: { spec }, members }: ClusterState): string {
   if (role === 'observer') return `lower spec.observers.replicas (${spec.observers.replicas})`;
-  const { length } = membership.voters;
+  const { length } = members.filter(({ isVoter }) => isVoter);
+  if (length === 0) return 'check spec.bootstrap.join, and the network and certificates of both clusters';
   return length % 2 === 1 ? `set spec.replicas back to ${length}` : `lower spec.replicas (${spec.replicas})`;
 }

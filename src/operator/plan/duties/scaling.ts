@@ -243,10 +243,10 @@ function waitForForeignVoters({ absentForeignVoters: absent }: ClusterState, wha
 
 /** A short absence only delays the change. A long one needs an administrator. */
 function quorumEndangered(state: ClusterState, what: string, absent: readonly Member[]): Report {
-  const { now, membership, cluster } = state;
+  const { now, members, cluster } = state;
   if (!absent.some((member) => isAbsentForLong(member, now)))
     return changing(`${what}: waiting for ${listAbsent(absent)}`);
-  const { length } = membership.voters;
+  const { length } = members.filter(({ isVoter }) => isVoter);
   const undo = length % 2 === 1 && length !== cluster.spec.replicas ? `, or set spec.replicas back to ${length}` : '';
   const message = `${what} would endanger the quorum while other members are not in sync: ${listAbsent(absent)}. Bring them back${undo}`;
   return { reason: 'QuorumEndangered', message };
