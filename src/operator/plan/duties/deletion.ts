@@ -39,14 +39,18 @@ export function planDeletion(state: ClusterState): DutyResult {
   const isInUse = ({ metadata }: KubeObject): boolean => namesInUse.has(metadata.name);
   const unwanted = unwantedClaims(state, claims);
   const deletable = unwanted.filter((claim) => !isInUse(claim));
-  if (deletable.length === 0) {
-    return releaseResource(finalizers, ambiguous(state, unwanted) ?? retained(claims));
-  }
-  const report = { reason: 'Deleting', message: 'Deleting the members, then their volumes' } as const;
-  const ownSets = sets.filter((set) => isOwnedBy(cluster, set));
-  if (ownSets.length > 0) return { report, steps: ownSets.flatMap((set) => deleteByUid('StatefulSet', set)) };
   // Pods have no owner after their StatefulSet was deleted without them, so Kubernetes does not delete them.
   const left = observed.pods.filter((pod) => (pod.metadata.ownerReferences ?? []).length === 0 && !isInUse(pod));
+  // `replaceSetsForLog` leaves such pods until it has created the StatefulSets again.
+  const mayHaveReplacedSets = state.latch !== undefined && cluster.spec.storage.transactionLog !== undefined;
+  const mustDeletePods = mayHaveReplacedSets && !left.every(isTerminating);
+  if (deletable.length === 0 && !mustDeletePods) {
+    return releaseResource(finalizers, ambiguous(state, unwanted) ?? retained(claims));
+  }
+  const andVolumes = deletable.length === 0 ? '' : ', then their volumes';
+  const report = { reason: 'Deleting', message: `Deleting the members${andVolumes}` } as const;
+  const ownSets = sets.filter((set) => isOwnedBy(cluster, set));
+  if (ownSets.length > 0) return { report, steps: ownSets.flatMap((set) => deleteByUid('StatefulSet', set)) };
   if (left.length > 0) return { report, steps: left.flatMap((pod) => deleteByUid('Pod', pod)) };
   const why =
     cluster.spec.storage.whenDeleted === 'Delete'

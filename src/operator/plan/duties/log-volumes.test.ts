@@ -60,3 +60,17 @@ test('no new ensemble is formed on the logs of an earlier one', () => {
   cluster.run(5);
   assert.equal(cluster.condition('Ready').reason, 'ExistingVolumesUnusable');
 });
+
+test('a cluster that is deleted while its StatefulSet is being replaced leaves no pod running', () => {
+  const cluster = readyCluster();
+  cluster.editStorage({ transactionLog });
+  cluster.reconcile();
+  assert.equal(cluster.statefulSet, undefined);
+  cluster.delete();
+  assert.deepEqual(
+    cluster.plan().steps.map((step) => step.do === 'delete' && step.name),
+    ['test-0', 'test-1', 'test-2'],
+  );
+  cluster.run(3);
+  assert.deepEqual([cluster.isGone, cluster.claims.size], [true, 3]);
+});
