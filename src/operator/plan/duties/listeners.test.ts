@@ -44,6 +44,18 @@ describe('listeners', () => {
     assert.equal(cluster.condition('Ready').reason, 'WaitingForAddress');
   });
 
+  test('existing Services of members are not exposed before the port needs a password', () => {
+    const cluster = readyCluster({ listeners: [{ ...PLAIN, perMember: true }] });
+    const exposed = () => services(cluster).filter(({ spec }) => spec.type === 'LoadBalancer').length;
+    cluster.edit({ clientAuthentication: { usersSecret: { name: 'users' } } });
+    setListeners(cluster, { ...PLAIN, perMember: true, authentication: ['sasl'], type: 'LoadBalancer' });
+    cluster.run(3);
+    assert.equal(exposed(), 0);
+    cluster.overrideObserved((observed) => ({ ...observed, clientSecrets: { hasUsers: true, hasCa: false } }));
+    cluster.run();
+    assert.equal(exposed(), 3);
+  });
+
   test('Services of members follow scaling, and are deleted with their listener', () => {
     const exposed = { type: 'NodePort', perMember: true, nodePort: 30000, advertisedHost: '{pod}.example.com' };
     const cluster = readyCluster({

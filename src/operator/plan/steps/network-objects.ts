@@ -1,4 +1,6 @@
+import type { KubeObject } from '../../../api/objects.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
+import type { Service } from '../../resources/kubernetes.ts';
 import { connectionDetails } from '../../resources/listeners/connection-details.ts';
 import { externalServices } from '../../resources/listeners/external-services.ts';
 import { clientServiceName, memberSlots, peerServiceName } from '../../resources/names.ts';
@@ -41,11 +43,7 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
   const unused = existing.filter(({ kind, metadata }) => kind === 'Service' && !needed.has(metadata.name));
   // A port that gets TLS or authentication together with its Service is still open on the members that have not restarted.
   const isUpdating = state.members.some(({ isOutdated }) => isOutdated);
-  const published = services.filter(
-    (service) =>
-      !isUpdating ||
-      existing.some(({ kind, metadata }) => kind === 'Service' && metadata.name === service.metadata.name),
-  );
+  const published = services.filter((service) => !isUpdating || !widensAccess(service, existing));
   return [
     {
       do: 'apply',
@@ -55,4 +53,12 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
     ...unused.flatMap((service) => deleteIfUnchanged('Service', service)),
     ...published.map((object) => ({ do: 'apply', kind: 'Service', object }) as const),
   ];
+}
+
+/** Whether the Service is new, or becomes reachable from outside the Kubernetes cluster. */
+function widensAccess(service: Service, existing: readonly KubeObject[]): boolean {
+  const before = existing.find(
+    ({ kind, metadata }) => kind === 'Service' && metadata.name === service.metadata.name,
+  ) as Service | undefined;
+  return before === undefined || (before.spec.type === 'ClusterIP' && service.spec.type !== 'ClusterIP');
 }
