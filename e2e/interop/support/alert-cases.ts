@@ -75,6 +75,8 @@ export const healthy: Series = {
   ...member(first, { leading: 0, zxid: 100_000 }),
   ...member(second, { leading: 0, zxid: 0 }),
   ...member(third, { leading: 1, zxid: 200_000 }),
+  [third('synced_followers')]: always(2),
+  [third('synced_non_voting_followers')]: always(0),
   [operator('zabkeeper_operator_leading')]: always(1),
   [standby('zabkeeper_operator_leading')]: always(0),
   [operator('zabkeeper_operator_reconciliations_total', `${CLUSTERS},result="success"`)]: growing(10),
@@ -100,12 +102,30 @@ export const healthy: Series = {
   [RENEWAL_DEADLINE]: always(DAY_SECONDS),
 };
 
+const WITHOUT_LEADER = { [third('zabkeeper_leading')]: always(0), [third('synced_followers')]: undefined };
+const onAllMembers = (metric: string, value: number): Series =>
+  Object.fromEntries([first, second, third].map((name) => [name(metric), always(value)]));
+
 export const cases: readonly Case[] = [
   { when: 'the system is healthy', series: {}, alerts: [] },
-  { when: 'no member leads', series: { [third('zabkeeper_leading')]: always(0) }, alerts: ['ZabkeeperNoLeader'] },
+  {
+    when: 'no member leads',
+    series: { ...WITHOUT_LEADER, ...onAllMembers('zabkeeper_serving', 0) },
+    alerts: ['ZabkeeperMemberNotInSync', 'ZabkeeperNoLeader'],
+  },
+  {
+    when: 'the members are attached to an ensemble elsewhere',
+    series: { ...WITHOUT_LEADER, ...onAllMembers('zabkeeper_voter', 0) },
+    alerts: [],
+  },
+  {
+    when: 'two of five voters are in another cluster',
+    series: { ...onAllMembers('quorum_size', 5), [third('synced_followers')]: always(4) },
+    alerts: [],
+  },
   {
     when: 'one of three members does not serve',
-    series: { [first('zabkeeper_serving')]: always(0) },
+    series: { [first('zabkeeper_serving')]: always(0), [third('synced_followers')]: always(1) },
     alerts: ['ZabkeeperMemberNotInSync', 'ZabkeeperQuorumAtRisk'],
   },
   {

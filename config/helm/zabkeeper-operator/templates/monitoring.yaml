@@ -56,7 +56,7 @@ spec:
     - name: zabkeeper-ensembles
       rules:
         - alert: ZabkeeperNoLeader
-          expr: sum by (namespace, cluster) (zabkeeper_leading{job="zabkeeper"}) == 0
+          expr: sum by (namespace, cluster) (zabkeeper_serving{job="zabkeeper"}) == 0
           for: 30s
           labels:
             severity: critical
@@ -66,8 +66,8 @@ spec:
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeepernoleader
         - alert: ZabkeeperQuorumAtRisk
           expr: |
-            sum by (namespace, cluster) (zabkeeper_serving{job="zabkeeper"} * zabkeeper_voter{job="zabkeeper"})
-              == floor(max by (namespace, cluster) (quorum_size{job="zabkeeper"}) / 2) + 1
+            max by (namespace, cluster) (synced_followers{job="zabkeeper"} - synced_non_voting_followers{job="zabkeeper"})
+              == floor(max by (namespace, cluster) (quorum_size{job="zabkeeper"}) / 2)
             and max by (namespace, cluster) (quorum_size{job="zabkeeper"}) > 2
           for: 3m
           labels:
