@@ -47,6 +47,7 @@ export class ClientPod {
             name: 'python',
             image: 'zabkeeper-e2e-client:dev',
             imagePullPolicy: 'Never',
+            resources: { requests: { cpu: '50m' } },
             command: ['python3', '-c', 'import signal; signal.pause()'],
           },
         ],

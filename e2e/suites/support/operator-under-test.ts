@@ -149,6 +149,8 @@ function podOf(namespace: string, { watchNamespace, failpoints, proxySeed }: Ope
   const image = {
     image: 'zabkeeper:dev',
     imagePullPolicy: 'Never',
+    // Without a request, a pod gets almost no CPU on a busy machine, and this one starts a process after each write.
+    resources: { requests: { cpu: '200m' } },
     securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
   };
   const environment = {
