@@ -97,12 +97,10 @@ spec:
                       type: integer
                 serverIdOffset:
                   default: 0
-                  description: "Added to the server id of every member (the first has id 1 + offset), so that several clusters can form one ensemble. Cannot be changed. Default: 0."
+                  description: "Added to the server id of every member (the first has id 1 + offset), so that several clusters can form one ensemble. Cannot be changed, unless a take-over asks for it. Default: 0."
                   x-kubernetes-validations:
                     - rule: self >= 0 && self + 9 <= 254
                       message: "serverIdOffset must be between 0 and 245: ids end at 254"
-                    - rule: self == oldSelf
-                      message: "serverIdOffset cannot be changed: a member's id is written into its data; make a new cluster"
                   type: integer
                 image:
                   description: "The container image of the members. Default: the image of the operator."
@@ -715,7 +713,7 @@ spec:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: a peer must have either ipBlock, or podSelector and namespaceSelector (one or both)
                     members:
-                      description: "Further peers that may connect to the quorum, election and admin ports: the members and operators of other clusters."
+                      description: "Further peers that may connect to the quorum, election and admin ports: the members and operators of other clusters, or the servers of a take-over."
                       maxItems: 16
                       type: array
                       items:
@@ -828,7 +826,7 @@ spec:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: a peer must have either ipBlock, or podSelector and namespaceSelector (one or both)
                 multiCluster:
-                  description: Makes the members one part of an ensemble that spans Kubernetes clusters. The first part forms it; the others set bootstrap.join.
+                  description: "Gives the members addresses for servers outside this Kubernetes cluster: those of a take-over, or the other parts of an ensemble that spans clusters. The first part forms that ensemble; the others set bootstrap.join."
                   type: object
                   properties:
                     domain:
@@ -839,6 +837,8 @@ spec:
                           message: multiCluster.domain must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
                       description: The members advertise POD.DOMAIN as their address. It must resolve in all clusters, and cannot be changed.
                     peerDomains:
+                      default: []
+                      description: The domains of the other clusters. A server with a certificate for a host in one of them may join the ensemble.
                       maxItems: 8
                       type: array
                       items:
@@ -847,8 +847,11 @@ spec:
                         x-kubernetes-validations:
                           - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                             message: multiCluster.peerDomains[] must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
-                      description: The domains of the other clusters. A server with a certificate for a host in one of them may join the ensemble.
                     sessionSecret:
+                      description: Needed for peerDomains, and cannot be added later. A Secret whose key sessionSecret has the same 16 or more random characters in all clusters, so that sessions can move between them.
+                      x-kubernetes-validations:
+                        - rule: self == oldSelf
+                          message: "multiCluster.sessionSecret cannot be changed: the passwords of all sessions depend on it"
                       type: object
                       properties:
                         name:
@@ -860,12 +863,8 @@ spec:
                           description: The name of the Secret.
                       required:
                         - name
-                      description: A Secret whose key sessionSecret has the same 16 or more random characters in all clusters, so that sessions can move between them.
-                      x-kubernetes-validations:
-                        - rule: self == oldSelf
-                          message: "multiCluster.sessionSecret cannot be changed: the passwords of all sessions depend on it"
                     service:
-                      description: A Service for each member with the name of its pod, and the quorum, election and admin ports. Not needed if pods are reachable across the clusters.
+                      description: A Service for each member with the name of its pod, and the quorum, election and admin ports; with bootstrap.takeOver, port 2181 too. Not needed if pods are reachable across the clusters.
                       type: object
                       properties:
                         annotations:
@@ -910,10 +909,11 @@ spec:
                           description: ClusterIP suits networks that export Services to other clusters.
                       required:
                         - type
+                      x-kubernetes-validations:
+                        - rule: self.type == 'LoadBalancer' || !has(self.loadBalancerClass) && !has(self.loadBalancerSourceRanges)
+                          message: "loadBalancerClass and loadBalancerSourceRanges need type LoadBalancer: restrict other Services with networkPolicy.members"
                   required:
                     - domain
-                    - peerDomains
-                    - sessionSecret
                 serviceLabels:
                   description: Additional labels of every Service. They do not replace the labels of the operator.
                   type: object
@@ -3368,7 +3368,7 @@ spec:
                           type: string
                           description: Its directory for the transaction log.
                         runAsUser:
-                          description: Its user, unless that is root or is set by the image.
+                          description: Its user, unless only its image names one.
                           type: integer
                         fsGroup:
                           description: The group of its volumes.
@@ -3490,7 +3490,13 @@ spec:
             - rule: has(self.spec.multiCluster) == has(oldSelf.spec.multiCluster) && (!has(self.spec.multiCluster) || self.spec.multiCluster.domain == oldSelf.spec.multiCluster.domain)
               message: "multiCluster.domain cannot be added, changed or removed: it is part of the addresses of the members; create a new cluster"
               fieldPath: .spec.multiCluster
-            - rule: "!has(self.spec.multiCluster) || !self.spec.tls.enabled || has(self.spec.tls.issuerRef)"
+            - rule: "!has(self.spec.multiCluster) || size(self.spec.multiCluster.peerDomains) == 0 || has(self.spec.multiCluster.sessionSecret)"
+              message: "peerDomains needs sessionSecret: a session must be valid in all clusters"
+              fieldPath: .spec.multiCluster
+            - rule: self.spec.?multiCluster.?sessionSecret.hasValue() == oldSelf.spec.?multiCluster.?sessionSecret.hasValue()
+              message: "multiCluster.sessionSecret cannot be added or removed: the passwords of all sessions depend on it"
+              fieldPath: .spec.multiCluster
+            - rule: "!has(self.spec.multiCluster) || size(self.spec.multiCluster.peerDomains) == 0 || !self.spec.tls.enabled || has(self.spec.tls.issuerRef)"
               message: "multiCluster needs tls.issuerRef: the members of all clusters must have certificates of the same root CA"
               fieldPath: .spec.tls
             - rule: "!has(self.spec.multiCluster) || self.spec.tls.enabled == oldSelf.spec.tls.enabled"
@@ -3499,8 +3505,8 @@ spec:
             - rule: "!has(self.spec.multiCluster) || !self.spec.networkPolicy.enabled || has(self.spec.networkPolicy.members)"
               message: "multiCluster needs networkPolicy.members: list the networks from which the members and operators of the clusters connect"
               fieldPath: .spec.networkPolicy
-            - rule: has(self.spec.multiCluster) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.join)
-              message: "bootstrap.join needs multiCluster: the addresses and the session secret that the parts of the ensemble share"
+            - rule: "!(!has(self.spec.multiCluster) || size(self.spec.multiCluster.peerDomains) == 0) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.join)"
+              message: "bootstrap.join needs multiCluster with peerDomains: the domains of the other parts of the ensemble"
               fieldPath: .spec.bootstrap
             - rule: self.spec.?bootstrap.?takeOver.?statefulSet.orValue('') != self.metadata.name
               message: "the cluster needs another name than the StatefulSet that it takes over: both exist at the same time"
@@ -3517,6 +3523,12 @@ spec:
             - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || !self.spec.hibernated || self.?status.?bootstrap.hasValue()
               message: "hibernated cannot be set during a take-over: use paused"
               fieldPath: .spec.hibernated
+            - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, one.port == 2181 && one.tls != 'Required' && size(one.authentication) == 0)
+              message: "a take-over needs a listener on port 2181 that requires neither TLS nor authentication: restrict it with allowFrom, and remove it afterwards"
+              fieldPath: .spec.listeners
+            - rule: self.spec.serverIdOffset == oldSelf.spec.serverIdOffset || oldSelf.spec.?bootstrap.?takeOver.hasValue() && !self.?status.?bootstrap.hasValue() && (!self.?status.?takeOver.hasValue() || self.status.takeOver.servers.exists(server, server.id > oldSelf.spec.serverIdOffset))
+              message: "serverIdOffset cannot be changed: a member's id is written into its data; make a new cluster"
+              fieldPath: .spec.serverIdOffset
             - rule: "!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated"
               message: "hibernated cannot be changed while paused is set: set paused to false first"
               fieldPath: .spec.hibernated

@@ -1,6 +1,6 @@
 import { z } from 'zod';
 import { bootstrap, restoreSource } from './bootstrap.ts';
-import { immutable, rule, validated } from './cel.ts';
+import { rule, validated } from './cel.ts';
 import { conditionList, uniqueItems, objectName, quantity, timestamp } from './common-schemas.ts';
 import { clientAuthentication, listeners } from './listeners.ts';
 import { memberConfig } from './member-config.ts';
@@ -140,7 +140,7 @@ export const coordinationClusterSpec = z.object({
     .int()
     .default(0)
     .describe(
-      'Added to the server id of every member (the first has id 1 + offset), so that several clusters can form one ensemble. Cannot be changed.',
+      'Added to the server id of every member (the first has id 1 + offset), so that several clusters can form one ensemble. Cannot be changed, unless a take-over asks for it.',
     )
     .meta(
       validated(
@@ -148,7 +148,6 @@ export const coordinationClusterSpec = z.object({
           `self >= 0 && self + ${VOTERS_MAX} <= ${SERVER_ID_MAX}`,
           `serverIdOffset must be between 0 and ${SERVER_ID_MAX - VOTERS_MAX}: ids end at ${SERVER_ID_MAX}`,
         ),
-        immutable("serverIdOffset cannot be changed: a member's id is written into its data; make a new cluster"),
       ),
     ),
   image: z

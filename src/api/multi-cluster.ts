@@ -15,13 +15,15 @@ export const multiCluster = z
     peerDomains: z
       .array(objectName('multiCluster.peerDomains[]', DOMAIN_LENGTH_MAX))
       .max(8)
+      .default([])
       .describe(
         'The domains of the other clusters. A server with a certificate for a host in one of them may join the ensemble.',
       ),
     sessionSecret: z
       .object({ name: objectName('multiCluster.sessionSecret.name').describe('The name of the Secret.') })
+      .optional()
       .describe(
-        'A Secret whose key sessionSecret has the same 16 or more random characters in all clusters, so that sessions can move between them.',
+        'Needed for peerDomains, and cannot be added later. A Secret whose key sessionSecret has the same 16 or more random characters in all clusters, so that sessions can move between them.',
       )
       .meta(
         validated(
@@ -34,15 +36,25 @@ export const multiCluster = z
           .enum(['ClusterIP', 'LoadBalancer'])
           .describe('ClusterIP suits networks that export Services to other clusters.'),
       })
+      .meta(
+        validated(
+          rule(
+            "self.type == 'LoadBalancer' || !has(self.loadBalancerClass) && !has(self.loadBalancerSourceRanges)",
+            'loadBalancerClass and loadBalancerSourceRanges need type LoadBalancer: restrict other Services with networkPolicy.members',
+          ),
+        ),
+      )
       .optional()
       .describe(
-        'A Service for each member with the name of its pod, and the quorum, election and admin ports. Not needed if pods are reachable across the clusters.',
+        'A Service for each member with the name of its pod, and the quorum, election and admin ports; with bootstrap.takeOver, port 2181 too. Not needed if pods are reachable across the clusters.',
       ),
   })
   .optional()
   .describe(
-    'Makes the members one part of an ensemble that spans Kubernetes clusters. The first part forms it; the others set bootstrap.join.',
+    'Gives the members addresses for servers outside this Kubernetes cluster: those of a take-over, or the other parts of an ensemble that spans clusters. The first part forms that ensemble; the others set bootstrap.join.',
   );
+
+const NO_PEERS = '!has(self.spec.multiCluster) || size(self.spec.multiCluster.peerDomains) == 0';
 
 /** The rules of a CoordinationCluster that relate `multiCluster` to other fields. */
 export const MULTI_CLUSTER_RULES: readonly ValidationRule[] = [
@@ -52,7 +64,17 @@ export const MULTI_CLUSTER_RULES: readonly ValidationRule[] = [
     '.spec.multiCluster',
   ),
   rule(
-    '!has(self.spec.multiCluster) || !self.spec.tls.enabled || has(self.spec.tls.issuerRef)',
+    `${NO_PEERS} || has(self.spec.multiCluster.sessionSecret)`,
+    'peerDomains needs sessionSecret: a session must be valid in all clusters',
+    '.spec.multiCluster',
+  ),
+  rule(
+    'self.spec.?multiCluster.?sessionSecret.hasValue() == oldSelf.spec.?multiCluster.?sessionSecret.hasValue()',
+    'multiCluster.sessionSecret cannot be added or removed: the passwords of all sessions depend on it',
+    '.spec.multiCluster',
+  ),
+  rule(
+    `${NO_PEERS} || !self.spec.tls.enabled || has(self.spec.tls.issuerRef)`,
     'multiCluster needs tls.issuerRef: the members of all clusters must have certificates of the same root CA',
     '.spec.tls',
   ),
@@ -67,8 +89,8 @@ export const MULTI_CLUSTER_RULES: readonly ValidationRule[] = [
     '.spec.networkPolicy',
   ),
   rule(
-    'has(self.spec.multiCluster) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.join)',
-    'bootstrap.join needs multiCluster: the addresses and the session secret that the parts of the ensemble share',
+    `!(${NO_PEERS}) || !has(self.spec.bootstrap) || !has(self.spec.bootstrap.join)`,
+    'bootstrap.join needs multiCluster with peerDomains: the domains of the other parts of the ensemble',
     '.spec.bootstrap',
   ),
 ];

@@ -53,7 +53,7 @@ export const networkPolicy = z
     members: networkPeers
       .optional()
       .describe(
-        'Further peers that may connect to the quorum, election and admin ports: the members and operators of other clusters.',
+        'Further peers that may connect to the quorum, election and admin ports: the members and operators of other clusters, or the servers of a take-over.',
       ),
   })
   .default({ enabled: true })

@@ -1,6 +1,7 @@
 import { z } from 'zod';
 import { celList, exactlyOneOf, rule, validated, type ValidationRule } from './cel.ts';
 import { objectName, timestamp } from './common-schemas.ts';
+import { DEFAULT_CLIENT_PORT } from './ports.ts';
 
 const SERVERS_MAX = 32;
 
@@ -77,7 +78,7 @@ const sourceLayout = z.object({
   clientPort: z.int().describe('Its client port.'),
   dataDir: z.string().describe('Its directory for snapshots.'),
   dataLogDir: z.string().describe('Its directory for the transaction log.'),
-  runAsUser: z.int().optional().describe('Its user, unless that is root or is set by the image.'),
+  runAsUser: z.int().optional().describe('Its user, unless only its image names one.'),
   fsGroup: z.int().optional().describe('The group of its volumes.'),
 });
 
@@ -103,6 +104,10 @@ export const takeOverStatus = z
 const NOT_ACTIVE =
   "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue()";
 const GOAL = "self.spec.?bootstrap.?takeOver.?goal.orValue('')";
+
+/** A take-over creates no member before it has recorded the source, and none with an id that is too low. */
+const AWAITS_FREE_IDS =
+  'oldSelf.spec.?bootstrap.?takeOver.hasValue() && !self.?status.?bootstrap.hasValue() && (!self.?status.?takeOver.hasValue() || self.status.takeOver.servers.exists(server, server.id > oldSelf.spec.serverIdOffset))';
 
 /** Without optional values: the API server cannot estimate the cost of comparing two of them. */
 function unchanged(field: string): string {
@@ -136,6 +141,16 @@ export const TAKE_OVER_RULES: readonly ValidationRule[] = [
     `${GOAL} == '' || !self.spec.hibernated || self.?status.?bootstrap.hasValue()`,
     'hibernated cannot be set during a take-over: use paused',
     '.spec.hibernated',
+  ),
+  rule(
+    `${GOAL} == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, one.port == ${DEFAULT_CLIENT_PORT} && one.tls != 'Required' && size(one.authentication) == 0)`,
+    `a take-over needs a listener on port ${DEFAULT_CLIENT_PORT} that requires neither TLS nor authentication: restrict it with allowFrom, and remove it afterwards`,
+    '.spec.listeners',
+  ),
+  rule(
+    `self.spec.serverIdOffset == oldSelf.spec.serverIdOffset || ${AWAITS_FREE_IDS}`,
+    "serverIdOffset cannot be changed: a member's id is written into its data; make a new cluster",
+    '.spec.serverIdOffset',
   ),
 ];
 

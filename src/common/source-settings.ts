@@ -26,14 +26,28 @@ export function settingsToKeep(settings: Readonly<Record<string, string>>): Reco
   );
 }
 
+/** Names the file with the users for SASL. */
+export const JAAS_KEY = 'java.security.auth.login.config';
+
+const SASL_PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
+
 const UNSUPPORTED_KEY =
-  /^(secureClientPort|client\.portUnification|sslQuorum|quorum\.auth\.enableSasl|authProvider\..+|java\.security\.auth\.login\.config|oraclePath|observerMasterPort)$/;
+  /^(secureClientPort|client\.portUnification|sslQuorum|quorum\.auth\.enableSasl|authProvider\..+|kerberos\..+|java\.security\.krb5\..+|oraclePath|observerMasterPort)$/;
+
+/** Whether clients of the source may log in with SASL. */
+export function usesSasl(settings: Readonly<Record<string, string>>): boolean {
+  return isOn(settings[JAAS_KEY]) || Object.values(settings).includes(SASL_PROVIDER);
+}
 
 /** Says which features of a source the new members would not offer during a take-over; undefined if there are none. */
 export function explainUnsupportedSettings(settings: Readonly<Record<string, string>>): string | undefined {
   const keys = Object.entries(settings)
-    .filter(([key, value]) => UNSUPPORTED_KEY.test(key) && !['', '0', '-1', 'false', 'no'].includes(value))
+    .filter(([key, value]) => UNSUPPORTED_KEY.test(key) && isOn(value) && value !== SASL_PROVIDER)
     .map(([key]) => key);
   if (keys.length === 0) return undefined;
-  return `The source uses ${keys.join(', ')}, which a take-over does not support. Switch that off until it is complete, or stop the source and restore its snapshot`;
+  return `The source uses ${keys.join(', ')}, which a take-over does not support. Switch that off until it is complete, or stop the clients and move a copy of the data`;
+}
+
+function isOn(value = ''): boolean {
+  return !['', '0', '-1', 'false', 'no'].includes(value);
 }

@@ -334,6 +334,10 @@ const TAKE_OVER: InvalidManifests = {
     spec: takingOver({ statefulSet: 'invalid' }),
     message: /needs another name than the StatefulSet/,
   },
+  'a take-over without a plaintext listener': {
+    spec: { ...takingOver({ statefulSet: 'zk' }), listeners: [{ name: 'client', port: 2181, tls: 'Required' }] },
+    message: /a take-over needs a listener on port 2181/,
+  },
   'a hibernated take-over': {
     spec: { ...takingOver({ statefulSet: 'zk' }), hibernated: true },
     message: /hibernated cannot be set during a take-over/,

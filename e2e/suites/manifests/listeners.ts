@@ -19,8 +19,12 @@ export const LISTENERS: InvalidManifests = {
   'x509 without a CA': listener({ tls: 'Required', authentication: ['x509'] }, /needs clientAuthentication\.caSecret/),
   'SASL without users': listener({ authentication: ['sasl'] }, /need clientAuthentication\.usersSecret/),
   'parts with separate CAs': {
-    spec: { multiCluster: { domain: 'east', peerDomains: [], sessionSecret: { name: 'sessions' } } },
+    spec: { multiCluster: { domain: 'east', peerDomains: ['west'], sessionSecret: { name: 'sessions' } } },
     message: /multiCluster needs tls\.issuerRef/,
+  },
+  'parts without a common session secret': {
+    spec: { multiCluster: { domain: 'east', peerDomains: ['west'] } },
+    message: /peerDomains needs sessionSecret/,
   },
   'ids that the joined ensemble has': {
     spec: { bootstrap: { join: { servers: ['server.1=a:2888:3888'] } } },

@@ -8,8 +8,8 @@ const ZNODES_MAX = 1_000;
 /** A longer list of children may exceed `jute.maxbuffer`. */
 const CHILDREN_MAX = 1_000;
 
-/** The schemes that need neither TLS, SASL nor a plugin. */
-const PLAIN_SCHEMES: ReadonlySet<string> = new Set(['world', 'digest', 'ip']);
+/** The schemes that need neither TLS nor a plugin. */
+const PLAIN_SCHEMES: ReadonlySet<string> = new Set(['world', 'digest', 'ip', 'sasl']);
 
 /** The ACLs of the znodes nearest to the root. */
 export interface AclSample {
@@ -44,5 +44,5 @@ export async function sampleAcls(zk: ZooKeeper): Promise<AclSample> {
 export function explainUnsupportedAcls({ schemes }: AclSample): string | undefined {
   const [scheme, path] = [...schemes].find(([name]) => !PLAIN_SCHEMES.has(name)) ?? [];
   if (scheme === undefined) return undefined;
-  return `${path} has an ACL with the scheme ${scheme}, which members do not offer during a take-over. Stop the source and restore its snapshot instead`;
+  return `${path} has an ACL with the scheme ${scheme}, which members do not offer during a take-over. Stop the clients and move a copy of the data instead`;
 }

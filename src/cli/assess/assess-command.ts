@@ -39,7 +39,7 @@ async function assess(connectString: string, options: GlobalOptions): Promise<vo
   const acls = await readAcls({ ...options, server: addresses.join(',') });
   await print(asLines(describeEnsemble(leader, connections.join(''), acls)));
   rejectIf(explainUnsupportedSettings(leader.settings ?? {}) ?? explainUnsupportedAcls(acls));
-  await print(asLines(describeTakeOver(leader)));
+  await print(asLines(describeTakeOver(leader, acls)));
 }
 
 async function readAcls(options: GlobalOptions): Promise<AclSample> {

@@ -47,7 +47,7 @@ export function describeEnsemble(
 }
 
 /** What will happen, how long it takes, and what the manifest needs. */
-export function describeTakeOver(leader: ServerProbe): string[] {
+export function describeTakeOver(leader: ServerProbe, acls: AclSample): string[] {
   const { znodes = 0, dataBytes = 0, settings = {}, configuration } = leader;
   const servers = configuration?.servers ?? [];
   const startSeconds = START_SECONDS + znodes / ZNODES_PER_SECOND + dataBytes / BYTES_PER_SECOND;
@@ -66,9 +66,13 @@ export function describeTakeOver(leader: ServerProbe): string[] {
     `  serverIdOffset: ${freeIdOffset(servers)}`,
     ...(settings['tickTime'] === undefined ? [] : [`  tickTimeMs: ${settings['tickTime']}`]),
     ...(config.length === 0 ? [] : ['  config:', ...config]),
+    ...(acls.schemes.has('sasl')
+      ? ['  clientAuthentication: { usersSecret: { name: a Secret with the SASL users } }']
+      : []),
     '',
     'The client port does not show the following; check zoo.cfg and the JVM flags.',
-    '  Not supported during a take-over: sslQuorum, quorum.auth.*, SASL, authProvider.*, oraclePath.',
+    '  Not supported during a take-over: sslQuorum, quorum.auth.*, Kerberos, plugins in authProvider.*, oraclePath.',
+    '  To repeat in spec.clientAuthentication.usersSecret: the users of the JAAS file.',
     '  To repeat in spec.config: jute.maxbuffer, skipACL, extendedTypesEnabled, enforceQuota, localSessionsEnabled.',
   ];
 }

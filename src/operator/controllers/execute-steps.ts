@@ -118,8 +118,8 @@ async function executeStep(
       const { kind, name, uid, resourceVersion } = step;
       logger.info('deleting', { kind, name, namespace, uid });
       const preconditions = { uid, ...(resourceVersion === undefined ? {} : { resourceVersion }) };
-      if (step.successor !== undefined) {
-        await client.create(KINDS[kind], step.successor, { dryRun: 'All' }).catch((error: unknown) => {
+      for (const successor of step.successors ?? []) {
+        await client.create(KINDS[kind], successor, { dryRun: 'All' }).catch((error: unknown) => {
           // The API server finds the name taken only after validation and admission have passed.
           if (!isConflict(error)) throw error;
         });

@@ -172,8 +172,8 @@ export type Step =
       readonly resourceVersion?: string | undefined;
       /** As `kubectl delete --cascade=orphan`. */
       readonly keepsDependents?: boolean;
-      /** The object that a later step creates in its place. Nothing is deleted if it would be rejected. */
-      readonly successor?: KubeObject;
+      /** Objects that later steps may create in its place. Nothing is deleted if one would be rejected. */
+      readonly successors?: readonly KubeObject[];
       /** Recorded before the deletion: a crash in between repeats the Event, which Kubernetes merges; otherwise it could be lost. */
       readonly announce?: PlannedEvent;
     }

@@ -31,7 +31,7 @@ export const SESSION_SECRET_FILE = `${SESSION_SECRET_MOUNT.mountPath}/secret`;
 /** The volume with the session secret, and without the super user's password. */
 export function sessionSecretVolume(cluster: CoordinationCluster) {
   const items = [{ key: 'sessionSecret', path: 'secret' }];
-  const secretName = cluster.spec.multiCluster?.sessionSecret.name ?? operatorSecretName(cluster);
+  const secretName = cluster.spec.multiCluster?.sessionSecret?.name ?? operatorSecretName(cluster);
   return { name: SESSION_SECRET_MOUNT.name, secret: { secretName, items } };
 }
 

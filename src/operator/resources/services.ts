@@ -1,6 +1,7 @@
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { Listener } from '../../api/listeners.ts';
 import type { ObjectMeta } from '../../api/objects.ts';
+import { DEFAULT_CLIENT_PORT } from '../../api/ports.ts';
 import type { ServiceOptions } from '../../api/services.ts';
 import { ownedMetadata } from './ensemble.ts';
 import type { Service } from './kubernetes.ts';
@@ -66,7 +67,13 @@ export function multiClusterServices(cluster: CoordinationCluster, slots: readon
     port: PORTS[name],
     targetPort: name,
   }));
-  const spec = { type: options.type, publishNotReadyAddresses: true, selector: {}, ports };
+  // During a take-over, Curator replaces its connect string with POD.DOMAIN:2181 from /zookeeper/config, and keeps that until it restarts.
+  const { bootstrap, listeners } = cluster.spec;
+  const clientPorts =
+    bootstrap?.takeOver === undefined
+      ? []
+      : listeners.filter(({ port }) => port === DEFAULT_CLIENT_PORT).map(listenerPort);
+  const spec = { type: options.type, publishNotReadyAddresses: true, selector: {}, ports: [...ports, ...clientPorts] };
   return slots.map((slot) => exposedService(cluster, slot.podName, options, slot, spec));
 }
 

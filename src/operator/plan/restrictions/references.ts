@@ -42,7 +42,7 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...(spec.multiCluster?.peerDomains ?? []).flatMap((domain) =>
       named('endpoints', 'spec.multiCluster.peerDomains', domain),
     ),
-    ...credential('secrets', 'spec.multiCluster.sessionSecret', spec.multiCluster?.sessionSecret.name),
+    ...credential('secrets', 'spec.multiCluster.sessionSecret', spec.multiCluster?.sessionSecret?.name),
     ...serviceReferences('spec.multiCluster.service', spec.multiCluster?.service ?? {}),
     // Only the operator reads it.
     ...named('secrets', 'spec.bootstrap.takeOver', spec.bootstrap?.takeOver?.credentialsSecret),

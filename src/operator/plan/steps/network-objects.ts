@@ -29,10 +29,8 @@ export function networkPolicySteps({ cluster, observed, operatorNamespace }: Clu
 export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly Step[] {
   const {
     cluster,
-    latch,
     observed: { existing, tls },
   } = state;
-  if (latch?.phase !== 'Completed') return [];
   const slots = memberSlots(cluster, ensemble.sizes);
   const services = externalServices(cluster, slots);
   const needed = new Set([

@@ -41,7 +41,7 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
     ...deleteUnusedConfigMaps(state, ensemble),
     ...others.flatMap(stepsOf),
     // Last, so that a node port that is taken does not prevent the repair of a member.
-    ...listenerSteps(state, ensemble),
+    ...(state.latch?.phase === 'Completed' ? listenerSteps(state, ensemble) : []),
   ];
 }
 

@@ -10,23 +10,15 @@ interface Source {
   readonly annotations?: Record<string, string>;
   readonly files?: Record<string, string>;
   readonly answers?: (pod: string) => ServerProbe;
-  readonly serverIdOffset?: number;
 }
 
-function examine({
-  container,
-  annotations,
-  files = {},
-  answers = () => ({}),
-  serverIdOffset = 10,
-}: Source): FakeTakeOver {
+function examine({ container, annotations, files = {}, answers = () => ({}) }: Source): FakeTakeOver {
   const set = sourceSet(container);
   const world = new FakeTakeOver('statefulSet', 'Trial', {
     ...set,
     metadata: { ...set.metadata, ...(annotations && { annotations }) },
   });
   Object.assign(world, { files, answers });
-  world.cluster.edit({ serverIdOffset });
   world.run(5);
   return world;
 }
@@ -54,14 +46,21 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
     { answers: () => ({ configuration: parseSourceConfiguration('group.1=1:2:3') }) },
     /group.1/,
   ],
-  SASL: [{ container: variable('ZOO_ENABLE_AUTH', 'yes') }, /^SourceUnsupported.*authProvider/],
+  'SASL users that the manifest lacks': [
+    { container: variable('ZOO_ENABLE_AUTH', 'yes') },
+    /^ManifestUnlikeSource.*usersSecret/,
+  ],
+  Kerberos: [{ files: { 'zoo.cfg': 'kerberos.removeHostFromPrincipal=true' } }, /^SourceUnsupported.*kerberos/],
+  'a plugin for logins': [
+    { files: { 'zoo.cfg': 'authProvider.1=com.example.Ldap' } },
+    /^SourceUnsupported.*authProvider/,
+  ],
   'TLS between the servers': [{ files: { 'zoo.cfg': 'sslQuorum = true' } }, /^SourceUnsupported.*sslQuorum/],
   'JVM flags that the manifest lacks': [
     { container: variable('JVMFLAGS', '-Xmx1g -Djute.maxbuffer=5000000 -Dzookeeper.skipACL=yes') },
     /spec.config.jute.maxbuffer to "5000000", spec.config.skipACL to "yes"/,
   ],
   'a tree that is too large': [{ answers: () => ({ dataBytes: 2 ** 30 }) }, /limits.memory to 8192Mi/],
-  'the ids of the new members': [{ serverIdOffset: 0 }, /serverIdOffset: 10/],
   'an unknown data directory': [{ container: mounts('/data') }, /does not show its dataDir/],
   'a log that ends with the pod': [{ container: variable('ZOO_DATA_LOG_DIR', '/datalog') }, /does not keep both/],
   'a volume of unknown purpose': [
@@ -89,6 +88,13 @@ const LAYOUTS: Readonly<Record<string, readonly [Source, readonly unknown[]]>> =
   ],
   'the pravega operator': [
     { container: mounts('/data'), files: { 'zoo.cfg': 'dataDir=/data\n' } },
+    ['/data', '/data', 0],
+  ],
+  'an image that must not run as root': [
+    {
+      container: { ...mounts('/data'), securityContext: { runAsNonRoot: true } },
+      files: { 'zoo.cfg': 'dataDir=/data' },
+    },
     ['/data', '/data', undefined],
   ],
   'a server that answers conf': [

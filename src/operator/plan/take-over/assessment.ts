@@ -9,7 +9,7 @@ import {
   type ServerProbe,
   type SourceServer,
 } from '../../../common/source-ensemble.ts';
-import { explainUnsupportedSettings, settingsToKeep } from '../../../common/source-settings.ts';
+import { explainUnsupportedSettings, settingsToKeep, usesSasl } from '../../../common/source-settings.ts';
 import { formatZxid } from '../../../common/zxid.ts';
 import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import { saveManifest } from '../../resources/take-over/saved-manifest.ts';
@@ -88,7 +88,7 @@ function assessStatefulSet(own: ClusterState, spec: TakeOver, source: ObservedSo
 
 function assessServers(
   { cluster, now }: ClusterState,
-  { goal }: TakeOver,
+  { goal, statefulSet }: TakeOver,
   names: readonly string[],
   source: ObservedSource,
   declared: Settings,
@@ -115,7 +115,8 @@ function assessServers(
   }
   const attachOnly = goal === 'Attach';
   return (
-    checkIds(cluster, servers) ??
+    // Pods that are replaced in place keep their ids.
+    (statefulSet !== undefined && goal === 'Trial' ? undefined : checkIds(cluster, servers)) ??
     checkManifest(cluster, attachOnly, leader, settings) ?? {
       ...proceed(`The source has ${servers.length} servers of version ${leader.version}`),
       record: {
@@ -138,11 +139,12 @@ function isNameOf({ host, clientPort }: SourceServer, name: string): boolean {
   return clientPort === undefined ? name.startsWith(`${host}:`) : name === `${host}:${clientPort}`;
 }
 
-function checkIds({ spec }: CoordinationCluster, servers: readonly SourceServer[]): Action | undefined {
+/** Holds until the cluster's own members have higher ids than these servers. */
+export function checkIds({ spec }: CoordinationCluster, servers: readonly SourceServer[]): Action | undefined {
   if (servers.every(({ id }) => id <= spec.serverIdOffset)) return undefined;
   return hold(
     'ManifestUnlikeSource',
-    `The new members need ids above those of the source, and up to ${SERVER_ID_MAX}. Delete this CoordinationCluster, which has changed nothing, and create it with serverIdOffset: ${freeIdOffset(servers)}`,
+    `The new members need ids above those of the source, and up to ${SERVER_ID_MAX}. Set spec.serverIdOffset to ${freeIdOffset(servers)}`,
   );
 }
 
@@ -159,6 +161,9 @@ function checkManifest(
   const { tickTime = spec.tickTimeMs } = settings;
   if (Number(tickTime) !== spec.tickTimeMs) fields.push(`spec.tickTimeMs to ${tickTime}`);
   if (!attachOnly && spec.replicas < SOURCE_VOTERS_MIN) fields.push(`spec.replicas to ${SOURCE_VOTERS_MIN} or more`);
+  if (!attachOnly && usesSasl(settings) && spec.clientAuthentication.usersSecret === undefined) {
+    fields.push('spec.clientAuthentication.usersSecret to a Secret with its DIGEST-MD5 users');
+  }
   const memory = spec.resources.limits?.['memory'];
   const required = requiredMebibytes(leader);
   if (memory !== undefined && parseQuantity(String(memory)) < required * 2 ** 20) {

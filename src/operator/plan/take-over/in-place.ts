@@ -27,7 +27,7 @@ export function replaceServers(state: TakeOverState): Action | undefined {
     const purpose = isFinal(record) ? 'with reconfigEnabled=true' : 'with zabkeeper';
     return (
       (source.set?.metadata.uid === layout.uid ? awaitServing(state, oldServers) : undefined) ??
-      exchangeSet(state, layout, wanted) ??
+      exchangeSet(state, layout, wanted, isFinal(record) ? [] : [manifest]) ??
       restartNext(state, outdated, purpose, runsZabkeeper) ??
       // Once the new members vote, a failed old one is removed instead.
       (listed.some(({ isOwn }) => isOwn) ? undefined : awaitServing(state, oldServers))
@@ -95,8 +95,15 @@ function withManifest(
 /**
  * Replaces the StatefulSet and keeps its pods. It is never patched: a merge could leave fields of both servers, and a generation above
  * the first proves that something else has written to it.
+ *
+ * @param fallbacks Must be admitted too, so that a take-over without a way back does not start.
  */
-function exchangeSet({ source: { set } }: TakeOverState, layout: SourceLayout, wanted: SourceSet): Action | undefined {
+function exchangeSet(
+  { source: { set } }: TakeOverState,
+  layout: SourceLayout,
+  wanted: SourceSet,
+  fallbacks: readonly SourceSet[] = [],
+): Action | undefined {
   const { name } = wanted.metadata;
   const exchanging = (steps: readonly Step[]): Action =>
     proceed(`Replacing StatefulSet ${name}; its pods keep running`, steps);
@@ -114,5 +121,7 @@ function exchangeSet({ source: { set } }: TakeOverState, layout: SourceLayout, w
   if (revisionOf(set) === revisionOf(wanted)) return isObservedByKubernetes(set) ? undefined : exchanging([]);
   const [deletion] = deleteIfUnchanged('StatefulSet', set);
   // An admission policy or a quota that rejects the successor must not leave the pods without a StatefulSet.
-  return exchanging(deletion === undefined ? [] : [{ ...deletion, keepsDependents: true, successor: wanted }]);
+  return exchanging(
+    deletion === undefined ? [] : [{ ...deletion, keepsDependents: true, successors: [wanted, ...fallbacks] }],
+  );
 }

@@ -1,6 +1,7 @@
 import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
 import type { SourceLayout } from '../../../api/take-over.ts';
 import { parseSettings } from '../../../common/source-ensemble.ts';
+import { JAAS_KEY } from '../../../common/source-settings.ts';
 import {
   persistentMounts,
   type SourceContainer,
@@ -21,7 +22,7 @@ const KEYS_BY_VARIABLE: Settings = {
   ZOO_TICK_TIME: 'tickTime',
   ZOO_MAX_CLIENT_CNXNS: 'maxClientCnxns',
   ZOO_MAX_SESSION_TIMEOUT: 'maxSessionTimeout',
-  ZOO_ENABLE_AUTH: 'authProvider.1',
+  ZOO_ENABLE_AUTH: JAAS_KEY,
   ZOO_ENABLE_QUORUM_AUTH: 'quorum.auth.enableSasl',
   ZOO_TLS_CLIENT_ENABLE: 'secureClientPort',
   ZOO_TLS_QUORUM_ENABLE: 'sslQuorum',
@@ -79,11 +80,18 @@ export function detectStorage(
   if (unexplained !== undefined) {
     return { problem: `may keep its transaction log in ${unexplained.mountPath}. Add conf to 4lw.commands.whitelist` };
   }
-  const user =
-    running.containers.find(({ name }) => name === container.name)?.securityContext?.runAsUser ??
-    running.securityContext?.runAsUser ??
-    (isBitnami(container) ? BITNAMI_USER : undefined);
-  return { dataDir, dataLogDir, runAsUser: user === 0 ? undefined : user, fsGroup: running.securityContext?.fsGroup };
+  return { dataDir, dataLogDir, runAsUser: userOf(running, container), fsGroup: running.securityContext?.fsGroup };
+}
+
+/** Root, unless something says otherwise: `fsGroup` does not make the files of root writable on every kind of volume. */
+function userOf({ containers, securityContext }: SourcePodSpec, container: SourceContainer): number | undefined {
+  const { runAsUser, runAsNonRoot } = {
+    ...securityContext,
+    ...containers.find(({ name }) => name === container.name)?.securityContext,
+  };
+  if (runAsUser !== undefined) return runAsUser;
+  if (isBitnami(container)) return BITNAMI_USER;
+  return runAsNonRoot === true ? undefined : 0;
 }
 
 /** `conf` reports the subdirectory that ZooKeeper creates. */

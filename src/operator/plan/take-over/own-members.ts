@@ -1,5 +1,4 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
-import { listeners } from '../../../api/listeners.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import { TEMPLATE_HASH_ANNOTATION } from '../../resources/names.ts';
 import { templateFingerprint } from '../../resources/pod-template.ts';
@@ -11,22 +10,18 @@ import { isVolumeOf } from '../shared/ownership.ts';
 import { ensembleOf } from '../state/cluster-state.ts';
 import { isObservedByKubernetes } from '../state/stateful-sets.ts';
 import { clusterObjects } from '../steps/cluster-objects.ts';
+import { listenerSteps } from '../steps/network-objects.ts';
 import { proceed, type Action } from './model.ts';
 import { restartNext } from './restarts.ts';
 import { awaitServing, hasOriginalData, type TakeOverState } from './state.ts';
 
-/** The cluster without the protections that would lock out the servers and clients of the source. */
-export function withoutProtections(cluster: CoordinationCluster): CoordinationCluster {
+/** The cluster as it runs beside the source, which has none of its certificates. Listeners that depend on TLS open afterwards. */
+export function withoutTls(cluster: CoordinationCluster): CoordinationCluster {
   const { spec } = cluster;
-  return {
-    ...cluster,
-    spec: {
-      ...spec,
-      tls: { ...spec.tls, enabled: false },
-      networkPolicy: { ...spec.networkPolicy, enabled: false },
-      listeners: listeners.parse(undefined),
-    },
-  };
+  const listeners = spec.listeners
+    .filter(({ tls, authentication }) => tls !== 'Required' && !authentication.includes('x509'))
+    .map((listener) => Object.assign({}, listener, { tls: 'Disabled' } as const));
+  return { ...cluster, spec: { ...spec, tls: { ...spec.tls, enabled: false }, listeners } };
 }
 
 /** What the objects of the joining members are built from. */
@@ -34,12 +29,18 @@ export function joiningEnsemble({ own, record }: TakeOverState): Ensemble {
   return ensembleOf(own, { participant: record.replicas, observer: 0 });
 }
 
-/** The objects that run the cluster's own members. Without a latch, these get no permission to begin with an empty tree. */
-export function memberObjects(state: TakeOverState): readonly Step[] {
+/**
+ * Adds the objects of the cluster's own members to some steps. Without a latch, the members get no permission to begin with an empty tree.
+ * Services for clients outside come last, so that a node port that is taken blocks nothing else.
+ */
+export function withMemberObjects(state: TakeOverState, steps: readonly Step[] = []): readonly Step[] {
   const { own } = state;
+  const ensemble = joiningEnsemble(state);
   return [
-    ...clusterObjects(own, joiningEnsemble(state)),
+    ...clusterObjects(own, ensemble),
     { do: 'apply', kind: 'Service', object: clientService(own.cluster, true) },
+    ...steps,
+    ...listenerSteps(own, ensemble),
   ];
 }
 

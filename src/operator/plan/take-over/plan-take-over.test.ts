@@ -110,6 +110,17 @@ for (const situation of ['statefulSet', 'servers'] as const) {
       revert(world);
     });
 
+    it('creates no member with an id below those of the source', () => {
+      const world = new FakeTakeOver(situation, 'Trial');
+      world.cluster.edit({ serverIdOffset: 0 });
+      if (situation === 'statefulSet') world.runUntil(() => world.stage === 'Trial');
+      world.setGoal('Complete');
+      assertHolds(world, 'ManifestUnlikeSource', /serverIdOffset to 10/);
+      assert.equal(world.namespace.set('test'), undefined);
+      world.cluster.edit({ serverIdOffset: 10 });
+      complete(world);
+    });
+
     it('stops when the source is replaced by another ensemble', () => {
       const world = new FakeTakeOver(situation, 'Complete');
       world.run(3);

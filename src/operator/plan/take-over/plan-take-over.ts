@@ -3,6 +3,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOver, TakeOverStatus } from '../../../api/take-over.ts';
 import { CLUSTER_FINALIZER } from '../../resources/names.ts';
 import { takeOverRecord } from '../../resources/take-over/member-config.ts';
+import { checkClientSecrets } from '../duties/listeners.ts';
 import { planPause } from '../duties/pause.ts';
 import { checkPreconditions } from '../duties/preconditions.ts';
 import { REQUEUE, type Conclusion, type Observed, type Plan, type PlanSettings, type Report } from '../model.ts';
@@ -14,7 +15,7 @@ import { findings } from '../status/findings.ts';
 import { addFinalizer, createSecret } from '../steps/plan-steps.ts';
 import { assess } from './assessment.ts';
 import { proceed, type Decision, type ObservedSource } from './model.ts';
-import { withoutProtections } from './own-members.ts';
+import { withoutTls } from './own-members.ts';
 import { advance, deleteConfigMaps, REVERTED } from './stages.ts';
 import { takeOverState, type TakeOverState } from './state.ts';
 import { statusDuringTakeOver } from './status.ts';
@@ -38,7 +39,7 @@ export function planTakeOver(
   source: ObservedSource,
   settings: PlanSettings,
 ): Plan {
-  const own = deriveState(withoutProtections(cluster), observed, settings);
+  const own = deriveState(withoutTls(cluster), observed, settings);
   const started = startedTakeOver(cluster);
   // Deleting the manifest must not delete members that the quorum of the source depends on.
   const goal = isTerminating(cluster) ? 'Revert' : spec.goal;
@@ -68,7 +69,11 @@ export function planTakeOver(
 
 function decide(own: ClusterState, state: TakeOverState | undefined, spec: TakeOver, source: ObservedSource): Decision {
   const { cluster } = own;
-  const report = planPause(own).report ?? checkPreconditions(own).report;
+  const isReverting = (state?.goal ?? spec.goal) === 'Revert';
+  const report =
+    planPause(own).report ??
+    checkPreconditions(own).report ??
+    (isReverting ? undefined : checkClientSecrets(own).report);
   if (report !== undefined) return { report };
   const preparation = isTerminating(cluster) ? [] : [...addFinalizer(cluster), ...createSecret(own)];
   if (preparation.length > 0) return proceed('Preparing the take-over', preparation);

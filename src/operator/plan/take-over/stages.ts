@@ -1,11 +1,12 @@
 import type { TakeOverStatus } from '../../../api/take-over.ts';
 import type { Step } from '../model.ts';
 import { deleteByUid } from '../shared/deletions.ts';
+import { checkIds } from './assessment.ts';
 import { redirectServices } from './client-services.ts';
 import { replaceServers, restoreServers, stopServers } from './in-place.ts';
 import { assignRole, prepareSource, removeServers } from './membership.ts';
 import { hold, proceed, type Action, type Decision, type ObservedSource } from './model.ts';
-import { memberObjects, removeMembers, synchronizeMembers } from './own-members.ts';
+import { removeMembers, synchronizeMembers, withMemberObjects } from './own-members.ts';
 import { checkIdentity, type TakeOverState } from './state.ts';
 
 // Each path is a list of goals, and the first one that is not reached yields the action. The recorded stage only tells whether the
@@ -42,8 +43,12 @@ function followPath(state: TakeOverState): Staged {
 function replace(state: TakeOverState): Staged {
   const replacing = checkIdentity(state) ?? replaceServers(state);
   if (replacing !== undefined) return { ...replacing, stage: 'Replacing' };
-  if (state.goal === 'Complete') return withMembers(state, commitAfter(synchronizeMembers(state)));
-  return { ...(removeMembers(state) ?? onTrial('All pods of the source run zabkeeper')), stage: 'Trial' };
+  if (state.goal !== 'Complete')
+    return { ...(removeMembers(state) ?? onTrial('All pods of the source run zabkeeper')), stage: 'Trial' };
+  const conflict = checkIds(state.own.cluster, state.record.servers);
+  return conflict === undefined
+    ? withMembers(state, commitAfter(synchronizeMembers(state)))
+    : { ...conflict, stage: 'Trial' };
 }
 
 function join(state: TakeOverState): Staged {
@@ -125,5 +130,5 @@ function onTrial(what: string): Action {
 }
 
 function withMembers(state: TakeOverState, staged: Staged): Staged {
-  return { ...staged, steps: [...memberObjects(state), ...(staged.steps ?? [])] };
+  return { ...staged, steps: withMemberObjects(state, staged.steps) };
 }

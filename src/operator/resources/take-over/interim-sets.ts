@@ -5,6 +5,7 @@ import { STOP_DELAY_VARIABLE } from '../../../common/environment-variables.ts';
 import type { Ensemble } from '../ensemble.ts';
 import { fingerprint } from '../fingerprint.ts';
 import type { ConfigMap, Probe } from '../kubernetes.ts';
+import { credentialMounts, credentialVolumes } from '../listeners/member-ports.ts';
 import { namespaceOf, PORTS } from '../names.ts';
 import { podTemplate, STOP_DELAY_MS } from '../pod-template.ts';
 import { CONFIG_DIRECTORY, zooCfgKeys } from '../zoo-cfg.ts';
@@ -20,12 +21,14 @@ const CONFIG_VOLUME = 'zabkeeper-config';
 
 /** The keys that mean the same in a pod of the source as in one of the operator's own. */
 const SHARED_KEYS: ReadonlySet<string> = new Set([
-  ...CONFIGURABLE_KEYS,
+  // On the way back, ZooKeeper 3.5 could not read a compressed snapshot.
+  ...CONFIGURABLE_KEYS.filter((key) => key !== 'snapshot.compression.method'),
   ...Object.keys(KEYS_WITH_A_FIELD),
   SUPER_DIGEST_KEY,
   'admin.serverPort',
   'db.autocreate',
   'quorumListenOnAllIPs',
+  'sasl.usersDirectory',
   'standaloneEnabled',
 ]);
 
@@ -112,8 +115,15 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
     startupProbe: byNumber(server.startupProbe),
     livenessProbe: byNumber(server.livenessProbe),
     readinessProbe: byNumber(server.readinessProbe),
-    securityContext: { ...server.securityContext, ...(runAsUser === undefined ? {} : { runAsUser }) },
-    volumeMounts: [...persistentMounts(source, predecessor), { name: CONFIG_VOLUME, mountPath: CONFIG_DIRECTORY }],
+    securityContext: {
+      ...server.securityContext,
+      ...(runAsUser === undefined ? {} : { runAsUser, runAsNonRoot: runAsUser !== 0 }),
+    },
+    volumeMounts: [
+      ...persistentMounts(source, predecessor),
+      ...credentialMounts(ensemble.cluster),
+      { name: CONFIG_VOLUME, mountPath: CONFIG_DIRECTORY },
+    ],
   };
   return {
     ...Object.fromEntries(Object.entries(old).filter(([field]) => INHERITED_POD_FIELDS.has(field))),
@@ -121,14 +131,17 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     imagePullSecrets: own.imagePullSecrets,
-    // A predecessor that ran as root has left files that its group cannot write.
+    // If only its image names the user of the predecessor, the group is the only access to its files.
     securityContext: {
       ...own.securityContext,
       fsGroupChangePolicy: 'Always',
       ...(fsGroup === undefined ? {} : { fsGroup }),
     },
     containers: [successor],
-    volumes: [{ name: CONFIG_VOLUME, configMap: { name: config.metadata.name } }],
+    volumes: [
+      ...credentialVolumes(ensemble.cluster),
+      { name: CONFIG_VOLUME, configMap: { name: config.metadata.name } },
+    ],
   };
 }
 

@@ -10,7 +10,7 @@ export function takeOverRecord({ status, metadata }: CoordinationCluster): TakeO
 }
 
 /** The take-over while the members of the cluster share an ensemble with the source. */
-function activeRecord(cluster: CoordinationCluster): TakeOverStatus | undefined {
+export function activeRecord(cluster: CoordinationCluster): TakeOverStatus | undefined {
   const record = takeOverRecord(cluster);
   return record === undefined || ['Reverted', 'Securing', 'Completed'].includes(record.stage) ? undefined : record;
 }

@@ -12,7 +12,7 @@ export interface SourceContainer {
   readonly envFrom?: readonly { readonly configMapRef?: { readonly name: string } }[];
   readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
   readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
-  readonly securityContext?: { readonly runAsUser?: number };
+  readonly securityContext?: { readonly runAsUser?: number; readonly runAsNonRoot?: boolean };
 }
 
 /** A pod of the source, or its template. */
@@ -22,9 +22,10 @@ export interface SourcePodSpec {
   readonly securityContext?: {
     readonly [field: string]: unknown;
     readonly runAsUser?: number;
+    readonly runAsNonRoot?: boolean;
     readonly fsGroup?: number;
   };
-  readonly volumes?: readonly { readonly name: string; readonly configMap?: { readonly name: string } }[];
+  readonly volumes?: readonly { readonly name: string; readonly configMap?: { readonly name: string } | undefined }[];
 }
 
 /** The StatefulSet that has the name of the source. */

@@ -187,7 +187,6 @@ export class FakeTakeOver {
       namespace.put(sourceService(step.name), { spec: { ...step.spec, selector } });
     } else if ('object' in step && step.kind !== 'Secret') {
       assert.ok(!JSON.stringify(step.object).includes('--initialize'), 'no member may begin with an empty tree');
-      assert.notEqual(step.kind, 'NetworkPolicy', 'the old servers are not locked out');
       if (step.do === 'create') assert.equal(namespace.set(step.object.metadata.name), undefined);
       namespace.put(step.object);
       if (step.do === 'create') this.#checkSourceSet();
