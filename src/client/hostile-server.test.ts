@@ -52,6 +52,13 @@ test('a probe ends although the server opens a session and never replies', async
   assert.equal((await probeServer(address, { timeoutMs: 1000 }))?.configuration, undefined);
 });
 
+test('a probe reads a size in the notation of Java', async (t) => {
+  const address = await serve(t, (socket, request) =>
+    socket.end(request === 'mntr' ? 'zk_approximate_data_size\t1.2E7\n' : SUMMARY),
+  );
+  assert.equal((await probeServer(address, { timeoutMs: 2000, withDetails: true }))?.dataBytes, 12_000_000);
+});
+
 test('a probe discards an oversized answer', async (t) => {
   const address = await serve(t, (socket) => socket.end(TWO_MIB));
   assert.equal(await probeServer(address, { timeoutMs: 30_000 }), undefined);

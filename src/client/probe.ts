@@ -68,8 +68,9 @@ export async function probeServer(address: string, options: ProbeOptions): Promi
   };
 }
 
+/** With the Prometheus provider, ZooKeeper prints doubles such as `1.2E7`. */
 function numberAfter(label: string, text: string): number | undefined {
-  const value = new RegExp(`^${label}\\s+(\\w+)$`, 'm').exec(text)?.[1];
+  const value = new RegExp(`^${label}\\s+([\\w.]+)$`, 'm').exec(text)?.[1];
   return value === undefined ? undefined : Number(value);
 }
 

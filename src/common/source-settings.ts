@@ -1,3 +1,6 @@
+/** The default of `spec.tickTimeMs`, and of the usual images. */
+export const DEFAULT_TICK_TIME_MS = 2000;
+
 /** Settings that clients depend on, with their defaults in both servers. */
 function clientVisibleDefaults(tickTimeMs: number): Readonly<Record<string, string>> {
   return {
@@ -17,7 +20,7 @@ function clientVisibleDefaults(tickTimeMs: number): Readonly<Record<string, stri
 
 /** The settings of a source that `spec.config` has to repeat, because clients would notice the default. */
 export function settingsToKeep(settings: Readonly<Record<string, string>>): Record<string, string> {
-  const defaults = Object.entries(clientVisibleDefaults(Number(settings['tickTime'] ?? 2000)));
+  const defaults = Object.entries(clientVisibleDefaults(Number(settings['tickTime'] ?? DEFAULT_TICK_TIME_MS)));
   return Object.fromEntries(
     defaults.flatMap(([key, standard]) => {
       const value = settings[key] ?? standard;

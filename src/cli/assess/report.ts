@@ -5,7 +5,7 @@ import {
   requiredMebibytes,
   type ServerProbe,
 } from '../../common/source-ensemble.ts';
-import { settingsToKeep } from '../../common/source-settings.ts';
+import { DEFAULT_TICK_TIME_MS, settingsToKeep } from '../../common/source-settings.ts';
 import type { AclSample } from './acl-sample.ts';
 
 // For the estimate: starting a pod whose image is on the node, and loading or transferring the tree.
@@ -53,6 +53,7 @@ export function describeTakeOver(leader: ServerProbe, acls: AclSample): string[]
   const startSeconds = START_SECONDS + znodes / ZNODES_PER_SECOND + dataBytes / BYTES_PER_SECOND;
   const duration = (starts: number): string =>
     `about ${Math.ceil((starts * startSeconds + DNS_CACHE_MS / 1000) / 60)} minutes`;
+  const tickTimeMs = Number(settings['tickTime'] ?? DEFAULT_TICK_TIME_MS);
   const isReconfigurable = configuration !== undefined && isDynamic(configuration);
   const config = Object.entries(settingsToKeep(settings)).map(([key, value]) => `    ${key}: "${value}"`);
   return [
@@ -64,7 +65,7 @@ export function describeTakeOver(leader: ServerProbe, acls: AclSample): string[]
     '',
     `Each member needs ${requiredMebibytes(leader)} MiB of memory or more for this tree. The spec of the CoordinationCluster needs:`,
     `  serverIdOffset: ${freeIdOffset(servers)}`,
-    ...(settings['tickTime'] === undefined ? [] : [`  tickTimeMs: ${settings['tickTime']}`]),
+    ...(tickTimeMs === DEFAULT_TICK_TIME_MS ? [] : [`  tickTimeMs: ${tickTimeMs}`]),
     ...(config.length === 0 ? [] : ['  config:', ...config]),
     ...(acls.schemes.has('sasl')
       ? ['  clientAuthentication: { usersSecret: { name: a Secret with the SASL users } }']
