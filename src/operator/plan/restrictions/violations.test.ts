@@ -41,6 +41,10 @@ const OTHERS: Cases = [
   ['endpoints', restore({ endpoint: 'https://x' })],
   ['annotations', { podAnnotations: { x: '' } }],
   ['labels', { podLabels: { x: '' } }],
+  ['annotations', { serviceAnnotations: { x: '' } }],
+  ['labels', { serviceLabels: { x: '' } }],
+  ['annotations', { listeners: [{ name: 'a', port: 2181, perMember: true, annotations: { x: '' } }] }],
+  ['endpoints', { multiCluster: { domain: 'a', peerDomains: ['x'] } }],
   ['priorityClasses', { scheduling: { priorityClassName: 'x' } }],
 ];
 
@@ -52,6 +56,19 @@ describe('an installer restricts', () => {
       );
       assert.deepEqual(results, [true, true, false, false]);
     });
+  }
+});
+
+test('an installer restricts the types of Services', () => {
+  const type = 'LoadBalancer';
+  for (const spec of [
+    { listeners: [{ name: 'a', port: 2181, type }] },
+    { multiCluster: { domain: 'a', service: { type } } },
+  ]) {
+    assert.deepEqual(
+      [type, 'NodePort'].map((allowed) => isAllowed(spec, { serviceTypes: [allowed] })),
+      [true, false],
+    );
   }
 });
 
