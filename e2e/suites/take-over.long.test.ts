@@ -4,17 +4,20 @@ import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { apply, kubectl } from './support/kubectl.ts';
 import { recreateNamespace } from './support/namespaces.ts';
+import { enforceNetworkPolicies } from './support/network.ts';
 import {
-  APACHE_IMAGE,
+  countApacheServers,
   installApacheEnsemble,
   SOURCE_PODS,
+  sourceNetworkPolicy,
   sourceStatefulSet,
 } from './support/take-over/apache-ensemble.ts';
-import { startKafka, verifyKafka } from './support/take-over/kafka.ts';
-import { reachGoal, underWorkload } from './support/take-over/workload.ts';
+import { followGuide } from './support/take-over/guide.ts';
+import { KAFKA_LOGIN, startKafka, verifyKafka } from './support/take-over/kafka.ts';
+import { GOAL_TIMEOUT_MS, reachGoal, underWorkload } from './support/take-over/workload.ts';
 import { recordTiming } from './support/timings.ts';
 
-// The steps of docs/guide/move-in.md for Bitnami's chart.
+// The commands of docs/guide/move-in.md for Bitnami's chart.
 
 const cluster = new ClusterUnderTest('e2e-take-over');
 const { namespace } = cluster;
@@ -24,72 +27,70 @@ const sourceSpec = (): Promise<string> => run('get', 'statefulset', 'zookeeper',
 let client: ClientPod;
 let originalSpec: string;
 
-async function countApacheServers(): Promise<number> {
-  const images = await run(
-    'get',
-    'pods',
-    ...SOURCE_PODS,
-    '--ignore-not-found',
-    '-o',
-    'jsonpath={..containers[0].image}',
-  );
-  return images.split(' ').filter((image) => image === APACHE_IMAGE).length;
-}
-
 before(async () => {
   await recreateNamespace(namespace);
-  await installApacheEnsemble(namespace);
+  await enforceNetworkPolicies('on');
+  await apply(sourceNetworkPolicy(namespace));
+  await installApacheEnsemble(namespace, KAFKA_LOGIN);
   [client, originalSpec] = await Promise.all([
     ClientPod.start(namespace),
     sourceSpec(),
     startKafka(namespace, SERVICE),
   ]);
 });
-after(() => kubectl(['delete', 'namespace', namespace, '--timeout=180s'], { timeoutMs: 190_000 }));
+after(async () => {
+  await kubectl(['delete', 'namespace', namespace, '--timeout=180s'], { timeoutMs: 190_000 });
+  await enforceNetworkPolicies('off');
+});
 
-test('nothing changes without the consent of the source', async () => {
-  await apply(cluster.manifest({ serverIdOffset: 10, bootstrap: { takeOver: { statefulSet: 'zookeeper' } } }));
+test('zabctl assess finds no obstacle, and asks for the logins', async () => {
+  assert.match(await followGuide(namespace, 'Assess'), /No obstacle[^]*serverIdOffset: 10[^]*usersSecret: /);
+});
+
+test('nothing changes without the consent of the source, or without its logins', async () => {
+  await apply(cluster.manifest({ bootstrap: { takeOver: { statefulSet: 'zookeeper' } } }));
   await cluster.waitForCondition('Ready', { reason: 'ConsentMissing' });
+  await run('delete', 'cc', cluster.name);
+  await followGuide(namespace, 'Trial');
+  await cluster.waitForCondition('Ready', { reason: 'ManifestUnlikeSource', message: /usersSecret/ });
   assert.equal(await sourceSpec(), originalSpec);
 });
 
 test('the trial replaces all servers on their volumes', async () => {
   const { durationMs, pauseMs } = await underWorkload(client, SERVICE, async () => {
-    await run('label', 'namespace', namespace, 'zabkeeper.dev/take-over=zookeeper');
-    await run('annotate', 'statefulset', 'zookeeper', 'zabkeeper.dev/take-over-by=zoo');
-    await reachGoal(cluster, 'Trial', 'OnTrial');
+    await followGuide(namespace, 'Logins');
+    await cluster.waitForCondition('Ready', { reason: 'OnTrial' }, GOAL_TIMEOUT_MS);
   });
   await recordTiming('take-over of three Apache servers in place', durationMs);
   await recordTiming('pause of writes: take-over', pauseMs);
-  assert.equal(await countApacheServers(), 0);
+  assert.equal(await countApacheServers(namespace), 0);
   await verifyKafka(namespace, 'on-trial');
 });
 
 test('neither the old manifest nor another source can be applied meanwhile', async () => {
   await assert.rejects(apply(sourceStatefulSet(namespace)), /is invalid/);
-  await assert.rejects(apply(cluster.manifest({ serverIdOffset: 10 })), /cannot be changed during a take-over/);
+  await assert.rejects(apply(cluster.manifest()), /cannot be changed during a take-over/);
 });
 
 test('the way back restores the servers and their StatefulSet', async () => {
   const { durationMs, pauseMs } = await underWorkload(client, SERVICE, () =>
-    reachGoal(cluster, 'Revert', 'TakeOverReverted'),
+    followGuide(namespace, 'Pause or go back'),
   );
   await recordTiming('way back to Apache ZooKeeper', durationMs);
   await recordTiming('pause of writes: way back', pauseMs);
-  assert.equal(await countApacheServers(), 3);
+  assert.equal(await countApacheServers(namespace), 3);
   assert.equal(await sourceSpec(), originalSpec);
   await verifyKafka(namespace, 'reverted');
 });
 
 test('a complete take-over ends as an ordinary cluster, and clients keep their address', async () => {
-  const { durationMs, pauseMs } = await underWorkload(client, SERVICE, () =>
-    reachGoal(cluster, 'Complete', 'AllMembersServe'),
-  );
+  const { durationMs, pauseMs } = await underWorkload(client, SERVICE, () => followGuide(namespace, 'Complete'));
   await recordTiming('complete take-over, with new names and TLS', durationMs);
   await recordTiming('pause of writes: complete take-over', pauseMs);
   assert.deepEqual((await cluster.status()).membership?.voters, [11, 12, 13]);
   assert.equal(await run('get', 'pods', ...SOURCE_PODS, '--ignore-not-found'), '');
   await run('get', 'pvc', ...SOURCE_PODS.map((pod) => `data-${pod}`));
+  await followGuide(namespace, 'Clean up');
   await verifyKafka(namespace, 'completed');
   await assert.rejects(reachGoal(cluster, 'Revert', 'TakeOverReverted'), /goal must stay Complete/);
 });

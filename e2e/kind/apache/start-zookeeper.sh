@@ -21,5 +21,10 @@ mkdir -p "$data"
   # Lets a test edit the configuration of one server, as the administrator of a VM does.
   [ ! -f /bitnami/zookeeper/extra.cfg ] || cat /bitnami/zookeeper/extra.cfg
 } >"$config"
+if [ "$ZOO_ENABLE_AUTH" = yes ]; then
+  echo "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider" >>"$config"
+  echo "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_$ZOO_SERVER_USERS=\"$ZOO_SERVER_PASSWORDS\"; };" >"$config.jaas"
+  JDK_JAVA_OPTIONS+=" -Djava.security.auth.login.config=$config.jaas"
+fi
 exec java -Dlogback.configurationFile=/opt/zookeeper/logback.xml -cp '/opt/zookeeper/lib/*' \
   org.apache.zookeeper.server.quorum.QuorumPeerMain "$config"

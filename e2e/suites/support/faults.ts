@@ -37,28 +37,32 @@ export async function loseVolume(namespace: string, podName: string): Promise<vo
 /** Overwrites the middle of a member's transaction log with zeros, and kills the member so that it reads the log. */
 export async function damageLog(namespace: string, podName: string): Promise<void> {
   const pod = await podOf(namespace, podName);
-  const { path } = await volumeOf(namespace, podName);
-  const script = `cd ${path}/version-2; log=$(ls -S log.* | head -1); dd if=/dev/zero of="$log" bs=1 seek=2000 count=500 conv=notrunc`;
-  await docker('exec', pod.spec.nodeName ?? '', 'bash', '-ec', script);
+  const script =
+    'cd version-2; log=$(ls -S log.* | head -1); dd if=/dev/zero of="$log" bs=1 seek=2000 count=500 conv=notrunc';
+  await onVolume(namespace, podName, script);
   await killProcess(pod);
 }
 
 /** Damages the file `currentEpoch` of a member, which exists even where the log is short, and kills the member so that it reads the file. */
 export async function damageEpoch(namespace: string, podName: string): Promise<void> {
   const pod = await podOf(namespace, podName);
-  const { path } = await volumeOf(namespace, podName);
-  await docker('exec', pod.spec.nodeName ?? '', 'bash', '-ec', `echo damaged > ${path}/version-2/currentEpoch`);
+  await onVolume(namespace, podName, 'echo damaged > version-2/currentEpoch');
   await killProcess(pod);
 }
 
 /** Deletes all files on a member's volume, and kills the member. Its pod and its claim stay. */
 export async function wipeVolume(namespace: string, podName: string): Promise<void> {
   const pod = await podOf(namespace, podName);
-  const { path } = await volumeOf(namespace, podName);
   // A running member could write new files.
   await pauseProcess(pod);
-  await docker('exec', pod.spec.nodeName ?? '', 'bash', '-ec', `cd ${path}; shopt -s dotglob; rm -r *`);
+  await onVolume(namespace, podName, 'shopt -s dotglob; rm -r *');
   await killProcess(pod);
+}
+
+/** Runs a script on the node of a pod, in the directory of its volume. */
+export async function onVolume(namespace: string, podName: string, script: string): Promise<void> {
+  const [pod, { path }] = await Promise.all([podOf(namespace, podName), volumeOf(namespace, podName)]);
+  await docker('exec', pod.spec.nodeName ?? '', 'bash', '-ec', `cd ${path}; ${script}`);
 }
 
 async function podOf(namespace: string, podName: string): Promise<PodObject> {

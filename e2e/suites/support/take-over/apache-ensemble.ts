@@ -19,13 +19,15 @@ const labels = {
 };
 const PORTS = Object.entries({ client: 2181, follower: 2888, election: 3888 });
 
+type Variables = Readonly<Record<string, string>>;
+
 /** The hosts of the `server.N` lines. */
 export function sourceHosts(namespace: string): string[] {
   return SOURCE_PODS.map((pod) => `${pod}.zookeeper-headless.${namespace}.svc.cluster.local`);
 }
 
 /** Starts three servers of Apache ZooKeeper with the objects, names, variables, directories and user of Bitnami's chart. */
-export async function installApacheEnsemble(namespace: string): Promise<void> {
+export async function installApacheEnsemble(namespace: string, variables: Variables = {}): Promise<void> {
   const program = resolve(import.meta.dirname, '../../../kind/build-apache-image.sh');
   const { exitCode, output } = await runProgram({ program, args: [], timeoutMs: 900_000 });
   assert.equal(exitCode, 0, output);
@@ -38,12 +40,39 @@ export async function installApacheEnsemble(namespace: string): Promise<void> {
   });
   await apply(service('zookeeper', {}));
   await apply(service('zookeeper-headless', { clusterIP: 'None', publishNotReadyAddresses: true }));
-  await apply(sourceStatefulSet(namespace));
+  await apply(sourceStatefulSet(namespace, variables));
   await kubectl(['-n', namespace, 'rollout', 'status', 'statefulset/zookeeper'], { timeoutMs: 300_000 });
 }
 
+/** How many pods of the source run Apache ZooKeeper. */
+export async function countApacheServers(namespace: string): Promise<number> {
+  const images = await kubectl([
+    '-n',
+    namespace,
+    'get',
+    'pods',
+    ...SOURCE_PODS,
+    '--ignore-not-found',
+    '-o',
+    'jsonpath={..containers[0].image}',
+  ]);
+  return images.split(' ').filter((image) => image === APACHE_IMAGE).length;
+}
+
+/** The chart's default: the quorum and election ports admit only its own pods. */
+export function sourceNetworkPolicy(namespace: string): object {
+  const podSelector = { matchLabels: labels };
+  const ingress = [{ ports: [{ port: 2181 }] }, { ports: [{ port: 2888 }, { port: 3888 }], from: [{ podSelector }] }];
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: { name: 'zookeeper', namespace },
+    spec: { podSelector, ingress },
+  };
+}
+
 /** The manifest that the chart applies. */
-export function sourceStatefulSet(namespace: string): object {
+export function sourceStatefulSet(namespace: string, changed: Variables = {}): object {
   const variables = {
     ZOO_DATA_LOG_DIR: '',
     ZOO_PORT_NUMBER: '2181',
@@ -56,6 +85,7 @@ export function sourceStatefulSet(namespace: string): object {
     ZOO_SERVERS: sourceHosts(namespace)
       .map((host, index) => `${host}:2888:3888::${MIN_SERVER_ID + index}`)
       .join(' '),
+    ...changed,
   };
   const container = {
     name: 'zookeeper',

@@ -4,11 +4,17 @@ import { APACHE_IMAGE } from './apache-ensemble.ts';
 
 const JAVA = ['java', '-cp', '/opt/kafka/classes:/opt/kafka/lib/*'];
 
-/** Starts a Kafka broker in ZooKeeper mode. It is never restarted. */
+/** The variables with which the source knows the login of the broker. */
+export const KAFKA_LOGIN = { ZOO_ENABLE_AUTH: 'yes', ZOO_SERVER_USERS: 'kafka', ZOO_SERVER_PASSWORDS: 'PASSWORD' };
+
+const JAAS = `Client { org.apache.zookeeper.server.auth.DigestLoginModule required username="${KAFKA_LOGIN.ZOO_SERVER_USERS}" password="${KAFKA_LOGIN.ZOO_SERVER_PASSWORDS}"; };`;
+
+/** Starts a Kafka broker in ZooKeeper mode, whose znodes only its SASL user may change. It is never restarted. */
 export async function startKafka(namespace: string, connectString: string): Promise<void> {
   const overrides = Object.entries({
     'zookeeper.connect': `${connectString}/kafka`,
     'zookeeper.connection.timeout.ms': 120_000,
+    'zookeeper.set.acl': true,
     'advertised.listeners': 'PLAINTEXT://127.0.0.1:9092',
     'auto.create.topics.enable': false,
     'log.cleaner.enable': false,
@@ -17,11 +23,18 @@ export async function startKafka(namespace: string, connectString: string): Prom
     name: 'kafka',
     image: APACHE_IMAGE,
     imagePullPolicy: 'Never',
-    command: [...JAVA, 'kafka.Kafka', '/dev/null', ...overrides],
+    command: [...JAVA, '-Djava.security.auth.login.config=/login/jaas', 'kafka.Kafka', '/dev/null', ...overrides],
+    volumeMounts: [{ name: 'login', mountPath: '/login' }],
     resources: { requests: { cpu: '100m' } },
     readinessProbe: { tcpSocket: { port: 9092 } },
   };
-  const spec = { restartPolicy: 'Never', terminationGracePeriodSeconds: 0, containers: [container] };
+  const spec = {
+    restartPolicy: 'Never',
+    terminationGracePeriodSeconds: 0,
+    containers: [container],
+    volumes: [{ name: 'login', secret: { secretName: 'kafka' } }],
+  };
+  await apply({ apiVersion: 'v1', kind: 'Secret', metadata: { name: 'kafka', namespace }, stringData: { jaas: JAAS } });
   await apply({ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'kafka', namespace }, spec });
   await kubectl(['-n', namespace, 'wait', 'pod/kafka', '--for=condition=Ready', '--timeout=240s'], {
     timeoutMs: 250_000,

@@ -9,16 +9,23 @@ const CLIENTS = 20;
 /** Long enough for all restarts of one goal on a busy machine. */
 export const GOAL_TIMEOUT_MS = 1_800_000;
 
-/** `syncLimit`: after a longer pause, the servers have waited for a timeout, and not only for an election. */
-const PAUSE_MAX_MS = 10_000;
+/** `cnxTimeout`, the shortest timeout between servers: a pause below it is an election, and no wait for a server that is gone. */
+const PAUSE_MAX_MS = 5_000;
 
 interface Result {
   readonly failures: readonly string[];
   readonly pauseMs: number;
 }
 
+/** Like {@link withoutLoss}, and asserts that writes pause only for elections. */
+export async function underWorkload(...args: Parameters<typeof withoutLoss>): ReturnType<typeof withoutLoss> {
+  const times = await withoutLoss(...args);
+  assert.ok(times.pauseMs < PAUSE_MAX_MS, `writes paused for ${times.pauseMs} ms`);
+  return times;
+}
+
 /** Runs an action while 20 clients write, and asserts that they lose no write and no session. */
-export async function underWorkload(
+export async function withoutLoss(
   client: ClientPod,
   hosts: string,
   action: () => Promise<unknown>,
@@ -34,7 +41,6 @@ export async function underWorkload(
   const durationMs = performance.now() - startMs;
   const { failures, pauseMs } = JSON.parse(script.lines.at(-1) ?? '') as Result;
   assert.deepEqual(failures, []);
-  assert.ok(pauseMs < PAUSE_MAX_MS, `writes paused for ${pauseMs} ms`);
   return { durationMs, pauseMs };
 }
 
