@@ -24,7 +24,7 @@ timed := $(filter %.timed.test.ts,$(suites))
 long := $(filter %.long.test.ts,$(suites))
 together := $(filter-out $(alone) $(timed) $(long),$(suites))
 # Suites that run their own operator use these namespaces, which the deployed operator ignores.
-OWN_OPERATOR := e2e-west,e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes,e2e-restricted-a,e2e-restricted-b
+OWN_OPERATOR := e2e-west,e2e-take-over-faults,e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes,e2e-restricted-a,e2e-restricted-b
 on_cluster = $(kind)/with-tools.sh $(node_test)
 
 help: ## list the targets
@@ -45,15 +45,18 @@ clean: down ## also remove the caches: compiled node image, npm packages
 
 # Fewer runs than `make sim` alone, because all parts share the machine.
 test: export SIM_RUNS := 200
-# The e2e-alone suites mostly wait, so they run beside the parts that use the CPU.
+# The e2e-alone suites mostly wait, so they run beside the parts that use the CPU. Three suites at a time need all of two cores.
 test: install ## run all tests, several parts in parallel, until one fails
-	@.ci/parts 'check unit sim mutants interop' 'e2e-prepare e2e-alone e2e-together' -- e2e-timed
+	@.ci/parts 'check unit sim mutants interop' 'e2e-prepare e2e-alone' -- 'e2e-together e2e-timed'
 
 check: install ## check format, types, lint, layers, dead code and generated files
 	@TAP='$(TAP)' .ci/check
 
-unit: install ## run the unit tests [TESTS=glob]
-	@$(node_test) $(if $(TESTS),'$(TESTS)','src/**/*.test.ts')
+# The limit is in seconds of CPU for each process. The slowest file needs about 40.
+unit: install ## run the unit tests [TESTS=glob] [SEED=n repeats their random inputs]
+	@export SEED=$(or $(SEED),$$RANDOM$$RANDOM); ulimit -t 300; \
+	  $(node_test) --import=./src/unit-test-setup.ts $(if $(TESTS),'$(TESTS)','src/**/*.test.ts') || \
+	  { echo "to repeat this run: make unit SEED=$$SEED"; exit 1; }
 
 sim: install ## simulate clusters with faults [SEED=n repeats one run] [RUNS=n] [FIRST=seed] [SCENARIO=text]
 	@TAP='$(TAP)' node src/simulation/main.ts $(if $(SEED),--seed=$(SEED)) $(addprefix --runs=,$(or $(RUNS),$(SIM_RUNS))) \
