@@ -3368,8 +3368,8 @@ spec:
                           type: string
                           description: Its directory for the transaction log.
                         runAsUser:
-                          description: Its user, unless only its image names one.
                           type: integer
+                          description: Its user.
                         fsGroup:
                           description: The group of its volumes.
                           type: integer
@@ -3381,6 +3381,7 @@ spec:
                         - clientPort
                         - dataDir
                         - dataLogDir
+                        - runAsUser
                   required:
                     - id
                     - stage
@@ -3511,13 +3512,13 @@ spec:
             - rule: self.spec.?bootstrap.?takeOver.?statefulSet.orValue('') != self.metadata.name
               message: "the cluster needs another name than the StatefulSet that it takes over: both exist at the same time"
               fieldPath: .spec.bootstrap
-            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.spec.?bootstrap.?takeOver.?goal.orValue('') != '' && (!has(oldSelf.spec.bootstrap.takeOver.statefulSet) || has(self.spec.bootstrap.takeOver.statefulSet) && self.spec.bootstrap.takeOver.statefulSet == oldSelf.spec.bootstrap.takeOver.statefulSet) && (!has(oldSelf.spec.bootstrap.takeOver.servers) || has(self.spec.bootstrap.takeOver.servers) && self.spec.bootstrap.takeOver.servers == oldSelf.spec.bootstrap.takeOver.servers) && self.spec.clusterDomain == oldSelf.spec.clusterDomain"
+            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue() || self.spec.?bootstrap.?takeOver.?goal.orValue('') != '' && (!has(oldSelf.spec.bootstrap.takeOver.statefulSet) || has(self.spec.bootstrap.takeOver.statefulSet) && self.spec.bootstrap.takeOver.statefulSet == oldSelf.spec.bootstrap.takeOver.statefulSet) && (!has(oldSelf.spec.bootstrap.takeOver.servers) || has(self.spec.bootstrap.takeOver.servers) && self.spec.bootstrap.takeOver.servers == oldSelf.spec.bootstrap.takeOver.servers) && self.spec.clusterDomain == oldSelf.spec.clusterDomain"
               message: "the source and clusterDomain cannot be changed during a take-over: set goal to Revert first"
               fieldPath: .spec.bootstrap
-            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || !(self.status.takeOver.stage in ['Moving', 'Retiring', 'Securing', 'Completed']) || self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Complete'"
+            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue() || !(self.status.takeOver.stage in ['Moving', 'Retiring', 'Securing', 'Completed']) || self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Complete'"
               message: "goal must stay Complete: the old servers are leaving, which cannot be reverted"
               fieldPath: .spec.bootstrap
-            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Revert' || (self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Attach') == self.status.takeOver.attachOnly"
+            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue() || self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Revert' || (self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Attach') == self.status.takeOver.attachOnly"
               message: "goal cannot be changed to or from Attach: set it to Revert first"
               fieldPath: .spec.bootstrap
             - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || !self.spec.hibernated || self.?status.?bootstrap.hasValue()

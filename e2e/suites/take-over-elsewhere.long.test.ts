@@ -118,6 +118,15 @@ test('the new members get the votes, and the old servers leave', async () => {
   assert.deepEqual((await cluster.status()).membership?.voters, [11, 12, 13]);
 });
 
+test('without bootstrap.takeOver, the load balancers of the members lose the client port', async () => {
+  await kubectl(['-n', namespace, 'patch', 'cc', cluster.name, '--type=merge', '-p', '{"spec":{"bootstrap":null}}']);
+  await cluster.waitUntilReady();
+  assert.equal(
+    await kubectl(['-n', namespace, 'get', 'service', 'zoo-10', '-o', 'jsonpath={..port}']),
+    '2888 3888 8080',
+  );
+});
+
 test('a copy of the stopped source has the writes that are only in its log', async () => {
   await followGuide(SOURCE, 'Move a copy');
   const copy = new ClusterUnderTest(SOURCE);

@@ -78,7 +78,7 @@ const sourceLayout = z.object({
   clientPort: z.int().describe('Its client port.'),
   dataDir: z.string().describe('Its directory for snapshots.'),
   dataLogDir: z.string().describe('Its directory for the transaction log.'),
-  runAsUser: z.int().optional().describe('Its user, unless only its image names one.'),
+  runAsUser: z.int().describe('Its user.'),
   fsGroup: z.int().optional().describe('The group of its volumes.'),
 });
 
@@ -102,7 +102,7 @@ export const takeOverStatus = z
   .meta({ 'x-kubernetes-map-type': 'atomic' });
 
 const NOT_ACTIVE =
-  "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue()";
+  "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue()";
 const GOAL = "self.spec.?bootstrap.?takeOver.?goal.orValue('')";
 
 /** A take-over creates no member before it has recorded the source, and none with an id that is too low. */

@@ -74,6 +74,7 @@ export function describeTakeOver(leader: ServerProbe, acls: AclSample): string[]
     'The client port does not show the following; check zoo.cfg and the JVM flags.',
     '  Not supported during a take-over: sslQuorum, quorum.auth.*, Kerberos, plugins in authProvider.*, oraclePath.',
     '  To repeat in spec.clientAuthentication.usersSecret: the users of the JAAS file.',
+    '  Replaced by the super user of the operator: superDigest, superUser.',
     '  To repeat in spec.config: jute.maxbuffer, skipACL, extendedTypesEnabled, enforceQuota, localSessionsEnabled.',
   ];
 }

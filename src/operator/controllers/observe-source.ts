@@ -1,6 +1,7 @@
-import { DEFAULT_CLIENT_PORT } from '../../api/ports.ts';
+import { DEFAULT_CLIENT_PORT, PORTS } from '../../api/ports.ts';
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { TakeOver } from '../../api/take-over.ts';
+import { adminRequest } from '../../client/admin-request.ts';
 import { probeServer } from '../../client/probe.ts';
 import type { ServerProbe } from '../../common/source-ensemble.ts';
 import { findServer } from '../plan/take-over/layout.ts';
@@ -11,6 +12,7 @@ import { podNames } from '../plan/state/stateful-sets.ts';
 import { KINDS, type ConfigMap, type Pod, type Secret } from '../resources/kubernetes.ts';
 import { namespaceOf, selectorString } from '../resources/names.ts';
 import type { SuperUser } from '../resources/operator-secret.ts';
+import { joiningSlots } from '../resources/take-over/member-config.ts';
 import { takeOverPrefix } from '../resources/take-over/saved-manifest.ts';
 import { CONSENT_ANNOTATION, type SourceService, type SourceSet } from '../resources/take-over/source-objects.ts';
 import type { ObservationSources } from './observe.ts';
@@ -39,12 +41,24 @@ export async function observeSource(
     const answer = await probeServer(address, { ...options, credentials: user && `${user.username}:${user.password}` });
     if (answer !== undefined) probes.set(name, answer);
   };
+  const advertised =
+    record?.attachOnly === false && cluster.spec.multiCluster !== undefined && ownPods.length > 0
+      ? joiningSlots(cluster, record)
+      : [];
+  const unreachableHosts: string[] = [];
   await Promise.all([
+    ...advertised.map(async ({ host }) => (await isAlive(host)) || unreachableHosts.push(host)),
     ...ownPods.map((pod) => probe(pod.metadata.name, podAddress(pod, DEFAULT_CLIENT_PORT))),
     ...objects.pods.map((pod) => probe(pod.metadata.name, layout && podAddress(pod, layout.clientPort))),
     ...(spec.servers ?? []).map((address) => probe(address, address, record && credentials)),
   ]);
-  return { ...objects, credentials, probes };
+  return { ...objects, credentials, probes, unreachableHosts: unreachableHosts.toSorted() };
+}
+
+async function isAlive(host: string): Promise<boolean> {
+  const options = { signal: AbortSignal.timeout(PROBE_TIMEOUT_MS) };
+  const response = await adminRequest(`${host}:${PORTS.admin}`, '/livez', options).catch(() => undefined);
+  return response?.destroy().statusCode === 200;
 }
 
 async function readObjects(

@@ -257,6 +257,8 @@ export interface PodCondition {
 export interface ContainerStatus {
   readonly name: string;
   readonly image?: string;
+  /** Since Kubernetes 1.33, if the container runtime reports it. */
+  readonly user?: { readonly linux?: { readonly uid: number } };
   readonly state?: ContainerState;
   /** How the previous container ended, if this one was restarted. */
   readonly lastState?: ContainerState;

@@ -44,6 +44,8 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ),
     ...credential('secrets', 'spec.multiCluster.sessionSecret', spec.multiCluster?.sessionSecret?.name),
     ...serviceReferences('spec.multiCluster.service', spec.multiCluster?.service ?? {}),
+    // The operator probes the members there.
+    ...named('endpoints', 'spec.multiCluster.domain', spec.bootstrap?.takeOver && spec.multiCluster?.domain),
     // Only the operator reads it.
     ...named('secrets', 'spec.bootstrap.takeOver', spec.bootstrap?.takeOver?.credentialsSecret),
     ...(spec.bootstrap?.takeOver?.servers ?? []).flatMap((server) =>

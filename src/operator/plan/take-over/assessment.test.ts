@@ -10,15 +10,16 @@ interface Source {
   readonly annotations?: Record<string, string>;
   readonly files?: Record<string, string>;
   readonly answers?: (pod: string) => ServerProbe;
+  readonly imageUser?: number;
 }
 
-function examine({ container, annotations, files = {}, answers = () => ({}) }: Source): FakeTakeOver {
+function examine({ container, annotations, files = {}, answers = () => ({}), imageUser }: Source): FakeTakeOver {
   const set = sourceSet(container);
   const world = new FakeTakeOver('statefulSet', 'Trial', {
     ...set,
     metadata: { ...set.metadata, ...(annotations && { annotations }) },
   });
-  Object.assign(world, { files, answers });
+  Object.assign(world, { files, answers, imageUser });
   world.run(5);
   return world;
 }
@@ -62,6 +63,7 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
   ],
   'a tree that is too large': [{ answers: () => ({ dataBytes: 2 ** 30 }) }, /limits.memory to 8192Mi/],
   'an unknown data directory': [{ container: mounts('/data') }, /does not show its dataDir/],
+  'an unknown user': [{ container: mounts('/data'), files: { 'zoo.cfg': 'dataDir=/data' } }, /does not show the user/],
   'a log that ends with the pod': [{ container: variable('ZOO_DATA_LOG_DIR', '/datalog') }, /does not keep both/],
   'a volume of unknown purpose': [
     { container: mounts('/bitnami/zookeeper', '/log') },
@@ -87,15 +89,8 @@ const LAYOUTS: Readonly<Record<string, readonly [Source, readonly unknown[]]>> =
     ['/bitnami/zookeeper/data', '/log', 1001],
   ],
   'the pravega operator': [
-    { container: mounts('/data'), files: { 'zoo.cfg': 'dataDir=/data\n' } },
+    { container: mounts('/data'), files: { 'zoo.cfg': 'dataDir=/data\n' }, imageUser: 0 },
     ['/data', '/data', 0],
-  ],
-  'an image that must not run as root': [
-    {
-      container: { ...mounts('/data'), securityContext: { runAsNonRoot: true } },
-      files: { 'zoo.cfg': 'dataDir=/data' },
-    },
-    ['/data', '/data', undefined],
   ],
   'a server that answers conf': [
     {

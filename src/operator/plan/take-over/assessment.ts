@@ -13,7 +13,7 @@ import { explainUnsupportedSettings, settingsToKeep, usesSasl } from '../../../c
 import { formatZxid } from '../../../common/zxid.ts';
 import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import { saveManifest } from '../../resources/take-over/saved-manifest.ts';
-import { CONSENT_ANNOTATION, type SourcePodSpec } from '../../resources/take-over/source-objects.ts';
+import { CONSENT_ANNOTATION } from '../../resources/take-over/source-objects.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { parseQuantity } from '../shared/quantity.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -73,7 +73,7 @@ function assessStatefulSet(own: ClusterState, spec: TakeOver, source: ObservedSo
   const [pod] = pods;
   if (decision.record === undefined || pod === undefined) return { report: decision.report };
   const settings = { ...declared, ...probes.get(pod.metadata.name)?.settings };
-  const storage = detectStorage(set, pod.spec as SourcePodSpec, container, settings);
+  const storage = detectStorage(set, pod, container, settings);
   if ('problem' in storage) return hold('SourceUnsupported', `${shown} ${storage.problem}`);
   const { configMap, sha256: manifestSha256 } = saveManifest(own.cluster, set);
   const { uid = '', generation = 0 } = set.metadata;

@@ -2,6 +2,7 @@ import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
 import type { SourceLayout } from '../../../api/take-over.ts';
 import { parseSettings } from '../../../common/source-ensemble.ts';
 import { JAAS_KEY } from '../../../common/source-settings.ts';
+import type { Pod } from '../../resources/kubernetes.ts';
 import {
   persistentMounts,
   type SourceContainer,
@@ -61,7 +62,7 @@ export function declaredSettings(container: SourceContainer, files: ObservedSour
  */
 export function detectStorage(
   set: SourceSet,
-  running: SourcePodSpec,
+  running: Pod,
   container: SourceContainer,
   { dataDir: reportedData, dataLogDir: reportedLog }: Settings,
 ): Pick<SourceLayout, 'dataDir' | 'dataLogDir' | 'runAsUser' | 'fsGroup'> | { readonly problem: string } {
@@ -80,18 +81,21 @@ export function detectStorage(
   if (unexplained !== undefined) {
     return { problem: `may keep its transaction log in ${unexplained.mountPath}. Add conf to 4lw.commands.whitelist` };
   }
-  return { dataDir, dataLogDir, runAsUser: userOf(running, container), fsGroup: running.securityContext?.fsGroup };
+  const runAsUser = userOf(running, container);
+  if (runAsUser === undefined)
+    return { problem: 'does not show the user of its servers. Set securityContext.runAsUser in it' };
+  return { dataDir, dataLogDir, runAsUser, fsGroup: (running.spec as SourcePodSpec).securityContext?.fsGroup };
 }
 
-/** Root, unless something says otherwise: `fsGroup` does not make the files of root writable on every kind of volume. */
-function userOf({ containers, securityContext }: SourcePodSpec, container: SourceContainer): number | undefined {
-  const { runAsUser, runAsNonRoot } = {
-    ...securityContext,
-    ...containers.find(({ name }) => name === container.name)?.securityContext,
-  };
-  if (runAsUser !== undefined) return runAsUser;
-  if (isBitnami(container)) return BITNAMI_USER;
-  return runAsNonRoot === true ? undefined : 0;
+/** It is never guessed: on the way back, the old server could not read the files of another user. */
+function userOf({ spec, status }: Pod, container: SourceContainer): number | undefined {
+  const { containers, securityContext } = spec as SourcePodSpec;
+  return (
+    containers.find(({ name }) => name === container.name)?.securityContext?.runAsUser ??
+    securityContext?.runAsUser ??
+    status?.containerStatuses?.find(({ name }) => name === container.name)?.user?.linux?.uid ??
+    (isBitnami(container) ? BITNAMI_USER : undefined)
+  );
 }
 
 /** `conf` reports the subdirectory that ZooKeeper creates. */

@@ -7,7 +7,7 @@ import { CONSENT_ANNOTATION } from '../../resources/take-over/source-objects.ts'
 import type { Reconfiguration } from '../model.ts';
 import { hold, proceed, type Action } from './model.ts';
 import { awaitDns } from './restarts.ts';
-import { awaitServing, type Server, type TakeOverState } from './state.ts';
+import { awaitServing, isFinal, type Server, type TakeOverState } from './state.ts';
 
 /**
  * Leads an administrator through one rolling restart after which a source elsewhere can be reconfigured. Changing static server lists
@@ -50,7 +50,11 @@ export function assignRole(state: TakeOverState, servers: readonly Server[], rol
   const next = servers.find((server) => server.role !== role);
   if (next === undefined) return undefined;
   const message = `${next.name} becomes ${role === 'observer' ? 'an observer' : 'a voter'}`;
-  return awaitServing(state, state.listed) ?? reconfigure(state, { joining: joiningLine(next, role) }, message);
+  // A serving voter more never costs the quorum. So once the way back is closed, a lost old server does not block the way forward.
+  return (
+    awaitServing(state, isFinal(state.record) ? servers : state.listed) ??
+    reconfigure(state, { joining: joiningLine(next, role) }, message)
+  );
 }
 
 /** Removes servers from the configuration, one at a time: absent ones first, the leader last. A vote goes only while all of `staying` serve. */

@@ -20,6 +20,8 @@ export interface ObservedSource {
   readonly credentials?: SuperUser | undefined;
   /** The servers of the source and of the cluster that answered, by the name of the pod or by address. */
   readonly probes: ReadonlyMap<string, ServerProbe>;
+  /** The advertised hosts of `spec.multiCluster` at which no member answered. */
+  readonly unreachableHosts?: readonly string[];
 }
 
 /** The next action towards a goal. Functions that return one return undefined once their goal is reached. */

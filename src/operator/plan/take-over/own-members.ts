@@ -1,6 +1,6 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
-import { TEMPLATE_HASH_ANNOTATION } from '../../resources/names.ts';
+import { PORTS, TEMPLATE_HASH_ANNOTATION } from '../../resources/names.ts';
 import { templateFingerprint } from '../../resources/pod-template.ts';
 import { clientService } from '../../resources/services.ts';
 import type { Step } from '../model.ts';
@@ -11,7 +11,7 @@ import { ensembleOf } from '../state/cluster-state.ts';
 import { isObservedByKubernetes } from '../state/stateful-sets.ts';
 import { clusterObjects } from '../steps/cluster-objects.ts';
 import { listenerSteps } from '../steps/network-objects.ts';
-import { proceed, type Action } from './model.ts';
+import { hold, proceed, type Action } from './model.ts';
 import { restartNext } from './restarts.ts';
 import { awaitServing, hasOriginalData, type TakeOverState } from './state.ts';
 
@@ -55,7 +55,20 @@ export function synchronizeMembers(state: TakeOverState): Action | undefined {
   const outdated = newServers.filter(
     ({ pod }) => pod !== undefined && pod.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION] !== wanted,
   );
-  return restartNext(state, outdated, 'with the current manifest', () => true) ?? awaitServing(state, newServers);
+  return (
+    restartNext(state, outdated, 'with the current manifest', () => true) ??
+    awaitServing(state, newServers) ??
+    awaitAddresses(state)
+  );
+}
+
+/** A learner only connects to the leader. So a wrong address would show first when the last old server has left, as an outage. */
+function awaitAddresses({ source: { unreachableHosts = [] } }: TakeOverState): Action | undefined {
+  if (unreachableHosts.length === 0) return undefined;
+  return hold(
+    'TakeOverStalled',
+    `No member answers at port ${PORTS.admin} of ${unreachableHosts.join(', ')}. Check these DNS names, and that their load balancers and spec.networkPolicy.members admit the pods of this Kubernetes cluster`,
+  );
 }
 
 /** Deletes own members that the configuration does not list. Their volumes are deleted only while the source proves to have the data. */

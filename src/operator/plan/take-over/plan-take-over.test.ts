@@ -152,6 +152,31 @@ describe('a StatefulSet', () => {
     complete(world);
   });
 
+  it('gets its old server back in a pod that runs and opens no sessions', () => {
+    const world = new FakeTakeOver('statefulSet', 'Trial');
+    world.answers = (pod) => (revisionOf(world.namespace.pod(pod)) === undefined ? {} : { configuration: undefined });
+    world.run(20);
+    assert.deepEqual(world.restarted, ['zk-2']);
+    revert(world);
+  });
+
+  it('is completed although an old server is lost after the first new vote', () => {
+    const world = new FakeTakeOver('statefulSet', 'Complete');
+    world.runUntil(() => world.voters.length === 4);
+    world.crashes = ({ metadata }) => metadata.name === 'zk-0';
+    world.tick();
+    complete(world);
+  });
+
+  it('keeps its successors if the manifest is deleted after the way back has closed', () => {
+    const world = new FakeTakeOver('statefulSet', 'Complete');
+    world.runUntil(() => world.isFinal);
+    world.cluster.delete();
+    world.runUntil(() => world.stage === 'Retiring');
+    assertHolds(world, 'TakeOverStalled', /deleted after the way back had closed/);
+    assert.deepEqual(world.voters, NEW_PODS);
+  });
+
   it('is not restored from a forged manifest', () => {
     const world = new FakeTakeOver('statefulSet', 'Trial');
     world.runUntil(() => world.stage === 'Trial');
@@ -179,6 +204,23 @@ describe('an ensemble elsewhere', () => {
     }
     world.configuration = { ...world.configuration, version: '1' };
     complete(world);
+  });
+
+  it('lists no member whose advertised address does not work', () => {
+    const world = new FakeTakeOver('servers', 'Complete');
+    world.unreachableHosts = ['test-11.example.com'];
+    assertHolds(world, 'TakeOverStalled', /test-11.example.com/);
+    assert.equal(world.configuration.servers.length, 3);
+    world.unreachableHosts = [];
+    complete(world);
+  });
+
+  it('is reverted although the StatefulSet of the new members was deleted', () => {
+    const world = new FakeTakeOver('servers', 'Trial');
+    world.runUntil(() => world.stage === 'Trial');
+    world.namespace.delete('StatefulSet', 'test');
+    for (const pod of NEW_PODS) world.namespace.delete('Pod', pod);
+    revert(world);
   });
 
   it('gets no members with wrong credentials', () => {

@@ -27,6 +27,9 @@ export function restartNext(
   const broken = outdated.find((server) => mayRepair(server) && isDown(server, state));
   if (broken !== undefined) return restart(broken);
   const required = leader === undefined ? oldServers : [...new Set([...listed, ...outdated])];
+  // A server that runs and opens no sessions must not block its own replacement.
+  const faulty = outdated.find((server) => mayRepair(server) && !server.isServing);
+  if (faulty !== undefined && required.every((server) => server === faulty || server.isServing)) return restart(faulty);
   return awaitServing(state, required) ?? awaitDns(state, next) ?? restart(next);
 }
 

@@ -1,6 +1,7 @@
 import type { TakeOverStatus } from '../../../api/take-over.ts';
 import type { Step } from '../model.ts';
 import { deleteByUid } from '../shared/deletions.ts';
+import { isTerminating } from '../shared/objects.ts';
 import { checkIds } from './assessment.ts';
 import { redirectServices } from './client-services.ts';
 import { replaceServers, restoreServers, stopServers } from './in-place.ts';
@@ -29,6 +30,12 @@ export function deleteConfigMaps({ configMaps }: ObservedSource): readonly Step[
 export const REVERTED = hold(
   'TakeOverReverted',
   'The source is as it was. Delete this CoordinationCluster, or set another goal',
+);
+
+/** The deletion may have been meant as the way back, and must not end the only servers with the data. */
+const DELETED_TOO_LATE = hold(
+  'TakeOverStalled',
+  'This cluster was deleted after the way back had closed, and only its members have the data. Remove its finalizer to stop them and keep their volumes. The same manifest without spec.bootstrap then starts them again',
 );
 
 function followPath(state: TakeOverState): Staged {
@@ -109,12 +116,16 @@ function retire(state: TakeOverState): Staged {
           `Move the remaining clients to the new members. Then stop ${running.join(', ')} for good`,
         ));
   if (action !== undefined) return { ...action, stage: 'Retiring' };
+  if (isTerminating(state.own.cluster)) return { ...DELETED_TOO_LATE, stage: 'Retiring' };
   return { ...proceed('The old servers are stopped', deleteConfigMaps(state.source)), stage: 'Securing' };
 }
 
 function revert(state: TakeOverState): Staged {
   const { record, oldServers, newServers, own } = state;
-  const mayBeListed = record.statefulSet === undefined && !record.attachOnly && own.observed.statefulSet !== undefined;
+  const mayBeListed =
+    record.statefulSet === undefined &&
+    !record.attachOnly &&
+    (own.observed.statefulSet !== undefined || state.listed.some(({ isOwn }) => isOwn));
   const action =
     (mayBeListed ? removeServers(state, newServers, oldServers) : undefined) ??
     restoreServers(state) ??

@@ -117,7 +117,8 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
     readinessProbe: byNumber(server.readinessProbe),
     securityContext: {
       ...server.securityContext,
-      ...(runAsUser === undefined ? {} : { runAsUser, runAsNonRoot: runAsUser !== 0 }),
+      runAsUser,
+      runAsNonRoot: runAsUser !== 0,
     },
     volumeMounts: [
       ...persistentMounts(source, predecessor),
@@ -131,7 +132,7 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
     automountServiceAccountToken: false,
     enableServiceLinks: false,
     imagePullSecrets: own.imagePullSecrets,
-    // If only its image names the user of the predecessor, the group is the only access to its files.
+    // The official image starts as root and changes to another user. Then the group is the only access to its files.
     securityContext: {
       ...own.securityContext,
       fsGroupChangePolicy: 'Always',

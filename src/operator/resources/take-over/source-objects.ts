@@ -12,7 +12,7 @@ export interface SourceContainer {
   readonly envFrom?: readonly { readonly configMapRef?: { readonly name: string } }[];
   readonly ports?: readonly { readonly name?: string; readonly containerPort: number }[];
   readonly volumeMounts?: readonly { readonly name: string; readonly mountPath: string }[];
-  readonly securityContext?: { readonly runAsUser?: number; readonly runAsNonRoot?: boolean };
+  readonly securityContext?: { readonly runAsUser?: number };
 }
 
 /** A pod of the source, or its template. */
@@ -22,7 +22,6 @@ export interface SourcePodSpec {
   readonly securityContext?: {
     readonly [field: string]: unknown;
     readonly runAsUser?: number;
-    readonly runAsNonRoot?: boolean;
     readonly fsGroup?: number;
   };
   readonly volumes?: readonly { readonly name: string; readonly configMap?: { readonly name: string } | undefined }[];

@@ -38,6 +38,9 @@ export class FakeTakeOver {
   /** Changes the answers of a server. */
   answers: (pod: string) => ServerProbe = () => ({});
   files: ObservedSource['files'] = {};
+  /** The user that the kubelet reports for containers. */
+  imageUser: number | undefined;
+  unreachableHosts: readonly string[] = [];
   readonly #situation: Situation;
 
   constructor(situation: Situation, goal: TakeOver['goal'], set = sourceSet()) {
@@ -113,7 +116,8 @@ export class FakeTakeOver {
             lastState: { terminated: { exitCode: 1, message: 'cannot read snapshot.5' } },
           }
         : { state: { running: { startedAt } } };
-      const containerStatuses = [{ name: (pod.spec as SourcePodSpec).containers[0]?.name, ...container }];
+      const user = this.imageUser === undefined ? {} : { linux: { uid: this.imageUser } };
+      const containerStatuses = [{ name: (pod.spec as SourcePodSpec).containers[0]?.name, ...container, user }];
       this.namespace.put(pod, { status: { podIP: name, conditions, containerStatuses } });
     }
   }
@@ -167,7 +171,16 @@ export class FakeTakeOver {
       } as const;
       probes.set(isElsewhere && SOURCE_PODS.includes(name) ? addressOf(name) : name, leader === undefined ? {} : probe);
     }
-    if (isElsewhere) return { pods: [], services: [], configMaps: [], files, probes, credentials: SOURCE_USER };
+    if (isElsewhere)
+      return {
+        pods: [],
+        services: [],
+        configMaps: [],
+        files,
+        probes,
+        credentials: SOURCE_USER,
+        unreachableHosts: this.unreachableHosts,
+      };
     return {
       set: namespace.set('zk'),
       pods: namespace.list('Pod', 'zk'),
