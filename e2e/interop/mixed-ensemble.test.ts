@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { ZooKeeper } from '../../src/client/zookeeper.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { serverUnderTest, type ServerKind } from '../support/server-programs.ts';
 import { openOwnerSession, createSampleTree } from './support/sample-tree.ts';
@@ -25,6 +26,18 @@ async function assertSameTree(ensemble: Ensemble): Promise<void> {
   await Promise.all(readers.map((reader) => reader.close()));
 }
 
+/** A follower of Apache ZooKeeper stops answering for good if the commit of a write overtakes the reply to an earlier sync. */
+async function interleaveSyncsAndWrites(port: number): Promise<void> {
+  const [reader, writer] = [new ZooKeeper(`127.0.0.1:${port}`), new ZooKeeper(`127.0.0.1:${port}`)];
+  try {
+    await Promise.all([reader.sync(), writer.create('/interleaved')]);
+    const round = () => Promise.all([reader.sync(), writer.sync(), writer.set('/interleaved', null)]);
+    await Promise.all(Array.from({ length: 200 }, round));
+  } finally {
+    await Promise.all([reader.close(), writer.close()]);
+  }
+}
+
 describe(`ensembles of ${subject} and Apache ZooKeeper`, () => {
   for (const [name, kind] of Object.entries(mixtures)) {
     it(name, { timeout: 180_000 }, async () => {
@@ -33,6 +46,7 @@ describe(`ensembles of ${subject} and Apache ZooKeeper`, () => {
         // Writes go through a follower. Every member must know the owner of the ephemeral znodes.
         const owner = await openOwnerSession(ensemble.member(1).clientPort);
         await createSampleTree(owner);
+        await interleaveSyncsAndWrites(ensemble.member(1).clientPort);
         await assertSameTree(ensemble);
 
         // After the leader is killed, the session and its ephemeral znodes continue on another member.

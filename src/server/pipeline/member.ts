@@ -344,10 +344,13 @@ class ZabMember implements Member {
         this.#incomingSnapshot.abort();
         this.#step.emit(output);
         break;
+      case 'sendToLearners':
+        this.#role.leader?.beforeSending(output.packet);
+        this.#step.emit(output);
+        break;
       case 'sendVote':
       case 'connectLeader':
       case 'sendToLeader':
-      case 'sendToLearners':
       case 'closeLearner':
       case 'truncateAndReload':
       case 'log':

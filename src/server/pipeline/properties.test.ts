@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { OpCode, ReplyCode, SpecialXid } from '../protocol/opcodes.ts';
 import { PacketType } from '../protocol/quorum/messages.ts';
+import { encodeForwardedRequest } from '../protocol/quorum/packet-codec.ts';
 import { anyFlags, anyOperation, anyPath, anyVersion } from './testing/arbitraries.ts';
 import { Ensemble } from './testing/ensemble.ts';
 import { OPEN_ACL, send } from './testing/requests.ts';
@@ -116,6 +117,22 @@ test('the leader closes the connection of a learner that sends malformed packets
     assert.equal(client.reply(xid)?.error, ReplyCode.ok);
     ensemble.until('the learner has not reconnected', () => ensemble.followers.includes(first));
     ensemble.untilServing();
+  }
+});
+
+test('the leader answers every request that a learner of ZooKeeper waits for', () => {
+  const ensemble = Ensemble.startServing(3);
+  const {
+    leader,
+    followers: [follower = 0],
+  } = ensemble;
+  for (const type of [OpCode.check, OpCode.deleteContainer]) {
+    const data = encodeForwardedRequest({ sessionId: 1n, cxid: 1, type, body: new Uint8Array(0) });
+    const forward = (): void => {
+      ensemble.inputFromLearner(follower, { type: PacketType.request, zxid: -1, data, authinfo: null });
+      ensemble.run();
+    };
+    assert.equal(ensemble.countPersists(leader, forward), 1);
   }
 });
 

@@ -42,6 +42,16 @@ const LOGGED_SESSIONS_MAX = 10;
  */
 const ZXIDS_PER_EPOCH = COUNTER_MAX - 2 ** 20;
 
+/** A learner of Apache ZooKeeper waits for a transaction for these too, even if that is only an error. */
+const ALSO_FORWARDED: ReadonlySet<number> = new Set([OpCode.createSession, OpCode.check, OpCode.deleteContainer]);
+
+const COMMIT_TYPES: ReadonlySet<number> = new Set([
+  PacketType.commit,
+  PacketType.commitAndActivate,
+  PacketType.inform,
+  PacketType.informAndActivate,
+]);
+
 /** A proposed transaction, kept until it is committed and applied. */
 export interface Proposal {
   readonly header: TxnHeader;
@@ -194,6 +204,14 @@ export class LeaderService implements RequestService {
     }
   }
 
+  /**
+   * Answers the syncs that arrived before a proposal, if this packet commits it. ZooKeeper's CommitProcessor expects the answers in the
+   * order in which the learner forwarded its requests. If a commit overtakes a sync, that learner serves no write until it restarts.
+   */
+  beforeSending({ type, zxid }: QuorumPacket): void {
+    if (this.#syncs.length > 0 && COMMIT_TYPES.has(type)) this.#completeSyncs(zxid);
+  }
+
   handleLeadershipConfirmed(token: number): void {
     this.#syncs.confirm(token);
   }
@@ -245,7 +263,6 @@ export class LeaderService implements RequestService {
       const token = this.#hasEnded ? undefined : this.#syncs.beginRound();
       if (token !== undefined) stepZab({ type: 'confirmLeadership', token });
     }
-    // Syncs come last: everything committed in this step is sent to the learners before the replies to their syncs.
     this.#completeSyncs();
     if (!this.#hasEnded && counterOf(this.#lastProposedZxid) > this.#zxidsPerEpoch) {
       stepZab({ type: 'stepDown', reason: 'the zxid counter of this epoch is nearly exhausted' });
@@ -270,7 +287,7 @@ export class LeaderService implements RequestService {
     const kind = requestKind(type);
     if (kind === 'sync') {
       this.#syncs.add(this.#lastProposedZxid, { learner: connection });
-    } else if (kind === 'write' || type === OpCode.createSession) {
+    } else if (kind === 'write' || ALSO_FORWARDED.has(type)) {
       const identities = packet.authinfo ?? [];
       const request = { sessionId, cxid, type, bytes: body, offset: 0, identities, owner: ownerOf(connection, packet) };
       this.#propose(request, undefined);
@@ -282,10 +299,10 @@ export class LeaderService implements RequestService {
     }
   }
 
-  #completeSyncs(): void {
+  #completeSyncs(committed?: Zxid): void {
     const applied = this.#database.lastZxid;
     while (!this.#hasEnded) {
-      const waiter = this.#syncs.takeReady(applied);
+      const waiter = this.#syncs.takeReady(applied, committed);
       if (waiter === undefined) return;
       if ('request' in waiter) {
         this.#clients.completeRequest(waiter.request, ReplyCode.ok, undefined);

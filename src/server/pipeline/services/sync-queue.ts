@@ -61,10 +61,11 @@ export class SyncQueue {
    * Removes and returns the next completed sync, or undefined.
    *
    * @param applied The last transaction that this leader has applied.
+   * @param committed A proposal that has a quorum. If it was made after the sync arrived, it confirms the leadership as a ping does.
    */
-  takeReady(applied: Zxid): SyncWaiter | undefined {
+  takeReady(applied: Zxid, committed: Zxid = 0): SyncWaiter | undefined {
     const next = this.#queue.peek();
-    if (next === undefined || next.token > this.#confirmedToken) return undefined;
+    if (next === undefined || (next.token > this.#confirmedToken && next.zxid >= committed)) return undefined;
     // If the counter is 0, nothing was proposed in this epoch before the sync, so there is nothing to wait for.
     if (next.zxid > applied && counterOf(next.zxid) !== 0) return undefined;
     this.#queue.shift();
