@@ -121,6 +121,14 @@ describe('scaling', () => {
     assert.equal(cluster.status.phase, 'Ready');
   });
 
+  test('does not remove a voter whose pod an update is just replacing', () => {
+    const cluster = readyCluster({ replicas: 3 });
+    cluster.edit({ replicas: 1, image: 'good:2' });
+    for (let second = 0; second < 20 && cluster.restarted.length === 0; second++) cluster.run(1);
+    cluster.kubernetes.pods.delete('test-2');
+    assert.ok(!cluster.plan().steps.some((step) => step.do === 'reconfigure'));
+  });
+
   test('continues after a hibernation', () => {
     const cluster = readyCluster({ replicas: 1 });
     cluster.edit({ replicas: 3 });

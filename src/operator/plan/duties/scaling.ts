@@ -142,7 +142,9 @@ function removeVoter(state: ClusterState, surplus: readonly Member[]): Omit<Role
     removalBlocker(what, remaining, state) ??
     outdatedConfiguration(state, what, inSync);
   if (report !== undefined) return { report };
-  if (isUpdating(state) && next.isInSync) return { report: changing(`${what}: waiting for the update of the members`) };
+  // Removing a member that the update is just restarting could leave two voters, and each further restart would cost the quorum.
+  const staysDown = !next.isInSync && (next.diagnosis !== undefined || isAbsentForLong(next, state.now));
+  if (isUpdating(state) && !staysDown) return { report: changing(`${what}: waiting for the update of the members`) };
   const why = next.isInSync ? '' : `, which is absent (${notReadyReason(next)})`;
   const message = `${what}${why}. ${state.membership.voters.length - 1} voters remain`;
   return {

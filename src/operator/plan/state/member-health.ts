@@ -30,13 +30,14 @@ export function unexpectedlyAbsent({ members, membership, hasQuorum, operation }
 }
 
 /** Why a member is not ready, as a short clause for lists: `its volume is full`. */
-export function notReadyReason({ pod, diagnosis, hasLivePod, isPodReady, report }: Member): string {
+export function notReadyReason({ pod, diagnosis, hasLivePod, isPodReady, isServing, report }: Member): string {
   if (diagnosis !== undefined) return explainBriefly(diagnosis);
   if (pod === undefined) return 'no pod yet';
   if (!hasLivePod) return 'terminating';
   if (report !== undefined) {
     if (!report.serving) return report.state === 'looking' ? 'looking for a leader' : 'synchronizing';
-    return isPodReady ? 'serving, but behind the leader' : 'serving, but not ready yet';
+    if (!isPodReady) return 'serving, but not ready yet';
+    return isServing ? 'serving, but behind the leader' : 'serving, but its leader has changed or does not answer';
   }
   // Kubernetes reaches the pod, so something between the operator and the pod is in the way.
   if (isPodReady) return `ready, but the operator cannot connect to its port ${PORTS.admin}`;
