@@ -131,3 +131,15 @@ describe('a fenced member', () => {
     assert.equal(cluster.endpoints.length, 3);
   });
 });
+
+test('a frozen member that is next in an update leaves the Service first, and is deleted in a later reconcile', () => {
+  const cluster = readyCluster();
+  cluster.edit({ image: 'good:1' });
+  cluster.loseVolume('data-test-1');
+  cluster.run(1);
+  cluster.tick();
+  cluster.freezeNode(0);
+  const reasons = () => cluster.run(1).map(({ reason }) => reason);
+  assert.ok(reasons().includes('ClientsRedirected'));
+  assert.ok(reasons().includes('MemberRestarting'));
+});

@@ -33,16 +33,26 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   const sizes = outcomes.findLast(({ result }) => result.sizes !== undefined)?.result.sizes ?? state.currentSizes;
   const ensemble = ensembleOf(state, sizes);
   const { cluster } = state;
+  const firstSteps = first.flatMap(stepsOf);
   return [
     ...addFinalizer(cluster),
-    ...first.flatMap(stepsOf),
+    ...firstSteps,
     ...createSecret(state),
     ...clusterObjects(state, ensemble),
     ...deleteUnusedConfigMaps(state, ensemble),
-    ...others.flatMap(stepsOf),
+    ...untilStaleDeletion(others.flatMap(stepsOf), firstSteps),
     // Last, so that a node port that is taken does not prevent the repair of a member.
     ...(state.latch?.phase === 'Completed' ? listenerSteps(state, ensemble) : []),
   ];
+}
+
+/** A patch changes the version that the deletion of the same object requires. The next reconcile plans that and all after it again. */
+function untilStaleDeletion(steps: readonly Step[], earlier: readonly Step[]): readonly Step[] {
+  const patched = new Set(earlier.flatMap((step) => (step.do === 'patchMetadata' ? [step.uid] : [])));
+  const stale = steps.findIndex(
+    (step) => step.do === 'delete' && step.resourceVersion !== undefined && patched.has(step.uid),
+  );
+  return stale === -1 ? steps : steps.slice(0, stale);
 }
 
 /** Creates the Secret of the super user if it is missing. */
