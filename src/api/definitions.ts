@@ -86,7 +86,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
         '.spec.hibernated',
       ),
       rule(
-        '!has(self.status) || !has(self.status.bootstrap) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))',
+        "!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))",
         'bootstrap cannot be changed once the bootstrap has started: create a new cluster to restore another snapshot',
         '.spec.bootstrap',
       ),

@@ -3537,7 +3537,7 @@ spec:
             - rule: "!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated"
               message: "hibernated cannot be changed while paused is set: set paused to false first"
               fieldPath: .spec.hibernated
-            - rule: "!has(self.status) || !has(self.status.bootstrap) || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))"
+            - rule: "!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))"
               message: "bootstrap cannot be changed once the bootstrap has started: create a new cluster to restore another snapshot"
               fieldPath: .spec.bootstrap
             - rule: "!self.spec.hibernated || self.spec.replicas == oldSelf.spec.replicas"
