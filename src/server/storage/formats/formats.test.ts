@@ -151,6 +151,11 @@ describe('Snappy', () => {
     );
   });
 
+  it('rejects a literal whose length would lead back to its own tag', () => {
+    const block = [1, 63 << 2, 0xfa, 0xff, 0xff, 0xff];
+    assert.throws(() => decompressSnappy(stream(block)), { code: 'ZK_SNAPSHOT_CORRUPT' });
+  });
+
   it('throws a coded error for corrupt data', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (block) => {

@@ -9,6 +9,7 @@ const STREAM_HEADER_BYTES = 16;
 const BLOCK_BYTES_MAX = 64 * 1024 * 1024;
 /** The largest compressed size of such a block (`MaxCompressedLength` of google/snappy). */
 const COMPRESSED_BLOCK_BYTES_MAX = 32 + BLOCK_BYTES_MAX + Math.ceil(BLOCK_BYTES_MAX / 6);
+const SHORT_LITERAL_BYTES_MAX = 60;
 
 /** True if a file that begins with these bytes can be a stream for {@link SnappyDecompressor}. Two bytes are enough to tell. */
 export function hasSnappyMagic(bytes: Uint8Array): boolean {
@@ -114,11 +115,34 @@ export function decompressSnappy(compressed: Uint8Array): Uint8Array {
 }
 
 function decompressBlock(block: Uint8Array): Uint8Array {
+  if (!hasElementsWithin(block)) throw corrupt('an element extends beyond its block');
   try {
     return uncompress(block, BLOCK_BYTES_MAX);
   } catch (cause) {
     throw corrupt(String(cause), cause);
   }
+}
+
+/**
+ * snappyjs 0.7.0 reads a length of 2 GiB or more as negative, jumps backwards, and may never return. The elements are described in
+ * `format_description.txt` of google/snappy.
+ */
+function hasElementsWithin(block: Uint8Array): boolean {
+  // They follow the decompressed size, which is a varint.
+  let at = block.findIndex((byte) => byte < 0x80) + 1;
+  while (at < block.length) {
+    const tag = block[at++] ?? 0;
+    const copyType = tag & 3;
+    at += copyType === 0 ? literalBytes(block, at, (tag >> 2) + 1) : 1 << (copyType - 1);
+  }
+  return at === block.length;
+}
+
+/** The bytes of a literal after its tag. A long one begins with its length minus 1, in 1 to 4 bytes. */
+function literalBytes(block: Uint8Array, at: number, lengthInTag: number): number {
+  const lengthBytes = lengthInTag - SHORT_LITERAL_BYTES_MAX;
+  if (lengthBytes <= 0) return lengthInTag;
+  return lengthBytes + block.subarray(at, at + lengthBytes).reduceRight((sum, byte) => sum * 256 + byte, 0) + 1;
 }
 
 function corrupt(reason: string, cause?: unknown): CodedError {
