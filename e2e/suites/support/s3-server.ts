@@ -76,6 +76,7 @@ export class S3Server {
             name: 'server',
             image: 'zabkeeper-e2e-s3:dev',
             imagePullPolicy: 'Never',
+            resources: { requests: { cpu: '200m' } },
             args: ['--port', `:${PORT}`, ...tls.args, 'posix', DATA],
             env: [
               { name: 'ROOT_ACCESS_KEY', value: 'me' },
