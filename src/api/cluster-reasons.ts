@@ -319,6 +319,10 @@ export const CLUSTER_REASONS = {
     'Unavailable',
     'No majority of the voters serves, so clients can neither read nor write. Bring back the members that the message names.',
   ),
+  ElectingLeader: working(
+    'Updating',
+    'An update or a take-over has restarted the leader, and the voters elect another one. After ten seconds this becomes NoQuorum.',
+  ),
   RestartingOnlyVoter: working(
     'Updating',
     'The ensemble has one voter, and it restarts: clients wait until it is back.',

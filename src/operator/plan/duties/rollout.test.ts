@@ -51,6 +51,24 @@ describe('an update', () => {
     assert.deepEqual([...progress], ['Updating 0', 'Updating 1', 'Updating 2']);
   });
 
+  test('raises no warning for the election after the restart of the leader, unless it lasts', () => {
+    const cluster = readyCluster();
+    cluster.edit({ image: 'good:2' });
+    while (cluster.restarted.length < 3) cluster.run(1);
+    cluster.overrideObserved((observed) => {
+      const reports = new Map(observed.reports);
+      for (const [name, report] of reports) reports.set(name, { ...report, state: 'looking', serving: false });
+      return { ...observed, reports };
+    });
+    assert.deepEqual(
+      cluster.run(5).filter(({ type }) => type === 'Warning'),
+      [],
+    );
+    assert.deepEqual([cluster.status.phase, cluster.condition('Available').reason], ['Updating', 'ElectingLeader']);
+    assert.equal(messagesOf(cluster.run(20), 'NoQuorum').length, 1);
+    assert.equal(cluster.status.phase, 'Unavailable');
+  });
+
   test('is not repeated when the restart annotation is removed', () => {
     const cluster = readyCluster();
     cluster.annotate(RESTART_ANNOTATION, '2026-01-01');

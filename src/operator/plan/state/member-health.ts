@@ -1,4 +1,5 @@
 import { PORTS, SERVER_CONTAINER } from '../../resources/names.ts';
+import { mayBeElection } from '../shared/elections.ts';
 import {
   blockingContainer,
   elapsedMs,
@@ -8,7 +9,8 @@ import {
   unchangedMs,
 } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from './cluster-state.ts';
-import type { Member } from './members.ts';
+import { foreignVoters } from './foreign-servers.ts';
+import { majorityOf, type Member } from './members.ts';
 
 /** How long a running member may be absent before others act on it, in milliseconds: an election or a restart passes in that time. */
 const ABSENCE_GRACE_PERIOD_MS = 10_000;
@@ -19,14 +21,22 @@ export function absentMembers(members: readonly Member[]): readonly Member[] {
 }
 
 /** The absent members that the operator did not stop itself. */
-export function unexpectedlyAbsent({ members, membership, hasQuorum, operation }: ClusterState): readonly Member[] {
+export function unexpectedlyAbsent(state: ClusterState): readonly Member[] {
+  const { members, membership, hasQuorum, operation } = state;
   const absent = absentMembers(members);
   if (operation === undefined) return absent;
   if (operation !== 'Update') return [];
-  // An update costs the quorum only if there is one voter.
-  if (!hasQuorum && membership.voters.length > 1) return absent;
+  // An update costs the quorum only if there is one voter, or for an election.
+  if (!hasQuorum && membership.voters.length > 1 && !isElecting(state)) return absent;
   // It replaces pods: one that runs and is still outdated has not been restarted yet.
   return absent.filter(({ hasLivePod, isOutdated }) => hasLivePod && isOutdated);
+}
+
+/** Whether the leader has only just gone, and a majority of the voters runs. */
+function isElecting({ cluster, now, members, membership, absentForeignVoters }: ClusterState): boolean {
+  const own = members.filter(({ isVoter, report }) => isVoter && report !== undefined).length;
+  const foreign = foreignVoters(membership).length - absentForeignVoters.length;
+  return own + foreign >= majorityOf(membership.voters.length) && mayBeElection(cluster, now);
 }
 
 /** Why a member is not ready, as a short clause for lists: `its volume is full`. */

@@ -1,5 +1,6 @@
 import { HEALTHY_REASONS, type ClusterReason, type HealthyReason } from '../../../api/cluster-reasons.ts';
 import type { ClusterConditionType, ConditionValue, DutyCondition } from '../../../api/conditions.ts';
+import { ELECTING } from '../shared/elections.ts';
 import { isTerminating } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, unexpectedlyAbsent } from '../state/member-health.ts';
@@ -39,6 +40,7 @@ const EXPECTED_OUTAGES = {
   WakingUp: 'The members are starting. Clients are served once a majority is ready',
   JoiningEnsemble: 'Clients are served here once the first member has synchronized with the running ensemble',
   RestartingOnlyVoter: 'The only voter is restarting: clients wait until it is back',
+  ElectingLeader: ELECTING.message,
 } as const;
 
 /**
@@ -121,12 +123,13 @@ export function available(state: ClusterState): ConditionValue & { readonly reas
   };
 }
 
-/** An outage is expected while the operator restarts the only voter, or starts a hibernated ensemble. */
+/** An outage is expected while the operator restarts the leader or the only voter, or starts a hibernated ensemble. */
 function expectedOutage(state: ClusterState): keyof typeof EXPECTED_OUTAGES | undefined {
   if (!state.members.some(({ isListed }) => isListed)) return 'JoiningEnsemble';
   const hasFailed = state.members.some(({ diagnosis }) => diagnosis !== undefined);
-  if (hasFailed || unexpectedlyAbsent(state).length > 0) return undefined;
-  return state.operation === 'Update' ? 'RestartingOnlyVoter' : 'WakingUp';
+  if (hasFailed || state.absentForeignVoters.length > 0 || unexpectedlyAbsent(state).length > 0) return undefined;
+  if (state.operation !== 'Update') return 'WakingUp';
+  return state.membership.voters.length === 1 ? 'RestartingOnlyVoter' : 'ElectingLeader';
 }
 
 function whyStopped({ cluster, latch, isHibernated }: ClusterState): Stopped | undefined {

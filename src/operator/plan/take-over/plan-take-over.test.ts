@@ -142,6 +142,16 @@ describe('a StatefulSet', () => {
     );
   });
 
+  it('has lost its quorum only if an election lasts', () => {
+    const world = new FakeTakeOver('statefulSet', 'Trial');
+    world.runUntil(() => world.restarted.length === 3);
+    world.answers = () => ({ mode: undefined, configuration: undefined });
+    world.reconcile();
+    assert.equal(world.cluster.condition('Available').reason, 'ElectingLeader');
+    world.run(15);
+    assert.equal(world.cluster.condition('Available').reason, 'NoQuorum');
+  });
+
   it('that another tool creates again stops the take-over until it is orphaned', () => {
     const world = new FakeTakeOver('statefulSet', 'Complete');
     world.runUntil(() => world.namespace.set('zk') === undefined);

@@ -4,6 +4,7 @@ import type { CoordinationClusterStatus, MemberStatus } from '../../../api/coord
 import type { TakeOverStatus } from '../../../api/take-over.ts';
 import { selectorString } from '../../resources/names.ts';
 import type { Report } from '../model.ts';
+import { ELECTING, mayBeElection } from '../shared/elections.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { needsPerson } from '../status/findings.ts';
 import type { Server, TakeOverState } from './state.ts';
@@ -54,9 +55,16 @@ function available(state: TakeOverState | undefined, ready: number): ConditionVa
   if (ready > 0)
     return { status: 'True', reason: 'QuorumServes', message: 'Members of this cluster serve the data of the source' };
   if (state !== undefined && state.leader === undefined) {
+    const { oldServers, newServers, own } = state;
+    const isRunning = mostAnswer(oldServers) || mostAnswer(newServers);
+    if (isRunning && mayBeElection(own.cluster, own.now)) return { status: 'False', ...ELECTING };
     return { status: 'False', reason: 'NoQuorum', message: 'No server of the source answers as the leader' };
   }
   return { status: 'Unknown', reason: 'NotBootstrapped', message: 'Only the servers of the source serve clients' };
+}
+
+function mostAnswer(servers: readonly Server[]): boolean {
+  return servers.filter(({ probe }) => probe !== undefined).length > servers.length / 2;
 }
 
 function memberStatus({ name, id, probe, isServing, role }: Server): MemberStatus {
