@@ -8,15 +8,15 @@ const IDS = [31, 32, 33];
 const SERVERS = IDS.map((id) => `server.${id}=west-${id - 1}.example.com:2888:3888`);
 const multiCluster = { domain: 'east.test', peerDomains: ['example.com'], sessionSecret: { name: 'sessions' } };
 
-function joiningCluster(): FakeCluster {
-  return new FakeCluster({ multiCluster, bootstrap: { join: { servers: SERVERS } } });
+function joiningCluster(servers = SERVERS, spec: object = {}): FakeCluster {
+  return new FakeCluster({ multiCluster, bootstrap: { join: { servers } }, ...spec });
 }
 
-function joinedCluster(): FakeCluster {
-  const cluster = joiningCluster();
+function joinedCluster(servers = SERVERS, spec: object = {}): FakeCluster {
+  const cluster = joiningCluster(servers, spec);
   cluster.restrictions = { trustedImages: ['zabkeeper:*'] };
-  const initialConfiguration = configurationIn(SERVERS.map((line) => `${line}:participant`).join('\n'));
-  for (const id of IDS) {
+  const initialConfiguration = configurationIn(servers.map((line) => `${line}:participant`).join('\n'));
+  for (const id of IDS.slice(0, servers.length)) {
     const disk = { lastWrite: 7, configuration: undefined, isCorrupt: false };
     cluster.foreignServers.push({ name: `west-${id - 1}`, id, podUid: '', disk, initialConfiguration });
   }
@@ -109,6 +109,33 @@ describe('a cluster that joins a running ensemble', () => {
     cluster.foreignServers.push(...lost);
     cluster.run(60);
     assert.equal(cluster.status.phase, 'Ready');
+  });
+});
+
+describe('three parts of one voter that are updated together', () => {
+  const DOMAINS = ['east.test', 'north.test', 'west.test'];
+
+  /** The seconds of three minutes at which the operator of a part would restart its voter. */
+  function restartTimes(domain: string): number[] {
+    const peerDomains = DOMAINS.filter((other) => other !== domain);
+    const servers = peerDomains.map((peer, index) => `server.${31 + index}=zk-${30 + index}.${peer}:2888:3888`);
+    const cluster = joinedCluster(servers, { replicas: 1, multiCluster: { ...multiCluster, domain, peerDomains } });
+    cluster.edit({ image: 'zabkeeper:next' });
+    cluster.run(1);
+    const startMs = cluster.kubernetes.nowMs;
+    return Array.from({ length: 180 }, (_, second) => second).filter((second) => {
+      cluster.kubernetes.nowMs = startMs + 1000 * second;
+      return cluster.plan().steps.some((step) => step.do === 'delete' && step.kind === 'Pod');
+    });
+  }
+
+  test('never restart within 20 seconds of each other', () => {
+    const parts = DOMAINS.map(restartTimes);
+    for (const own of parts) {
+      assert.notEqual(own.length, 0);
+      const others = parts.filter((part) => part !== own).flat();
+      assert.ok(own.every((second) => others.every((other) => Math.abs(second - other) > 20)));
+    }
   });
 });
 

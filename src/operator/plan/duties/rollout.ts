@@ -10,6 +10,7 @@ import { absentMembers, isAbsentForLong, isSafeToReplace, listAbsent, notReadyRe
 import { majorityOf, mounts, wantedAnnotations, type Member } from '../state/members.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { isTurnToRestart } from './restart-turns.ts';
 import { canLosePod, terminatingVolumes } from './terminating-claims.ts';
 import { listForeign } from '../state/foreign-servers.ts';
 
@@ -63,6 +64,8 @@ function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResu
   if (leaderId === undefined) return { report: progress(state, 'Waiting for a leader') };
   // Recorded before the first restart: after a crash, the status tells the next operator why a member is absent.
   if (operation !== 'Update') return act(state, `${next.slot.podName} is restarted next`);
+  if (next.isVoter && !isTurnToRestart(state))
+    return act(state, `${next.slot.podName} is restarted next: the clusters of the ensemble take turns`);
   return act(state, `Restarting ${next.slot.podName}`, deleteIfUnchanged('Pod', next.pod, restarting(state, next)));
 }
 

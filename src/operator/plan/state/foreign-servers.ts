@@ -40,9 +40,14 @@ export function hostOf({ address }: ForeignServer): string {
   return address.replace(/:\d+:\d+:[a-z].*$/, '');
 }
 
+/** The host name of a server without the name of its pod. */
+export function domainOf(server: ForeignServer): string {
+  return hostOf(server).replace(/^[-a-z0-9]+\./, '');
+}
+
 /** Whether the host of a server is in one of `multiCluster.peerDomains`. */
 export function isInPeerDomain({ spec }: CoordinationCluster, server: ForeignServer): boolean {
-  return spec.multiCluster?.peerDomains.includes(hostOf(server).replace(/^[-a-z0-9]+\./, '')) ?? false;
+  return spec.multiCluster?.peerDomains.includes(domainOf(server)) ?? false;
 }
 
 /** Foreign servers for a message: `server.31 (zk-30.west.example.com)`. */
