@@ -56,6 +56,43 @@ describe('listeners', () => {
     assert.equal(exposed(), 3);
   });
 
+  const restricted = { name: 'outside', port: 2281, type: 'LoadBalancer', loadBalancerSourceRanges: ['10.0.0.0/8'] };
+  for (const [what, change] of Object.entries({
+    'another port': { port: PLAIN.port },
+    'more source ranges': { loadBalancerSourceRanges: ['10.0.0.0/8', '192.168.0.0/16'] },
+    'no source ranges': { loadBalancerSourceRanges: undefined },
+  })) {
+    test(`a load balancer gets ${what} only after the port needs a password`, () => {
+      const cluster = new FakeCluster({ listeners: [PLAIN, restricted] });
+      const exposed = () => services(cluster).find(({ spec }) => spec.type === 'LoadBalancer')?.spec;
+      cluster.run();
+      const before = exposed();
+      cluster.edit({ clientAuthentication: { usersSecret: { name: 'users' } } });
+      setListeners(cluster, { ...restricted, ...change, authentication: ['sasl'] });
+      cluster.run(3);
+      assert.deepEqual(exposed(), before);
+      cluster.overrideObserved((observed) => ({ ...observed, clientSecrets: { hasUsers: true, hasCa: false } }));
+      cluster.run();
+      assert.notDeepEqual(exposed(), before);
+    });
+  }
+
+  test('the address of a new member precedes its pod, and those of the others cannot block it', () => {
+    const cluster = readyCluster({
+      replicas: 1,
+      multiCluster: { domain: 'east.test', service: { type: 'LoadBalancer' } },
+    });
+    cluster.edit({ replicas: 3 });
+    const applied = cluster
+      .plan()
+      .steps.flatMap((step) => (step.do === 'apply' ? `${step.kind}/${step.object.metadata.name}` : []));
+    const expected = ['Service/test-1', 'StatefulSet/test', 'Service/test-0'];
+    assert.deepEqual(
+      applied.filter((name) => expected.includes(name)),
+      expected,
+    );
+  });
+
   test('Services of members follow scaling, and are deleted with their listener', () => {
     const exposed = { type: 'NodePort', perMember: true, nodePort: 30000, advertisedHost: '{pod}.example.com' };
     const cluster = readyCluster({

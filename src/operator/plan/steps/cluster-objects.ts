@@ -5,20 +5,14 @@ import { configMap } from '../../resources/config-map.ts';
 import { disruptionBudget } from '../../resources/disruption-budget.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import type { Service, StatefulSet } from '../../resources/kubernetes.ts';
-import {
-  CLIENT_TRAFFIC_LABEL,
-  clientServiceName,
-  DATA_CLAIM,
-  memberSlots,
-  OBSERVER_LABEL,
-} from '../../resources/names.ts';
-import { clientService, multiClusterServices, peerService } from '../../resources/services.ts';
+import { CLIENT_TRAFFIC_LABEL, clientServiceName, DATA_CLAIM, OBSERVER_LABEL } from '../../resources/names.ts';
+import { clientService, peerService } from '../../resources/services.ts';
 import { ownServiceAccount } from '../../resources/service-account.ts';
 import { statefulSet, type ClaimOptions } from '../../resources/stateful-set.ts';
 import type { Step } from '../model.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { networkPolicySteps } from './network-objects.ts';
+import { memberServiceSteps, networkPolicySteps } from './network-objects.ts';
 
 /**
  * The Kubernetes objects of the cluster, in the order in which they must exist. During the bootstrap, members may begin with an empty disk
@@ -32,9 +26,7 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
   return [
     { do: 'apply', kind: 'Service', object: peerService(cluster) },
     ...networkPolicySteps(state),
-    ...multiClusterServices(cluster, memberSlots(cluster, ensemble.sizes)).map(
-      (object) => ({ do: 'apply', kind: 'Service', object }) as const,
-    ),
+    ...memberServiceSteps(state, ensemble).beforePods,
     { do: 'apply', kind: 'ConfigMap', object: configMap(ensemble) },
     ...(account === undefined ? [] : [{ do: 'apply', kind: 'ServiceAccount', object: account } as const]),
     { do: 'apply', kind: 'PodDisruptionBudget', object: disruptionBudget(cluster) },

@@ -23,6 +23,23 @@ export function networkPolicySteps({ cluster, observed, operatorNamespace }: Clu
 }
 
 /**
+ * Applies the Services of `spec.multiCluster`. A new member needs its address first. A change of an existing Service comes last, so that
+ * a rejected one does not prevent the repair of a member.
+ */
+export function memberServiceSteps(
+  { cluster, latch, observed }: ClusterState,
+  { sizes }: Ensemble,
+): Readonly<Record<'beforePods' | 'last', readonly Step[]>> {
+  const steps = multiClusterServices(cluster, memberSlots(cluster, sizes)).map(
+    (object) => ({ do: 'apply', kind: 'Service', object }) as const,
+  );
+  const { beforePods = [], last = [] } = Object.groupBy(steps, ({ object }) =>
+    latch?.phase === 'Completed' && findService(object, observed.existing) !== undefined ? 'last' : 'beforePods',
+  );
+  return { beforePods, last };
+}
+
+/**
  * The connection details, and the Services for clients outside. Services that are no longer needed are deleted first, which frees their
  * node ports.
  */
@@ -49,14 +66,23 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
       object: connectionDetails(ensemble, existing, tls.members && caBundle(tls.members.trusted)),
     },
     ...unused.flatMap((service) => deleteIfUnchanged('Service', service)),
+    ...memberServiceSteps(state, ensemble).last,
     ...published.map((object) => ({ do: 'apply', kind: 'Service', object }) as const),
   ];
 }
 
-/** Whether the Service is new, or becomes reachable from outside the Kubernetes cluster. */
+/** Whether the Service is new, or lets clients outside the Kubernetes cluster reach a port that they could not reach before. */
 function widensAccess(service: Service, existing: readonly KubeObject[]): boolean {
-  const before = existing.find(
-    ({ kind, metadata }) => kind === 'Service' && metadata.name === service.metadata.name,
-  ) as Service | undefined;
-  return before === undefined || (before.spec.type === 'ClusterIP' && service.spec.type !== 'ClusterIP');
+  const before = findService(service, existing)?.spec;
+  if (before === undefined) return true;
+  const { type, ports, loadBalancerSourceRanges: ranges = [] } = service.spec;
+  if (type === 'ClusterIP') return false;
+  const admitted = before.loadBalancerSourceRanges ?? [];
+  const hasNewSources =
+    admitted.length > 0 && (ranges.length === 0 || ranges.some((range) => !admitted.includes(range)));
+  return before.type !== type || before.ports[0]?.port !== ports[0]?.port || hasNewSources;
+}
+
+function findService({ metadata: { name } }: Service, existing: readonly KubeObject[]): Service | undefined {
+  return existing.find(({ kind, metadata }) => kind === 'Service' && metadata.name === name) as Service | undefined;
 }
