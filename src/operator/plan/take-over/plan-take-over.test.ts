@@ -233,6 +233,18 @@ describe('an ensemble elsewhere', () => {
     revert(world);
   });
 
+  it('takes back the votes of the new members as soon as a majority of the old servers runs', () => {
+    const world = new FakeTakeOver('servers', 'Complete');
+    world.runUntil(() => world.voters.length === 5);
+    world.crashes = ({ metadata }) => ['zk-0', 'zk-2'].includes(metadata.name);
+    world.tick();
+    world.setGoal('Revert');
+    assertHolds(world, 'SourceUnavailable');
+    assert.equal(world.voters.length, 5);
+    world.crashes = ({ metadata }) => metadata.name === 'zk-0';
+    revert(world);
+  });
+
   it('gets no members with wrong credentials', () => {
     const world = new FakeTakeOver('servers', 'Complete');
     world.answers = () => ({ acceptsCredentials: false });

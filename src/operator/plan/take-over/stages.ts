@@ -8,7 +8,7 @@ import { replaceServers, restoreServers, stopServers } from './in-place.ts';
 import { assignRole, prepareSource, removeServers } from './membership.ts';
 import { hold, proceed, type Action, type Decision, type ObservedSource } from './model.ts';
 import { removeMembers, synchronizeMembers, withMemberObjects } from './own-members.ts';
-import { checkIdentity, type TakeOverState } from './state.ts';
+import { checkIdentity, type Server, type TakeOverState } from './state.ts';
 
 // Each path is a list of goals, and the first one that is not reached yields the action. The recorded stage only tells whether the
 // way back is still open; everything else is observed again in every reconcile.
@@ -127,10 +127,17 @@ function revert(state: TakeOverState): Staged {
     !record.attachOnly &&
     (own.observed.statefulSet !== undefined || state.listed.some(({ isOwn }) => isOwn));
   const action =
-    (mayBeListed ? removeServers(state, newServers, oldServers) : undefined) ??
+    (mayBeListed ? removeServers(state, newServers, quorumOf(oldServers)) : undefined) ??
     restoreServers(state) ??
     removeMembers(state);
   return action === undefined ? { ...REVERTED, stage: 'Reverted' } : { ...action, stage: 'Reverting' };
+}
+
+/** The voters that serve, if they are a majority: the way back must not wait for a machine that is lost. */
+function quorumOf(servers: readonly Server[]): readonly Server[] {
+  const voters = servers.filter(({ role }) => role === 'participant');
+  const serving = voters.filter(({ isServing }) => isServing);
+  return serving.length > voters.length / 2 ? serving : servers;
 }
 
 function onTrial(what: string): Action {
