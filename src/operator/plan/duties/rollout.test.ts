@@ -69,6 +69,16 @@ describe('an update', () => {
     assert.equal(cluster.status.phase, 'Unavailable');
   });
 
+  test('that turns TLS on counts its passes', () => {
+    const cluster = readyCluster({ tls: { enabled: false } });
+    cluster.edit({ tls: { ...cluster.resource.spec.tls, enabled: true } });
+    const passes = Array.from({ length: 60 }).flatMap(() => {
+      cluster.run(1);
+      return /pass (\d) of 3 to turn TLS on/.exec(cluster.status.message ?? '')?.[1] ?? [];
+    });
+    assert.deepEqual([...new Set(passes)], ['1', '2', '3']);
+  });
+
   test('is not repeated when the restart annotation is removed', () => {
     const cluster = readyCluster();
     cluster.annotate(RESTART_ANNOTATION, '2026-01-01');

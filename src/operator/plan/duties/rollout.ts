@@ -1,7 +1,9 @@
 import { SERVER_ID_MAX } from '../../../api/coordination-cluster.ts';
+import { TLS_MODES } from '../../../api/tls.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { configMap } from '../../resources/config-map.ts';
 import { SERVER_CONTAINER, type MemberRole } from '../../resources/names.ts';
+import { tlsModeOf } from '../../resources/tls/mode.ts';
 import type { PlannedEvent, Report, Step } from '../model.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import { diagnoseContainer } from '../shared/pod-diagnosis.ts';
@@ -9,6 +11,7 @@ import { ensembleOf, type ClusterState } from '../state/cluster-state.ts';
 import { absentMembers, isAbsentForLong, isSafeToReplace, listAbsent, notReadyReason } from '../state/member-health.ts';
 import { majorityOf, mounts, wantedAnnotations, type Member } from '../state/members.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
+import { pathTo, targetMode } from '../state/tls-mode.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { isTurnToRestart } from './restart-turns.ts';
 import { canLosePod, terminatingVolumes } from './terminating-claims.ts';
@@ -96,9 +99,18 @@ function operationOf({ latch }: ClusterState): DutyResult['operation'] {
   return latch?.phase === 'Completed' ? 'Update' : undefined;
 }
 
-function progress({ members }: ClusterState, detail: string, reason: Report['reason'] = 'Updating'): Report {
+function progress(state: ClusterState, detail: string, reason: Report['reason'] = 'Updating'): Report {
+  const { members } = state;
   const updated = members.filter(({ pod, isOutdated }) => pod !== undefined && !isOutdated).length;
-  return { reason, message: `${updated} of ${members.length} members are updated. ${detail}` };
+  return { reason, message: `${updated} of ${members.length} members are updated${tlsPass(state)}. ${detail}` };
+}
+
+/** Turning TLS on or off restarts each member several times, which would look like a loop without this. */
+function tlsPass({ cluster, tlsMode, observed: { pods } }: ClusterState): string {
+  const target = targetMode(cluster);
+  const pass = pathTo(target).indexOf(tlsMode);
+  if (pass === 0 || pods.every((pod) => tlsModeOf(pod) === target)) return '';
+  return ` (pass ${pass} of ${TLS_MODES.length - 1} to turn TLS ${target === 'Off' ? 'off' : 'on'})`;
 }
 
 function replacing(member: Member): PlannedEvent {

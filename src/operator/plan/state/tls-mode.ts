@@ -11,6 +11,11 @@ export function targetMode({ spec }: CoordinationCluster): TlsMode {
   return spec.tls.enabled ? 'Required' : 'Off';
 }
 
+/** All modes, in the order that ends with this target. */
+export function pathTo(target: TlsMode): readonly TlsMode[] {
+  return target === 'Off' ? TLS_MODES.toReversed() : TLS_MODES;
+}
+
 /**
  * The mode for new pods: towards the target, but at most one step from every pod that exists or may be created now. The rollout
  * then restarts the members. Nothing is recorded, so the target may change at any time.
@@ -27,7 +32,7 @@ export function nextTlsMode(
   const present = new Set([...pods, ...activeSets.map(({ spec }) => spec.template)].map(tlsModeOf));
   if (latch?.phase !== 'Completed' || present.size === 0) return target;
 
-  const path = target === 'Off' ? TLS_MODES.toReversed() : TLS_MODES;
+  const path = pathTo(target);
   const [current = target, next = target] = path.slice(path.findIndex((mode) => present.has(mode)));
   if (present.size > 1) return next;
   if (next === 'Accepted' && current === 'Off' && !hasValidCertificates(observed)) return current;
