@@ -49,6 +49,11 @@ export interface SourceProblem {
 /** With fewer voters, an ensemble stops while one of them is replaced. */
 export const SOURCE_VOTERS_MIN = 3;
 
+/** Leaves higher ids for nine new members. */
+const SOURCE_ID_MAX = 240;
+
+const WILDCARD = '0.0.0.0';
+
 const SERVER_LINE =
   /^server\.(\d+)=([\w.-]+|\[[\da-fA-F:.]+\]):(\d+):(\d+):(participant|observer)(?:;(?:\S+:)?(\d+))?$/;
 
@@ -83,6 +88,34 @@ export function peerLine({ id, host, quorumPort, electionPort, role }: SourceSer
 /** Whether two configurations have the same servers in the same roles. */
 export function hasSameServers(a: SourceConfiguration, b: SourceConfiguration): boolean {
   return a.servers.map(peerLine).join() === b.servers.map(peerLine).join();
+}
+
+/**
+ * Fills in the host of each server that lists itself as 0.0.0.0, which is common in containers and behind NAT. Such a source can be
+ * replaced in place or observed. It must not be reconfigured: its leader would send that address to all servers.
+ *
+ * @param recorded Servers that are known already; others are looked up in the answers of their peers.
+ */
+export function resolveWildcards<Probe extends ServerProbe | undefined>(
+  probes: ReadonlyMap<string, Probe>,
+  recorded: readonly SourceServer[] = [],
+): ReadonlyMap<string, Probe> {
+  const known = [...recorded, ...[...probes.values()].flatMap((probe) => probe?.configuration?.servers ?? [])];
+  const withHost = (server: SourceServer): SourceServer => {
+    const named = known.find(({ id, host }) => id === server.id && host !== WILDCARD);
+    return server.host === WILDCARD && named !== undefined ? { ...server, host: named.host } : server;
+  };
+  const resolve = (probe: Probe): Probe =>
+    probe?.configuration === undefined || isDynamic(probe.configuration)
+      ? probe
+      : { ...probe, configuration: { ...probe.configuration, servers: probe.configuration.servers.map(withHost) } };
+  return new Map([...probes].map(([name, probe]) => [name, resolve(probe)]));
+}
+
+/** The smallest number of voters that survives as many failures as these servers. */
+export function equivalentVoters(servers: readonly SourceServer[]): number {
+  const voters = servers.filter(({ role }) => role === 'participant').length;
+  return voters % 2 === 0 ? voters - 1 : voters;
 }
 
 /** Only a leader with `reconfigEnabled=true` gives the configuration a version (ZOOKEEPER-1783). */
@@ -165,8 +198,14 @@ function unsupportedServer(name: string, { version, mode, configuration }: Serve
       `has fewer than ${SOURCE_VOTERS_MIN} voters. Add servers first, or stop it and restore its snapshot`,
     );
   }
-  if (configuration?.servers.some(({ host }) => host === '0.0.0.0') === true) {
-    return unsupported('lists itself as 0.0.0.0. Write its host name there, and set quorumListenOnAllIPs=true');
+  if (configuration?.servers.some(({ host }) => host === WILDCARD) === true) {
+    return unsupported(`lists itself as ${WILDCARD}. Write its host name there, and set quorumListenOnAllIPs=true`);
+  }
+  const unusable = configuration?.servers.find(({ id }) => id < 1 || id > SOURCE_ID_MAX);
+  if (unusable !== undefined) {
+    return unsupported(
+      `lists server.${unusable.id}, but a take-over needs ids from 1 to ${SOURCE_ID_MAX}. Change the ids first, or stop the clients and move a copy of the data`,
+    );
   }
   return undefined;
 }

@@ -29,6 +29,19 @@ export function settingsToKeep(settings: Readonly<Record<string, string>>): Reco
   );
 }
 
+/** The defaults of `spec.initLimitTicks` and `spec.syncLimitTicks`. */
+const DEFAULT_LIMITS = { initLimitTicks: 10, syncLimitTicks: 5 };
+
+/** The fields of the spec that allow less time than the source does, with its values. A large tree may need that time to synchronize. */
+export function limitsToRaise(
+  settings: Readonly<Record<string, string>>,
+  spec: Readonly<typeof DEFAULT_LIMITS> = DEFAULT_LIMITS,
+): (readonly [field: string, ticks: number])[] {
+  return (['initLimit', 'syncLimit'] as const)
+    .map((key) => [`${key}Ticks`, Number(settings[key])] as const)
+    .filter(([field, ticks]) => ticks > spec[field]);
+}
+
 /** Names the file with the users for SASL. */
 export const JAAS_KEY = 'java.security.auth.login.config';
 
@@ -37,15 +50,22 @@ const SASL_PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvid
 const UNSUPPORTED_KEY =
   /^(secureClientPort|client\.portUnification|sslQuorum|quorum\.auth\.enableSasl|authProvider\..+|kerberos\..+|java\.security\.krb5\..+|oraclePath|observerMasterPort)$/;
 
+/** Of those, the ones that concern an attached observer. */
+const QUORUM_KEY = /^(sslQuorum|quorum\.auth\.enableSasl)$/;
+
 /** Whether clients of the source may log in with SASL. */
 export function usesSasl(settings: Readonly<Record<string, string>>): boolean {
   return isOn(settings[JAAS_KEY]) || Object.values(settings).includes(SASL_PROVIDER);
 }
 
 /** Says which features of a source the new members would not offer during a take-over; undefined if there are none. */
-export function explainUnsupportedSettings(settings: Readonly<Record<string, string>>): string | undefined {
+export function explainUnsupportedSettings(
+  settings: Readonly<Record<string, string>>,
+  attachOnly = false,
+): string | undefined {
+  const unsupported = attachOnly ? QUORUM_KEY : UNSUPPORTED_KEY;
   const keys = Object.entries(settings)
-    .filter(([key, value]) => UNSUPPORTED_KEY.test(key) && isOn(value) && value !== SASL_PROVIDER)
+    .filter(([key, value]) => unsupported.test(key) && isOn(value) && value !== SASL_PROVIDER)
     .map(([key]) => key);
   if (keys.length === 0) return undefined;
   return `The source uses ${keys.join(', ')}, which a take-over does not support. Switch that off until it is complete, or stop the clients and move a copy of the data`;

@@ -2,7 +2,7 @@ import type { Command } from 'commander';
 import { parseConnectString } from '../../client/connect-string.ts';
 import { probeServer, sendFourLetterWord } from '../../client/probe.ts';
 import { CodedError } from '../../common/errors.ts';
-import { findSourceProblem } from '../../common/source-ensemble.ts';
+import { findSourceProblem, resolveWildcards } from '../../common/source-ensemble.ts';
 import { explainUnsupportedSettings } from '../../common/source-settings.ts';
 import { openClient } from '../command-context.ts';
 import { readGlobalOptions, type GlobalOptions } from '../global-options.ts';
@@ -32,14 +32,14 @@ async function assess(connectString: string, options: GlobalOptions): Promise<vo
   const answers = await Promise.all(addresses.map((address) => probeServer(address, { timeoutMs, withDetails: true })));
   const probes = new Map(addresses.map((address, index) => [address, answers[index]]));
   await print(asLines(describeServers(probes)));
-  rejectIf(findSourceProblem(probes)?.message);
+  rejectIf(findSourceProblem(resolveWildcards(probes))?.message);
 
   const leader = answers.find((probe) => probe?.mode === 'leader') ?? {};
   const connections = await Promise.all(addresses.map((address) => sendFourLetterWord(address, 'cons', timeoutMs)));
   const acls = await readAcls({ ...options, server: addresses.join(',') });
   await print(asLines(describeEnsemble(leader, connections.join(''), acls)));
   rejectIf(explainUnsupportedSettings(leader.settings ?? {}) ?? explainUnsupportedAcls(acls));
-  await print(asLines(describeTakeOver(leader, acls)));
+  await print(asLines(describeTakeOver(leader, acls, findSourceProblem(probes))));
 }
 
 async function readAcls(options: GlobalOptions): Promise<AclSample> {

@@ -1,11 +1,14 @@
 import {
   DNS_CACHE_MS,
+  equivalentVoters,
   freeIdOffset,
   isDynamic,
   requiredMebibytes,
+  SOURCE_VOTERS_MIN,
   type ServerProbe,
+  type SourceProblem,
 } from '../../common/source-ensemble.ts';
-import { DEFAULT_TICK_TIME_MS, settingsToKeep } from '../../common/source-settings.ts';
+import { DEFAULT_TICK_TIME_MS, limitsToRaise, settingsToKeep } from '../../common/source-settings.ts';
 import type { AclSample } from './acl-sample.ts';
 
 // For the estimate: starting a pod whose image is on the node, and loading or transferring the tree.
@@ -46,10 +49,12 @@ export function describeEnsemble(
   ];
 }
 
-/** What will happen, how long it takes, and what the manifest needs. */
-export function describeTakeOver(leader: ServerProbe, acls: AclSample): string[] {
+/** What will happen, how long it takes, and what the manifest needs. @param elsewhere What prevents only a reconfiguration. */
+export function describeTakeOver(leader: ServerProbe, acls: AclSample, elsewhere: SourceProblem | undefined): string[] {
   const { znodes = 0, dataBytes = 0, settings = {}, configuration } = leader;
   const servers = configuration?.servers ?? [];
+  const voters = equivalentVoters(servers);
+  const observers = servers.filter(({ role }) => role === 'observer').length;
   const startSeconds = START_SECONDS + znodes / ZNODES_PER_SECOND + dataBytes / BYTES_PER_SECOND;
   const duration = (starts: number): string =>
     `about ${Math.ceil((starts * startSeconds + DNS_CACHE_MS / 1000) / 60)} minutes`;
@@ -61,10 +66,14 @@ export function describeTakeOver(leader: ServerProbe, acls: AclSample): string[]
     'No obstacle was found. A take-over has these steps:',
     `  Trial of a StatefulSet: its ${servers.length} pods restart with zabkeeper, the leader last; ${duration(servers.length)}.`,
     `  Trial from elsewhere: ${isReconfigurable ? '' : 'you restart each server with two more lines in zoo.cfg, then '}new members join as observers; ${duration(1)}.`,
+    ...(elsewhere === undefined ? [] : [`    Before that: ${elsewhere.message}.`]),
     `  Complete: the new members get votes, the old servers leave, TLS is switched on; ${duration(STARTS_TO_COMPLETE * servers.length)}.`,
     '',
     `Each member needs ${requiredMebibytes(leader)} MiB of memory or more for this tree. The spec of the CoordinationCluster needs:`,
     `  serverIdOffset: ${freeIdOffset(servers)}`,
+    ...(voters > SOURCE_VOTERS_MIN ? [`  replicas: ${voters}`] : []),
+    ...(observers > 0 ? [`  observers: { replicas: ${observers} }`] : []),
+    ...limitsToRaise(settings).map(([field, ticks]) => `  ${field}: ${ticks}`),
     ...(tickTimeMs === DEFAULT_TICK_TIME_MS ? [] : [`  tickTimeMs: ${tickTimeMs}`]),
     ...(config.length === 0 ? [] : ['  config:', ...config]),
     ...(acls.schemes.has('sasl')
@@ -73,6 +82,11 @@ export function describeTakeOver(leader: ServerProbe, acls: AclSample): string[]
     '',
     'The client port does not show the following; check zoo.cfg and the JVM flags.',
     '  Not supported during a take-over: sslQuorum, quorum.auth.*, Kerberos, plugins in authProvider.*, oraclePath.',
+    ...('dataDir' in settings
+      ? []
+      : [
+          '  Unknown without conf: secureClientPort and observerMasterPort (not supported either), timeouts, maxClientCnxns.',
+        ]),
     '  To repeat in spec.clientAuthentication.usersSecret: the users of the JAAS file.',
     '  Replaced by the super user of the operator: superDigest, superUser.',
     '  To repeat in spec.config: jute.maxbuffer, skipACL, extendedTypesEnabled, enforceQuota, localSessionsEnabled.',

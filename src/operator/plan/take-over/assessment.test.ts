@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseSourceConfiguration, type ServerProbe } from '../../../common/source-ensemble.ts';
+import { parseSourceConfiguration, peerLine, type ServerProbe } from '../../../common/source-ensemble.ts';
 import type { SourceContainer } from '../../resources/take-over/source-objects.ts';
 import { FakeTakeOver } from './testing/fake-take-over.ts';
 import { sourceSet } from './testing/sources.ts';
@@ -11,12 +11,21 @@ interface Source {
   readonly files?: Record<string, string>;
   readonly answers?: (pod: string) => ServerProbe;
   readonly imageUser?: number;
+  readonly replicas?: number;
 }
 
-function examine({ container, annotations, files = {}, answers = () => ({}), imageUser }: Source): FakeTakeOver {
+function examine({
+  container,
+  annotations,
+  files = {},
+  answers = () => ({}),
+  imageUser,
+  replicas = 3,
+}: Source): FakeTakeOver {
   const set = sourceSet(container);
   const world = new FakeTakeOver('statefulSet', 'Trial', {
     ...set,
+    spec: { ...set.spec, replicas },
     metadata: { ...set.metadata, ...(annotations && { annotations }) },
   });
   Object.assign(world, { files, answers, imageUser });
@@ -31,6 +40,14 @@ const mounts = (...paths: string[]) => ({
 const otherEnsemble = parseSourceConfiguration(
   [1, 2, 3].map((id) => `server.${id}=other${id}:1:2:participant`).join('\n'),
 );
+
+const withIds =
+  (...ids: number[]) =>
+  () => ({
+    configuration: parseSourceConfiguration(
+      ids.map((id, index) => `server.${id}=zk-${index}.zk-headless:1:2:participant`).join('\n'),
+    ),
+  });
 
 const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
   'no consent': [{ annotations: {} }, /^ConsentMissing.*kubectl annotate statefulset zk/],
@@ -60,6 +77,26 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
   'JVM flags that the manifest lacks': [
     { container: variable('JVMFLAGS', '-Xmx1g -Djute.maxbuffer=5000000 -Dzookeeper.skipACL=yes') },
     /spec.config.jute.maxbuffer to "5000000", spec.config.skipACL to "yes"/,
+  ],
+  'JVM flags in another variable': [
+    { container: variable('KAFKA_OPTS', '-Djava.security.auth.login.config=/jaas') },
+    /usersSecret/,
+  ],
+  'JVM flags in java.env': [
+    { files: { 'java.env': '# -Dzookeeper.skipACL=yes\nJVMFLAGS="-Djute.maxbuffer=5000000"' } },
+    /Set spec.config.jute.maxbuffer to "5000000"$/,
+  ],
+  'more time to synchronize': [{ container: variable('ZOO_INIT_LIMIT', '300') }, /Set spec.initLimitTicks to 300$/],
+  'more voters than the manifest': [{ replicas: 6, answers: withIds(1, 2, 3, 4, 5, 6) }, /spec.replicas to 5 or more/],
+  'the id 0': [{ answers: withIds(0, 1, 2) }, /^SourceUnsupported.*server.0/],
+  'ids that leave none for the members': [{ answers: withIds(1001, 1002, 1003) }, /^SourceUnsupported.*server.1001/],
+  'hosts that are not its pods': [
+    { answers: () => ({ configuration: otherEnsemble }) },
+    /POD.SERVICE.*takeOver.servers/,
+  ],
+  'the log where the official image puts it': [
+    { container: { ...mounts('/data'), ...variable('ZOO_DATA_DIR', '/data') }, imageUser: 0 },
+    /does not keep both \/data and \/datalog/,
   ],
   'a tree that is too large': [{ answers: () => ({ dataBytes: 2 ** 30 }) }, /limits.memory to 8192Mi/],
   'an unknown data directory': [{ container: mounts('/data') }, /does not show its dataDir/],
@@ -109,5 +146,34 @@ describe('directories and user are detected for', () => {
       const layout = examine(source).cluster.status.takeOver?.statefulSet;
       assert.deepEqual([layout?.dataDir, layout?.dataLogDir, layout?.runAsUser], expected);
     });
+  }
+});
+
+it('an observer attaches although the source has features for clients that a take-over lacks', () => {
+  for (const [key, stage] of [
+    ['secureClientPort', 'Attached'],
+    ['sslQuorum', undefined],
+  ] as const) {
+    const world = new FakeTakeOver('servers', 'Attach');
+    world.answers = () => ({ settings: { [key]: 'true' } });
+    world.run(15);
+    assert.equal(world.stage, stage);
+  }
+});
+
+it('servers that list themselves as 0.0.0.0 are replaced or observed, but not reconfigured', () => {
+  for (const [situation, goal, reason] of [
+    ['statefulSet', 'Trial', 'OnTrial'],
+    ['servers', 'Attach', 'Attached'],
+    ['servers', 'Trial', 'SourceUnsupported'],
+  ] as const) {
+    const world = new FakeTakeOver(situation, goal);
+    const lines = world.configuration.servers.map(peerLine).join('\n');
+    world.answers = (pod) => ({
+      configuration: parseSourceConfiguration(lines.replace(`${pod}.zk-headless`, '0.0.0.0')),
+    });
+    world.run(40);
+    assert.equal(world.cluster.condition('Ready').reason, reason);
+    assert.doesNotMatch(JSON.stringify(world.cluster.status.takeOver ?? {}), /0\.0\.0\.0/);
   }
 });

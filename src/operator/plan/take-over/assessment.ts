@@ -1,15 +1,20 @@
-import { SERVER_ID_MAX, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import { SERVER_ID_MAX, VOTERS_MAX, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOver, TakeOverStatus } from '../../../api/take-over.ts';
 import {
+  equivalentVoters,
   findSourceProblem,
   freeIdOffset,
   isDynamic,
   requiredMebibytes,
-  SOURCE_VOTERS_MIN,
   type ServerProbe,
   type SourceServer,
 } from '../../../common/source-ensemble.ts';
-import { explainUnsupportedSettings, settingsToKeep, usesSasl } from '../../../common/source-settings.ts';
+import {
+  explainUnsupportedSettings,
+  limitsToRaise,
+  settingsToKeep,
+  usesSasl,
+} from '../../../common/source-settings.ts';
 import { formatZxid } from '../../../common/zxid.ts';
 import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import { saveManifest } from '../../resources/take-over/saved-manifest.ts';
@@ -96,7 +101,8 @@ function assessServers(
   const probes = new Map(names.map((name) => [name, source.probes.get(name)]));
   const leader = [...probes.values()].find((probe) => probe?.mode === 'leader');
   const settings = { ...declared, ...leader?.settings };
-  const unsupported = explainUnsupportedSettings(settings);
+  const attachOnly = goal === 'Attach';
+  const unsupported = explainUnsupportedSettings(settings, attachOnly);
   if (unsupported !== undefined) return hold('SourceUnsupported', unsupported);
   const problem = findSourceProblem(probes);
   if (problem !== undefined || leader?.configuration === undefined) {
@@ -106,14 +112,14 @@ function assessServers(
   for (const server of leader.configuration.servers) {
     const name = names.find((each) => isNameOf(server, each) && !servers.some((known) => known.name === each));
     if (name === undefined) {
-      return hold(
-        'SourceInconsistent',
-        `server.${server.id} has the host ${server.host}, which is none of ${names.join(', ')}. List the hosts of the server.N lines in takeOver.servers`,
-      );
+      const mismatch =
+        statefulSet === undefined
+          ? `none of ${names.join(', ')}. List the hosts of the server.N lines in takeOver.servers`
+          : 'not the name POD.SERVICE of a pod of the StatefulSet. Use takeOver.servers instead';
+      return hold('SourceInconsistent', `server.${server.id} has the host ${server.host}, which is ${mismatch}`);
     }
     servers.push({ ...server, name });
   }
-  const attachOnly = goal === 'Attach';
   return (
     // Pods that are replaced in place keep their ids.
     (statefulSet !== undefined && goal === 'Trial' ? undefined : checkIds(cluster, servers)) ??
@@ -160,7 +166,9 @@ function checkManifest(
     .map(([key, value]) => `spec.config.${key} to "${value}"`);
   const { tickTime = spec.tickTimeMs } = settings;
   if (Number(tickTime) !== spec.tickTimeMs) fields.push(`spec.tickTimeMs to ${tickTime}`);
-  if (!attachOnly && spec.replicas < SOURCE_VOTERS_MIN) fields.push(`spec.replicas to ${SOURCE_VOTERS_MIN} or more`);
+  fields.push(...limitsToRaise(settings, spec).map(([field, ticks]) => `spec.${field} to ${ticks}`));
+  const voters = Math.min(equivalentVoters(leader.configuration?.servers ?? []), VOTERS_MAX);
+  if (!attachOnly && spec.replicas < voters) fields.push(`spec.replicas to ${voters} or more`);
   if (!attachOnly && usesSasl(settings) && spec.clientAuthentication.usersSecret === undefined) {
     fields.push('spec.clientAuthentication.usersSecret to a Secret with its DIGEST-MD5 users');
   }

@@ -16,11 +16,16 @@ type Settings = Readonly<Record<string, string>>;
 const BITNAMI_VOLUME = '/bitnami/zookeeper';
 const BITNAMI_USER = 1001;
 
+/** Set in the official image itself, so a manifest does not show it. */
+const OFFICIAL_LOG_DIRECTORY = '/datalog';
+
 /** The variables from which Bitnami's image and the official one write zoo.cfg. */
 const KEYS_BY_VARIABLE: Settings = {
   ZOO_DATA_DIR: 'dataDir',
   ZOO_DATA_LOG_DIR: 'dataLogDir',
   ZOO_TICK_TIME: 'tickTime',
+  ZOO_INIT_LIMIT: 'initLimit',
+  ZOO_SYNC_LIMIT: 'syncLimit',
   ZOO_MAX_CLIENT_CNXNS: 'maxClientCnxns',
   ZOO_MAX_SESSION_TIMEOUT: 'maxSessionTimeout',
   ZOO_ENABLE_AUTH: JAAS_KEY,
@@ -48,11 +53,18 @@ export function declaredSettings(container: SourceContainer, files: ObservedSour
   for (const [name, value] of [...Object.entries(files), ...variables]) {
     const key = KEYS_BY_VARIABLE[name] ?? /^ZOO_CFG_(.+)/.exec(name)?.[1]?.replaceAll('_', '.');
     if (key !== undefined && value !== '') settings[key] = value;
-    if (name === 'ZOO_CFG_EXTRA' || name.endsWith('JVMFLAGS')) {
-      Object.assign(settings, parseSettings(value.replaceAll(/(^|\s+)(-D(zookeeper\.)?)?/g, '\n')));
-    }
+    if (name === 'ZOO_CFG_EXTRA') Object.assign(settings, parseSettings(value.replaceAll(/\s+/g, '\n')));
+    if (/^[A-Z_\d]+$|^(java\.env|zookeeper-env\.sh)$/.test(name)) Object.assign(settings, systemProperties(value));
   }
-  return { ...settings, ...parseSettings(files['zoo.cfg'] ?? '') };
+  const { 'zoo.cfg': zooCfg } = files;
+  if (zooCfg === undefined && !isBitnami(container)) settings['dataLogDir'] ??= OFFICIAL_LOG_DIRECTORY;
+  return { ...settings, ...parseSettings(zooCfg ?? '') };
+}
+
+/** The flags `-Dkey=value` of a variable or a shell script, by their keys in zoo.cfg. */
+function systemProperties(text: string): Settings {
+  const flags = text.replaceAll(/^[ \t]*#.*/gm, '').matchAll(/(?<![\w-])-D(?:zookeeper\.)?([\w.]+)=["']?([^\s"']+)/g);
+  return Object.fromEntries([...flags].map(([, key = '', value = '']) => [key, value]));
 }
 
 /**
@@ -73,7 +85,7 @@ export function detectStorage(
   const used = [dataDir, dataLogDir].map((directory) => mountOf(directory, container));
   if (!used.every((mount) => mount !== undefined && mounts.includes(mount))) {
     return {
-      problem: `does not keep both ${dataDir} and ${dataLogDir} on volumeClaimTemplates. Use takeOver.servers instead`,
+      problem: `does not keep both ${dataDir} and ${dataLogDir} on volumeClaimTemplates. Use takeOver.servers instead. If these directories are wrong, add conf to 4lw.commands.whitelist`,
     };
   }
   // A server that starts without its log would vote without transactions that it has acknowledged.

@@ -1,6 +1,7 @@
 import { CLUSTER_REASONS } from '../../../api/cluster-reasons.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOver, TakeOverStatus } from '../../../api/take-over.ts';
+import { resolveWildcards } from '../../../common/source-ensemble.ts';
 import { CLUSTER_FINALIZER } from '../../resources/names.ts';
 import { takeOverRecord } from '../../resources/take-over/member-config.ts';
 import { checkClientSecrets } from '../duties/listeners.ts';
@@ -36,11 +37,13 @@ export function planTakeOver(
   cluster: CoordinationCluster,
   spec: TakeOver,
   observed: Observed,
-  source: ObservedSource,
+  probed: ObservedSource,
   settings: PlanSettings,
 ): Plan {
   const own = deriveState(withoutTls(cluster), observed, settings);
   const started = startedTakeOver(cluster);
+  const allowsWildcards = spec.statefulSet !== undefined || (started?.attachOnly ?? spec.goal === 'Attach');
+  const source = allowsWildcards ? { ...probed, probes: resolveWildcards(probed.probes, started?.servers) } : probed;
   // Deleting the manifest must not delete members that the quorum of the source depends on.
   const goal = isTerminating(cluster) ? 'Revert' : spec.goal;
   const state = started && takeOverState(own, source, started, goal);
