@@ -1,44 +1,65 @@
 import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
-import { selectorLabels } from '../../resources/names.ts';
-import { proceed, type Action } from './model.ts';
+import type { Pod } from '../../resources/kubernetes.ts';
+import { selectorLabels, selectorString } from '../../resources/names.ts';
+import type { SourceService } from '../../resources/take-over/source-objects.ts';
+import { hold, proceed, type Action } from './model.ts';
 import type { TakeOverState } from './state.ts';
 
+/** A Service that would lose its last endpoint with the old pods. */
+interface ClientService {
+  readonly service: SourceService;
+  readonly clientPorts: NonNullable<SourceService['spec']['ports']>;
+  /** The admission policy lets the operator change only Services whose name begins with that of the source. */
+  readonly mayRedirect: boolean;
+}
+
 /** Points the client Services of a source StatefulSet to the own members, so that its clients keep their address and their sessions. */
-export function redirectServices({
-  own,
-  record: { statefulSet: layout },
-  source: { set, services },
-}: TakeOverState): Action | undefined {
-  if (layout === undefined || set === undefined) return undefined;
-  const {
-    metadata: { labels = {} },
-    spec: { containers },
-  } = set.spec.template;
-  const portName = containers[0]?.ports?.find(({ containerPort }) => containerPort === layout.clientPort)?.name;
-  for (const {
-    metadata,
-    spec: { selector = {}, ports = [] },
-  } of services) {
-    const { name, resourceVersion } = metadata;
-    const entries = Object.entries(selector);
-    const selectsSource = entries.length > 0 && entries.every(([key, value]) => labels[key] === value);
-    const clientPorts = ports.filter(
-      ({ port, targetPort = port }) => targetPort === layout.clientPort || targetPort === portName,
-    );
-    if (
-      !selectsSource ||
-      clientPorts.length === 0 ||
-      name === set.spec.serviceName ||
-      !name.startsWith(set.metadata.name)
-    )
-      continue;
-    const spec = {
-      selector: { ...Object.fromEntries(entries.map(([key]) => [key, null])), ...selectorLabels(own.cluster) },
-      ports: clientPorts.map((port) => Object.assign({}, port, { targetPort: DEFAULT_CLIENT_PORT })),
-    };
-    const message = `Service ${name} forwards to the new members from now on`;
-    const announce = { type: 'Normal', reason: 'TakingOver', message } as const;
-    return proceed(message, [{ do: 'patchService', name, resourceVersion, spec, announce }]);
-  }
-  return undefined;
+export function redirectServices(state: TakeOverState): Action | undefined {
+  const next = clientServices(state).find(({ mayRedirect }) => mayRedirect);
+  if (next === undefined) return checkOtherServices(state);
+  const { name, resourceVersion } = next.service.metadata;
+  const removed = Object.keys(next.service.spec.selector ?? {}).map((key) => [key, null] as const);
+  const spec = {
+    selector: { ...Object.fromEntries(removed), ...selectorLabels(state.own.cluster) },
+    ports: next.clientPorts.map((port) => Object.assign({}, port, { targetPort: DEFAULT_CLIENT_PORT })),
+  };
+  const message = `Service ${name} forwards to the new members from now on`;
+  const announce = { type: 'Normal', reason: 'TakingOver', message } as const;
+  return proceed(message, [{ do: 'patchService', name, resourceVersion, spec, announce }]);
+}
+
+/** Holds while clients may depend on a Service that {@link redirectServices} cannot change. */
+export function checkOtherServices(state: TakeOverState): Action | undefined {
+  const name = clientServices(state).find(({ mayRedirect }) => !mayRedirect)?.service.metadata.name;
+  if (name === undefined) return undefined;
+  return hold(
+    'TakeOverStalled',
+    `Service ${name} would end with the old pods, and the operator may not change it. Delete it, or give it the targetPort ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(state.own.cluster)}`,
+  );
+}
+
+function clientServices({ own, record, source: { set, services, pods } }: TakeOverState): ClientService[] {
+  const { statefulSet: layout } = record;
+  if (layout === undefined || set === undefined) return [];
+  const [server] = set.spec.template.spec.containers;
+  const portName = server?.ports?.find(({ containerPort }) => containerPort === layout.clientPort)?.name;
+  const carriesQuorum = (name: string): boolean => record.servers.some(({ host }) => host.startsWith(`${name}.`));
+  return services
+    .filter(({ metadata: { name } }) => name !== set.spec.serviceName && !carriesQuorum(name))
+    .filter((service) => selectsAny(service, pods) && !selectsAny(service, own.observed.pods))
+    .map((service) => ({
+      service,
+      clientPorts: (service.spec.ports ?? []).filter(
+        ({ port, targetPort = port }) => targetPort === layout.clientPort || targetPort === portName,
+      ),
+      mayRedirect: service.metadata.name.startsWith(set.metadata.name),
+    }))
+    .filter(({ clientPorts }) => clientPorts.length > 0);
+}
+
+function selectsAny({ spec }: SourceService, pods: readonly Pod[]): boolean {
+  const entries = Object.entries(spec.selector ?? {});
+  return (
+    entries.length > 0 && pods.some(({ metadata }) => entries.every(([key, value]) => metadata.labels?.[key] === value))
+  );
 }

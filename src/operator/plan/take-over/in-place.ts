@@ -14,7 +14,7 @@ import { awaitServing, isFinal, type Server, type TakeOverState } from './state.
 /** Makes every pod of the source run zabkeeper. */
 export function replaceServers(state: TakeOverState): Action | undefined {
   return withManifest(state, (manifest, layout) => {
-    const { record, oldServers, source, listed } = state;
+    const { record, oldServers, source } = state;
     const ensemble = joiningEnsemble(state);
     const config = interimConfigMap(ensemble, record, layout, record.reconfigEnabled || isFinal(record));
     const wanted = zabkeeperSet(ensemble, manifest, layout, config);
@@ -24,15 +24,31 @@ export function replaceServers(state: TakeOverState): Action | undefined {
     const outdated = oldServers.filter(
       ({ pod }) => pod !== undefined && revisionOf(pod) !== revisionOf(wanted.spec.template),
     );
-    const purpose = isFinal(record) ? 'with reconfigEnabled=true' : 'with zabkeeper';
     return (
       (source.set?.metadata.uid === layout.uid ? awaitServing(state, oldServers) : undefined) ??
       exchangeSet(state, layout, wanted, isFinal(record) ? [] : [manifest]) ??
-      restartNext(state, outdated, purpose, runsZabkeeper) ??
-      // Once the new members vote, a failed old one is removed instead.
-      (listed.some(({ isOwn }) => isOwn) ? undefined : awaitServing(state, oldServers))
+      (isFinal(record)
+        ? enableReconfiguration(state, outdated)
+        : (restartNext(state, outdated, 'with zabkeeper', runsZabkeeper) ?? awaitServing(state, oldServers)))
     );
   });
+}
+
+/** The way back is closed, so a lost old server must not block the way forward. It is removed once the new members vote. */
+function enableReconfiguration(state: TakeOverState, outdated: readonly Server[]): Action | undefined {
+  const { oldServers, listed } = state;
+  const working = oldServers.filter(({ diagnosis }) => diagnosis === undefined);
+  const action = restartNext(state, outdated, 'with reconfigEnabled=true', runsZabkeeper);
+  if (action === undefined) {
+    if (listed.some(({ isOwn }) => isOwn)) return undefined;
+    return awaitServing(state, state.leader === undefined ? oldServers : working);
+  }
+  if (action.report.reason !== 'TakeOverStalled') return action;
+  const pods = outdated.map(({ name }) => name).join(' ');
+  return hold(
+    'TakeOverStalled',
+    `${action.report.message}. If it is lost for good, accept a short outage and run: kubectl delete pod ${pods}`,
+  );
 }
 
 /** Makes every pod run the original server again, and then restores the original StatefulSet. */
@@ -99,7 +115,7 @@ function withManifest(
  * @param fallbacks Must be admitted too, so that a take-over without a way back does not start.
  */
 function exchangeSet(
-  { source: { set } }: TakeOverState,
+  { source: { set }, record }: TakeOverState,
   layout: SourceLayout,
   wanted: SourceSet,
   fallbacks: readonly SourceSet[] = [],
@@ -113,9 +129,10 @@ function exchangeSet(
   const isKnown =
     uid === layout.uid ? generation === layout.generation : revisionOf(set) !== undefined && generation === 1;
   if (!isKnown) {
+    const danger = isFinal(record) ? ' Act at once: its servers would form a second ensemble with outdated data.' : '';
     return hold(
       'SourceRecreated',
-      `Something else has changed or created StatefulSet ${name}. Suspend the operator or GitOps tool that manages it, then run: kubectl delete statefulset ${name} --cascade=orphan`,
+      `Something else has changed or created StatefulSet ${name}.${danger} Suspend the operator or GitOps tool that manages it, then run: kubectl delete statefulset ${name} --cascade=orphan`,
     );
   }
   if (revisionOf(set) === revisionOf(wanted)) return isObservedByKubernetes(set) ? undefined : exchanging([]);

@@ -4,7 +4,7 @@ import { parseSourceConfiguration } from '../../../common/source-ensemble.ts';
 import type { ConfigMap } from '../../resources/kubernetes.ts';
 import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import { FakeTakeOver } from './testing/fake-take-over.ts';
-import { SOURCE_PODS, sourceSet } from './testing/sources.ts';
+import { SOURCE_PODS, sourceService, sourceSet } from './testing/sources.ts';
 
 const NEW_PODS = ['test-10', 'test-11', 'test-12'];
 
@@ -176,6 +176,40 @@ describe('a StatefulSet', () => {
     world.crashes = ({ metadata }) => metadata.name === 'zk-0';
     world.tick();
     complete(world);
+  });
+
+  it('is completed with the remedy of the status if an old server is lost before the first new vote', () => {
+    const world = new FakeTakeOver('statefulSet', 'Complete');
+    world.runUntil(() => world.isFinal);
+    world.crashes = ({ metadata }) => metadata.name === 'zk-0';
+    world.tick();
+    assertHolds(world, 'TakeOverStalled', /kubectl delete pod zk-1 zk-2$/);
+    for (const pod of ['zk-1', 'zk-2']) world.namespace.delete('Pod', pod);
+    complete(world);
+  });
+
+  it('keeps the way back open while a Service of another name depends on its pods', () => {
+    const world = new FakeTakeOver('statefulSet', 'Complete');
+    world.namespace.put(sourceService('coordination'));
+    world.runUntil(() => world.stage === 'Joining');
+    assertHolds(world, 'TakeOverStalled', /kubectl set selector service coordination/);
+    assert.ok(!world.isFinal);
+    world.namespace.delete('Service', 'coordination');
+    complete(world);
+  });
+
+  it('has its Service redirected again if another tool has restored it', () => {
+    const world = new FakeTakeOver('statefulSet', 'Complete');
+    world.runUntil(() => world.stage === 'Retiring');
+    world.namespace.put(sourceService('zk'));
+    complete(world);
+  });
+
+  it('is reported as missing if a pause falls between its deletion and its successor', () => {
+    const world = new FakeTakeOver('statefulSet', 'Trial');
+    world.runUntil(() => world.namespace.set('zk') === undefined);
+    world.cluster.edit({ paused: true });
+    assertHolds(world, 'Paused', /have no StatefulSet/);
   });
 
   it('keeps its successors if the manifest is deleted after the way back has closed', () => {

@@ -74,7 +74,7 @@ function decide(own: ClusterState, state: TakeOverState | undefined, spec: TakeO
   const { cluster } = own;
   const isReverting = (state?.goal ?? spec.goal) === 'Revert';
   const report =
-    planPause(own).report ??
+    pauseReport(own, state) ??
     checkPreconditions(own).report ??
     (isReverting ? undefined : checkClientSecrets(own).report);
   if (report !== undefined) return { report };
@@ -82,6 +82,13 @@ function decide(own: ClusterState, state: TakeOverState | undefined, spec: TakeO
   if (preparation.length > 0) return proceed('Preparing the take-over', preparation);
   if (state !== undefined) return advance(state);
   return spec.goal === 'Revert' ? { ...REVERTED, steps: cleanUp(cluster, source) } : assess(own, spec, source);
+}
+
+function pauseReport(own: ClusterState, state: TakeOverState | undefined): Report | undefined {
+  const { report } = planPause(own);
+  if (report === undefined || state?.record.statefulSet === undefined || state.source.set !== undefined) return report;
+  const danger = 'Do so soon: the old pods have no StatefulSet at the moment, so a lost one is not replaced';
+  return { ...report, message: `${report.message}. ${danger}` };
 }
 
 /** Without a record of its own, the ConfigMaps are those of an earlier cluster of this name, and the source may still need them. */

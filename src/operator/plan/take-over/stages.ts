@@ -3,7 +3,7 @@ import type { Step } from '../model.ts';
 import { deleteByUid } from '../shared/deletions.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { checkIds } from './assessment.ts';
-import { redirectServices } from './client-services.ts';
+import { checkOtherServices, redirectServices } from './client-services.ts';
 import { replaceServers, restoreServers, stopServers } from './in-place.ts';
 import { assignRole, prepareSource, removeServers } from './membership.ts';
 import { hold, proceed, type Action, type Decision, type ObservedSource } from './model.ts';
@@ -54,7 +54,7 @@ function replace(state: TakeOverState): Staged {
     return { ...(removeMembers(state) ?? onTrial('All pods of the source run zabkeeper')), stage: 'Trial' };
   const conflict = checkIds(state.own.cluster, state.record.servers);
   return conflict === undefined
-    ? withMembers(state, commitAfter(synchronizeMembers(state)))
+    ? withMembers(state, commitAfter(synchronizeMembers(state) ?? checkOtherServices(state)))
     : { ...conflict, stage: 'Trial' };
 }
 
@@ -108,6 +108,7 @@ function move(state: TakeOverState): Staged {
 function retire(state: TakeOverState): Staged {
   const running = state.oldServers.filter(({ probe }) => probe !== undefined).map(({ name }) => name);
   const action =
+    redirectServices(state) ??
     stopServers(state) ??
     (running.length === 0
       ? synchronizeMembers(state)
