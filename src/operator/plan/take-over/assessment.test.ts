@@ -99,6 +99,7 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
     /does not keep both \/data and \/datalog/,
   ],
   'a tree that is too large': [{ answers: () => ({ dataBytes: 2 ** 30 }) }, /limits.memory to 8192Mi/],
+  'no volumes': [{ container: mounts(), files: { 'zoo.cfg': 'skipACL=yes' } }, /no persistent volumes/],
   'an unknown data directory': [{ container: mounts('/data') }, /does not show its dataDir/],
   'an unknown user': [{ container: mounts('/data'), files: { 'zoo.cfg': 'dataDir=/data' } }, /does not show the user/],
   'a log that ends with the pod': [{ container: variable('ZOO_DATA_LOG_DIR', '/datalog') }, /does not keep both/],

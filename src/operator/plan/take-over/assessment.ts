@@ -18,7 +18,7 @@ import {
 import { formatZxid } from '../../../common/zxid.ts';
 import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import { saveManifest } from '../../resources/take-over/saved-manifest.ts';
-import { CONSENT_ANNOTATION } from '../../resources/take-over/source-objects.ts';
+import { CONSENT_ANNOTATION, persistentMounts } from '../../resources/take-over/source-objects.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { parseQuantity } from '../shared/quantity.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -65,6 +65,12 @@ function assessStatefulSet(own: ClusterState, spec: TakeOver, source: ObservedSo
   }
   const server = findServer(set.spec.template.spec);
   if (server === undefined) return hold('SourceUnsupported', `${shown} has no container port named client. Add it`);
+  if (persistentMounts(set, server.container).length === 0) {
+    return hold(
+      'SourceUnsupported',
+      `${shown} has no persistent volumes, so a replaced pod would lose its data. Use takeOver.servers instead`,
+    );
+  }
   const { serviceName } = set.spec;
   if (services.find(({ metadata }) => metadata.name === serviceName)?.spec.publishNotReadyAddresses !== true) {
     return hold(

@@ -85,7 +85,7 @@ export function detectStorage(
   const used = [dataDir, dataLogDir].map((directory) => mountOf(directory, container));
   if (!used.every((mount) => mount !== undefined && mounts.includes(mount))) {
     return {
-      problem: `does not keep both ${dataDir} and ${dataLogDir} on volumeClaimTemplates. Use takeOver.servers instead. If these directories are wrong, add conf to 4lw.commands.whitelist`,
+      problem: `does not keep ${dataDir === dataLogDir ? dataDir : `both ${dataDir} and ${dataLogDir}`} on volumeClaimTemplates. Use takeOver.servers instead. If these directories are wrong, add conf to 4lw.commands.whitelist`,
     };
   }
   // A server that starts without its log would vote without transactions that it has acknowledged.
