@@ -227,6 +227,7 @@ export interface StatefulSet extends KubeObject {
 export interface Pod extends KubeObject {
   readonly spec?: {
     readonly nodeName?: string;
+    readonly containers?: readonly { readonly ports?: readonly { readonly containerPort: number }[] | undefined }[];
     readonly volumes?: readonly {
       readonly name?: string;
       readonly configMap?: { readonly name?: string } | undefined;

@@ -77,6 +77,18 @@ describe('listeners', () => {
     });
   }
 
+  test('a load balancer gets a narrower source range or an unused port without waiting for an update', () => {
+    for (const change of [{ loadBalancerSourceRanges: ['10.1.0.0/16'] }, { port: 2381 }]) {
+      const cluster = new FakeCluster({ listeners: [PLAIN, restricted] });
+      cluster.run();
+      const before = cluster.objects.get('Service/test-external-outside') as Service;
+      cluster.edit({ image: 'zabkeeper:next' });
+      setListeners(cluster, PLAIN, { ...restricted, ...change });
+      cluster.run(1);
+      assert.notDeepEqual((cluster.objects.get('Service/test-external-outside') as Service).spec, before.spec);
+    }
+  });
+
   test('the address of a new member precedes its pod, and those of the others cannot block it', () => {
     const cluster = readyCluster({
       replicas: 1,

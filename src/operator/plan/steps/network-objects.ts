@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
-import type { Service } from '../../resources/kubernetes.ts';
+import type { Pod, Service } from '../../resources/kubernetes.ts';
 import { connectionDetails } from '../../resources/listeners/connection-details.ts';
 import { externalServices } from '../../resources/listeners/external-services.ts';
 import { clientServiceName, memberSlots, peerServiceName } from '../../resources/names.ts';
@@ -8,6 +8,7 @@ import { networkPolicy } from '../../resources/network-policy.ts';
 import { multiClusterServices } from '../../resources/services.ts';
 import { caBundle } from '../../resources/tls/secrets.ts';
 import type { Step } from '../model.ts';
+import { isWithin } from '../shared/cidr.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
@@ -57,8 +58,8 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
   ]);
   const unused = existing.filter(({ kind, metadata }) => kind === 'Service' && !needed.has(metadata.name));
   // A port that gets TLS or authentication together with its Service is still open on the members that have not restarted.
-  const isUpdating = state.members.some(({ isOutdated }) => isOutdated);
-  const published = services.filter((service) => !isUpdating || !widensAccess(service, existing));
+  const outdated = state.members.flatMap(({ isOutdated, pod }) => (isOutdated && pod !== undefined ? [pod] : []));
+  const published = services.filter((service) => outdated.length === 0 || !widensAccess(service, existing, outdated));
   return [
     {
       do: 'apply',
@@ -71,16 +72,21 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
   ];
 }
 
-/** Whether the Service is new, or lets clients outside the Kubernetes cluster reach a port that they could not reach before. */
-function widensAccess(service: Service, existing: readonly KubeObject[]): boolean {
+/** Whether the Service is new, or lets clients outside the Kubernetes cluster reach more of these pods than before. */
+function widensAccess(service: Service, existing: readonly KubeObject[], pods: readonly Pod[]): boolean {
   const before = findService(service, existing)?.spec;
   if (before === undefined) return true;
   const { type, ports, loadBalancerSourceRanges: ranges = [] } = service.spec;
   if (type === 'ClusterIP') return false;
   const admitted = before.loadBalancerSourceRanges ?? [];
   const hasNewSources =
-    admitted.length > 0 && (ranges.length === 0 || ranges.some((range) => !admitted.includes(range)));
-  return before.type !== type || before.ports[0]?.port !== ports[0]?.port || hasNewSources;
+    admitted.length > 0 &&
+    (ranges.length === 0 || ranges.some((range) => !admitted.some((outer) => isWithin(range, outer))));
+  const port = ports[0]?.port;
+  const isOpen = pods.some(({ spec }) =>
+    spec?.containers?.flatMap(({ ports = [] }) => ports).some(({ containerPort }) => containerPort === port),
+  );
+  return isOpen && (before.type !== type || before.ports[0]?.port !== port || hasNewSources);
 }
 
 function findService({ metadata: { name } }: Service, existing: readonly KubeObject[]): Service | undefined {

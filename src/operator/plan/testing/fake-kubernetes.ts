@@ -365,6 +365,7 @@ export class FakeKubernetes {
         ...(template.metadata.annotations === undefined ? {} : { annotations: template.metadata.annotations }),
       },
       spec: {
+        containers: template.spec.containers,
         volumes: [
           ...template.spec.volumes,
           ...set.spec.volumeClaimTemplates.map(({ metadata }) => ({ name: metadata.name })),
