@@ -177,7 +177,8 @@ export function findSourceProblem(probes: ReadonlyMap<string, ServerProbe | unde
 
 /** What is wrong with a server whose probe has no configuration, and what to do. */
 export function whyNotServing(name: string, probe: ServerProbe | undefined): string {
-  if (probe === undefined) return `${name} does not answer on its plaintext client port. It must run and be reachable`;
+  if (probe === undefined)
+    return `${name} does not answer on its plaintext client port. It must run, and its name must resolve and be reachable from other namespaces too`;
   return probe.mode === undefined
     ? `${name} has no leader. It must reach the quorum and election ports of the other servers, also through NetworkPolicies`
     : `${name} opens no session. It must have a quorum, and accept clients without SASL`;

@@ -1,6 +1,11 @@
 /** The default of `spec.tickTimeMs`, and of the usual images. */
 export const DEFAULT_TICK_TIME_MS = 2000;
 
+/** The four-letter words that the operator allows by default. */
+export const DEFAULT_WHITELIST = ['ruok', 'srvr', 'mntr'];
+
+const WHITELIST_KEY = '4lw.commands.whitelist';
+
 /** Settings that clients depend on, with their defaults in both servers. */
 function clientVisibleDefaults(tickTimeMs: number): Readonly<Record<string, string>> {
   return {
@@ -21,12 +26,16 @@ function clientVisibleDefaults(tickTimeMs: number): Readonly<Record<string, stri
 /** The settings of a source that `spec.config` has to repeat, because clients would notice the default. */
 export function settingsToKeep(settings: Readonly<Record<string, string>>): Record<string, string> {
   const defaults = Object.entries(clientVisibleDefaults(Number(settings['tickTime'] ?? DEFAULT_TICK_TIME_MS)));
-  return Object.fromEntries(
+  const kept = Object.fromEntries(
     defaults.flatMap(([key, standard]) => {
       const value = settings[key] ?? standard;
       return value === standard || value === '-1' ? [] : [[key, value]];
     }),
   );
+  // Solr and HBase send such words for their status pages.
+  const { [WHITELIST_KEY]: words = '' } = settings;
+  const allowsMore = words.split(/[\s,]+/).some((word) => word !== '' && !DEFAULT_WHITELIST.includes(word));
+  return allowsMore ? { ...kept, [WHITELIST_KEY]: words } : kept;
 }
 
 /** The defaults of `spec.initLimitTicks` and `spec.syncLimitTicks`. */

@@ -89,6 +89,6 @@ export function describeTakeOver(leader: ServerProbe, acls: AclSample, elsewhere
         ]),
     '  To repeat in spec.clientAuthentication.usersSecret: the users of the JAAS file.',
     '  Replaced by the super user of the operator: superDigest, superUser.',
-    '  To repeat in spec.config: jute.maxbuffer, skipACL, extendedTypesEnabled, enforceQuota, localSessionsEnabled.',
+    '  To repeat in spec.config: 4lw.commands.whitelist, jute.maxbuffer, skipACL, extendedTypesEnabled, enforceQuota, localSessionsEnabled.',
   ];
 }

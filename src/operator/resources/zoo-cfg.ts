@@ -1,4 +1,5 @@
 import { KEYS_WITH_A_FIELD } from '../../api/zoo-cfg-keys.ts';
+import { DEFAULT_WHITELIST } from '../../common/source-settings.ts';
 import type { Ensemble } from './ensemble.ts';
 import { listenerKeys } from './listeners/member-ports.ts';
 import { memberSlots, PORTS, serverLine } from './names.ts';
@@ -20,7 +21,7 @@ const DEFAULTS: Readonly<Record<string, string | number>> = {
   // Without purging, old snapshots and logs fill the volume.
   'autopurge.purgeInterval': 1,
   'autopurge.snapRetainCount': 3,
-  '4lw.commands.whitelist': 'ruok, srvr, mntr',
+  '4lw.commands.whitelist': DEFAULT_WHITELIST.join(', '),
 };
 
 /**

@@ -86,6 +86,10 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
     { files: { 'java.env': '# -Dzookeeper.skipACL=yes\nJVMFLAGS="-Djute.maxbuffer=5000000"' } },
     /Set spec.config.jute.maxbuffer to "5000000"$/,
   ],
+  'more four-letter words': [
+    { files: { 'zoo.cfg': '4lw.commands.whitelist=conf, mntr' } },
+    /whitelist to "conf, mntr"/,
+  ],
   'more time to synchronize': [{ container: variable('ZOO_INIT_LIMIT', '300') }, /Set spec.initLimitTicks to 300$/],
   'more voters than the manifest': [{ replicas: 6, answers: withIds(1, 2, 3, 4, 5, 6) }, /spec.replicas to 5 or more/],
   'the id 0': [{ answers: withIds(0, 1, 2) }, /^SourceUnsupported.*server.0/],

@@ -21,6 +21,7 @@ const OFFICIAL_LOG_DIRECTORY = '/datalog';
 
 /** The variables from which Bitnami's image and the official one write zoo.cfg. */
 const KEYS_BY_VARIABLE: Settings = {
+  ZOO_4LW_COMMANDS_WHITELIST: '4lw.commands.whitelist',
   ZOO_DATA_DIR: 'dataDir',
   ZOO_DATA_LOG_DIR: 'dataLogDir',
   ZOO_TICK_TIME: 'tickTime',
