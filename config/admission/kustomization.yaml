@@ -3,3 +3,5 @@ kind: Kustomization
 resources:
   - operator-writes.yaml
   - managed-namespaces.yaml
+  - foreground-deletion.yaml
+  - retired-source.yaml

@@ -83,11 +83,17 @@ function rbacTemplate(): string {
   ].join('');
 }
 
-/** Several releases with `watchNamespaces` can share a cluster, so each has a policy for its own ServiceAccount. */
+/** Several releases with `watchNamespaces` can share a cluster, so each has policies of its own. */
 function admissionTemplate(): string {
   const objects = readBase('config/admission');
-  const ofRelease = documents(objects.filter(({ metadata }) => metadata['name'] === OPERATOR))
-    .replaceAll(`ame: ${OPERATOR}\n`, `ame: ${OPERATOR}-{{ .Release.Namespace }}\n`)
+  const ofRelease = [OPERATOR, 'zabkeeper-foreground-deletion', 'zabkeeper-retired-source']
+    .map((name) =>
+      documents(objects.filter(({ metadata }) => metadata['name'] === name)).replaceAll(
+        `ame: ${name}\n`,
+        `ame: ${name}-{{ .Release.Namespace }}\n`,
+      ),
+    )
+    .join('')
     .replace(':[^:]+:', ':{{ .Release.Namespace }}:');
   return [
     '{{- if .Values.watchNamespaces }}\n',

@@ -111,6 +111,100 @@ spec:
   policyName: zabkeeper-operator-{{ .Release.Namespace }}
   validationActions:
     - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: zabkeeper-foreground-deletion-{{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/component: admission-policy
+    {{- include "zabkeeper.labels" . | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - operations:
+          - DELETE
+        scope: "*"
+        apiGroups:
+          - zabkeeper.dev
+        apiVersions:
+          - "*"
+        resources:
+          - coordinationclusters
+  matchConditions:
+    - name: foreground
+      expression: dyn(request).?options.?propagationPolicy.orValue('') == 'Foreground'
+  validations:
+    - expression: oldObject.?status.?takeOver.?stage.orValue('') in ['', 'Attached', 'Reverted', 'Securing', 'Completed'] && !oldObject.?status.?membership.?foreignServers.hasValue()
+      message: This cluster shares its ensemble with other servers, and a foreground deletion would end its members before they have left. Delete it with --cascade=background; in Argo CD, with the propagation policy background
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: zabkeeper-foreground-deletion-{{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/component: admission-policy
+    {{- include "zabkeeper.labels" . | nindent 4 }}
+spec:
+  policyName: zabkeeper-foreground-deletion-{{ .Release.Namespace }}
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: zabkeeper-retired-source-{{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/component: admission-policy
+    {{- include "zabkeeper.labels" . | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  paramKind:
+    apiVersion: zabkeeper.dev/v1alpha1
+    kind: CoordinationCluster
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+        - key: zabkeeper.dev/take-over
+          operator: Exists
+    objectSelector: {}
+    resourceRules:
+      - operations:
+          - CREATE
+          - UPDATE
+        scope: "*"
+        apiGroups:
+          - apps
+        apiVersions:
+          - v1
+        resources:
+          - statefulsets
+  variables:
+    - name: isRetired
+      expression: params.spec.?bootstrap.?takeOver.?statefulSet.orValue('') == object.metadata.name && params.?status.?takeOver.?stage.orValue('') in ['Moving', 'Retiring', 'Securing', 'Completed']
+  validations:
+    - expression: "!variables.isRetired || (request.operation == 'UPDATE' ? object.spec == oldObject.spec : 'zabkeeper.dev/take-over-revision' in object.spec.template.metadata.?annotations.orValue({}))"
+      messageExpression: "'CoordinationCluster ' + params.metadata.name + ' has taken over this StatefulSet, whose servers would now form a second ensemble with outdated data. Remove it from the chart or the tool that applies it'"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: zabkeeper-retired-source-{{ .Release.Namespace }}
+  labels:
+    app.kubernetes.io/component: admission-policy
+    {{- include "zabkeeper.labels" . | nindent 4 }}
+spec:
+  policyName: zabkeeper-retired-source-{{ .Release.Namespace }}
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
+  validationActions:
+    - Deny
 {{- end }}
 {{- else if .Values.admissionPolicy.enabled }}
 ---
@@ -314,6 +408,100 @@ spec:
   paramRef:
     selector: {}
     parameterNotFoundAction: Deny
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: zabkeeper-foreground-deletion
+  labels:
+    app.kubernetes.io/component: admission-policy
+    {{- include "zabkeeper.labels" . | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    objectSelector: {}
+    resourceRules:
+      - operations:
+          - DELETE
+        scope: "*"
+        apiGroups:
+          - zabkeeper.dev
+        apiVersions:
+          - "*"
+        resources:
+          - coordinationclusters
+  matchConditions:
+    - name: foreground
+      expression: dyn(request).?options.?propagationPolicy.orValue('') == 'Foreground'
+  validations:
+    - expression: oldObject.?status.?takeOver.?stage.orValue('') in ['', 'Attached', 'Reverted', 'Securing', 'Completed'] && !oldObject.?status.?membership.?foreignServers.hasValue()
+      message: This cluster shares its ensemble with other servers, and a foreground deletion would end its members before they have left. Delete it with --cascade=background; in Argo CD, with the propagation policy background
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: zabkeeper-foreground-deletion
+  labels:
+    app.kubernetes.io/component: admission-policy
+    {{- include "zabkeeper.labels" . | nindent 4 }}
+spec:
+  policyName: zabkeeper-foreground-deletion
+  validationActions:
+    - Deny
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: zabkeeper-retired-source
+  labels:
+    app.kubernetes.io/component: admission-policy
+    {{- include "zabkeeper.labels" . | nindent 4 }}
+spec:
+  failurePolicy: Fail
+  paramKind:
+    apiVersion: zabkeeper.dev/v1alpha1
+    kind: CoordinationCluster
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector:
+      matchExpressions:
+        - key: zabkeeper.dev/take-over
+          operator: Exists
+    objectSelector: {}
+    resourceRules:
+      - operations:
+          - CREATE
+          - UPDATE
+        scope: "*"
+        apiGroups:
+          - apps
+        apiVersions:
+          - v1
+        resources:
+          - statefulsets
+  variables:
+    - name: isRetired
+      expression: params.spec.?bootstrap.?takeOver.?statefulSet.orValue('') == object.metadata.name && params.?status.?takeOver.?stage.orValue('') in ['Moving', 'Retiring', 'Securing', 'Completed']
+  validations:
+    - expression: "!variables.isRetired || (request.operation == 'UPDATE' ? object.spec == oldObject.spec : 'zabkeeper.dev/take-over-revision' in object.spec.template.metadata.?annotations.orValue({}))"
+      messageExpression: "'CoordinationCluster ' + params.metadata.name + ' has taken over this StatefulSet, whose servers would now form a second ensemble with outdated data. Remove it from the chart or the tool that applies it'"
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: zabkeeper-retired-source
+  labels:
+    app.kubernetes.io/component: admission-policy
+    {{- include "zabkeeper.labels" . | nindent 4 }}
+spec:
+  policyName: zabkeeper-retired-source
+  paramRef:
+    selector: {}
+    parameterNotFoundAction: Allow
   validationActions:
     - Deny
 {{- else }}
