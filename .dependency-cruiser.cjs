@@ -142,11 +142,11 @@ module.exports = {
     })),
     {
       name: 'suites-that-run-together',
-      comment: 'What all suites share is only touched by those that run alone.',
+      comment: 'What all suites share is only touched by those that run alone, as the long ones do too.',
       severity: 'error',
       from: {
         path: '^e2e/',
-        pathNot: ['^e2e/suites/[^/]+\\.alone\\.test\\.ts$', '^e2e/suites/support/alone/', '^e2e/release/'],
+        pathNot: ['^e2e/suites/[^/]+\\.(alone|long)\\.test\\.ts$', '^e2e/suites/support/alone/', '^e2e/release/'],
       },
       to: { path: '^e2e/suites/support/alone/' },
     },

@@ -24,7 +24,7 @@ timed := $(filter %.timed.test.ts,$(suites))
 long := $(filter %.long.test.ts,$(suites))
 together := $(filter-out $(alone) $(timed) $(long),$(suites))
 # Suites that run their own operator use these namespaces, which the deployed operator ignores.
-OWN_OPERATOR := e2e-west,e2e-take-over-faults,e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes,e2e-restricted-a,e2e-restricted-b
+OWN_OPERATOR := e2e-west,e2e-north,e2e-take-over-faults,e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes,e2e-restricted-a,e2e-restricted-b
 on_cluster = $(kind)/with-tools.sh $(node_test)
 
 help: ## list the targets

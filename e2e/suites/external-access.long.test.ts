@@ -1,13 +1,12 @@
 import assert from 'node:assert/strict';
-import { execFileSync, spawn } from 'node:child_process';
-import { existsSync } from 'node:fs';
+import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { interopPaths, javaCommand } from '../support/server-programs.ts';
-import { BackgroundScript, ClientPod } from './support/client-pod.ts';
+import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
+import { startCurator, tlsProperties } from './support/curator.ts';
 import { apply, get, kubectl, kubectlCommand, list } from './support/kubectl.ts';
 import { connectionDetails, nodeAddress } from './support/network.ts';
 import { Writer } from './support/writer.ts';
@@ -40,7 +39,6 @@ async function admitted(): Promise<unknown> {
 }
 
 before(async () => {
-  if (!existsSync(interopPaths.python)) execFileSync(join(interopPaths.sources, 'install.sh'));
   await cluster.createReady();
   client = await ClientPod.start(namespace);
 });
@@ -60,24 +58,10 @@ test('Curator outside keeps its addresses and its session through restarts and r
   const { 'ca.crt': ca = '', 'outside.external-connect': addresses = '' } = await connectionDetails(cluster);
   assert.equal(addresses.split(',').length, 3);
   await writeFile(join(directory, 'ca.pem'), ca);
-  const properties = [
-    'client.secure=true',
-    'clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocketNetty',
-    `ssl.trustStore.location=${directory}/ca.pem`,
-  ];
-  const { program, args } = javaCommand(join(import.meta.dirname, 'java/CuratorWriter.java'), [addresses]);
-  const child = spawn(program, [...properties.map((property) => `-Dzookeeper.${property}`), ...args]);
-  t.after(() => child.kill());
-  const curator = new BackgroundScript(child);
-  const write = async (path: string): Promise<string[]> => {
-    const answer = () => curator.lines.find((line) => line.startsWith(path));
-    child.stdin.write(`${path}\n`);
-    await curator.waitForLines(`Curator creates ${path}`, () => answer() !== undefined, 120_000);
-    return answer()?.split(' ').slice(1) ?? [];
-  };
-  const [session] = await write('/before');
+  const write = startCurator(t, addresses, tlsProperties(join(directory, 'ca.pem')));
+  const { session } = await write('/before');
   await update({ replicas: 1, listeners: [{ ...inside, tls: 'Required' }, outside] });
-  assert.deepEqual(await write('/after'), [session, addresses]);
+  assert.deepEqual(await write('/after'), { session, addresses });
   assert.equal((await connectionDetails(cluster))['outside.external-connect'], addresses.split(',')[0]);
 });
 
@@ -104,7 +88,7 @@ test('a load balancer gets its settings, and its address is published once it ha
     metadata: { annotations: { internal: 'true' } },
     spec: settings,
   });
-  // kind has no load balancers, so the test writes what their controller would.
+  // As on AWS, this load balancer has a name instead of an IP address.
   const status = { loadBalancer: { ingress: [{ hostname: 'lb.example.com' }] } };
   await kubectl(['-n', namespace, 'patch', 'service', name, '--subresource=status', '-p', JSON.stringify({ status })]);
   await cluster.waitUntilReady();

@@ -21,11 +21,13 @@ import { GOAL_TIMEOUT_MS, reachGoal, withoutLoss } from './support/take-over/wor
 const cluster = new ClusterUnderTest('e2e-take-over-faults');
 const { namespace } = cluster;
 const SERVICE = 'zookeeper:2181';
+const VARIABLES = { OWN_HOST: '0.0.0.0' };
 const run = (...args: string[]): Promise<string> => kubectl(['-n', namespace, ...args]);
 const patch = (spec: object) => run('patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec }));
 const holdsWith = (reason: string, message = /./) =>
   cluster.waitForCondition('Ready', { reason, message }, GOAL_TIMEOUT_MS);
 const podUids = (): Promise<string> => run('get', 'pods', ...SOURCE_PODS, '-o', 'jsonpath={.items[*].metadata.uid}');
+const runRemedy = (message: string) => run(...(/run: kubectl (.+)$/.exec(message)?.[1] ?? '').split(' '));
 let operator: OperatorUnderTest;
 let client: ClientPod;
 
@@ -38,7 +40,7 @@ before(async () => {
   [operator, client] = await Promise.all([
     OperatorUnderTest.start({ watchNamespace: namespace, failpoints: 'crash-after-every-write=/state/changes' }),
     ClientPod.start(namespace),
-    installApacheEnsemble(namespace),
+    installApacheEnsemble(namespace, VARIABLES),
   ]);
 });
 after(async () => {
@@ -62,16 +64,18 @@ test('a second take-over of the same source does not start', async () => {
   await run('delete', 'cc', second.name);
 });
 
-test('no pod is replaced while the source has lost its quorum', async () => {
+test('no pod is replaced and no write is lost while the source has lost its quorum', async () => {
   const uids = await podUids();
   const leader = await cluster.pod(await cluster.leader());
-  await pauseProcess(leader);
-  try {
-    await cluster.waitForCondition('Available', { reason: 'NoQuorum' });
-  } finally {
-    await resumeProcess(leader);
-  }
-  await cluster.leader();
+  await withoutLoss(client, SERVICE, async () => {
+    await pauseProcess(leader);
+    try {
+      await cluster.waitForCondition('Available', { reason: 'NoQuorum' });
+    } finally {
+      await resumeProcess(leader);
+    }
+    await cluster.leader();
+  });
   assert.equal(await podUids(), uids);
 });
 
@@ -82,21 +86,27 @@ test('a StatefulSet that a GitOps tool creates again stops the take-over, and th
     await patch({ paused: true });
     await holdsWith('Paused');
     await run('delete', 'statefulset', 'zookeeper', '--cascade=orphan');
-    await apply(sourceStatefulSet(namespace));
+    await apply(sourceStatefulSet(namespace, VARIABLES));
     await patch({ paused: false });
     const message = await holdsWith('SourceRecreated');
     const isRolledBack = async (): Promise<boolean> => (await countApacheServers(namespace)) === SOURCE_PODS.length;
     await waitFor('Kubernetes has restored the old pods', isRolledBack, { timeoutMs: 300_000, intervalMs: 2000 });
-    await run(...(/run: kubectl (.+)$/.exec(message)?.[1] ?? '').split(' '));
+    await runRemedy(message);
     await holdsWith('OnTrial');
   });
 });
 
-test('the take-over completes nevertheless', async (t) => {
-  await withoutLoss(client, SERVICE, async () => {
+test('the take-over completes with a Service of another name, and the original StatefulSet cannot return', async (t) => {
+  await run('expose', 'service', 'zookeeper', '--name=coordination', '--port=2181');
+  await withoutLoss(client, 'coordination:2181', async () => {
     await reachGoal(cluster, 'Complete', 'ManifestUnlikeSource');
     await patch({ serverIdOffset: 10, tls: { enabled: false } });
     await assert.rejects(patch({ serverIdOffset: 20 }), /serverIdOffset cannot be changed/);
+    const message = await holdsWith('TakeOverStalled', /Service coordination/);
+    await runRemedy(message);
+    await holdsWith('TakingOver', /reconfigEnabled=true/);
+    const input = JSON.stringify(sourceStatefulSet(namespace));
+    await assert.rejects(kubectl(['create', '-f', '-'], { input }), /second ensemble/);
     await cluster.waitUntilReady(GOAL_TIMEOUT_MS);
   });
   assert.deepEqual((await cluster.status()).membership?.voters, [11, 12, 13]);

@@ -15,8 +15,12 @@ mkdir -p "$data"
   echo "quorumListenOnAllIPs=true"
   echo "admin.enableServer=false"
   for server in $ZOO_SERVERS; do
+    if [[ $server == "$HOSTNAME".* ]]; then
+      echo "${server##*::}" >"$data/myid"
+      # Not a variable of Bitnami's: other charts give a server 0.0.0.0 as its own host.
+      server=${OWN_HOST:-${server%%:*}}:${server#*:}
+    fi
     echo "server.${server##*::}=${server%::*};$ZOO_PORT_NUMBER"
-    [[ $server != "$HOSTNAME".* ]] || echo "${server##*::}" >"$data/myid"
   done
   # Lets a test edit the configuration of one server, as the administrator of a VM does.
   [ ! -f /bitnami/zookeeper/extra.cfg ] || cat /bitnami/zookeeper/extra.cfg

@@ -1,15 +1,11 @@
-import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { fileURLToPath } from 'node:url';
-import { runProgram } from '../../support/run-program.ts';
 import type { ClusterUnderTest } from './cluster.ts';
+import { runKindScript } from './kind.ts';
 import { get, kubectl, type KubernetesObject } from './kubectl.ts';
 
 /** Starts or stops the enforcement of NetworkPolicies in the whole cluster, so only for suites that run alone. */
 export async function enforceNetworkPolicies(state: 'on' | 'off'): Promise<void> {
-  const program = fileURLToPath(new URL('../../kind/network-policy.sh', import.meta.url));
-  const { exitCode, output } = await runProgram({ program, args: [state], timeoutMs: 900_000 });
-  assert.equal(exitCode, 0, output);
+  await runKindScript('network-policy.sh', state);
 }
 
 /** The contents of the ConfigMap NAME-client. */

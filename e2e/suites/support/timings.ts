@@ -18,6 +18,8 @@ export const TARGETS_MS = {
   'pause of writes: way back': 3_000,
   'complete take-over, with new names and TLS': 600_000,
   'pause of writes: complete take-over': 3_000,
+  'take-over of three VMs, from the trial to TLS': 600_000,
+  'pause of writes: take-over of VMs': 3_000,
 } as const;
 
 /** A key of {@link TARGETS_MS}. */

@@ -1,6 +1,4 @@
-import assert from 'node:assert/strict';
-import { resolve } from 'node:path';
-import { runProgram } from '../../../support/run-program.ts';
+import { runKindScript } from '../kind.ts';
 import { apply, kubectl } from '../kubectl.ts';
 
 /** Has Apache ZooKeeper and Kafka. */
@@ -28,9 +26,7 @@ export function sourceHosts(namespace: string): string[] {
 
 /** Starts three servers of Apache ZooKeeper with the objects, names, variables, directories and user of Bitnami's chart. */
 export async function installApacheEnsemble(namespace: string, variables: Variables = {}): Promise<void> {
-  const program = resolve(import.meta.dirname, '../../../kind/build-apache-image.sh');
-  const { exitCode, output } = await runProgram({ program, args: [], timeoutMs: 900_000 });
-  assert.equal(exitCode, 0, output);
+  await runKindScript('build-apache-image.sh');
   const ports = PORTS.map(([name, port]) => ({ name: `tcp-${name}`, port, targetPort: name }));
   const service = (name: string, spec: object): object => ({
     apiVersion: 'v1',
