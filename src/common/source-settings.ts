@@ -33,9 +33,9 @@ export function settingsToKeep(settings: Readonly<Record<string, string>>): Reco
     }),
   );
   // Solr and HBase send such words for their status pages.
-  const { [WHITELIST_KEY]: words = '' } = settings;
-  const allowsMore = words.split(/[\s,]+/).some((word) => word !== '' && !DEFAULT_WHITELIST.includes(word));
-  return allowsMore ? { ...kept, [WHITELIST_KEY]: words } : kept;
+  const words: readonly string[] = settings[WHITELIST_KEY]?.match(/\b[a-z]{4}\b|\*/g) ?? [];
+  if (words.every((word) => DEFAULT_WHITELIST.includes(word))) return kept;
+  return { ...kept, [WHITELIST_KEY]: words.includes('*') ? '*' : words.join(', ') };
 }
 
 /** The defaults of `spec.initLimitTicks` and `spec.syncLimitTicks`. */

@@ -127,8 +127,9 @@ export function available(state: ClusterState): ConditionValue & { readonly reas
 function expectedOutage(state: ClusterState): keyof typeof EXPECTED_OUTAGES | undefined {
   if (!state.members.some(({ isListed }) => isListed)) return 'JoiningEnsemble';
   const hasFailed = state.members.some(({ diagnosis }) => diagnosis !== undefined);
-  if (hasFailed || state.absentForeignVoters.length > 0 || unexpectedlyAbsent(state).length > 0) return undefined;
+  if (hasFailed || unexpectedlyAbsent(state).length > 0) return undefined;
   if (state.operation !== 'Update') return 'WakingUp';
+  if (state.absentForeignVoters.length > 0) return undefined;
   return state.membership.voters.length === 1 ? 'RestartingOnlyVoter' : 'ElectingLeader';
 }
 

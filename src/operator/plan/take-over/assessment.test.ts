@@ -87,7 +87,7 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
     /Set spec.config.jute.maxbuffer to "5000000"$/,
   ],
   'more four-letter words': [
-    { files: { 'zoo.cfg': '4lw.commands.whitelist=conf, mntr' } },
+    { files: { 'zoo.cfg': '4lw.commands.whitelist=conf,mntr,' } },
     /whitelist to "conf, mntr"/,
   ],
   'more time to synchronize': [{ container: variable('ZOO_INIT_LIMIT', '300') }, /Set spec.initLimitTicks to 300$/],
@@ -100,7 +100,7 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
   ],
   'the log where the official image puts it': [
     { container: { ...mounts('/data'), ...variable('ZOO_DATA_DIR', '/data') }, imageUser: 0 },
-    /does not keep both \/data and \/datalog/,
+    /does not show its dataDir and dataLogDir/,
   ],
   'a tree that is too large': [{ answers: () => ({ dataBytes: 2 ** 30 }) }, /limits.memory to 8192Mi/],
   'no volumes': [{ container: mounts(), files: { 'zoo.cfg': 'skipACL=yes' } }, /no persistent volumes/],

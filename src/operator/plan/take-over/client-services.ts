@@ -34,7 +34,7 @@ export function checkOtherServices(state: TakeOverState): Action | undefined {
   if (name === undefined) return undefined;
   return hold(
     'TakeOverStalled',
-    `Service ${name} would end with the old pods, and the operator may not change it. Delete it, or give it the targetPort ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(state.own.cluster)}`,
+    `Service ${name} would end with the old pods, and the operator may not change it. Delete it or redirect it, which a Revert does not undo. To redirect it, give it the targetPort ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(state.own.cluster)}`,
   );
 }
 
@@ -43,7 +43,8 @@ function clientServices({ own, record, source: { set, services, pods } }: TakeOv
   if (layout === undefined || set === undefined) return [];
   const [server] = set.spec.template.spec.containers;
   const portName = server?.ports?.find(({ containerPort }) => containerPort === layout.clientPort)?.name;
-  const carriesQuorum = (name: string): boolean => record.servers.some(({ host }) => host.startsWith(`${name}.`));
+  const carriesQuorum = (name: string): boolean =>
+    record.servers.some(({ host }) => host.startsWith(`${name}.`) && host.split('.')[1] !== set.spec.serviceName);
   return services
     .filter(({ metadata: { name } }) => name !== set.spec.serviceName && !carriesQuorum(name))
     .filter((service) => selectsAny(service, pods) && !selectsAny(service, own.observed.pods))

@@ -47,7 +47,7 @@ function enableReconfiguration(state: TakeOverState, outdated: readonly Server[]
   const pods = outdated.map(({ name }) => name).join(' ');
   return hold(
     'TakeOverStalled',
-    `${action.report.message}. If it is lost for good, accept a short outage and run: kubectl delete pod ${pods}`,
+    `${action.report.message}. Only if its node or volume is lost for good, accept a short outage and run: kubectl delete pod ${pods}`,
   );
 }
 
@@ -96,15 +96,17 @@ function runsZabkeeper({ pod }: Server): boolean {
 
 /** There is nothing to do for a source that is no StatefulSet. */
 function withManifest(
-  { record: { statefulSet: layout }, source, own }: TakeOverState,
+  { record, source, own }: TakeOverState,
   act: (manifest: SourceSet, layout: SourceLayout) => Action | undefined,
 ): Action | undefined {
+  const { statefulSet: layout } = record;
   if (layout === undefined) return undefined;
   const manifest = findManifest(source.configMaps, layout.manifestSha256);
   if (manifest !== undefined) return act(manifest, layout);
+  const wayBack = '. Or delete the StatefulSet with --cascade=orphan, install it again, and set goal to Revert';
   return hold(
     'TakeOverStalled',
-    `ConfigMap ${takeOverPrefix(own.cluster)}source-* with the original manifest is missing or was changed. Restore it. Or delete the StatefulSet with --cascade=orphan, install it again, and set goal to Revert`,
+    `ConfigMap ${takeOverPrefix(own.cluster)}source-* with the original manifest is missing or was changed. Restore it${isFinal(record) ? '' : wayBack}`,
   );
 }
 

@@ -16,9 +16,6 @@ type Settings = Readonly<Record<string, string>>;
 const BITNAMI_VOLUME = '/bitnami/zookeeper';
 const BITNAMI_USER = 1001;
 
-/** Set in the official image itself, so a manifest does not show it. */
-const OFFICIAL_LOG_DIRECTORY = '/datalog';
-
 /** The variables from which Bitnami's image and the official one write zoo.cfg. */
 const KEYS_BY_VARIABLE: Settings = {
   ZOO_4LW_COMMANDS_WHITELIST: '4lw.commands.whitelist',
@@ -58,7 +55,8 @@ export function declaredSettings(container: SourceContainer, files: ObservedSour
     if (/^[A-Z_\d]+$|^(java\.env|zookeeper-env\.sh)$/.test(name)) Object.assign(settings, systemProperties(value));
   }
   const { 'zoo.cfg': zooCfg } = files;
-  if (zooCfg === undefined && !isBitnami(container)) settings['dataLogDir'] ??= OFFICIAL_LOG_DIRECTORY;
+  // An image may set a dataLogDir that the manifest does not show, as the official one does. Then only `conf` is reliable.
+  if (zooCfg === undefined && !isBitnami(container) && !('dataLogDir' in settings)) delete settings['dataDir'];
   return { ...settings, ...parseSettings(zooCfg ?? '') };
 }
 
@@ -79,7 +77,8 @@ export function detectStorage(
   container: SourceContainer,
   { dataDir: reportedData, dataLogDir: reportedLog }: Settings,
 ): Pick<SourceLayout, 'dataDir' | 'dataLogDir' | 'runAsUser' | 'fsGroup'> | { readonly problem: string } {
-  if (reportedData === undefined) return { problem: 'does not show its dataDir. Add conf to 4lw.commands.whitelist' };
+  if (reportedData === undefined)
+    return { problem: 'does not show its dataDir and dataLogDir. Add conf to 4lw.commands.whitelist' };
   const dataDir = baseDirectory(reportedData);
   const dataLogDir = baseDirectory(reportedLog ?? reportedData);
   const mounts = persistentMounts(set, container);
