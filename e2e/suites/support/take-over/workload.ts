@@ -12,15 +12,20 @@ export const GOAL_TIMEOUT_MS = 1_800_000;
 /** `cnxTimeout`, the shortest timeout between servers: a pause below it is an election, and no wait for a server that is gone. */
 const PAUSE_MAX_MS = 5_000;
 
+/** A single client also has to reconnect. One that runs into a timeout instead waits 20 seconds or more, and risks its session. */
+const CLIENT_PAUSE_MAX_MS = 15_000;
+
 interface Result {
   readonly failures: readonly string[];
   readonly pauseMs: number;
+  readonly clientPauseMs: number;
 }
 
 /** Like {@link withoutLoss}, and asserts that writes pause only for elections. */
 export async function underWorkload(...args: Parameters<typeof withoutLoss>): ReturnType<typeof withoutLoss> {
   const times = await withoutLoss(...args);
   assert.ok(times.pauseMs < PAUSE_MAX_MS, `writes paused for ${times.pauseMs} ms`);
+  assert.ok(times.clientPauseMs < CLIENT_PAUSE_MAX_MS, `one client waited for ${times.clientPauseMs} ms`);
   return times;
 }
 
@@ -29,7 +34,7 @@ export async function withoutLoss(
   client: ClientPod,
   hosts: string,
   action: () => Promise<unknown>,
-): Promise<{ durationMs: number; pauseMs: number }> {
+): Promise<{ durationMs: number; pauseMs: number; clientPauseMs: number }> {
   const script = await client.background('sessions_workload', hosts, `/workload-${randomUUID()}`, String(CLIENTS));
   await script.waitForLines('all clients write', (lines) => lines.length > 0, 120_000);
   const startMs = performance.now();
@@ -39,9 +44,9 @@ export async function withoutLoss(
     process.stdout.write(`${(await script.finish()).at(-1)}\n`);
   }
   const durationMs = performance.now() - startMs;
-  const { failures, pauseMs } = JSON.parse(script.lines.at(-1) ?? '') as Result;
+  const { failures, pauseMs, clientPauseMs } = JSON.parse(script.lines.at(-1) ?? '') as Result;
   assert.deepEqual(failures, []);
-  return { durationMs, pauseMs };
+  return { durationMs, pauseMs, clientPauseMs };
 }
 
 /** Changes the goal, and waits until the condition Ready has this reason. */
