@@ -92,8 +92,9 @@ async function controlTask(
   await docker('exec', pod.spec.nodeName ?? '', 'ctr', '-n', 'k8s.io', 'tasks', command, ...options, id);
 }
 
-/** Runs docker. The nodes of the cluster are containers. @throws Error with its output if it fails */
-export async function docker(...args: string[]): Promise<void> {
+/** Runs docker and returns its output. The nodes of the cluster are containers. @throws Error with its output if it fails */
+export async function docker(...args: string[]): Promise<string> {
   const { exitCode, output } = await runProgram({ program: 'docker', args, timeoutMs: 90_000 });
   if (exitCode !== 0) throw new Error(`docker ${args.join(' ')}: ${output}`);
+  return output.trim();
 }

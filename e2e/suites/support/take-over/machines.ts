@@ -1,5 +1,4 @@
-import assert from 'node:assert/strict';
-import { runProgram } from '../../../support/run-program.ts';
+import { docker } from '../faults.ts';
 import { runKindScript } from '../kind.ts';
 import { APACHE_IMAGE } from './apache-ensemble.ts';
 
@@ -68,10 +67,4 @@ export async function configureMachine(host: string, lines: string): Promise<voi
 /** Removes the machines, if they exist. */
 export async function stopMachines(): Promise<void> {
   await docker('rm', '--force', ...MACHINES);
-}
-
-async function docker(...args: string[]): Promise<string> {
-  const { exitCode, output } = await runProgram({ program: 'docker', args, timeoutMs: 120_000 });
-  assert.equal(exitCode, 0, output);
-  return output.trim();
 }

@@ -60,6 +60,7 @@ describe('listeners', () => {
   for (const [what, change] of Object.entries({
     'another port': { port: PLAIN.port },
     'more source ranges': { loadBalancerSourceRanges: ['10.0.0.0/8', '192.168.0.0/16'] },
+    'a wider source range': { loadBalancerSourceRanges: ['10.0.0.0/7'] },
     'no source ranges': { loadBalancerSourceRanges: undefined },
   })) {
     test(`a load balancer gets ${what} only after the port needs a password`, () => {

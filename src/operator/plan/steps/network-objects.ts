@@ -1,4 +1,5 @@
 import type { KubeObject } from '../../../api/objects.ts';
+import { isSubnetOf } from '../../../common/ip-address.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import type { Pod, Service } from '../../resources/kubernetes.ts';
 import { connectionDetails } from '../../resources/listeners/connection-details.ts';
@@ -8,7 +9,6 @@ import { networkPolicy } from '../../resources/network-policy.ts';
 import { multiClusterServices } from '../../resources/services.ts';
 import { caBundle } from '../../resources/tls/secrets.ts';
 import type { Step } from '../model.ts';
-import { isWithin } from '../shared/cidr.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
@@ -81,7 +81,7 @@ function widensAccess(service: Service, existing: readonly KubeObject[], pods: r
   const admitted = before.loadBalancerSourceRanges ?? [];
   const hasNewSources =
     admitted.length > 0 &&
-    (ranges.length === 0 || ranges.some((range) => !admitted.some((outer) => isWithin(range, outer))));
+    (ranges.length === 0 || ranges.some((range) => !admitted.some((outer) => isSubnetOf(range, outer))));
   const port = ports[0]?.port;
   const isOpen = pods.some(({ spec }) =>
     spec?.containers?.flatMap(({ ports = [] }) => ports).some(({ containerPort }) => containerPort === port),

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { Perm } from '../../protocol/opcodes.ts';
 import type { Acl, Identity } from '../../protocol/records.ts';
 import { checkAcl, resolveAcl } from './acl.ts';
-import { isInIpRange, parseClientAddress, parseIpAddress, parseIpRange } from './ip-address.ts';
+import { isInIpRange, parseClientAddress, parseIpAddress, parseIpRange } from '../../../common/ip-address.ts';
 
 const acl = (...entries: [scheme: string, id: string, perms?: number][]): Acl[] =>
   entries.map(([scheme, id, perms = Perm.all]) => ({ perms, scheme, id }));

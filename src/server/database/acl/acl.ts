@@ -1,6 +1,6 @@
 import type { Acl, Identity } from '../../protocol/records.ts';
 import type { AclCheck } from '../types.ts';
-import { isInIpRange, parseClientAddress, parseIpRange } from './ip-address.ts';
+import { isInIpRange, parseClientAddress, parseIpRange } from '../../../common/ip-address.ts';
 
 /** The rules of an authentication scheme (ZooKeeper's AuthenticationProvider). */
 interface Scheme {

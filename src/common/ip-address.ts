@@ -43,6 +43,12 @@ export function isInIpRange(client: Uint8Array, { address, bits }: IpRange): boo
   return true;
 }
 
+/** Whether a range in CIDR notation lies within another. False if one of them is invalid. */
+export function isSubnetOf(inner: string, outer: string): boolean {
+  const [part, whole] = [inner, outer].map(parseIpRange);
+  return part !== undefined && whole !== undefined && part.bits >= whole.bits && isInIpRange(part.address, whole);
+}
+
 /** @returns the 4 or 16 bytes of an address, or undefined if it is invalid. */
 export function parseIpAddress(text: string): Uint8Array | undefined {
   return text.includes(':') ? parseV6(text) : parseV4(text);
