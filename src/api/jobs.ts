@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { intOrString, stringMap } from './common-schemas.ts';
+import { jobScheduling } from './scheduling.ts';
 
 // No member depends on these fields. If Kubernetes rejects a Job because of them, the status of its owner has the answer.
 
@@ -20,6 +21,7 @@ export const jobsSpec = z
       })
       .optional()
       .describe('CPU and memory of each pod. An amount that is not set keeps its default.'),
+    scheduling: jobScheduling.optional().describe('Where the pods may run.'),
     httpsProxy: z
       .string()
       .max(256)
@@ -35,7 +37,7 @@ export const jobsSpec = z
   })
   .optional()
   .describe(
-    'The pods of the Jobs that take, check and remove snapshots. They also have nodeSelector and tolerations of scheduling, imagePullSecrets and podSecurityContext.',
+    'The pods of the Jobs that take, check and remove snapshots. They also have imagePullSecrets and podSecurityContext.',
   );
 
 /** See {@link jobsSpec}. */

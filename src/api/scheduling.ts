@@ -41,8 +41,8 @@ const labelKeys = z.array(z.string().max(317)).max(16).optional();
 
 const podAffinityTerm = z.object({
   labelSelector: labelSelector.optional().describe('Selects the pods that the rule is about.'),
-  matchLabelKeys: labelKeys.describe('Label keys for which only pods with the same value as the member count.'),
-  mismatchLabelKeys: labelKeys.describe('Label keys for which only pods with another value than the member count.'),
+  matchLabelKeys: labelKeys.describe('Label keys for which only pods with the same value as this pod count.'),
+  mismatchLabelKeys: labelKeys.describe('Label keys for which only pods with another value than this pod count.'),
   namespaces: z
     .array(z.string().max(63))
     .max(64)
@@ -89,9 +89,9 @@ const affinity = z.object({
         .describe(PREFERRED),
     })
     .optional()
-    .describe('Nodes that the members may or should run on.'),
-  podAffinity: podAffinity('Pods that the members should run beside.'),
-  podAntiAffinity: podAffinity('Pods that the members should not run beside.'),
+    .describe('Nodes that the pods may or should run on.'),
+  podAffinity: podAffinity('Other pods that they should run beside.'),
+  podAntiAffinity: podAffinity('Other pods that they should not run beside.'),
 });
 
 const toleration = z
@@ -138,7 +138,7 @@ const topologySpreadConstraint = z.object({
     .enum(['DoNotSchedule', 'ScheduleAnyway'])
     .describe('What happens to a pod that would exceed maxSkew.'),
   labelSelector: labelSelector.optional().describe('Selects the pods that are counted.'),
-  matchLabelKeys: labelKeys.describe('Label keys for which only pods with the same value as the member are counted.'),
+  matchLabelKeys: labelKeys.describe('Label keys for which only pods with the same value as this pod are counted.'),
   minDomains: z.int().min(1).optional().describe('The least number of domains, for DoNotSchedule.'),
   nodeAffinityPolicy: nodePolicy.describe(
     'Whether nodes that affinity and nodeSelector exclude count. Default: Honor, they do not.',
@@ -148,27 +148,43 @@ const topologySpreadConstraint = z.object({
   ),
 });
 
-/** Where the members' pods may run. */
-export const scheduling = z.object({
-  nodeSelector: labelMap('scheduling.nodeSelector')
-    .optional()
-    .describe('Labels that a node must have to run a member.'),
-  tolerations: z.array(toleration).max(32).optional().describe('Taints of nodes that the members tolerate.'),
-  affinity: affinity
-    .optional()
-    .describe('Rules for nodes and other pods. By default the members prefer different nodes.'),
-  topologySpreadConstraints: z
-    .array(topologySpreadConstraint)
-    .max(8)
-    .optional()
-    .meta(
-      validated(
-        uniqueItems(
-          ['topologyKey', 'whenUnsatisfiable'],
-          'scheduling.topologySpreadConstraints must not have the same topologyKey and whenUnsatisfiable twice: remove one of the two',
+/** @param field The path of the object in `spec`, for messages. */
+function placement(field: string, descriptions: Readonly<Record<PlacementField, string>>) {
+  return z.object({
+    nodeSelector: labelMap(`${field}.nodeSelector`).optional().describe(descriptions.nodeSelector),
+    tolerations: z.array(toleration).max(32).optional().describe(descriptions.tolerations),
+    affinity: affinity.optional().describe(descriptions.affinity),
+    topologySpreadConstraints: z
+      .array(topologySpreadConstraint)
+      .max(8)
+      .optional()
+      .meta(
+        validated(
+          uniqueItems(
+            ['topologyKey', 'whenUnsatisfiable'],
+            `${field}.topologySpreadConstraints must not have the same topologyKey and whenUnsatisfiable twice: remove one of the two`,
+          ),
         ),
-      ),
-    )
-    .describe('How members are spread. By default over zones and nodes, where possible.'),
-  priorityClassName: objectName('scheduling.priorityClassName').optional().describe('The PriorityClass of the pods.'),
+      )
+      .describe(descriptions.topologySpreadConstraints),
+    priorityClassName: objectName(`${field}.priorityClassName`).optional().describe('The PriorityClass of the pods.'),
+  });
+}
+
+type PlacementField = 'nodeSelector' | 'tolerations' | 'affinity' | 'topologySpreadConstraints';
+
+/** Where the members' pods may run. */
+export const scheduling = placement('scheduling', {
+  nodeSelector: 'Labels that a node must have to run a member.',
+  tolerations: 'Taints of nodes that the members tolerate.',
+  affinity: 'Rules for nodes and other pods. By default the members prefer different nodes.',
+  topologySpreadConstraints: 'How members are spread. By default over zones and nodes, where possible.',
+});
+
+/** Where the pods of Jobs may run. */
+export const jobScheduling = placement('jobs.scheduling', {
+  nodeSelector: 'Labels that a node must have. Default: those of the members; {} for none.',
+  tolerations: 'Taints of nodes that the pods tolerate. Default: those of the members; [] for none.',
+  affinity: 'Rules for nodes and other pods.',
+  topologySpreadConstraints: 'How the pods are spread.',
 });

@@ -1154,7 +1154,7 @@
                         type: object
                         properties:
                           nodeAffinity:
-                            description: Nodes that the members may or should run on.
+                            description: Nodes that the pods may or should run on.
                             type: object
                             properties:
                               requiredDuringSchedulingIgnoredDuringExecution:
@@ -1315,7 +1315,7 @@
                                     - weight
                                     - preference
                           podAffinity:
-                            description: Pods that the members should run beside.
+                            description: Other pods that they should run beside.
                             type: object
                             properties:
                               requiredDuringSchedulingIgnoredDuringExecution:
@@ -1366,14 +1366,14 @@
                                               - key
                                               - operator
                                     matchLabelKeys:
-                                      description: Label keys for which only pods with the same value as the member count.
+                                      description: Label keys for which only pods with the same value as this pod count.
                                       maxItems: 16
                                       type: array
                                       items:
                                         type: string
                                         maxLength: 317
                                     mismatchLabelKeys:
-                                      description: Label keys for which only pods with another value than the member count.
+                                      description: Label keys for which only pods with another value than this pod count.
                                       maxItems: 16
                                       type: array
                                       items:
@@ -1489,14 +1489,14 @@
                                                   - key
                                                   - operator
                                         matchLabelKeys:
-                                          description: Label keys for which only pods with the same value as the member count.
+                                          description: Label keys for which only pods with the same value as this pod count.
                                           maxItems: 16
                                           type: array
                                           items:
                                             type: string
                                             maxLength: 317
                                         mismatchLabelKeys:
-                                          description: Label keys for which only pods with another value than the member count.
+                                          description: Label keys for which only pods with another value than this pod count.
                                           maxItems: 16
                                           type: array
                                           items:
@@ -1561,7 +1561,7 @@
                                     - weight
                                     - podAffinityTerm
                           podAntiAffinity:
-                            description: Pods that the members should not run beside.
+                            description: Other pods that they should not run beside.
                             type: object
                             properties:
                               requiredDuringSchedulingIgnoredDuringExecution:
@@ -1612,14 +1612,14 @@
                                               - key
                                               - operator
                                     matchLabelKeys:
-                                      description: Label keys for which only pods with the same value as the member count.
+                                      description: Label keys for which only pods with the same value as this pod count.
                                       maxItems: 16
                                       type: array
                                       items:
                                         type: string
                                         maxLength: 317
                                     mismatchLabelKeys:
-                                      description: Label keys for which only pods with another value than the member count.
+                                      description: Label keys for which only pods with another value than this pod count.
                                       maxItems: 16
                                       type: array
                                       items:
@@ -1735,14 +1735,14 @@
                                                   - key
                                                   - operator
                                         matchLabelKeys:
-                                          description: Label keys for which only pods with the same value as the member count.
+                                          description: Label keys for which only pods with the same value as this pod count.
                                           maxItems: 16
                                           type: array
                                           items:
                                             type: string
                                             maxLength: 317
                                         mismatchLabelKeys:
-                                          description: Label keys for which only pods with another value than the member count.
+                                          description: Label keys for which only pods with another value than this pod count.
                                           maxItems: 16
                                           type: array
                                           items:
@@ -1872,7 +1872,7 @@
                                       - key
                                       - operator
                             matchLabelKeys:
-                              description: Label keys for which only pods with the same value as the member are counted.
+                              description: Label keys for which only pods with the same value as this pod are counted.
                               maxItems: 16
                               type: array
                               items:
@@ -2688,7 +2688,7 @@
                         required:
                           - type
                   jobs:
-                    description: The pods of the Jobs that take, check and remove snapshots. They also have nodeSelector and tolerations of scheduling, imagePullSecrets and podSecurityContext.
+                    description: The pods of the Jobs that take, check and remove snapshots. They also have imagePullSecrets and podSecurityContext.
                     type: object
                     properties:
                       podLabels:
@@ -2729,6 +2729,818 @@
                               memory:
                                 description: Such as 512Mi or 2Gi.
                                 x-kubernetes-int-or-string: true
+                      scheduling:
+                        description: Where the pods may run.
+                        type: object
+                        properties:
+                          nodeSelector:
+                            description: "Labels that a node must have. Default: those of the members; {} for none."
+                            type: object
+                            additionalProperties:
+                              type: string
+                              maxLength: 63
+                            maxProperties: 32
+                            x-kubernetes-validations:
+                              - rule: self.all(key, self[key].matches('^(([A-Za-z0-9][-A-Za-z0-9_.]*)?[A-Za-z0-9])?$'))
+                                message: "jobs.scheduling.nodeSelector: the value of a label must have only letters, digits, '-', '_' and '.', and begin and end with a letter or digit"
+                              - rule: self.all(key, key.matches('^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$'))
+                                message: "jobs.scheduling.nodeSelector: the key of a label must be a name of 63 characters or fewer, such as team, or example.com/team"
+                          tolerations:
+                            description: "Taints of nodes that the pods tolerate. Default: those of the members; [] for none."
+                            maxItems: 32
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                key:
+                                  description: "The key of the taint. Default: any."
+                                  type: string
+                                  maxLength: 317
+                                operator:
+                                  description: "How value relates to that of the taint. Default: Equal."
+                                  type: string
+                                  enum:
+                                    - Exists
+                                    - Equal
+                                    - Lt
+                                    - Gt
+                                value:
+                                  description: The value to compare with.
+                                  type: string
+                                  maxLength: 256
+                                effect:
+                                  description: "The effect of the taint. Default: any."
+                                  type: string
+                                  enum:
+                                    - NoSchedule
+                                    - PreferNoSchedule
+                                    - NoExecute
+                                tolerationSeconds:
+                                  description: "For how long a NoExecute taint is tolerated. Default: forever."
+                                  type: integer
+                              x-kubernetes-validations:
+                                - rule: "!has(self.operator) || self.operator != 'Exists' || !has(self.value) || self.value == ''"
+                                  message: "a toleration with operator Exists must have no value: remove the value, or write operator: Equal"
+                                - rule: has(self.key) && self.key != '' || has(self.operator) && self.operator == 'Exists'
+                                  message: "a toleration without a key tolerates everything, and must say so with operator: Exists"
+                                - rule: "!has(self.tolerationSeconds) || has(self.effect) && self.effect == 'NoExecute'"
+                                  message: "tolerationSeconds has a meaning with effect: NoExecute only: set that, or remove tolerationSeconds"
+                          affinity:
+                            description: Rules for nodes and other pods.
+                            type: object
+                            properties:
+                              nodeAffinity:
+                                description: Nodes that the pods may or should run on.
+                                type: object
+                                properties:
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    description: Must be met for a pod to be scheduled.
+                                    type: object
+                                    properties:
+                                      nodeSelectorTerms:
+                                        minItems: 1
+                                        maxItems: 16
+                                        type: array
+                                        items:
+                                          type: object
+                                          properties:
+                                            matchExpressions:
+                                              description: Requirements on the labels of a node.
+                                              maxItems: 32
+                                              type: array
+                                              items:
+                                                type: object
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                    maxLength: 317
+                                                    description: The key of the label or field.
+                                                  operator:
+                                                    type: string
+                                                    enum:
+                                                      - In
+                                                      - NotIn
+                                                      - Exists
+                                                      - DoesNotExist
+                                                      - Gt
+                                                      - Lt
+                                                    description: How the key relates to values.
+                                                  values:
+                                                    description: The values to compare with; none for Exists and DoesNotExist.
+                                                    maxItems: 64
+                                                    type: array
+                                                    items:
+                                                      type: string
+                                                      maxLength: 256
+                                                required:
+                                                  - key
+                                                  - operator
+                                            matchFields:
+                                              description: Requirements on the fields of a node, such as metadata.name.
+                                              maxItems: 32
+                                              type: array
+                                              items:
+                                                type: object
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                    maxLength: 317
+                                                    description: The key of the label or field.
+                                                  operator:
+                                                    type: string
+                                                    enum:
+                                                      - In
+                                                      - NotIn
+                                                      - Exists
+                                                      - DoesNotExist
+                                                      - Gt
+                                                      - Lt
+                                                    description: How the key relates to values.
+                                                  values:
+                                                    description: The values to compare with; none for Exists and DoesNotExist.
+                                                    maxItems: 64
+                                                    type: array
+                                                    items:
+                                                      type: string
+                                                      maxLength: 256
+                                                required:
+                                                  - key
+                                                  - operator
+                                        description: A node must match one of these.
+                                    required:
+                                      - nodeSelectorTerms
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    description: Is met where possible.
+                                    maxItems: 16
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        weight:
+                                          type: integer
+                                          minimum: 1
+                                          maximum: 100
+                                          description: How much the preference counts, 1 to 100.
+                                        preference:
+                                          type: object
+                                          properties:
+                                            matchExpressions:
+                                              description: Requirements on the labels of a node.
+                                              maxItems: 32
+                                              type: array
+                                              items:
+                                                type: object
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                    maxLength: 317
+                                                    description: The key of the label or field.
+                                                  operator:
+                                                    type: string
+                                                    enum:
+                                                      - In
+                                                      - NotIn
+                                                      - Exists
+                                                      - DoesNotExist
+                                                      - Gt
+                                                      - Lt
+                                                    description: How the key relates to values.
+                                                  values:
+                                                    description: The values to compare with; none for Exists and DoesNotExist.
+                                                    maxItems: 64
+                                                    type: array
+                                                    items:
+                                                      type: string
+                                                      maxLength: 256
+                                                required:
+                                                  - key
+                                                  - operator
+                                            matchFields:
+                                              description: Requirements on the fields of a node, such as metadata.name.
+                                              maxItems: 32
+                                              type: array
+                                              items:
+                                                type: object
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                    maxLength: 317
+                                                    description: The key of the label or field.
+                                                  operator:
+                                                    type: string
+                                                    enum:
+                                                      - In
+                                                      - NotIn
+                                                      - Exists
+                                                      - DoesNotExist
+                                                      - Gt
+                                                      - Lt
+                                                    description: How the key relates to values.
+                                                  values:
+                                                    description: The values to compare with; none for Exists and DoesNotExist.
+                                                    maxItems: 64
+                                                    type: array
+                                                    items:
+                                                      type: string
+                                                      maxLength: 256
+                                                required:
+                                                  - key
+                                                  - operator
+                                          description: The nodes that are preferred.
+                                      required:
+                                        - weight
+                                        - preference
+                              podAffinity:
+                                description: Other pods that they should run beside.
+                                type: object
+                                properties:
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    description: Must be met for a pod to be scheduled.
+                                    maxItems: 16
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        labelSelector:
+                                          description: Selects the pods that the rule is about.
+                                          type: object
+                                          properties:
+                                            matchLabels:
+                                              description: Labels that must be present with these values.
+                                              type: object
+                                              additionalProperties:
+                                                type: string
+                                                maxLength: 4096
+                                              maxProperties: 64
+                                            matchExpressions:
+                                              description: Further requirements; all must be met.
+                                              maxItems: 32
+                                              type: array
+                                              items:
+                                                type: object
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                    maxLength: 317
+                                                    description: The key of the label.
+                                                  operator:
+                                                    type: string
+                                                    enum:
+                                                      - In
+                                                      - NotIn
+                                                      - Exists
+                                                      - DoesNotExist
+                                                    description: How the key relates to values.
+                                                  values:
+                                                    description: The values to compare with; none for Exists and DoesNotExist.
+                                                    maxItems: 64
+                                                    type: array
+                                                    items:
+                                                      type: string
+                                                      maxLength: 256
+                                                required:
+                                                  - key
+                                                  - operator
+                                        matchLabelKeys:
+                                          description: Label keys for which only pods with the same value as this pod count.
+                                          maxItems: 16
+                                          type: array
+                                          items:
+                                            type: string
+                                            maxLength: 317
+                                        mismatchLabelKeys:
+                                          description: Label keys for which only pods with another value than this pod count.
+                                          maxItems: 16
+                                          type: array
+                                          items:
+                                            type: string
+                                            maxLength: 317
+                                        namespaces:
+                                          description: "The namespaces of those pods. Default: this one."
+                                          maxItems: 64
+                                          type: array
+                                          items:
+                                            type: string
+                                            maxLength: 63
+                                        namespaceSelector:
+                                          description: Selects further namespaces by their labels.
+                                          type: object
+                                          properties:
+                                            matchLabels:
+                                              description: Labels that must be present with these values.
+                                              type: object
+                                              additionalProperties:
+                                                type: string
+                                                maxLength: 4096
+                                              maxProperties: 64
+                                            matchExpressions:
+                                              description: Further requirements; all must be met.
+                                              maxItems: 32
+                                              type: array
+                                              items:
+                                                type: object
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                    maxLength: 317
+                                                    description: The key of the label.
+                                                  operator:
+                                                    type: string
+                                                    enum:
+                                                      - In
+                                                      - NotIn
+                                                      - Exists
+                                                      - DoesNotExist
+                                                    description: How the key relates to values.
+                                                  values:
+                                                    description: The values to compare with; none for Exists and DoesNotExist.
+                                                    maxItems: 64
+                                                    type: array
+                                                    items:
+                                                      type: string
+                                                      maxLength: 256
+                                                required:
+                                                  - key
+                                                  - operator
+                                        topologyKey:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: The node label that defines "the same place", such as kubernetes.io/hostname.
+                                      required:
+                                        - topologyKey
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    description: Is met where possible.
+                                    maxItems: 16
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        weight:
+                                          type: integer
+                                          minimum: 1
+                                          maximum: 100
+                                          description: How much the preference counts, 1 to 100.
+                                        podAffinityTerm:
+                                          type: object
+                                          properties:
+                                            labelSelector:
+                                              description: Selects the pods that the rule is about.
+                                              type: object
+                                              properties:
+                                                matchLabels:
+                                                  description: Labels that must be present with these values.
+                                                  type: object
+                                                  additionalProperties:
+                                                    type: string
+                                                    maxLength: 4096
+                                                  maxProperties: 64
+                                                matchExpressions:
+                                                  description: Further requirements; all must be met.
+                                                  maxItems: 32
+                                                  type: array
+                                                  items:
+                                                    type: object
+                                                    properties:
+                                                      key:
+                                                        type: string
+                                                        maxLength: 317
+                                                        description: The key of the label.
+                                                      operator:
+                                                        type: string
+                                                        enum:
+                                                          - In
+                                                          - NotIn
+                                                          - Exists
+                                                          - DoesNotExist
+                                                        description: How the key relates to values.
+                                                      values:
+                                                        description: The values to compare with; none for Exists and DoesNotExist.
+                                                        maxItems: 64
+                                                        type: array
+                                                        items:
+                                                          type: string
+                                                          maxLength: 256
+                                                    required:
+                                                      - key
+                                                      - operator
+                                            matchLabelKeys:
+                                              description: Label keys for which only pods with the same value as this pod count.
+                                              maxItems: 16
+                                              type: array
+                                              items:
+                                                type: string
+                                                maxLength: 317
+                                            mismatchLabelKeys:
+                                              description: Label keys for which only pods with another value than this pod count.
+                                              maxItems: 16
+                                              type: array
+                                              items:
+                                                type: string
+                                                maxLength: 317
+                                            namespaces:
+                                              description: "The namespaces of those pods. Default: this one."
+                                              maxItems: 64
+                                              type: array
+                                              items:
+                                                type: string
+                                                maxLength: 63
+                                            namespaceSelector:
+                                              description: Selects further namespaces by their labels.
+                                              type: object
+                                              properties:
+                                                matchLabels:
+                                                  description: Labels that must be present with these values.
+                                                  type: object
+                                                  additionalProperties:
+                                                    type: string
+                                                    maxLength: 4096
+                                                  maxProperties: 64
+                                                matchExpressions:
+                                                  description: Further requirements; all must be met.
+                                                  maxItems: 32
+                                                  type: array
+                                                  items:
+                                                    type: object
+                                                    properties:
+                                                      key:
+                                                        type: string
+                                                        maxLength: 317
+                                                        description: The key of the label.
+                                                      operator:
+                                                        type: string
+                                                        enum:
+                                                          - In
+                                                          - NotIn
+                                                          - Exists
+                                                          - DoesNotExist
+                                                        description: How the key relates to values.
+                                                      values:
+                                                        description: The values to compare with; none for Exists and DoesNotExist.
+                                                        maxItems: 64
+                                                        type: array
+                                                        items:
+                                                          type: string
+                                                          maxLength: 256
+                                                    required:
+                                                      - key
+                                                      - operator
+                                            topologyKey:
+                                              type: string
+                                              minLength: 1
+                                              maxLength: 317
+                                              description: The node label that defines "the same place", such as kubernetes.io/hostname.
+                                          required:
+                                            - topologyKey
+                                          description: The preference.
+                                      required:
+                                        - weight
+                                        - podAffinityTerm
+                              podAntiAffinity:
+                                description: Other pods that they should not run beside.
+                                type: object
+                                properties:
+                                  requiredDuringSchedulingIgnoredDuringExecution:
+                                    description: Must be met for a pod to be scheduled.
+                                    maxItems: 16
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        labelSelector:
+                                          description: Selects the pods that the rule is about.
+                                          type: object
+                                          properties:
+                                            matchLabels:
+                                              description: Labels that must be present with these values.
+                                              type: object
+                                              additionalProperties:
+                                                type: string
+                                                maxLength: 4096
+                                              maxProperties: 64
+                                            matchExpressions:
+                                              description: Further requirements; all must be met.
+                                              maxItems: 32
+                                              type: array
+                                              items:
+                                                type: object
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                    maxLength: 317
+                                                    description: The key of the label.
+                                                  operator:
+                                                    type: string
+                                                    enum:
+                                                      - In
+                                                      - NotIn
+                                                      - Exists
+                                                      - DoesNotExist
+                                                    description: How the key relates to values.
+                                                  values:
+                                                    description: The values to compare with; none for Exists and DoesNotExist.
+                                                    maxItems: 64
+                                                    type: array
+                                                    items:
+                                                      type: string
+                                                      maxLength: 256
+                                                required:
+                                                  - key
+                                                  - operator
+                                        matchLabelKeys:
+                                          description: Label keys for which only pods with the same value as this pod count.
+                                          maxItems: 16
+                                          type: array
+                                          items:
+                                            type: string
+                                            maxLength: 317
+                                        mismatchLabelKeys:
+                                          description: Label keys for which only pods with another value than this pod count.
+                                          maxItems: 16
+                                          type: array
+                                          items:
+                                            type: string
+                                            maxLength: 317
+                                        namespaces:
+                                          description: "The namespaces of those pods. Default: this one."
+                                          maxItems: 64
+                                          type: array
+                                          items:
+                                            type: string
+                                            maxLength: 63
+                                        namespaceSelector:
+                                          description: Selects further namespaces by their labels.
+                                          type: object
+                                          properties:
+                                            matchLabels:
+                                              description: Labels that must be present with these values.
+                                              type: object
+                                              additionalProperties:
+                                                type: string
+                                                maxLength: 4096
+                                              maxProperties: 64
+                                            matchExpressions:
+                                              description: Further requirements; all must be met.
+                                              maxItems: 32
+                                              type: array
+                                              items:
+                                                type: object
+                                                properties:
+                                                  key:
+                                                    type: string
+                                                    maxLength: 317
+                                                    description: The key of the label.
+                                                  operator:
+                                                    type: string
+                                                    enum:
+                                                      - In
+                                                      - NotIn
+                                                      - Exists
+                                                      - DoesNotExist
+                                                    description: How the key relates to values.
+                                                  values:
+                                                    description: The values to compare with; none for Exists and DoesNotExist.
+                                                    maxItems: 64
+                                                    type: array
+                                                    items:
+                                                      type: string
+                                                      maxLength: 256
+                                                required:
+                                                  - key
+                                                  - operator
+                                        topologyKey:
+                                          type: string
+                                          minLength: 1
+                                          maxLength: 317
+                                          description: The node label that defines "the same place", such as kubernetes.io/hostname.
+                                      required:
+                                        - topologyKey
+                                  preferredDuringSchedulingIgnoredDuringExecution:
+                                    description: Is met where possible.
+                                    maxItems: 16
+                                    type: array
+                                    items:
+                                      type: object
+                                      properties:
+                                        weight:
+                                          type: integer
+                                          minimum: 1
+                                          maximum: 100
+                                          description: How much the preference counts, 1 to 100.
+                                        podAffinityTerm:
+                                          type: object
+                                          properties:
+                                            labelSelector:
+                                              description: Selects the pods that the rule is about.
+                                              type: object
+                                              properties:
+                                                matchLabels:
+                                                  description: Labels that must be present with these values.
+                                                  type: object
+                                                  additionalProperties:
+                                                    type: string
+                                                    maxLength: 4096
+                                                  maxProperties: 64
+                                                matchExpressions:
+                                                  description: Further requirements; all must be met.
+                                                  maxItems: 32
+                                                  type: array
+                                                  items:
+                                                    type: object
+                                                    properties:
+                                                      key:
+                                                        type: string
+                                                        maxLength: 317
+                                                        description: The key of the label.
+                                                      operator:
+                                                        type: string
+                                                        enum:
+                                                          - In
+                                                          - NotIn
+                                                          - Exists
+                                                          - DoesNotExist
+                                                        description: How the key relates to values.
+                                                      values:
+                                                        description: The values to compare with; none for Exists and DoesNotExist.
+                                                        maxItems: 64
+                                                        type: array
+                                                        items:
+                                                          type: string
+                                                          maxLength: 256
+                                                    required:
+                                                      - key
+                                                      - operator
+                                            matchLabelKeys:
+                                              description: Label keys for which only pods with the same value as this pod count.
+                                              maxItems: 16
+                                              type: array
+                                              items:
+                                                type: string
+                                                maxLength: 317
+                                            mismatchLabelKeys:
+                                              description: Label keys for which only pods with another value than this pod count.
+                                              maxItems: 16
+                                              type: array
+                                              items:
+                                                type: string
+                                                maxLength: 317
+                                            namespaces:
+                                              description: "The namespaces of those pods. Default: this one."
+                                              maxItems: 64
+                                              type: array
+                                              items:
+                                                type: string
+                                                maxLength: 63
+                                            namespaceSelector:
+                                              description: Selects further namespaces by their labels.
+                                              type: object
+                                              properties:
+                                                matchLabels:
+                                                  description: Labels that must be present with these values.
+                                                  type: object
+                                                  additionalProperties:
+                                                    type: string
+                                                    maxLength: 4096
+                                                  maxProperties: 64
+                                                matchExpressions:
+                                                  description: Further requirements; all must be met.
+                                                  maxItems: 32
+                                                  type: array
+                                                  items:
+                                                    type: object
+                                                    properties:
+                                                      key:
+                                                        type: string
+                                                        maxLength: 317
+                                                        description: The key of the label.
+                                                      operator:
+                                                        type: string
+                                                        enum:
+                                                          - In
+                                                          - NotIn
+                                                          - Exists
+                                                          - DoesNotExist
+                                                        description: How the key relates to values.
+                                                      values:
+                                                        description: The values to compare with; none for Exists and DoesNotExist.
+                                                        maxItems: 64
+                                                        type: array
+                                                        items:
+                                                          type: string
+                                                          maxLength: 256
+                                                    required:
+                                                      - key
+                                                      - operator
+                                            topologyKey:
+                                              type: string
+                                              minLength: 1
+                                              maxLength: 317
+                                              description: The node label that defines "the same place", such as kubernetes.io/hostname.
+                                          required:
+                                            - topologyKey
+                                          description: The preference.
+                                      required:
+                                        - weight
+                                        - podAffinityTerm
+                          topologySpreadConstraints:
+                            x-kubernetes-validations:
+                              - rule: self.all(a, self.exists_one(b, a.topologyKey == b.topologyKey && a.whenUnsatisfiable == b.whenUnsatisfiable))
+                                message: "jobs.scheduling.topologySpreadConstraints must not have the same topologyKey and whenUnsatisfiable twice: remove one of the two"
+                            description: How the pods are spread.
+                            maxItems: 8
+                            type: array
+                            items:
+                              type: object
+                              properties:
+                                maxSkew:
+                                  type: integer
+                                  minimum: 1
+                                  description: By how many pods two domains may differ.
+                                topologyKey:
+                                  type: string
+                                  minLength: 1
+                                  maxLength: 317
+                                  description: The node label whose values are the domains, such as topology.kubernetes.io/zone.
+                                whenUnsatisfiable:
+                                  type: string
+                                  enum:
+                                    - DoNotSchedule
+                                    - ScheduleAnyway
+                                  description: What happens to a pod that would exceed maxSkew.
+                                labelSelector:
+                                  description: Selects the pods that are counted.
+                                  type: object
+                                  properties:
+                                    matchLabels:
+                                      description: Labels that must be present with these values.
+                                      type: object
+                                      additionalProperties:
+                                        type: string
+                                        maxLength: 4096
+                                      maxProperties: 64
+                                    matchExpressions:
+                                      description: Further requirements; all must be met.
+                                      maxItems: 32
+                                      type: array
+                                      items:
+                                        type: object
+                                        properties:
+                                          key:
+                                            type: string
+                                            maxLength: 317
+                                            description: The key of the label.
+                                          operator:
+                                            type: string
+                                            enum:
+                                              - In
+                                              - NotIn
+                                              - Exists
+                                              - DoesNotExist
+                                            description: How the key relates to values.
+                                          values:
+                                            description: The values to compare with; none for Exists and DoesNotExist.
+                                            maxItems: 64
+                                            type: array
+                                            items:
+                                              type: string
+                                              maxLength: 256
+                                        required:
+                                          - key
+                                          - operator
+                                matchLabelKeys:
+                                  description: Label keys for which only pods with the same value as this pod are counted.
+                                  maxItems: 16
+                                  type: array
+                                  items:
+                                    type: string
+                                    maxLength: 317
+                                minDomains:
+                                  description: The least number of domains, for DoNotSchedule.
+                                  type: integer
+                                  minimum: 1
+                                nodeAffinityPolicy:
+                                  description: "Whether nodes that affinity and nodeSelector exclude count. Default: Honor, they do not."
+                                  type: string
+                                  enum:
+                                    - Honor
+                                    - Ignore
+                                nodeTaintsPolicy:
+                                  description: "Whether nodes with taints that are not tolerated count. Default: Ignore, they do."
+                                  type: string
+                                  enum:
+                                    - Honor
+                                    - Ignore
+                              required:
+                                - maxSkew
+                                - topologyKey
+                                - whenUnsatisfiable
+                          priorityClassName:
+                            description: The PriorityClass of the pods.
+                            type: string
+                            maxLength: 253
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                message: jobs.scheduling.priorityClassName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
                       httpsProxy:
                         description: The variable HTTPS_PROXY, such as http://proxy.example:3128. Members have it too while they restore a snapshot.
                         type: string

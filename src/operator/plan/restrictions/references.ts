@@ -33,6 +33,7 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...entries('labels', 'spec.podLabels', spec.podLabels),
     ...entries('annotations', 'spec.jobs.podAnnotations', spec.jobs?.podAnnotations),
     ...entries('labels', 'spec.jobs.podLabels', spec.jobs?.podLabels),
+    ...named('priorityClasses', 'spec.jobs.scheduling.priorityClassName', spec.jobs?.scheduling?.priorityClassName),
     ...named('endpoints', 'spec.jobs.httpsProxy', spec.jobs?.httpsProxy),
     ...credential('serviceAccounts', 'spec.serviceAccount', spec.serviceAccount && serviceAccountName(cluster)),
     ...entries('annotations', 'spec.serviceAccount.annotations', spec.serviceAccount?.annotations),

@@ -45,6 +45,7 @@ const OTHERS: Cases = [
   ['labels', { serviceLabels: { x: '' } }],
   ['annotations', { listeners: [{ name: 'a', port: 2181, perMember: true, annotations: { x: '' } }] }],
   ['endpoints', { multiCluster: { domain: 'a', peerDomains: ['x'] } }],
+  ['priorityClasses', { jobs: { scheduling: { priorityClassName: 'x' } } }],
   ['priorityClasses', { scheduling: { priorityClassName: 'x' } }],
 ];
 

@@ -29,8 +29,10 @@ const CLAUSES: Readonly<Record<PodProblem, string>> = {
 const REMEDIES: Readonly<Record<PodProblem, (target: string) => string>> = {
   PodRejected: () => 'Correct what prevents it, such as a ResourceQuota or an admission policy',
   PodStuckTerminating: () => 'Bring the node back, or remove it with kubectl delete node',
-  Unschedulable: () =>
-    'Add a node, free resources, or correct spec.scheduling, spec.resources or spec.storage.storageClassName',
+  Unschedulable: (target) =>
+    target.startsWith('job/')
+      ? 'Add a node, free resources, or correct spec.jobs.scheduling or spec.jobs.resources'
+      : 'Add a node, free resources, or correct spec.scheduling, spec.resources or spec.storage.storageClassName',
   ImageUnavailable: () => 'Correct spec.image or spec.imagePullSecrets, or give the nodes access to the registry',
   PodConfigInvalid: () => 'Create the missing Secret, ConfigMap or key',
   ServerConfigInvalid: () => 'Correct spec.config or spec.image',

@@ -98,6 +98,7 @@ function podTemplate(
       ...(imagePullSecrets === undefined ? {} : { imagePullSecrets }),
       ...(scheduling?.nodeSelector === undefined ? {} : { nodeSelector: scheduling.nodeSelector }),
       ...(scheduling?.tolerations === undefined ? {} : { tolerations: scheduling.tolerations }),
+      ...options?.scheduling,
       containers: [
         {
           name: SNAPSHOT_CONTAINER,

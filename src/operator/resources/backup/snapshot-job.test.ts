@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { COORDINATION_CLUSTER, coordinationClusterSpec } from '../../../api/coordination-cluster.ts';
+import { snapshotAccess } from './snapshot-access.ts';
+import { snapshotJob } from './snapshot-job.ts';
+
+const MEMBERS = {
+  nodeSelector: { pool: 'zookeeper' },
+  tolerations: [{ key: 'zookeeper', operator: 'Exists' }],
+  priorityClassName: 'critical',
+};
+
+function schedulingOfJob(scheduling?: object): object {
+  const spec = coordinationClusterSpec.parse({ scheduling: MEMBERS, jobs: { scheduling } });
+  const cluster = { metadata: { name: 'zoo', namespace: 'default', uid: 'uid' }, spec };
+  const job = snapshotJob(
+    cluster,
+    { name: 'job', labels: {}, ownerType: COORDINATION_CLUSTER },
+    { image: 'zabkeeper', imagePullPolicy: 'Never', cluster, hasAssignedIds: false, options: spec.jobs },
+    {
+      snapshot: snapshotAccess({ volume: { claimName: 'backups', file: 'monday.gz' } }),
+      args: [],
+      env: [],
+      backoffLimit: 0,
+      ttlSecondsAfterFinished: 0,
+    },
+  );
+  const fields = new Set(['nodeSelector', 'tolerations', 'affinity', 'topologySpreadConstraints', 'priorityClassName']);
+  return Object.fromEntries(Object.entries(job.spec.template.spec).filter(([field]) => fields.has(field)));
+}
+
+test("a Job runs on the members' nodes, without their priority", () => {
+  assert.deepEqual(schedulingOfJob(), { nodeSelector: MEMBERS.nodeSelector, tolerations: MEMBERS.tolerations });
+});
+
+test("each field of jobs.scheduling replaces the members' field", () => {
+  const own = {
+    nodeSelector: {},
+    affinity: { podAntiAffinity: { requiredDuringSchedulingIgnoredDuringExecution: [{ topologyKey: 'zone' }] } },
+    topologySpreadConstraints: [{ maxSkew: 1, topologyKey: 'zone', whenUnsatisfiable: 'ScheduleAnyway' }],
+    priorityClassName: 'low',
+  };
+  assert.deepEqual(schedulingOfJob(own), { ...own, tolerations: MEMBERS.tolerations });
+});
