@@ -36,16 +36,24 @@ const layers = {
   'src/local': ['src/common', 'src/client', 'src/cli', 'src/server'],
   'src/tools': ['src'],
   'src/kubectl-zab': ['src/api', 'src/common', 'src/client', 'src/cli', 'src/operator/resources'],
-  'src/cli': ['src/api', 'src/common', 'src/take-over', 'src/client', 'src/server/backup', 'src/server/storage'],
+  'src/backup': ['src/common', 'src/client', 'src/server/backup', 'src/server/storage'],
+  'src/cli': [
+    'src/api',
+    'src/common',
+    'src/take-over',
+    'src/client',
+    'src/backup',
+    'src/server/backup',
+    'src/server/storage',
+  ],
 };
 // Folders whose subfolders may only import some of each other: subfolder -> others that it may import, besides the files in `shared`.
 const subfolders = {
   'src/cli': {
     shared: [],
     allowed: {
-      backup: [],
       'command-line': [],
-      commands: ['backup', 'command-line'],
+      commands: ['command-line'],
       assess: ['command-line', 'commands'],
     },
   },

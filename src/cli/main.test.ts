@@ -8,8 +8,8 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { BOOTSTRAPPED_VARIABLE } from '../common/environment-variables.ts';
 import { digestIdentity } from '../common/digest-hashes.ts';
-import { temporaryDirectory } from './backup/testing/temporary-directory.ts';
-import { EMPTY_SNAPSHOT } from './backup/testing/snapshots.ts';
+import { temporaryDirectory } from '../backup/testing/temporary-directory.ts';
+import { EMPTY_SNAPSHOT } from '../backup/testing/snapshots.ts';
 
 const MAIN = fileURLToPath(new URL('./main.ts', import.meta.url));
 

@@ -12,15 +12,15 @@ import {
   type Fields,
   type OutputFormat,
 } from './backup-report.ts';
-import { takeBackup } from '../backup/backup.ts';
+import { takeBackup } from '../../backup/backup.ts';
 import { readGlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
 import { print, printProgress } from '../command-line/output.ts';
-import { restore } from '../backup/restore.ts';
+import { restore } from '../../backup/restore.ts';
 import { abortOnSignal } from './signals.ts';
-import { inspectSnapshot } from '../backup/snapshot-file.ts';
-import { openStore } from '../backup/stores/open-store.ts';
-import type { S3Options } from '../backup/stores/snapshot-store.ts';
+import { inspectSnapshot } from '../../backup/snapshot-file.ts';
+import { openStore } from '../../backup/stores/open-store.ts';
+import type { S3Options } from '../../backup/stores/snapshot-store.ts';
 
 interface OutputOptions {
   readonly output: OutputFormat;

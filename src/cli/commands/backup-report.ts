@@ -1,7 +1,7 @@
 import { formatZxid } from '../../common/zxid.ts';
-import type { BackupResult } from '../backup/backup.ts';
-import type { RestoreResult } from '../backup/restore.ts';
-import type { InspectedFile } from '../backup/snapshot-file.ts';
+import type { BackupResult } from '../../backup/backup.ts';
+import type { RestoreResult } from '../../backup/restore.ts';
+import type { InspectedFile } from '../../backup/snapshot-file.ts';
 import { formerInspectFields } from './former-names.ts';
 
 /** `text` has one line for each field, `json` is one object on one line. */

@@ -1,4 +1,4 @@
-import type { InspectedFile } from '../backup/snapshot-file.ts';
+import type { InspectedFile } from '../../backup/snapshot-file.ts';
 
 // What an earlier release of zabctl printed. Scripts may rely on it.
 

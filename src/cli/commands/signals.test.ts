@@ -8,13 +8,13 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { CodedError } from '../../common/errors.ts';
-import { takeBackup } from '../backup/backup.ts';
-import { FileStore } from '../backup/stores/file-store.ts';
-import { restore } from '../backup/restore.ts';
-import { FakeS3, LARGE, streamOf, expectBytes } from '../backup/testing/fake-s3.ts';
-import { temporaryDirectory } from '../backup/testing/temporary-directory.ts';
-import { startFakeMember } from '../backup/testing/http-server.ts';
-import { EMPTY_SNAPSHOT } from '../backup/testing/snapshots.ts';
+import { takeBackup } from '../../backup/backup.ts';
+import { FileStore } from '../../backup/stores/file-store.ts';
+import { restore } from '../../backup/restore.ts';
+import { FakeS3, LARGE, streamOf, expectBytes } from '../../backup/testing/fake-s3.ts';
+import { temporaryDirectory } from '../../backup/testing/temporary-directory.ts';
+import { startFakeMember } from '../../backup/testing/http-server.ts';
+import { EMPTY_SNAPSHOT } from '../../backup/testing/snapshots.ts';
 
 const MAIN = fileURLToPath(new URL('../main.ts', import.meta.url));
 

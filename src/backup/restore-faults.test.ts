@@ -4,9 +4,9 @@ import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { after, test } from 'node:test';
-import { streamSnapshotFile } from '../../server/backup/snapshot-stream.ts';
-import { createDatabase } from '../../server/database/database.ts';
-import { OpCode } from '../../server/protocol/opcodes.ts';
+import { streamSnapshotFile } from '../server/backup/snapshot-stream.ts';
+import { createDatabase } from '../server/database/database.ts';
+import { OpCode } from '../server/protocol/opcodes.ts';
 import { FileStore } from './stores/file-store.ts';
 import { restore } from './restore.ts';
 

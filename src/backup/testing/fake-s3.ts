@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto';
 import type { IncomingMessage, ServerResponse } from 'node:http';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
-import { CodedError } from '../../../common/errors.ts';
+import { CodedError } from '../../common/errors.ts';
 import type { VerifySnapshot } from '../stores/snapshot-store.ts';
 import { S3Store } from '../stores/s3-store.ts';
 import type { InspectedFile } from '../snapshot-file.ts';

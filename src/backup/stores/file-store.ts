@@ -3,7 +3,7 @@ import { createReadStream, existsSync } from 'node:fs';
 import { link, lstat, open, readdir, rename, rm } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import { CodedError } from '../../../common/errors.ts';
+import { CodedError } from '../../common/errors.ts';
 import { diskErrorRemedy, errorCodeOf } from '../disk-errors.ts';
 import { fsyncPath, makeDirectoryDurably } from '../durable-files.ts';
 import type { InspectedFile } from '../snapshot-file.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CodedError } from '../../../common/errors.ts';
+import { CodedError } from '../../common/errors.ts';
 import { FakeS3, LARGE, streamOf, respondWithError, expectBytes, SMALL } from '../testing/fake-s3.ts';
 
 test('an object becomes visible when it is complete, each part has a checksum, and an existing object is not replaced', async (t) => {

@@ -1,9 +1,9 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
-import { CodedError } from '../../common/errors.ts';
-import type { Zxid } from '../../common/zxid.ts';
-import { type SnapshotSummary, SnapshotVerifier, type SnapshotVisitor } from '../../server/backup/snapshot-verifier.ts';
-import { snapshotFiles, type SnapshotCompression } from '../../server/storage/formats/file-names.ts';
+import { CodedError } from '../common/errors.ts';
+import type { Zxid } from '../common/zxid.ts';
+import { type SnapshotSummary, SnapshotVerifier, type SnapshotVisitor } from '../server/backup/snapshot-verifier.ts';
+import { snapshotFiles, type SnapshotCompression } from '../server/storage/formats/file-names.ts';
 import { COMPRESSION_MAGIC_BYTES, createDecompressor, detectCompression, type Decompressor } from './decompression.ts';
 
 /** What a snapshot file contains. It exists only for files that are complete and undamaged. */

@@ -1,5 +1,5 @@
-import { CodedError } from '../../../common/errors.ts';
-import { withoutLogin } from '../../../common/text.ts';
+import { CodedError } from '../../common/errors.ts';
+import { withoutLogin } from '../../common/text.ts';
 import { FileStore } from './file-store.ts';
 import type { S3Options, SnapshotStore } from './snapshot-store.ts';
 

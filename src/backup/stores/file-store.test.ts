@@ -5,7 +5,7 @@ import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { buffer } from 'node:stream/consumers';
-import { CodedError } from '../../../common/errors.ts';
+import { CodedError } from '../../common/errors.ts';
 import { FileStore } from './file-store.ts';
 import { restore } from '../restore.ts';
 import type { VerifySnapshot } from './snapshot-store.ts';

@@ -1,8 +1,8 @@
-import { AdminClient } from '../../client/admin-client.ts';
-import type { ClientTls } from '../../client/tls.ts';
-import type { AdminStatus } from '../../common/admin-api.ts';
-import { CodedError } from '../../common/errors.ts';
-import { withoutLogin } from '../../common/text.ts';
+import { AdminClient } from '../client/admin-client.ts';
+import type { ClientTls } from '../client/tls.ts';
+import type { AdminStatus } from '../common/admin-api.ts';
+import { CodedError } from '../common/errors.ts';
+import { withoutLogin } from '../common/text.ts';
 
 /** A member that can be asked for a snapshot. */
 export interface SnapshotSource {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { inspectFields, render } from '../commands/backup-report.ts';
+import { inspectFields, render } from '../cli/commands/backup-report.ts';
 import { inspectSnapshot } from './snapshot-file.ts';
 import { EMPTY_SNAPSHOT as plain, sampleSnapshot } from './testing/snapshots.ts';
 

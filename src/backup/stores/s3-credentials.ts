@@ -1,5 +1,5 @@
 import type { S3Client } from '@aws-sdk/client-s3';
-import { withoutLogin } from '../../../common/text.ts';
+import { withoutLogin } from '../../common/text.ts';
 
 /** The SDK got no credentials, so no request was sent to the S3 server. The message has the remedy. */
 export class CredentialsError extends Error {}

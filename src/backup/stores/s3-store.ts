@@ -9,7 +9,7 @@ import {
   type S3Client,
 } from '@aws-sdk/client-s3';
 import { Upload } from '@aws-sdk/lib-storage';
-import { CodedError } from '../../../common/errors.ts';
+import { CodedError } from '../../common/errors.ts';
 import type { InspectedFile } from '../snapshot-file.ts';
 import { createS3Client } from './s3-client.ts';
 import { errorNameOf, explainS3Error, isNotImplemented, NOT_AN_S3_SERVER, statusOf } from './s3-errors.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { DESTINATIONS, SnapshotLocation } from '../../../api/backup-destination.ts';
-import { snapshotAccess } from '../../../operator/resources/backup/snapshot-access.ts';
+import type { DESTINATIONS, SnapshotLocation } from '../../api/backup-destination.ts';
+import { snapshotAccess } from '../../operator/resources/backup/snapshot-access.ts';
 import { FileStore } from './file-store.ts';
 import { openStore } from './open-store.ts';
 

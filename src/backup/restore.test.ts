@@ -3,8 +3,8 @@ import { chown, mkdir, mkdtemp, readFile, readdir, rm, stat, symlink, writeFile 
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { MEMBER_FILE } from '../../server/storage/formats/file-names.ts';
-import { lockDirectory } from '../../server/storage/node/instance-lock.ts';
+import { MEMBER_FILE } from '../server/storage/formats/file-names.ts';
+import { lockDirectory } from '../server/storage/node/instance-lock.ts';
 import { FileStore } from './stores/file-store.ts';
 import { restore } from './restore.ts';
 import { inspectSnapshot } from './snapshot-file.ts';

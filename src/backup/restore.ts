@@ -1,11 +1,11 @@
 import { chownSync, existsSync, lstatSync, mkdirSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { CodedError } from '../../common/errors.ts';
-import { epochOf, type Zxid } from '../../common/zxid.ts';
-import { RestoredSnapshotWriter } from '../../server/backup/restored-snapshot-writer.ts';
-import { encodeEpoch } from '../../server/storage/formats/epoch-format.ts';
-import { dynamicConfigurationFiles, MEMBER_FILE, snapshotName } from '../../server/storage/formats/file-names.ts';
-import { LOCK_FILE, lockDirectory } from '../../server/storage/node/instance-lock.ts';
+import { CodedError } from '../common/errors.ts';
+import { epochOf, type Zxid } from '../common/zxid.ts';
+import { RestoredSnapshotWriter } from '../server/backup/restored-snapshot-writer.ts';
+import { encodeEpoch } from '../server/storage/formats/epoch-format.ts';
+import { dynamicConfigurationFiles, MEMBER_FILE, snapshotName } from '../server/storage/formats/file-names.ts';
+import { LOCK_FILE, lockDirectory } from '../server/storage/node/instance-lock.ts';
 import { abortable } from './abortable.ts';
 import { diskErrorRemedy, errorCodeOf } from './disk-errors.ts';
 import { BufferedFile, fsyncPath, makeDirectoryDurably } from './durable-files.ts';

@@ -1,7 +1,7 @@
 import { createGunzip, type Gunzip } from 'node:zlib';
-import { CodedError } from '../../common/errors.ts';
-import type { SnapshotCompression } from '../../server/storage/formats/file-names.ts';
-import { hasSnappyMagic, SnappyDecompressor } from '../../server/storage/formats/snappy.ts';
+import { CodedError } from '../common/errors.ts';
+import type { SnapshotCompression } from '../server/storage/formats/file-names.ts';
+import { hasSnappyMagic, SnappyDecompressor } from '../server/storage/formats/snappy.ts';
 
 /** How many bytes {@link detectCompression} needs. */
 export const COMPRESSION_MAGIC_BYTES = 2;

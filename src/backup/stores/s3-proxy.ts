@@ -1,5 +1,5 @@
-import { CodedError } from '../../../common/errors.ts';
-import { isInIpRange, parseIpAddress, parseIpRange } from '../../../common/ip-address.ts';
+import { CodedError } from '../../common/errors.ts';
+import { isInIpRange, parseIpAddress, parseIpRange } from '../../common/ip-address.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
 

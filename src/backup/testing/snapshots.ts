@@ -1,6 +1,6 @@
-import { streamSnapshotFile } from '../../../server/backup/snapshot-stream.ts';
-import { createDatabase } from '../../../server/database/database.ts';
-import { OpCode } from '../../../server/protocol/opcodes.ts';
+import { streamSnapshotFile } from '../../server/backup/snapshot-stream.ts';
+import { createDatabase } from '../../server/database/database.ts';
+import { OpCode } from '../../server/protocol/opcodes.ts';
 
 /** The snapshot of a new ensemble without writes. */
 export const EMPTY_SNAPSHOT = Buffer.concat([

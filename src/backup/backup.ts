@@ -1,10 +1,10 @@
 import { PassThrough, pipeline } from 'node:stream';
 import { setTimeout as delay } from 'node:timers/promises';
 import { createGzip } from 'node:zlib';
-import { AdminClient, AdminRejection, type SnapshotDownload } from '../../client/admin-client.ts';
-import type { ClientTls } from '../../client/tls.ts';
-import { CodedError } from '../../common/errors.ts';
-import { formatZxid } from '../../common/zxid.ts';
+import { AdminClient, AdminRejection, type SnapshotDownload } from '../client/admin-client.ts';
+import type { ClientTls } from '../client/tls.ts';
+import { CodedError } from '../common/errors.ts';
+import { formatZxid } from '../common/zxid.ts';
 import { abortable } from './abortable.ts';
 import { idleTimeoutError, withIdleTimeout } from './idle-timeout.ts';
 import { inspectSnapshot, verifyInTransit, type InspectedFile } from './snapshot-file.ts';
