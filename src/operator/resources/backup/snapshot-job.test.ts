@@ -12,7 +12,8 @@ const MEMBERS = {
 
 function schedulingOfJob(scheduling?: object): object {
   const spec = coordinationClusterSpec.parse({ scheduling: MEMBERS, jobs: { scheduling } });
-  const cluster = { metadata: { name: 'zoo', namespace: 'default', uid: 'uid' }, spec };
+  const metadata = { name: 'zoo', namespace: 'default', uid: 'uid' };
+  const cluster = { apiVersion: 'zabkeeper.dev/v1alpha1', kind: 'CoordinationCluster', metadata, spec };
   const job = snapshotJob(
     cluster,
     { name: 'job', labels: {}, ownerType: COORDINATION_CLUSTER },
