@@ -1,0 +1,49 @@
+// What `zabctl archive run` answers at `GET /status`, and `zabctl archive status -o json` prints. The operator reads archivers of other
+// releases: never rename or remove a field, and make a new one optional. Zxids are written as `0x300000005`, times as RFC 3339 in UTC.
+
+/** The paths of the archiver's status port. */
+export const ARCHIVER_PATHS = { live: '/livez', status: '/status', metrics: '/metrics' } as const;
+
+/** A part of a timeline in which every zxid and every time can be restored. */
+export interface ArchiveRange {
+  readonly timeline: string;
+  readonly fromZxid: string;
+  readonly fromTime: string;
+  readonly toZxid: string;
+  readonly toTime: string;
+}
+
+/** The part of a timeline between two ranges. Its ends can be restored, and nothing between them. */
+export type ArchiveGap = ArchiveRange;
+
+/** What an archive contains. */
+export interface ArchiveContents {
+  /** The timeline that is archived now, or was archived last. Absent while the archive is empty. */
+  readonly timeline?: string | undefined;
+  /** Of all timelines, oldest first. */
+  readonly ranges: readonly ArchiveRange[];
+  readonly gaps: readonly ArchiveGap[];
+  /** The last archived transaction of `timeline`. */
+  readonly lastZxid?: string | undefined;
+  /** Every write that was acknowledged before this time is in the archive. */
+  readonly completeUntil?: string | undefined;
+  /** The size of all base snapshots and segments. */
+  readonly bytes: number;
+}
+
+/** The state of a running archiver. Until it has listed the archive, the contents are empty. */
+export interface ArchiveStatus extends ArchiveContents {
+  /** How long ago the archive was last known to have every acknowledged write; before that, how long the archiver has been running. */
+  readonly lagMs: number;
+  /** Transactions that a member has reported and that are not stored yet. Across a leader change it is a lower bound. */
+  readonly lagTransactions: number;
+  /** Why the archiver makes no progress. It keeps trying. */
+  readonly failure?: ArchiveFailure | undefined;
+}
+
+export interface ArchiveFailure {
+  /** One of `ERROR_CODES`. */
+  readonly code: string;
+  readonly message: string;
+  readonly since: string;
+}
