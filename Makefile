@@ -145,6 +145,7 @@ release-test: e2e-prepare ## release to a local registry, and install from there
 generate: install ## generate crds/, the runbook URLs of the alerts, the Helm chart and docs/reference/
 	@node src/tools/generate-crds.ts
 	@node src/tools/generate-runbook-urls.ts
+	@node src/tools/generate-former-alerts.ts
 	@node src/tools/generate-chart.ts
 	@node src/tools/docs/generate.ts
 	@node src/tools/docs/generate-metrics.ts

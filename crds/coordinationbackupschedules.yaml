@@ -293,6 +293,24 @@ spec:
                     - schedule
                     - timeZone
                     - since
+                inForce:
+                  description: The former name of effectiveSchedule.
+                  type: object
+                  properties:
+                    schedule:
+                      type: string
+                      description: The value of spec.schedule.
+                    timeZone:
+                      type: string
+                      description: The value of spec.timeZone.
+                    since:
+                      type: string
+                      format: date-time
+                      description: Since when these values apply. Earlier times are not made up for.
+                  required:
+                    - schedule
+                    - timeZone
+                    - since
                 lastBackup:
                   description: The newest complete backup.
                   type: string

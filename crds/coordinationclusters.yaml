@@ -4281,7 +4281,7 @@ spec:
                   x-kubernetes-list-type: map
                   x-kubernetes-list-map-keys:
                     - type
-                  description: For every condition, True is the normal state.
+                  description: True is the normal state, except for Scaling, Degraded, DiskSpaceLow, Hibernated and Paused.
                   type: array
                   items:
                     type: object

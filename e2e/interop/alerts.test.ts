@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
 import { parseAllDocuments, stringify } from 'yaml';
+import { FORMER_ALERTS } from '../../src/api/former-names.ts';
 import { runProgram } from '../support/run-program.ts';
 import { interopPaths } from '../support/server-programs.ts';
 import { cases, healthy, MINUTES } from './support/alert-cases.ts';
@@ -22,7 +23,9 @@ let alertNames: readonly string[];
 
 before(async () => {
   directory = await mkdtemp(join(tmpdir(), 'zabkeeper-alerts-'));
-  const rules = await Promise.all(['ensemble-rules', 'operator-rules'].map(readRules));
+  const rules = await Promise.all(
+    ['prometheus/ensemble-rules', 'prometheus/operator-rules', 'former-alerts/rules'].map(readRules),
+  );
   const groups = rules.flatMap(({ spec }) => spec.groups);
   alertNames = groups.flatMap((group) => group.rules).map(({ alert }) => alert);
   await writeFile(join(directory, 'rules.yaml'), stringify({ groups }));
@@ -30,7 +33,7 @@ before(async () => {
 after(() => rm(directory, { recursive: true, force: true }));
 
 async function readRules(name: string): Promise<PrometheusRule> {
-  const text = await readFile(new URL(`../../config/prometheus/${name}.yaml`, import.meta.url), 'utf8');
+  const text = await readFile(new URL(`../../config/${name}.yaml`, import.meta.url), 'utf8');
   const [document] = parseAllDocuments(text);
   return document?.toJS() as PrometheusRule;
 }
@@ -38,19 +41,23 @@ async function readRules(name: string): Promise<PrometheusRule> {
 for (const [number, { when, series, alerts }] of cases.entries()) {
   test(`${when}: ${alerts.length === 0 ? 'no alert' : alerts.join(', ')}`, async () => {
     const file = join(directory, `${number}.yaml`);
-    await writeFile(file, stringify(promtoolTest({ ...healthy, ...series }, alerts)));
+    await writeFile(file, stringify(promtoolTest({ ...healthy, ...series }, alerts.flatMap(withFormerName))));
     const { exitCode, output } = await runProgram({ program: interopPaths.promtool, args: ['test', 'rules', file] });
     assert.equal(exitCode, 0, output);
   });
 }
 
 test('every alert has a case', () => {
-  const raised = new Set(cases.flatMap(({ alerts }) => alerts));
+  const raised = new Set(cases.flatMap(({ alerts }) => alerts).flatMap(withFormerName));
   assert.deepEqual(
     alertNames.filter((name) => !raised.has(name)),
     [],
   );
 });
+
+function withFormerName(alert: string): string[] {
+  return [alert, FORMER_ALERTS[alert] ?? []].flat();
+}
 
 /** @see https://prometheus.io/docs/prometheus/latest/configuration/unit_testing_rules/ */
 function promtoolTest(series: Readonly<Record<string, string | undefined>>, alerts: readonly string[]): object {

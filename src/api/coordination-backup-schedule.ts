@@ -93,6 +93,14 @@ export const coordinationBackupScheduleSpec = z.object({
     .describe('The CoordinationBackups that are created.'),
 });
 
+const effectiveSchedule = z
+  .object({
+    schedule: z.string().describe('The value of spec.schedule.'),
+    timeZone: z.string().describe('The value of spec.timeZone.'),
+    since: timestamp.describe('Since when these values apply. Earlier times are not made up for.'),
+  })
+  .optional();
+
 /** What the operator knows of a schedule. */
 export const coordinationBackupScheduleStatus = z.object({
   observedGeneration: z.int().optional().describe('The generation of the manifest that this status is about.'),
@@ -104,14 +112,8 @@ export const coordinationBackupScheduleStatus = z.object({
     .optional()
     .describe('The last time for which a backup was created or deliberately skipped.'),
   nextScheduleTime: timestamp.optional().describe('The time of the next backup; not set while spec.suspend is true.'),
-  effectiveSchedule: z
-    .object({
-      schedule: z.string().describe('The value of spec.schedule.'),
-      timeZone: z.string().describe('The value of spec.timeZone.'),
-      since: timestamp.describe('Since when these values apply. Earlier times are not made up for.'),
-    })
-    .optional()
-    .describe('The schedule that the times follow.'),
+  effectiveSchedule: effectiveSchedule.describe('The schedule that the times follow.'),
+  inForce: effectiveSchedule.describe('The former name of effectiveSchedule.'),
   lastBackup: z.string().optional().describe('The newest complete backup.'),
   lastSuccessfulTime: timestamp.optional().describe('When that backup started.'),
   backups: z.int().optional().describe('How many backups of this schedule exist, in any phase.'),

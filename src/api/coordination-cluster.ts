@@ -379,7 +379,9 @@ export const coordinationClusterStatus = z
       })
       .optional()
       .describe('Why the snapshot of spec.bootstrap.restore cannot be restored.'),
-    conditions: conditionList.describe('For every condition, True is the normal state.'),
+    conditions: conditionList.describe(
+      'True is the normal state, except for Scaling, Degraded, DiskSpaceLow, Hibernated and Paused.',
+    ),
   })
   .meta(
     validated(

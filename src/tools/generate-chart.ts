@@ -12,6 +12,7 @@ const BASES = [
   'config/rbac',
   'config/admission',
   'config/prometheus',
+  'config/former-alerts',
   'config/network-policy',
 ];
 

@@ -50,6 +50,8 @@ crds:
 monitoring:
   # PodMonitors, alerts and the dashboard. Requires the CRDs of the Prometheus operator.
   enabled: false
+  # Adds the alerts that were renamed under their former names too. Each of them then fires twice.
+  formerAlerts: false
 
 networkPolicy:
   # Allows only probes and metrics as incoming traffic of the operator's pods.

@@ -45,7 +45,7 @@ export function addGauges(metrics: Metrics, { leads, queueDepths, clusters, sche
   });
   metrics.addGauge({
     name: 'cluster_condition',
-    help: 'The conditions of each CoordinationCluster: 1 True, 0 False, -1 Unknown. True is the normal state of each.',
+    help: 'The conditions of each CoordinationCluster: 1 True, 0 False, -1 Unknown. True is the normal state, except for Scaling, Degraded, DiskSpaceLow, Hibernated and Paused.',
     labelNames: ['namespace', 'name', 'type'],
     observe: () =>
       [...clusters()].flatMap((cluster) =>

@@ -7,6 +7,7 @@ import {
 import { CLUSTER_REASONS, EVENT_REASONS, HEALTHY_REASONS, type ReasonInfo } from '../../api/cluster-reasons.ts';
 import { CLUSTER_CONDITIONS } from '../../api/conditions.ts';
 import type { ClusterPhase } from '../../api/coordination-cluster.ts';
+import { FORMER_CONDITIONS } from '../../api/former-names.ts';
 import { code, codeBlock, page, prose, table, type Blocks } from './markdown.ts';
 
 const PHASES: Readonly<Record<ClusterPhase, string>> = {
@@ -56,10 +57,9 @@ kubectl describe cc example     # all conditions and the latest Events`,
     ),
     '### Conditions',
     'For each condition, `True` is the normal state.',
-    table(
-      ['Condition', 'True means'],
-      Object.entries(CLUSTER_CONDITIONS).map(([type, meaning]) => [code(type), prose(meaning)]),
-    ),
+    conditionTable(CLUSTER_CONDITIONS),
+    'These repeat some of them under [former names](../guide/former-names.md). For each, `False` is the normal state.',
+    conditionTable(FORMER_CONDITIONS),
     (Object.keys(PROGRESS) as ReasonInfo['progress'][]).map(clusterReasons),
     '### Reasons: healthy',
     reasonTable(HEALTHY_REASONS),
@@ -93,6 +93,13 @@ function clusterReasons(progress: ReasonInfo['progress']): Blocks {
           reasons.map(([reason, { phase, help }]) => [code(reason), code(phase), prose(help)]),
         ),
   ];
+}
+
+function conditionTable(conditions: Readonly<Record<string, string>>): string {
+  return table(
+    ['Condition', 'True means'],
+    Object.entries(conditions).map(([type, meaning]) => [code(type), prose(meaning)]),
+  );
 }
 
 function reasonTable(reasons: Readonly<Record<string, string>>): string {

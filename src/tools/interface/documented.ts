@@ -49,13 +49,14 @@ export function keysOf(value: unknown, parent: string): string[] {
   });
 }
 
-/** The names in `docs/reference` of a checkout. `make check` ensures that these pages are generated from the current code. */
+/** The names in `docs/reference` and the former alerts of a checkout. `make check` ensures that these are generated from the current code. */
 export function documentedInterface(root: string): string[] {
   const page = (name: string): string => readFileSync(join(root, `docs/reference/${name}.md`), 'utf8');
   const firstCells = /(?<=^\| `)[^`]+(?=`)/gm;
   const keysWithEffect = page('zoo-cfg').split('## Ignored keys')[0] ?? '';
   return [
     ...find('alert', page('alerts'), /(?<=^### )\w+$/gm),
+    ...find('alert', readFileSync(join(root, 'config/former-alerts/rules.yaml'), 'utf8'), /(?<=- alert: )\w+$/gm),
     ...find('code', page('errors'), /\bZK_[A-Z_]+/g),
     ...find(
       'condition',

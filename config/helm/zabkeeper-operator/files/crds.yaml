@@ -4281,7 +4281,7 @@
                     x-kubernetes-list-type: map
                     x-kubernetes-list-map-keys:
                       - type
-                    description: For every condition, True is the normal state.
+                    description: True is the normal state, except for Scaling, Degraded, DiskSpaceLow, Hibernated and Paused.
                     type: array
                     items:
                       type: object
@@ -5019,6 +5019,24 @@
                     format: date-time
                   effectiveSchedule:
                     description: The schedule that the times follow.
+                    type: object
+                    properties:
+                      schedule:
+                        type: string
+                        description: The value of spec.schedule.
+                      timeZone:
+                        type: string
+                        description: The value of spec.timeZone.
+                      since:
+                        type: string
+                        format: date-time
+                        description: Since when these values apply. Earlier times are not made up for.
+                    required:
+                      - schedule
+                      - timeZone
+                      - since
+                  inForce:
+                    description: The former name of effectiveSchedule.
                     type: object
                     properties:
                       schedule:

@@ -2,6 +2,11 @@
   {{- range include "zabkeeper.base" (list $ "prometheus") | fromJsonArray }}
     {{- include "zabkeeper.document" . }}
   {{- end }}
+  {{- if .Values.monitoring.formerAlerts }}
+    {{- range include "zabkeeper.base" (list $ "former-alerts") | fromJsonArray }}
+      {{- include "zabkeeper.document" . }}
+    {{- end }}
+  {{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap

@@ -6,6 +6,7 @@ import {
   type CoordinationBackupSchedule,
   type CoordinationBackupScheduleStatus,
 } from '../../../api/coordination-backup-schedule.ts';
+import { withFormerScheduleFields } from '../../../api/former-names.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { apiVersionOf, type KubeObject } from '../../../api/objects.ts';
 import { scheduleLabels } from '../../resources/names.ts';
@@ -167,7 +168,7 @@ export function scheduledName(schedule: CoordinationBackupSchedule, time: string
 /** The schedule with the time since when it is as it is: times that it would have had before are not due. */
 function currentSchedule({ spec, status, metadata }: CoordinationBackupSchedule, now: string): EffectiveSchedule {
   const { schedule, timeZone } = spec;
-  const before = status?.effectiveSchedule;
+  const before = status?.effectiveSchedule ?? status?.inForce;
   const isEdited = before !== undefined && (before.schedule !== schedule || before.timeZone !== timeZone);
   const since = isEdited ? now : (before?.since ?? metadata.creationTimestamp ?? now);
   // An operator with a wrong clock may have recorded a future time.
@@ -263,7 +264,7 @@ function scheduleStatus(
 ): CoordinationBackupScheduleStatus {
   const generation = schedule.metadata.generation ?? 0;
   const newest = newestFirst(backups).find(({ status }) => status?.phase === 'Complete');
-  return {
+  return withFormerScheduleFields({
     observedGeneration: generation,
     ...(message === undefined ? {} : { message: truncateMessage(message) }),
     ...(effectiveSchedule === undefined ? {} : { effectiveSchedule }),
@@ -274,7 +275,7 @@ function scheduleStatus(
       : { lastBackup: newest.metadata.name, lastSuccessfulTime: newest.status?.startedAt ?? now }),
     backups: backups.length + unsupportedBackups.length,
     conditions: nextConditions(schedule.status?.conditions ?? [], { Active: active }, generation, now),
-  };
+  });
 }
 
 function unsupportedMessage(name: string): string {

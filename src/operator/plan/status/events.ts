@@ -1,5 +1,7 @@
 import { CLUSTER_REASONS, type ClusterReason, type HealthyReason } from '../../../api/cluster-reasons.ts';
+import type { Condition } from '../../../api/common-schemas.ts';
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import { isFormerCondition } from '../../../api/former-names.ts';
 import type { PlannedEvent } from '../model.ts';
 
 /** Every cluster begins with it, and nothing has happened by then. */
@@ -13,10 +15,10 @@ export function statusEvents(
   previous: CoordinationClusterStatus | undefined,
   next: CoordinationClusterStatus,
 ): readonly PlannedEvent[] {
-  const before = new Map(previous?.conditions?.map((condition) => [condition.type, condition]));
-  const known = new Set(previous?.conditions?.map(({ reason }) => reason)).add(INITIAL_REASON);
+  const before = new Map(conditionsOf(previous).map((condition) => [condition.type, condition]));
+  const known = new Set(conditionsOf(previous).map(({ reason }) => reason)).add(INITIAL_REASON);
   const events: PlannedEvent[] = [];
-  for (const { type, status, reason, message } of next.conditions ?? []) {
+  for (const { type, status, reason, message } of conditionsOf(next)) {
     // It repeats what another condition says.
     if (type === 'Progressing') continue;
     const isRecovery = status === 'True' && before.get(type)?.status === 'False';
@@ -25,6 +27,10 @@ export function statusEvents(
     events.push(toEvent(reason as ClusterReason | HealthyReason, message));
   }
   return [...events, ...leaderChange(previous, next)];
+}
+
+function conditionsOf(status: CoordinationClusterStatus | undefined): Condition[] {
+  return (status?.conditions ?? []).filter((condition) => !isFormerCondition(condition));
 }
 
 function toEvent(reason: ClusterReason | HealthyReason, message: string): PlannedEvent {

@@ -1,5 +1,6 @@
 import { nextConditions, truncateMessage } from '../../../api/conditions.ts';
 import type { CoordinationClusterStatus, MemberStatus } from '../../../api/coordination-cluster.ts';
+import { formerConditions } from '../../../api/former-names.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import { selectorString } from '../../resources/names.ts';
 import { takeOverRecord } from '../../resources/take-over/member-config.ts';
@@ -33,6 +34,8 @@ export function clusterStatus(
   const readyVoters = members.filter((member) => (member.isVoter || takeOver !== undefined) && isReady(member)).length;
   const readyObservers = members.filter((member) => member.slot.role === 'observer' && isReady(member)).length;
   const withPod = members.filter(({ pod }) => pod !== undefined);
+  const conditions = clusterConditions(state, findings);
+  const former = formerConditions({ spec: cluster.spec, conditions, findings, hasPods: withPod.length > 0 });
   const summary: StatusFields = {
     observedGeneration: generation,
     phase: clusterPhase(state, findings),
@@ -48,7 +51,7 @@ export function clusterStatus(
     version: state.leader?.report?.version ?? previous?.version,
     members: members.map(memberStatus),
     membersObservedAt: now,
-    conditions: nextConditions(previous?.conditions ?? [], clusterConditions(state, findings), generation, now),
+    conditions: nextConditions(previous?.conditions ?? [], { ...conditions, ...former }, generation, now),
   };
   // These cannot be observed again, so they stay until a duty replaces them. So does a latch that was copied from another resource: the
   // API server rejects its removal.

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { CLUSTER_REASONS, type ClusterReason } from '../../../api/cluster-reasons.ts';
 import type { CoordinationCluster, CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import { isFormerCondition } from '../../../api/former-names.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM, isFenced } from '../../resources/names.ts';
@@ -50,7 +51,8 @@ export function checkStatus(
 }
 
 /** No condition contradicts the phase, and there is a message exactly where the cluster is not ready. */
-export function checkConsistency({ phase, message, conditions = [], bootstrap }: CoordinationClusterStatus): void {
+export function checkConsistency({ phase, message, conditions: all = [], bootstrap }: CoordinationClusterStatus): void {
+  const conditions = all.filter((condition) => !isFormerCondition(condition));
   const statusOf = (type: string) => conditions.find((condition) => condition.type === type)?.status;
   const shown = JSON.stringify({ phase, message, conditions: conditions.map(({ type, status }) => [type, status]) });
   const isReady = statusOf('Ready') === 'True';
@@ -58,7 +60,7 @@ export function checkConsistency({ phase, message, conditions = [], bootstrap }:
   assert.equal(message === undefined, isReady, `a message exactly where the cluster is not ready: ${shown}`);
   if (isReady)
     assert.ok(
-      conditions.every(({ status }) => status === 'True'),
+      all.every((condition) => condition.status === (isFormerCondition(condition) ? 'False' : 'True')),
       `all is well: ${shown}`,
     );
   if (phase === 'Blocked') assert.equal(statusOf('Accepted'), 'False', shown);

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import { isFormerCondition } from '../../../../api/former-names.ts';
 import { FakeTakeOver } from '../../testing/fake-take-over.ts';
 
 function attached(): FakeTakeOver {
@@ -77,7 +78,9 @@ describe('an attached observer', () => {
 
   it('has the conditions of its members, and no configuration in the status', () => {
     const { status } = attached().cluster;
-    const unknown = status.conditions?.filter((one) => one.status !== 'True').map((one) => `${one.type}=${one.status}`);
+    const unknown = status.conditions
+      ?.filter((one) => one.status !== (isFormerCondition(one) ? 'False' : 'True'))
+      .map((one) => `${one.type}=${one.status}`);
     assert.deepEqual(unknown, ['Bootstrapped=Unknown', 'AtDesiredScale=Unknown', 'TlsHealthy=Unknown']);
     assert.deepEqual([status.readiness, status.leader], ['3/3', 'zk-1.zk-headless:2181']);
     assert.deepEqual(status.members?.map(({ role, voting }) => [role, voting])[0], ['observer', false]);
