@@ -42,6 +42,8 @@ describe('before the take-over of an ensemble of Apache ZooKeeper', { timeout: 2
       'Reconfiguration: disabled',
       'serverIdOffset: 10',
       'maxClientCnxns: "0"',
+      '4lw.commands.whitelist: "ruok, srvr, mntr, conf, cons"',
+      '"publishNotReadyAddresses":true',
     ];
     for (const text of expected) assert.ok(output.includes(text), text);
   });
@@ -51,6 +53,14 @@ describe('before the take-over of an ensemble of Apache ZooKeeper', { timeout: 2
     assert.match((await assess(1, 2, 4)).output, /does not answer/);
     await client.create('/app/secured', null, { acl: [...OPEN_ACL, { perms: 1, scheme: 'ip', id: '10.0.0.1' }] });
     assert.match((await assess(1, 2, 3)).output, /ACL schemes: world, ip/);
+  });
+
+  it('zabctl assess names all obstacles at once, beside what the manifest needs', async () => {
+    const { exitCode, output } = await assess(1, 4);
+    assert.notEqual(exitCode, 0);
+    assert.match(output, /2 obstacles\. \(1\) .* does not answer.* \(2\) .*has 3 servers/);
+    assert.match(output, /serverIdOffset: 10/);
+    assert.doesNotMatch(output, /No obstacle/);
   });
 
   it('a probe finds the directories, and tells right credentials from wrong ones', async () => {

@@ -5,6 +5,19 @@ import { DEFAULT_CLIENT_PORT } from './ports.ts';
 
 const SERVERS_MAX = 32;
 
+// It is written into a zoo.cfg, and compared with the paths of mounts.
+const directory = z
+  .string()
+  .max(512)
+  .meta(
+    validated(
+      rule(
+        "self.matches('^(/[-A-Za-z0-9_.@+]+)+/?$') && !(self + '/').contains('/../')",
+        'a directory must be an absolute path of letters, digits and -_.@+, without .., such as /data',
+      ),
+    ),
+  );
+
 /** A running ensemble that a cluster takes over. */
 export const takeOver = z
   .object({
@@ -12,6 +25,15 @@ export const takeOver = z
       .optional()
       .describe(
         'A StatefulSet of this namespace, whose servers are replaced on their own volumes. It must have the annotation zabkeeper.dev/take-over-by with the name of this cluster.',
+      ),
+    directories: z
+      .object({
+        dataDir: directory.describe('dataDir of its zoo.cfg.'),
+        dataLogDir: directory.describe('dataLogDir of its zoo.cfg; the same as dataDir if it has none.'),
+      })
+      .optional()
+      .describe(
+        'With statefulSet: where its servers keep their data, as paths in their container. Default: what the StatefulSet or the four-letter word conf shows. Read only before the first change of the source.',
       ),
     servers: z
       .array(
@@ -48,6 +70,10 @@ export const takeOver = z
   .meta(
     validated(
       exactlyOneOf('bootstrap.takeOver', { statefulSet: 'in this namespace', servers: 'an ensemble elsewhere' }),
+      rule(
+        '!has(self.directories) || has(self.statefulSet)',
+        'directories needs statefulSet: remove it, because the volumes of servers elsewhere are not used',
+      ),
       rule("self.goal != 'Attach' || has(self.servers)", 'goal Attach needs servers: list them instead of statefulSet'),
       rule(
         "!has(self.servers) || has(self.credentialsSecret) || self.goal in ['Attach', 'Revert']",

@@ -142,70 +142,114 @@ export function requiredMebibytes({ znodes = 0, dataBytes = 0 }: ServerProbe): n
   return Math.max(MEBIBYTES_MIN, Math.ceil(((znodes * BYTES_PER_ZNODE + dataBytes) * MEMORY_PER_DATA) / 2 ** 20));
 }
 
-/** The first reason against a take-over. @param probes All servers of the ensemble by name; undefined for one that did not answer. */
-export function findSourceProblem(probes: ReadonlyMap<string, ServerProbe | undefined>): SourceProblem | undefined {
-  const serving: (ServerProbe & { name: string; configuration: SourceConfiguration })[] = [];
-  for (const [name, probe] of probes) {
-    const problem = probe && unsupportedServer(name, probe);
-    if (problem !== undefined) return problem;
-    if (probe?.configuration === undefined) return { reason: 'SourceUnavailable', message: whyNotServing(name, probe) };
-    serving.push({ ...probe, name, configuration: probe.configuration });
-  }
+/** All reasons against a take-over. @param probes All servers of the ensemble by name; undefined for one that did not answer. */
+export function findSourceProblems(probes: ReadonlyMap<string, ServerProbe | undefined>): SourceProblem[] {
+  if (probes.size === 0) return [{ reason: 'SourceUnavailable', message: 'The source has no servers. Start them' }];
+  const problems = [...serverProblems(probes), ...ensembleProblems(probes)];
+  const hasLeader = [...probes.values()].some((probe) => probe?.mode === 'leader');
+  // Any other problem may be the cause of it.
+  if (problems.length > 0 || hasLeader) return problems;
+  return [{ reason: 'SourceUnavailable', message: 'The source is electing a leader' }];
+}
+
+/** One message for several obstacles, so that all of them can be removed before the next attempt. */
+export function listObstacles(messages: readonly string[]): string {
+  if (messages.length < 2) return messages.join();
+  return [`${messages.length} obstacles`, ...messages.map((message, index) => `(${index + 1}) ${message}`)].join('. ');
+}
+
+/** The answers that describe the ensemble: those of the leader, or of another server while the leader is unknown. */
+export function representative(probes: Iterable<ServerProbe | undefined>): ServerProbe {
+  const serving = [...probes].filter((probe) => probe?.configuration !== undefined);
+  return serving.find((probe) => probe?.mode === 'leader') ?? serving[0] ?? {};
+}
+
+/** Servers with the same problem share one message. */
+function serverProblems(probes: ReadonlyMap<string, ServerProbe | undefined>): SourceProblem[] {
+  const found = [...probes].flatMap(([name, probe]): (SourceProblem & { name: string })[] => {
+    const unsupported = probe === undefined ? [] : unsupportedFeatures(probe);
+    if (unsupported.length > 0) return unsupported.map((message) => ({ name, reason: 'SourceUnsupported', message }));
+    return probe?.configuration === undefined
+      ? [{ name, reason: 'SourceUnavailable', message: notServing(probe) }]
+      : [];
+  });
+  return [...Map.groupBy(found, ({ message }) => message).values()].flatMap(([first, ...others]) => {
+    if (first === undefined) return [];
+    const like = others.length === 0 ? '' : ` (like ${others.map(({ name }) => name).join(', ')})`;
+    return [{ reason: first.reason, message: `${first.name}${like} ${first.message}` }];
+  });
+}
+
+function ensembleProblems(probes: ReadonlyMap<string, ServerProbe | undefined>): SourceProblem[] {
+  const serving = [...probes].flatMap(([name, probe]) =>
+    probe?.configuration === undefined ? [] : [{ ...probe, name, configuration: probe.configuration }],
+  );
   const [first] = serving;
-  if (first === undefined) return { reason: 'SourceUnavailable', message: 'The source has no servers. Start them' };
-  const { servers } = first.configuration;
+  if (first === undefined) return [];
   const leaders = serving.filter(({ mode }) => mode === 'leader');
   const stranger = serving.find((each) => !hasSameServers(each.configuration, first.configuration)) ?? leaders[1];
+  // The other checks assume one ensemble.
   if (stranger !== undefined) {
     const message = `${first.name} and ${stranger.name} report different servers or leaders. Name the servers of one ensemble only, and give all of them the same server.N lines`;
-    return { reason: 'SourceInconsistent', message };
+    return [{ reason: 'SourceInconsistent', message }];
   }
+  const problems: SourceProblem[] = [];
   if (serving.some(({ isZabkeeper }) => isZabkeeper !== first.isZabkeeper)) {
     const message = 'Some servers run zabkeeper already, so another take-over is in progress. Complete or revert it';
-    return { reason: 'SourceClaimed', message };
+    problems.push({ reason: 'SourceClaimed', message });
   }
-  if (servers.length !== serving.length) {
-    const message = `The ensemble has ${servers.length} servers (${servers.map(({ host }) => host).join(', ')}), but ${serving.length} are named. Name each of them once. If some belong to another take-over, complete or revert that first`;
-    return { reason: 'SourceInconsistent', message };
+  const { servers, otherLines } = first.configuration;
+  // A standalone server lists none, and a line that was not understood may be that of a server.
+  if (servers.length > 0 && otherLines.length === 0 && servers.length !== probes.size) {
+    const message = `The ensemble has ${servers.length} servers (${servers.map(({ host }) => host).join(', ')}), but ${probes.size} are named. Name each of them once. If some belong to another take-over, complete or revert that first`;
+    problems.push({ reason: 'SourceInconsistent', message });
   }
-  if (leaders.length === 0) return { reason: 'SourceUnavailable', message: 'The source is electing a leader' };
-  return undefined;
+  return problems;
 }
 
 /** What is wrong with a server whose probe has no configuration, and what to do. */
 export function whyNotServing(name: string, probe: ServerProbe | undefined): string {
-  if (probe === undefined)
-    return `${name} does not answer on its plaintext client port. It must run, and its name must resolve and be reachable from other namespaces too`;
-  return probe.mode === undefined
-    ? `${name} has no leader. It must reach the quorum and election ports of the other servers, also through NetworkPolicies`
-    : `${name} opens no session. It must have a quorum, and accept clients without SASL`;
+  return `${name} ${notServing(probe)}`;
 }
 
-function unsupportedServer(name: string, { version, mode, configuration }: ServerProbe): SourceProblem | undefined {
-  const unsupported = (why: string): SourceProblem => ({ reason: 'SourceUnsupported', message: `${name} ${why}` });
+function notServing(probe: ServerProbe | undefined): string {
+  if (probe === undefined)
+    return 'does not answer on its plaintext client port. It must run, and its name must resolve and be reachable from other namespaces too';
+  return probe.mode === undefined
+    ? 'has no leader. It must reach the quorum and election ports of the other servers, also through NetworkPolicies'
+    : 'opens no session. It must have a quorum, and accept clients without SASL';
+}
+
+function unsupportedFeatures({ version, mode, configuration }: ServerProbe): string[] {
+  const found: string[] = [];
   if (version !== undefined && !/^3\.[5-9]\./.test(version)) {
-    return unsupported(`runs ZooKeeper ${version}. Change it to a version from 3.5 to 3.9 first`);
+    found.push(`runs ZooKeeper ${version}. Change it to a version from 3.5 to 3.9 first`);
   }
   const [otherLine] = configuration?.otherLines ?? [];
   if (otherLine !== undefined) {
-    return unsupported(`has the line ${otherLine}. Remove groups, weights and multiple addresses first`);
+    found.push(`has the line ${otherLine}. Remove groups, weights and multiple addresses first`);
   }
-  const voters = configuration?.servers.filter(({ role }) => role === 'participant');
+  // A line that was not understood may be that of a voter.
+  const voters =
+    otherLine === undefined ? configuration?.servers.filter(({ role }) => role === 'participant') : undefined;
   if (mode === 'standalone' || (voters !== undefined && voters.length < SOURCE_VOTERS_MIN)) {
-    return unsupported(
-      `has fewer than ${SOURCE_VOTERS_MIN} voters. Add servers first, or stop it and restore its snapshot`,
-    );
+    found.push(`has fewer than ${SOURCE_VOTERS_MIN} voters. Add servers first, or stop it and restore its snapshot`);
   }
   if (configuration?.servers.some(({ host }) => host === WILDCARD) === true) {
-    return unsupported(`lists itself as ${WILDCARD}. Write its host name there, and set quorumListenOnAllIPs=true`);
+    found.push(`lists itself as ${WILDCARD}. Write its host name there, and set quorumListenOnAllIPs=true`);
   }
   const unusable = configuration?.servers.find(({ id }) => id < 1 || id > SOURCE_ID_MAX);
   if (unusable !== undefined) {
-    return unsupported(
+    found.push(
       `lists server.${unusable.id}, but a take-over needs ids from 1 to ${SOURCE_ID_MAX}. Change the ids first, or stop the clients and move a copy of the data`,
     );
   }
-  return undefined;
+  return found;
+}
+
+/** What the headless Service of a StatefulSet needs for a take-over. */
+export function explainNotReadyAddresses(service: string): string {
+  return `A new pod needs its DNS name before it is ready. Run: kubectl patch service ${service} -p '{"spec":{"publishNotReadyAddresses":true}}'`;
 }
 
 /** How long a server may resolve the name of a pod to its former address: 30 seconds in CoreDNS, and 30 more in a JVM. */

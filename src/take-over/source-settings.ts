@@ -4,7 +4,8 @@ export const DEFAULT_TICK_TIME_MS = 2000;
 /** The four-letter words that the operator allows by default. */
 export const DEFAULT_WHITELIST = ['ruok', 'srvr', 'mntr'];
 
-const WHITELIST_KEY = '4lw.commands.whitelist';
+/** The key of zoo.cfg with the allowed four-letter words. */
+export const WHITELIST_KEY = '4lw.commands.whitelist';
 
 /** Settings that clients depend on, with their defaults in both servers. */
 function clientVisibleDefaults(tickTimeMs: number): Readonly<Record<string, string>> {

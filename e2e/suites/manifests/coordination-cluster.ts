@@ -318,6 +318,18 @@ const takingOver = (takeOver: object): object => ({ bootstrap: { takeOver } });
 
 const TAKE_OVER: InvalidManifests = {
   'a take-over without a source': { spec: takingOver({}), message: /takeOver must have exactly one of statefulSet/ },
+  'a directory that leaves its volume': {
+    spec: takingOver({ statefulSet: 'zk', directories: { dataDir: '/data/..', dataLogDir: '/data' } }),
+    message: /a directory must be an absolute path/,
+  },
+  'a directory with a second line': {
+    spec: takingOver({ statefulSet: 'zk', directories: { dataDir: '/data', dataLogDir: '/data\nskipACL=yes' } }),
+    message: /a directory must be an absolute path/,
+  },
+  'directories of servers elsewhere': {
+    spec: takingOver({ servers: ['zk1:2181'], goal: 'Attach', directories: { dataDir: '/a', dataLogDir: '/a' } }),
+    message: /directories needs statefulSet/,
+  },
   'a source without a port': {
     spec: takingOver({ servers: ['zk1'], goal: 'Attach' }),
     message: /a server must be host:port/,

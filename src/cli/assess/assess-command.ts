@@ -2,14 +2,19 @@ import type { Command } from 'commander';
 import { parseConnectString } from '../../client/connect-string.ts';
 import { probeServer, sendFourLetterWord } from '../../client/probe.ts';
 import { CodedError } from '../../common/errors.ts';
-import { findSourceProblem, resolveWildcards } from '../../take-over/source-ensemble.ts';
+import {
+  findSourceProblems,
+  listObstacles,
+  representative,
+  resolveWildcards,
+} from '../../take-over/source-ensemble.ts';
 import { explainUnsupportedSettings } from '../../take-over/source-settings.ts';
 import { openClient } from '../commands/command-context.ts';
 import { readGlobalOptions, type GlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
 import { asLines, print } from '../command-line/output.ts';
 import { explainUnsupportedAcls, sampleAcls, type AclSample } from './acl-sample.ts';
-import { describeEnsemble, describeServers, describeTakeOver } from './report.ts';
+import { describeEnsemble, describeManifest, describeServers, describeTakeOver } from './report.ts';
 
 /** Adds the dry run of a take-over. */
 export function addAssessCommand(program: Command): void {
@@ -32,14 +37,24 @@ async function assess(connectString: string, options: GlobalOptions): Promise<vo
   const answers = await Promise.all(addresses.map((address) => probeServer(address, { timeoutMs, withDetails: true })));
   const probes = new Map(addresses.map((address, index) => [address, answers[index]]));
   await print(asLines(describeServers(probes)));
-  rejectIf(findSourceProblem(resolveWildcards(probes))?.message);
 
-  const leader = answers.find((probe) => probe?.mode === 'leader') ?? {};
-  const connections = await Promise.all(addresses.map((address) => sendFourLetterWord(address, 'cons', timeoutMs)));
-  const acls = await readAcls({ ...options, server: addresses.join(',') });
-  await print(asLines(describeEnsemble(leader, connections.join(''), acls)));
-  rejectIf(explainUnsupportedSettings(leader.settings ?? {}) ?? explainUnsupportedAcls(acls));
-  await print(asLines(describeTakeOver(leader, acls, findSourceProblem(probes))));
+  const leader = representative(answers);
+  const problems = findSourceProblems(resolveWildcards(probes)).map(({ message }) => message);
+  const obstacles = [...problems, explainUnsupportedSettings(leader.settings ?? {})];
+  const serving = addresses.filter((address) => probes.get(address)?.configuration !== undefined);
+  if (serving.length === 0) throw blocked(obstacles);
+
+  const clients = await Promise.all(serving.map((address) => sendFourLetterWord(address, 'cons', timeoutMs)));
+  const ensemble = {
+    leader,
+    connections: clients.join(''),
+    acls: await readAcls({ ...options, server: serving.join(',') }),
+  };
+  obstacles.push(explainUnsupportedAcls(ensemble.acls));
+  const isBlocked = obstacles.some((obstacle) => obstacle !== undefined);
+  const steps = isBlocked ? [] : describeTakeOver(leader, findSourceProblems(probes));
+  await print(asLines([...describeEnsemble(ensemble), ...steps, ...describeManifest(ensemble)]));
+  if (isBlocked) throw blocked(obstacles);
 }
 
 async function readAcls(options: GlobalOptions): Promise<AclSample> {
@@ -51,6 +66,6 @@ async function readAcls(options: GlobalOptions): Promise<AclSample> {
   }
 }
 
-function rejectIf(obstacle: string | undefined): void {
-  if (obstacle !== undefined) throw new CodedError('ZK_TAKE_OVER_BLOCKED', obstacle);
+function blocked(obstacles: readonly (string | undefined)[]): CodedError {
+  return new CodedError('ZK_TAKE_OVER_BLOCKED', listObstacles(obstacles.filter((obstacle) => obstacle !== undefined)));
 }

@@ -1,14 +1,22 @@
 import {
   DNS_CACHE_MS,
   equivalentVoters,
+  explainNotReadyAddresses,
   freeIdOffset,
   isDynamic,
   requiredMebibytes,
   SOURCE_VOTERS_MIN,
   type ServerProbe,
   type SourceProblem,
+  type SourceServer,
 } from '../../take-over/source-ensemble.ts';
-import { DEFAULT_TICK_TIME_MS, limitsToRaise, settingsToKeep } from '../../take-over/source-settings.ts';
+import {
+  DEFAULT_TICK_TIME_MS,
+  DEFAULT_WHITELIST,
+  limitsToRaise,
+  settingsToKeep,
+  WHITELIST_KEY,
+} from '../../take-over/source-settings.ts';
 import type { AclSample } from './acl-sample.ts';
 
 // For the estimate: starting a pod whose image is on the node, and loading or transferring the tree.
@@ -18,6 +26,14 @@ const BYTES_PER_SECOND = 50e6;
 
 /** Completing starts each member this often: for reconfiguration, under its new name, in three passes to TLS, and for session passwords. */
 const STARTS_TO_COMPLETE = 6;
+
+/** What was learned about an ensemble of which some servers serve. */
+export interface AssessedEnsemble {
+  readonly leader: ServerProbe;
+  /** The answers to `cons`. */
+  readonly connections: string;
+  readonly acls: AclSample;
+}
 
 /** One line for each server. */
 export function describeServers(probes: ReadonlyMap<string, ServerProbe | undefined>): string[] {
@@ -29,45 +45,57 @@ export function describeServers(probes: ReadonlyMap<string, ServerProbe | undefi
   return ['Servers:', ...lines];
 }
 
-/** Size, clients and features. @param connections The answers to `cons`. */
-export function describeEnsemble(
-  { znodes, dataBytes, settings = {}, configuration }: ServerProbe,
-  connections: string,
-  acls: AclSample,
-): string[] {
+/** Size, clients and features. */
+export function describeEnsemble({ leader, connections, acls }: AssessedEnsemble): string[] {
+  const { znodes, dataBytes, settings = {}, configuration } = leader;
   const hosts = [...connections.matchAll(/^ \/(\S+):\d+\[.*sid=/gm)].map(([, host = '']) => host);
   const clients = [...Map.groupBy(hosts, (host) => host)].map(([host, { length }]) => `${host} (${length})`);
-  const unknown = (word: string): string => `unknown (add ${word} to 4lw.commands.whitelist)`;
+  const unknown = (word: string): string => `unknown (the servers do not allow ${word})`;
   const unreadable = acls.unreadable === 0 ? '' : `; ${acls.unreadable} are not readable without --auth`;
   return [
     `Znodes: ${znodes}`,
     `Data: ${dataBytes === undefined ? unknown('mntr') : `${dataBytes} bytes`}`,
-    `Clients: ${connections.includes('queued=') ? clients.join(', ') || 'none' : unknown('cons')}`,
+    `Clients: ${allowsCons(connections) ? clients.join(', ') || 'none' : unknown('cons')}`,
     `Data directory: ${settings['dataDir'] ?? unknown('conf')}`,
     `Reconfiguration: ${configuration !== undefined && isDynamic(configuration) ? 'enabled' : 'disabled'}`,
     `ACL schemes: ${[...acls.schemes.keys()].join(', ')} (in ${acls.znodes} znodes${unreadable})`,
   ];
 }
 
-/** What will happen, how long it takes, and what the manifest needs. @param elsewhere What prevents only a reconfiguration. */
-export function describeTakeOver(leader: ServerProbe, acls: AclSample, elsewhere: SourceProblem | undefined): string[] {
-  const { znodes = 0, dataBytes = 0, settings = {}, configuration } = leader;
+/** What will happen, and how long it takes. @param elsewhere What prevents only a reconfiguration. */
+export function describeTakeOver(leader: ServerProbe, elsewhere: readonly SourceProblem[]): string[] {
+  const { znodes = 0, dataBytes = 0, configuration } = leader;
   const servers = configuration?.servers ?? [];
-  const voters = equivalentVoters(servers);
-  const observers = servers.filter(({ role }) => role === 'observer').length;
   const startSeconds = START_SECONDS + znodes / ZNODES_PER_SECOND + dataBytes / BYTES_PER_SECOND;
   const duration = (starts: number): string =>
     `about ${Math.ceil((starts * startSeconds + DNS_CACHE_MS / 1000) / 60)} minutes`;
-  const tickTimeMs = Number(settings['tickTime'] ?? DEFAULT_TICK_TIME_MS);
   const isReconfigurable = configuration !== undefined && isDynamic(configuration);
-  const config = Object.entries(settingsToKeep(settings)).map(([key, value]) => `    ${key}: "${value}"`);
   return [
     '',
-    'No obstacle was found. A take-over has these steps:',
+    'No obstacle was found at the client ports. A take-over has these steps:',
     `  Trial of a StatefulSet: its ${servers.length} pods restart with zabkeeper, the leader last; ${duration(servers.length)}.`,
     `  Trial from elsewhere: ${isReconfigurable ? '' : 'you restart each server with two more lines in zoo.cfg, then '}new members join as observers; ${duration(1)}.`,
-    ...(elsewhere === undefined ? [] : [`    Before that: ${elsewhere.message}.`]),
+    ...elsewhere.map(({ message }) => `    Before that: ${message}.`),
     `  Complete: the new members get votes, the old servers leave, TLS is switched on; ${duration(STARTS_TO_COMPLETE * servers.length)}.`,
+  ];
+}
+
+/** What the manifest needs, and what a person has to check. */
+export function describeManifest({ leader, connections, acls }: AssessedEnsemble): string[] {
+  const { settings = {}, configuration } = leader;
+  const servers = configuration?.servers ?? [];
+  const voters = equivalentVoters(servers);
+  const observers = servers.filter(({ role }) => role === 'observer').length;
+  const tickTimeMs = Number(settings['tickTime'] ?? DEFAULT_TICK_TIME_MS);
+  const allowsConf = 'dataDir' in settings;
+  const config = Object.entries(settingsToKeep(settings)).map(([key, value]) => `    ${key}: "${value}"`);
+  // `conf` does not report the whitelist, but the answers show a part of it.
+  const words = [...(allowsConf ? ['conf'] : []), ...(allowsCons(connections) ? ['cons'] : [])];
+  if (words.length > 0)
+    config.push(
+      `    ${WHITELIST_KEY}: "${[...DEFAULT_WHITELIST, ...words].join(', ')}" # and what else the source allows`,
+    );
+  return [
     '',
     `Each member needs ${requiredMebibytes(leader)} MiB of memory or more for this tree. The spec of the CoordinationCluster needs:`,
     `  serverIdOffset: ${freeIdOffset(servers)}`,
@@ -82,7 +110,7 @@ export function describeTakeOver(leader: ServerProbe, acls: AclSample, elsewhere
     '',
     'The client port does not show the following; check zoo.cfg and the JVM flags.',
     '  Not supported during a take-over: sslQuorum, quorum.auth.*, Kerberos, plugins in authProvider.*, oraclePath.',
-    ...('dataDir' in settings
+    ...(allowsConf
       ? []
       : [
           '  Unknown without conf: secureClientPort and observerMasterPort (not supported either), timeouts, maxClientCnxns.',
@@ -90,5 +118,24 @@ export function describeTakeOver(leader: ServerProbe, acls: AclSample, elsewhere
     '  To repeat in spec.clientAuthentication.usersSecret: the users of the JAAS file.',
     '  Replaced by the super user of the operator: superDigest, superUser.',
     '  To repeat in spec.config: 4lw.commands.whitelist, jute.maxbuffer, skipACL, extendedTypesEnabled, enforceQuota, localSessionsEnabled.',
+    '',
+    'For a StatefulSet, check its objects too. The operator does, and lists all that is missing.',
+    `  ${explainNotReadyAddresses(headlessService(servers))}`,
+    '  Its data must be on volumeClaimTemplates, and its pods must show their user (securityContext.runAsUser).',
+    ...(allowsConf
+      ? []
+      : [
+          '  Unless it shows them, set bootstrap.takeOver.directories to dataDir and dataLogDir of zoo.cfg. That needs no restart.',
+        ]),
   ];
+}
+
+function allowsCons(answers: string): boolean {
+  return answers.includes('queued=');
+}
+
+/** The servers of a StatefulSet are named POD.SERVICE. The result goes into a command, so it is a DNS label or a placeholder. */
+function headlessService(servers: readonly SourceServer[]): string {
+  const names = servers.map(({ host }) => /^[a-z][a-z\d-]*-\d+\.([a-z][a-z\d-]*)(?:\.|$)/.exec(host)?.[1]);
+  return names.find((name) => name !== undefined) ?? 'HEADLESS_SERVICE';
 }

@@ -3733,6 +3733,27 @@
                             x-kubernetes-validations:
                               - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                 message: bootstrap.takeOver.statefulSet must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                          directories:
+                            description: "With statefulSet: where its servers keep their data, as paths in their container. Default: what the StatefulSet or the four-letter word conf shows. Read only before the first change of the source."
+                            type: object
+                            properties:
+                              dataDir:
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^(/[-A-Za-z0-9_.@+]+)+/?$') && !(self + '/').contains('/../')
+                                    message: a directory must be an absolute path of letters, digits and -_.@+, without .., such as /data
+                                description: dataDir of its zoo.cfg.
+                              dataLogDir:
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^(/[-A-Za-z0-9_.@+]+)+/?$') && !(self + '/').contains('/../')
+                                    message: a directory must be an absolute path of letters, digits and -_.@+, without .., such as /data
+                                description: dataLogDir of its zoo.cfg; the same as dataDir if it has none.
+                            required:
+                              - dataDir
+                              - dataLogDir
                           servers:
                             description: All servers of an ensemble elsewhere, as host:port. The host is that of the server.N line, the port is the client port.
                             minItems: 1
@@ -3763,6 +3784,8 @@
                         x-kubernetes-validations:
                           - rule: "[has(self.statefulSet), has(self.servers)].filter(isSet, isSet).size() == 1"
                             message: bootstrap.takeOver must have exactly one of statefulSet (in this namespace) and servers (an ensemble elsewhere)
+                          - rule: "!has(self.directories) || has(self.statefulSet)"
+                            message: "directories needs statefulSet: remove it, because the volumes of servers elsewhere are not used"
                           - rule: self.goal != 'Attach' || has(self.servers)
                             message: "goal Attach needs servers: list them instead of statefulSet"
                           - rule: "!has(self.servers) || has(self.credentialsSecret) || self.goal in ['Attach', 'Revert']"

@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
+import type { TakeOver } from '../../../../api/take-over.ts';
 import { parseSourceConfiguration, peerLine, type ServerProbe } from '../../../../take-over/source-ensemble.ts';
 import type { SourceContainer } from '../../../resources/take-over/source-objects.ts';
 import { FakeTakeOver } from '../../testing/fake-take-over.ts';
-import { sourceSet } from '../../testing/sources.ts';
+import { sourceService, sourceSet } from '../../testing/sources.ts';
 
 interface Source {
   readonly container?: Partial<SourceContainer>;
@@ -12,6 +13,7 @@ interface Source {
   readonly answers?: (pod: string) => ServerProbe;
   readonly imageUser?: number;
   readonly replicas?: number;
+  readonly directories?: TakeOver['directories'];
 }
 
 function examine({
@@ -21,6 +23,7 @@ function examine({
   answers = () => ({}),
   imageUser,
   replicas = 3,
+  directories,
 }: Source): FakeTakeOver {
   const set = sourceSet(container);
   const world = new FakeTakeOver('statefulSet', 'Trial', {
@@ -29,6 +32,7 @@ function examine({
     metadata: { ...set.metadata, ...(annotations && { annotations }) },
   });
   Object.assign(world, { files, answers, imageUser });
+  world.cluster.edit({ bootstrap: { takeOver: { statefulSet: 'zk', goal: 'Trial', directories } } });
   world.run(5);
   return world;
 }
@@ -107,6 +111,17 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
   'an unknown data directory': [{ container: mounts('/data') }, /does not show its dataDir/],
   'an unknown user': [{ container: mounts('/data'), files: { 'zoo.cfg': 'dataDir=/data' } }, /does not show the user/],
   'a log that ends with the pod': [{ container: variable('ZOO_DATA_LOG_DIR', '/datalog') }, /does not keep both/],
+  'other directories than the manifest names': [
+    {
+      directories: { dataDir: '/bitnami/zookeeper/a', dataLogDir: '/bitnami/zookeeper/a' },
+      answers: () => ({ settings: { dataDir: '/bitnami/zookeeper/a/version-2', dataLogDir: '/log/version-2' } }),
+    },
+    /and dataLogDir \/log. Correct or remove takeOver.directories$/,
+  ],
+  'no volume where the manifest names a directory': [
+    { directories: { dataDir: '/data', dataLogDir: '/data' } },
+    /does not keep \/data on volumeClaimTemplates/,
+  ],
   'a volume of unknown purpose': [
     { container: mounts('/bitnami/zookeeper', '/log') },
     /may keep its transaction log in \/log/,
@@ -124,6 +139,41 @@ describe('a take-over does not start if the source has', () => {
   }
 });
 
+function assertObstacles({ cluster }: FakeTakeOver, expected: readonly RegExp[]): void {
+  const [count, ...obstacles] = cluster.condition('Progressing').message.split(/\. \(\d+\) /);
+  assert.equal(count, `${expected.length} obstacles`, obstacles.join('\n'));
+  for (const [index, pattern] of expected.entries()) assert.match(obstacles[index] ?? '', pattern);
+}
+
+it('all obstacles of a StatefulSet are reported at once, and each of them once', () => {
+  const world = examine({
+    annotations: {},
+    container: { ...mounts('/data'), ...variable('ZOO_4LW_COMMANDS_WHITELIST', 'srvr, stat') },
+    answers: () => ({ version: '3.10.0', settings: { secureClientPort: '2281' } }),
+  });
+  const service = sourceService('zk-headless');
+  world.namespace.put(service, { spec: { ...service.spec, publishNotReadyAddresses: false } });
+  world.run(1);
+  assertObstacles(world, [
+    /kubectl annotate/,
+    /patch service zk-headless .*publishNotReadyAddresses/,
+    /secureClientPort/,
+    /^zk-0 \(like zk-1, zk-2\) runs ZooKeeper 3.10.0/,
+    /spec.config.4lw.commands.whitelist to "srvr, stat"/,
+    /Set takeOver.directories/,
+    /runAsUser/,
+  ]);
+});
+
+it('all obstacles of servers elsewhere are reported at once, also while the leader does not serve', () => {
+  const world = new FakeTakeOver('servers', 'Trial');
+  world.configuration = { ...world.configuration, version: '0' };
+  world.answers = (pod) => (pod === world.leader ? { configuration: undefined } : { settings: { tickTime: '500' } });
+  world.cluster.edit({ serverIdOffset: 0 });
+  world.run(5);
+  assertObstacles(world, [/opens no session/, /serverIdOffset to 10/, /tickTimeMs to 500/, /restart of each server/]);
+});
+
 const LAYOUTS: Readonly<Record<string, readonly [Source, readonly unknown[]]>> = {
   "Bitnami's chart": [{}, ['/bitnami/zookeeper/data', '/bitnami/zookeeper/data', 1001]],
   "Bitnami's chart with dataLogDir": [
@@ -133,6 +183,10 @@ const LAYOUTS: Readonly<Record<string, readonly [Source, readonly unknown[]]>> =
   'the pravega operator': [
     { container: mounts('/data'), files: { 'zoo.cfg': 'dataDir=/data\n' }, imageUser: 0 },
     ['/data', '/data', 0],
+  ],
+  'a server without conf whose directories the manifest names': [
+    { container: mounts('/data', '/log'), imageUser: 0, directories: { dataDir: '/data/', dataLogDir: '/log' } },
+    ['/data', '/log', 0],
   ],
   'a server that answers conf': [
     {

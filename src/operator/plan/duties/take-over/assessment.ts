@@ -1,39 +1,38 @@
-import { SERVER_ID_MAX, VOTERS_MAX, type CoordinationCluster } from '../../../../api/coordination-cluster.ts';
 import type { TakeOver, TakeOverStatus } from '../../../../api/take-over.ts';
 import {
-  equivalentVoters,
-  findSourceProblem,
-  freeIdOffset,
+  explainNotReadyAddresses,
+  findSourceProblems,
   isDynamic,
-  requiredMebibytes,
-  type ServerProbe,
+  listObstacles,
+  representative,
   type SourceServer,
 } from '../../../../take-over/source-ensemble.ts';
-import {
-  explainUnsupportedSettings,
-  limitsToRaise,
-  settingsToKeep,
-  usesSasl,
-} from '../../../../take-over/source-settings.ts';
+import { explainUnsupportedSettings } from '../../../../take-over/source-settings.ts';
+import { assert } from '../../../../common/errors.ts';
 import { formatZxid } from '../../../../common/zxid.ts';
+import { namespaceOf } from '../../../resources/names.ts';
 import { revisionOf } from '../../../resources/take-over/interim-sets.ts';
 import { saveManifest } from '../../../resources/take-over/saved-manifest.ts';
-import { CONSENT_ANNOTATION, persistentMounts } from '../../../resources/take-over/source-objects.ts';
-import type { ObservedSource } from '../../model.ts';
+import { CONSENT_ANNOTATION, persistentMounts, type SourceSet } from '../../../resources/take-over/source-objects.ts';
 import { isTerminating } from '../../shared/objects.ts';
 import { addFinalizer, createSecret } from '../../shared/prerequisites.ts';
-import { parseQuantity } from '../../shared/quantity.ts';
 import type { ClusterState, StateIn } from '../../state/cluster-state.ts';
 import { podNames } from '../../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { declaredSettings, detectStorage, findServer } from './layout.ts';
+import { checkIds, checkManifest } from './manifest-check.ts';
+import { missingCredentials } from './membership.ts';
 import { hold, proceed, type Action } from './action.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
-/** An action, with the record of the source if the take-over can start. */
-interface Decision extends Action {
-  readonly record?: TakeOverStatus | undefined;
+type Assessing = StateIn<'Assessing'>;
+
+/** What is in the way, or how the take-over starts. A check that another obstacle makes impossible is left out. */
+interface Assessment {
+  readonly obstacles: readonly (Action | undefined)[];
+  /** Counts only without obstacles. */
+  readonly start?: Action & { readonly record: TakeOverStatus };
 }
 
 /** Adds the finalizer, and the Secret of the super user, whose digest the pods of the source get. */
@@ -42,169 +41,168 @@ export function prepareTakeOver({ cluster, observed }: ClusterState): DutyResult
   return steps.length === 0 ? NOTHING_TO_DO : proceed('Preparing the take-over', steps);
 }
 
-/** Examines the source without changing it, and records it if the take-over can start. */
-export function assessSource(state: StateIn<'Assessing'>): DutyResult {
-  const { record, ...action } = assess(state, state.source.request, state.source);
+/** Examines the source without changing it. Records it if the take-over can start, and otherwise reports all obstacles at once. */
+export function assessSource(state: Assessing): DutyResult {
+  const { statefulSet, servers = [] } = state.source.request;
+  const { obstacles, start } = statefulSet === undefined ? assessServers(state, servers, {}) : assessStatefulSet(state);
+  const found = [checkVolumes(state), ...obstacles].filter((obstacle) => obstacle !== undefined);
+  const [first] = found;
+  if (first !== undefined) {
+    const messages = [...found, ...preparations(state)].map(({ report }) => report.message);
+    return hold(first.report.reason, listObstacles(messages));
+  }
+  assert(start !== undefined, 'a take-over without obstacles starts');
+  const { record, ...action } = start;
   return { ...action, records: { takeOver: record } };
 }
 
-function assess(state: ClusterState, spec: TakeOver, source: ObservedSource): Decision {
-  const { claims, foreignClaims = [] } = state.observed;
+function checkVolumes({ observed }: Assessing): Action | undefined {
+  const { claims, foreignClaims = [] } = observed;
   const volumes = [...claims.map(({ metadata }) => metadata.name), ...foreignClaims];
-  if (volumes.length > 0) {
-    return hold(
-      'ExistingVolumesUnusable',
-      `The volumes ${volumes.join(', ')} exist already, and may hold the data of another ensemble. To continue with them, remove spec.bootstrap. Otherwise give this cluster another name`,
-    );
-  }
-  return spec.statefulSet === undefined
-    ? assessServers(state, spec, spec.servers ?? [], source, {})
-    : assessStatefulSet(state, spec, source);
+  if (volumes.length === 0) return undefined;
+  return hold(
+    'ExistingVolumesUnusable',
+    `The volumes ${volumes.join(', ')} exist already, and may hold the data of another ensemble. To continue with them, remove spec.bootstrap. Otherwise give this cluster another name`,
+  );
 }
 
-function assessStatefulSet(state: ClusterState, spec: TakeOver, source: ObservedSource): Decision {
-  const { set, pods, services, files, probes } = source;
+/** What the next stage asks of a source elsewhere. It does not prevent the start, but is announced with what does. */
+function preparations(state: Assessing): Action[] {
+  const { request, credentials, probes } = state.source;
+  if (request.servers === undefined || request.goal === 'Attach') return [];
+  const { configuration } = representative(probes.values());
+  const restarts =
+    'The source does not allow reconfiguration. Plan one restart of each server, with two lines for zoo.cfg that this message shows once the other obstacles are removed';
+  return [
+    ...(credentials === undefined ? [missingCredentials(state)] : []),
+    ...(configuration === undefined || isDynamic(configuration) ? [] : [hold('SourceNeedsConfiguration', restarts)]),
+  ];
+}
+
+function assessStatefulSet(state: Assessing): Assessment {
+  const { request, set, pods } = state.source;
   const { name } = state.cluster.metadata;
-  const shown = `StatefulSet ${spec.statefulSet}`;
+  const shown = `StatefulSet ${request.statefulSet}`;
   if (set === undefined || isTerminating(set)) {
-    return hold('SourceUnavailable', `${shown} does not exist in this namespace. Correct takeOver.statefulSet`);
+    return {
+      obstacles: [hold('SourceUnavailable', `${shown} does not exist in this namespace. Correct takeOver.statefulSet`)],
+    };
   }
-  const consent = set.metadata.annotations?.[CONSENT_ANNOTATION];
-  if ((consent ?? name) !== name || [set, ...pods].some((object) => revisionOf(object) !== undefined)) {
-    return hold(
-      'SourceClaimed',
-      `${shown} belongs to another take-over. Complete or revert that one, and see its annotation ${CONSENT_ANNOTATION}`,
-    );
+  const consent = set.metadata.annotations?.[CONSENT_ANNOTATION] ?? name;
+  if (consent !== name || [set, ...pods].some((object) => revisionOf(object) !== undefined)) {
+    const message = `${shown} belongs to another take-over. Complete or revert that one, and see its annotation ${CONSENT_ANNOTATION}`;
+    return { obstacles: [hold('SourceClaimed', message)] };
   }
-  if (consent === undefined) {
-    return hold(
-      'ConsentMissing',
-      `${shown} does not allow the take-over. Run: kubectl annotate statefulset ${spec.statefulSet} ${CONSENT_ANNOTATION}=${name}`,
-    );
-  }
+  const { obstacles, ...rest } = assessPods(state, set);
+  return { obstacles: [checkConsent(state, set), checkPeerService(state, set), ...obstacles], ...rest };
+}
+
+function checkConsent({ cluster }: Assessing, { metadata: { name, annotations } }: SourceSet): Action | undefined {
+  if (annotations?.[CONSENT_ANNOTATION] !== undefined) return undefined;
+  return hold(
+    'ConsentMissing',
+    `StatefulSet ${name} does not allow the take-over. Run: kubectl label namespace ${namespaceOf(cluster)} zabkeeper.dev/take-over=${name}; ` +
+      `kubectl annotate statefulset ${name} ${CONSENT_ANNOTATION}=${cluster.metadata.name}`,
+  );
+}
+
+function checkPeerService({ source }: Assessing, { spec: { serviceName } }: SourceSet): Action | undefined {
+  const service = source.services.find(({ metadata }) => metadata.name === serviceName);
+  if (service?.spec.publishNotReadyAddresses === true) return undefined;
+  return hold('SourceUnsupported', explainNotReadyAddresses(serviceName));
+}
+
+function assessPods(state: Assessing, set: SourceSet): Assessment {
+  const { request, pods, files, probes } = state.source;
+  const shown = `StatefulSet ${set.metadata.name}`;
+  const unsupported = (problem: string): Action => hold('SourceUnsupported', `${shown} ${problem}`);
   const server = findServer(set.spec.template.spec);
-  if (server === undefined) return hold('SourceUnsupported', `${shown} has no container port named client. Add it`);
-  if (persistentMounts(set, server.container).length === 0) {
-    return hold(
-      'SourceUnsupported',
-      `${shown} has no persistent volumes, so a replaced pod would lose its data. Use takeOver.servers instead`,
-    );
-  }
-  const { serviceName } = set.spec;
-  if (services.find(({ metadata }) => metadata.name === serviceName)?.spec.publishNotReadyAddresses !== true) {
-    return hold(
-      'SourceUnsupported',
-      `A new pod needs its DNS name before it is ready. Run: kubectl patch service ${serviceName} -p '{"spec":{"publishNotReadyAddresses":true}}'`,
-    );
-  }
+  if (server === undefined) return { obstacles: [unsupported('has no container port named client. Add it')] };
   const { container, clientPort } = server;
   const declared = declaredSettings(container, files);
-  const decision = assessServers(state, spec, podNames(set), source, declared);
-  const [pod] = pods;
-  if (decision.record === undefined || pod === undefined) return { report: decision.report };
-  const settings = { ...declared, ...probes.get(pod.metadata.name)?.settings };
-  const storage = detectStorage(set, pod, container, settings);
-  if ('problem' in storage) return hold('SourceUnsupported', `${shown} ${storage.problem}`);
+  const { obstacles, start } = assessServers(state, podNames(set), declared);
+  if (persistentMounts(set, container).length === 0) {
+    const problem = 'has no persistent volumes, so a replaced pod would lose its data. Use takeOver.servers instead';
+    return { obstacles: [unsupported(problem), ...obstacles] };
+  }
+  const pod = pods.find(({ metadata }) => probes.get(metadata.name)?.mode !== undefined);
+  if (pod === undefined) return { obstacles };
+  const reported = probes.get(pod.metadata.name)?.settings ?? {};
+  const storage = detectStorage(set, pod, container, { declared, reported, given: request.directories });
+  if ('problems' in storage) return { obstacles: [...obstacles, ...storage.problems.map(unsupported)] };
+  if (start === undefined) return { obstacles };
   const { configMap, sha256: manifestSha256 } = saveManifest(state.cluster, set);
   const { uid = '', generation = 0 } = set.metadata;
   const statefulSet = { uid, generation, manifestSha256, container: container.name, clientPort, ...storage };
+  const saving = proceed(`The manifest of ${shown} is kept in ConfigMap ${configMap.metadata.name}`, [
+    { do: 'apply', kind: 'ConfigMap', object: configMap },
+  ]);
+  return { obstacles, start: { ...saving, record: { ...start.record, stage: 'Replacing', statefulSet } } };
+}
+
+function assessServers({ cluster, now, source }: Assessing, names: readonly string[], declared: Settings): Assessment {
+  const { goal, statefulSet } = source.request;
+  const probes = new Map(names.map((name) => [name, source.probes.get(name)]));
+  const leader = representative(probes.values());
+  const { configuration } = leader;
+  const settings = { ...declared, ...leader.settings };
+  const attachOnly = goal === 'Attach';
+  const unsupported = explainUnsupportedSettings(settings, attachOnly);
+  const problems = findSourceProblems(probes);
+  const { servers, unnamed } = nameServers(configuration?.servers ?? [], names);
+  const isOneEnsemble = problems.every(({ reason }) => reason !== 'SourceInconsistent');
+  const obstacles = [
+    unsupported === undefined ? undefined : hold('SourceUnsupported', unsupported),
+    ...problems.map((report) => ({ report })),
+    isOneEnsemble ? checkHosts(unnamed, source.request) : undefined,
+    // Pods that are replaced in place keep their ids.
+    statefulSet !== undefined && goal === 'Trial' ? undefined : checkIds(cluster, servers),
+    checkManifest(cluster, attachOnly, leader, settings),
+  ];
+  if (configuration === undefined) return { obstacles };
+  const record: TakeOverStatus = {
+    id: cluster.metadata.uid ?? '',
+    stage: 'Joining',
+    startedAt: now,
+    zxid: formatZxid(leader.zxid ?? 0),
+    reconfigEnabled: isDynamic(configuration),
+    attachOnly,
+    replicas: cluster.spec.replicas,
+    servers,
+  };
   return {
-    ...proceed(`The manifest of ${shown} is kept in ConfigMap ${configMap.metadata.name}`, [
-      { do: 'apply', kind: 'ConfigMap', object: configMap },
-    ]),
-    record: { ...decision.record, stage: 'Replacing', statefulSet },
+    obstacles,
+    start: { ...proceed(`The source has ${servers.length} servers of version ${leader.version}`), record },
   };
 }
 
-function assessServers(
-  { cluster, now }: ClusterState,
-  { goal, statefulSet }: TakeOver,
+/** Gives each server of the configuration one of the names. */
+function nameServers(
+  listed: readonly SourceServer[],
   names: readonly string[],
-  source: ObservedSource,
-  declared: Settings,
-): Decision {
-  const probes = new Map(names.map((name) => [name, source.probes.get(name)]));
-  const leader = [...probes.values()].find((probe) => probe?.mode === 'leader');
-  const settings = { ...declared, ...leader?.settings };
-  const attachOnly = goal === 'Attach';
-  const unsupported = explainUnsupportedSettings(settings, attachOnly);
-  if (unsupported !== undefined) return hold('SourceUnsupported', unsupported);
-  const problem = findSourceProblem(probes);
-  if (problem !== undefined || leader?.configuration === undefined) {
-    return { report: problem ?? { reason: 'SourceUnavailable', message: 'The source has no leader' } };
-  }
+): { servers: TakeOverStatus['servers']; unnamed: SourceServer[] } {
   const servers: TakeOverStatus['servers'] = [];
-  for (const server of leader.configuration.servers) {
+  const unnamed: SourceServer[] = [];
+  for (const server of listed) {
     const name = names.find((each) => isNameOf(server, each) && !servers.some((known) => known.name === each));
-    if (name === undefined) {
-      const mismatch =
-        statefulSet === undefined
-          ? `none of ${names.join(', ')}. List the hosts of the server.N lines in takeOver.servers`
-          : 'not the name POD.SERVICE of a pod of the StatefulSet. Use takeOver.servers instead';
-      return hold('SourceInconsistent', `server.${server.id} has the host ${server.host}, which is ${mismatch}`);
-    }
-    servers.push({ ...server, name });
+    if (name === undefined) unnamed.push(server);
+    else servers.push({ ...server, name });
   }
-  return (
-    // Pods that are replaced in place keep their ids.
-    (statefulSet !== undefined && goal === 'Trial' ? undefined : checkIds(cluster, servers)) ??
-    checkManifest(cluster, attachOnly, leader, settings) ?? {
-      ...proceed(`The source has ${servers.length} servers of version ${leader.version}`),
-      record: {
-        id: cluster.metadata.uid ?? '',
-        stage: 'Joining',
-        startedAt: now,
-        zxid: formatZxid(leader.zxid ?? 0),
-        reconfigEnabled: isDynamic(leader.configuration),
-        attachOnly,
-        replicas: cluster.spec.replicas,
-        servers,
-      },
-    }
-  );
+  return { servers, unnamed };
+}
+
+function checkHosts(unnamed: readonly SourceServer[], { servers }: TakeOver): Action | undefined {
+  if (unnamed.length === 0) return undefined;
+  const mismatch =
+    servers === undefined
+      ? 'not the name POD.SERVICE of a pod of the StatefulSet. Use takeOver.servers instead'
+      : `none of ${servers.join(', ')}. List the hosts of the server.N lines in takeOver.servers`;
+  const hosts = unnamed.map(({ id, host }) => `server.${id} has the host ${host}`);
+  return hold('SourceInconsistent', `${hosts.join(', ')}, which is ${mismatch}`);
 }
 
 /** @param name A pod, or `host:port`. */
 function isNameOf({ host, clientPort }: SourceServer, name: string): boolean {
   if (host.startsWith(`${name}.`)) return true;
   return clientPort === undefined ? name.startsWith(`${host}:`) : name === `${host}:${clientPort}`;
-}
-
-/** Holds until the cluster's own members have higher ids than these servers. */
-export function checkIds({ spec }: CoordinationCluster, servers: readonly SourceServer[]): Action | undefined {
-  if (servers.every(({ id }) => id <= spec.serverIdOffset)) return undefined;
-  return hold(
-    'ManifestUnlikeSource',
-    `The new members need ids above those of the source, and up to ${SERVER_ID_MAX}. Set spec.serverIdOffset to ${freeIdOffset(servers)}`,
-  );
-}
-
-/** The manifest stays the only description of the ensemble, so settings of the source are demanded and not inherited. */
-function checkManifest(
-  { spec }: CoordinationCluster,
-  attachOnly: boolean,
-  leader: ServerProbe,
-  settings: Settings,
-): Action | undefined {
-  const fields = Object.entries(settingsToKeep(settings))
-    .filter(([key]) => !(key in spec.config))
-    .map(([key, value]) => `spec.config.${key} to "${value}"`);
-  const { tickTime = spec.tickTimeMs } = settings;
-  if (Number(tickTime) !== spec.tickTimeMs) fields.push(`spec.tickTimeMs to ${tickTime}`);
-  fields.push(...limitsToRaise(settings, spec).map(([field, ticks]) => `spec.${field} to ${ticks}`));
-  const voters = Math.min(equivalentVoters(leader.configuration?.servers ?? []), VOTERS_MAX);
-  if (!attachOnly && spec.replicas < voters) fields.push(`spec.replicas to ${voters} or more`);
-  if (!attachOnly && usesSasl(settings) && spec.clientAuthentication.usersSecret === undefined) {
-    fields.push('spec.clientAuthentication.usersSecret to a Secret with its DIGEST-MD5 users');
-  }
-  const memory = spec.resources.limits?.['memory'];
-  const required = requiredMebibytes(leader);
-  if (memory !== undefined && parseQuantity(String(memory)) < required * 2 ** 20) {
-    fields.push(`spec.resources.limits.memory to ${required}Mi or more`);
-  }
-  if (fields.length === 0) return undefined;
-  return hold(
-    'ManifestUnlikeSource',
-    `The new members would not serve clients as the source does. Set ${fields.join(', ')}`,
-  );
 }

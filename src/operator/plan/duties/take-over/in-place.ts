@@ -10,7 +10,7 @@ import { isObservedByKubernetes } from '../../state/stateful-sets.ts';
 import { isFinal, type Server } from '../../state/take-over.ts';
 import type { DutyResult } from '../duty.ts';
 import { awaitServing, hold, onTrial, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
-import { checkIds } from './assessment.ts';
+import { checkIds } from './manifest-check.ts';
 import { checkIdentity } from './identity.ts';
 import { removeMembers } from './own-members.ts';
 import { restartNext, runsZabkeeper } from './source-restarts.ts';

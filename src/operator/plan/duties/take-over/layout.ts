@@ -1,5 +1,5 @@
 import { DEFAULT_CLIENT_PORT } from '../../../../api/ports.ts';
-import type { SourceLayout } from '../../../../api/take-over.ts';
+import type { SourceLayout, TakeOver } from '../../../../api/take-over.ts';
 import { parseSettings } from '../../../../take-over/source-ensemble.ts';
 import { JAAS_KEY } from '../../../../take-over/source-settings.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
@@ -66,6 +66,19 @@ function systemProperties(text: string): Settings {
   return Object.fromEntries([...flags].map(([, key = '', value = '']) => [key, value]));
 }
 
+type Directories = Pick<SourceLayout, 'dataDir' | 'dataLogDir'>;
+
+/** What is known about the directories of the source. */
+interface DirectoryEvidence {
+  /** See {@link declaredSettings}. */
+  readonly declared: Settings;
+  /** The answer of a server to `conf`. */
+  readonly reported: Settings;
+  readonly given: TakeOver['directories'];
+}
+
+const NAME_DIRECTORIES = 'Set takeOver.directories to dataDir and dataLogDir of its zoo.cfg';
+
 /**
  * Where the servers keep their data and which user owns it, or why that is not certain.
  *
@@ -75,28 +88,47 @@ export function detectStorage(
   set: SourceSet,
   running: Pod,
   container: SourceContainer,
-  { dataDir: reportedData, dataLogDir: reportedLog }: Settings,
-): Pick<SourceLayout, 'dataDir' | 'dataLogDir' | 'runAsUser' | 'fsGroup'> | { readonly problem: string } {
-  if (reportedData === undefined)
-    return { problem: 'does not show its dataDir and dataLogDir. Add conf to 4lw.commands.whitelist' };
-  const dataDir = baseDirectory(reportedData);
-  const dataLogDir = baseDirectory(reportedLog ?? reportedData);
+  evidence: DirectoryEvidence,
+): (Directories & Pick<SourceLayout, 'runAsUser' | 'fsGroup'>) | { readonly problems: readonly string[] } {
+  const directories = detectDirectories(set, container, evidence);
+  const runAsUser = userOf(running, container);
+  if ('problem' in directories || runAsUser === undefined) {
+    const noUser = 'does not show the user of its servers. Set securityContext.runAsUser in it';
+    return {
+      problems: [
+        ...('problem' in directories ? [directories.problem] : []),
+        ...(runAsUser === undefined ? [noUser] : []),
+      ],
+    };
+  }
+  return { ...directories, runAsUser, fsGroup: (running.spec as SourcePodSpec).securityContext?.fsGroup };
+}
+
+function detectDirectories(
+  set: SourceSet,
+  container: SourceContainer,
+  { declared, reported, given }: DirectoryEvidence,
+): Directories | { readonly problem: string } {
+  const { dataDir: knownData, dataLogDir: knownLog }: Partial<Directories> = { ...declared, ...given, ...reported };
+  if (knownData === undefined) return { problem: `does not show its dataDir and dataLogDir. ${NAME_DIRECTORIES}` };
+  const dataDir = baseDirectory(knownData);
+  const dataLogDir = baseDirectory(knownLog ?? knownData);
+  if (given && (baseDirectory(given.dataDir) !== dataDir || baseDirectory(given.dataLogDir) !== dataLogDir)) {
+    return {
+      problem: `reports dataDir ${dataDir} and dataLogDir ${dataLogDir}. Correct or remove takeOver.directories`,
+    };
+  }
   const mounts = persistentMounts(set, container);
   const used = [dataDir, dataLogDir].map((directory) => mountOf(directory, container));
   if (!used.every((mount) => mount !== undefined && mounts.includes(mount))) {
     return {
-      problem: `does not keep ${dataDir === dataLogDir ? dataDir : `both ${dataDir} and ${dataLogDir}`} on volumeClaimTemplates. Use takeOver.servers instead. If these directories are wrong, add conf to 4lw.commands.whitelist`,
+      problem: `does not keep ${dataDir === dataLogDir ? dataDir : `both ${dataDir} and ${dataLogDir}`} on volumeClaimTemplates. Use takeOver.servers instead. If these directories are wrong, name the right ones in takeOver.directories`,
     };
   }
   // A server that starts without its log would vote without transactions that it has acknowledged.
-  const unexplained = reportedLog === undefined ? mounts.find((mount) => !used.includes(mount)) : undefined;
-  if (unexplained !== undefined) {
-    return { problem: `may keep its transaction log in ${unexplained.mountPath}. Add conf to 4lw.commands.whitelist` };
-  }
-  const runAsUser = userOf(running, container);
-  if (runAsUser === undefined)
-    return { problem: 'does not show the user of its servers. Set securityContext.runAsUser in it' };
-  return { dataDir, dataLogDir, runAsUser, fsGroup: (running.spec as SourcePodSpec).securityContext?.fsGroup };
+  const unexplained = knownLog === undefined ? mounts.find((mount) => !used.includes(mount)) : undefined;
+  if (unexplained === undefined) return { dataDir, dataLogDir };
+  return { problem: `may keep its transaction log in ${unexplained.mountPath}. ${NAME_DIRECTORIES}` };
 }
 
 /** It is never guessed: on the way back, the old server could not read the files of another user. */

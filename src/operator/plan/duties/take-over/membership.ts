@@ -124,7 +124,8 @@ function reconfigure(
   return proceed(message, [{ do: 'reconfigure', through, user, ...change, version: configuration.version, announce }]);
 }
 
-function missingCredentials({ cluster }: TakeOverState): Action {
+/** Asks for the user that may reconfigure a source elsewhere. */
+export function missingCredentials({ cluster }: Pick<TakeOverState, 'cluster'>): Action {
   return hold(
     'ConsentMissing',
     `The Secret of takeOver.credentialsSecret must exist, and have the keys username and password and the annotation ${CONSENT_ANNOTATION}=${cluster.metadata.name}`,
