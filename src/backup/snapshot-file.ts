@@ -4,6 +4,7 @@ import { CodedError } from '../common/errors.ts';
 import type { Zxid } from '../common/zxid.ts';
 import { type SnapshotSummary, SnapshotVerifier, type SnapshotVisitor } from '../server/backup/snapshot-verifier.ts';
 import { snapshotFiles, type SnapshotCompression } from '../server/storage/formats/file-names.ts';
+import { SnapshotDecoder, type SnapshotTrailer } from '../server/storage/formats/snapshot-format.ts';
 import { COMPRESSION_MAGIC_BYTES, createDecompressor, detectCompression, type Decompressor } from './decompression.ts';
 
 /** What a snapshot file contains. It exists only for files that are complete and undamaged. */
@@ -53,39 +54,77 @@ export async function* verifyInTransit(
   accept(await inspector.end());
 }
 
+/**
+ * Decompresses a snapshot file and checks its checksums, but not its content, which may be fuzzy.
+ *
+ * @param onBody Receives the file without header and trailer, before it is known to be undamaged.
+ * @throws CodedError ZK_SNAPSHOT_CORRUPT
+ */
+export async function decodeSnapshot(
+  chunks: AsyncIterable<Uint8Array>,
+  name: string,
+  onBody: (bytes: Uint8Array) => void,
+): Promise<SnapshotTrailer> {
+  const reader = new CompressedReader(name, new SnapshotDecoder(basename(name), onBody));
+  for await (const chunk of chunks) await reader.push(chunk);
+  return await reader.end();
+}
+
 class SnapshotInspector {
-  readonly #name: string;
-  readonly #verifier: SnapshotVerifier;
+  readonly #reader: CompressedReader<SnapshotSummary>;
   readonly #hash = createHash('sha256');
   #bytes = 0;
-  /** Collected until there are enough bytes to detect the compression. */
-  #firstBytes = Buffer.alloc(0);
-  #compression: SnapshotCompression = 'plain';
-  #decompressor: Decompressor | undefined;
 
   constructor(name: string, visitor?: SnapshotVisitor) {
-    this.#name = name;
-    this.#verifier = new SnapshotVerifier(name, zxidInName(name), visitor);
+    this.#reader = new CompressedReader(name, new SnapshotVerifier(name, zxidInName(name), visitor));
   }
 
   async push(chunk: Uint8Array): Promise<void> {
     this.#hash.update(chunk);
     this.#bytes += chunk.length;
+    await this.#reader.push(chunk);
+  }
+
+  async end(): Promise<InspectedFile> {
+    const summary = await this.#reader.end();
+    return { summary, bytes: this.#bytes, sha256: this.#hash.digest('hex'), compression: this.#reader.compression };
+  }
+}
+
+interface Parser<Result> {
+  push(bytes: Uint8Array): void;
+  end(): Result;
+}
+
+/** Passes a file to a parser, and decompresses it on the way if needed. */
+class CompressedReader<Result> {
+  compression: SnapshotCompression = 'plain';
+  readonly #name: string;
+  readonly #parser: Parser<Result>;
+  /** Collected until there are enough bytes to detect the compression. */
+  #firstBytes = Buffer.alloc(0);
+  #decompressor: Decompressor | undefined;
+
+  constructor(name: string, parser: Parser<Result>) {
+    this.#name = name;
+    this.#parser = parser;
+  }
+
+  async push(chunk: Uint8Array): Promise<void> {
     if (this.#decompressor !== undefined) return await this.#nameFileInErrors(this.#decompressor.push(chunk));
     this.#firstBytes = Buffer.concat([this.#firstBytes, chunk]);
     if (this.#firstBytes.length >= COMPRESSION_MAGIC_BYTES) await this.#startDecompressor();
   }
 
-  async end(): Promise<InspectedFile> {
+  async end(): Promise<Result> {
     const decompressor = this.#decompressor ?? (await this.#startDecompressor());
     await this.#nameFileInErrors(decompressor.end());
-    const summary = await this.#nameFileInErrors(Promise.try(() => this.#verifier.end()));
-    return { summary, bytes: this.#bytes, sha256: this.#hash.digest('hex'), compression: this.#compression };
+    return await this.#nameFileInErrors(Promise.try(() => this.#parser.end()));
   }
 
   async #startDecompressor(): Promise<Decompressor> {
-    this.#compression = detectCompression(this.#firstBytes);
-    this.#decompressor = createDecompressor(this.#compression, (bytes) => this.#verifier.push(bytes));
+    this.compression = detectCompression(this.#firstBytes);
+    this.#decompressor = createDecompressor(this.compression, (bytes) => this.#parser.push(bytes));
     await this.#nameFileInErrors(this.#decompressor.push(this.#firstBytes));
     return this.#decompressor;
   }

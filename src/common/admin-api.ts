@@ -1,3 +1,4 @@
+import type { TimelineJson } from './timeline.ts';
 import type { TlsStatus } from './tls-status.ts';
 
 // The HTTP API at the admin port. The server answers with these types, and src/client/admin-client.ts reads them.
@@ -34,6 +35,8 @@ export interface AdminStatus {
   readonly epoch: number;
   /** As `0x300000005`. */
   readonly lastZxid: string;
+  /** Absent if its data was never restored or recovered. */
+  readonly timeline?: TimelineJson | undefined;
   /** Its own id if it leads; null while it has no leader. */
   readonly leaderId: number | null;
   readonly version: string;

@@ -24,3 +24,6 @@ export const REJECT_LINKS_VARIABLE = 'ZABKEEPER_REJECT_LINKS';
 
 /** The client port of this host that zabctl connects to without `--server`. */
 export const CLIENT_PORT_VARIABLE = 'ZABCTL_CLIENT_PORT';
+
+/** The first epoch of the ensemble's timeline. A server does not start with older data, and ignores peers that have it. */
+export const TIMELINE_EPOCH_VARIABLE = 'ZABKEEPER_TIMELINE_EPOCH';

@@ -92,6 +92,16 @@ export const ERROR_CODES = {
     meaning: 'The file `acceptedEpoch` or `currentEpoch` contains no epoch. The server does not start.',
     remedy: RESYNC,
   },
+  ZK_TIMELINE_MISMATCH: {
+    meaning:
+      'The data of this member is from before a restore or recovery of its ensemble (`ZABKEEPER_TIMELINE_EPOCH`). The server does not start, and changes no file.',
+    remedy: 'Move the files of this member to another place: it then synchronizes from the leader.',
+  },
+  ZK_REPLACEMENT_UNFINISHED: {
+    meaning:
+      '`zabctl restore --replace`, `recover` or `reinstate` was interrupted while it moved files. Nothing is lost. The server does not start.',
+    remedy: 'Run the same command again.',
+  },
 
   // Operator.
   ZK_OPERATOR_ARGUMENTS: {
@@ -134,6 +144,11 @@ export const ERROR_CODES = {
       'No member returned a snapshot, or the snapshot could not be stored, read or removed. An incomplete backup is never visible under its name.',
     remedy:
       'Correct what the message names: the member, the identity, the file or the S3 server. Then run the command again.',
+  },
+  ZK_TARGET_UNAVAILABLE: {
+    meaning:
+      'A backup, data directory or archive does not contain the time, zxid or timeline. It is before the start, after the end or in a gap. The command did nothing.',
+    remedy: 'Choose one of the points that the message names, or `latest`.',
   },
   ZK_RESTORE_REJECTED: {
     meaning:

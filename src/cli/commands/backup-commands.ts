@@ -1,17 +1,7 @@
-import { writeFileSync } from 'node:fs';
-import { Option, type Command } from 'commander';
+import type { Command } from 'commander';
 import { BOOTSTRAPPED_VARIABLE, isMarkedBootstrapped } from '../../common/environment-variables.ts';
-import { CodedError } from '../../common/errors.ts';
 import { parseSha256, parseWaitMs } from '../command-line/arguments.ts';
-import {
-  backupFields,
-  fileFields,
-  inspectFields,
-  render,
-  restoreFields,
-  type Fields,
-  type OutputFormat,
-} from './backup-report.ts';
+import { backupFields, fileFields, inspectFields, render, restoreFields } from './backup-report.ts';
 import { takeBackup } from '../../backup/backup.ts';
 import { readGlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
@@ -20,38 +10,28 @@ import { restore } from '../../backup/restore.ts';
 import { abortOnSignal } from './signals.ts';
 import { inspectSnapshot } from '../../backup/snapshot-file.ts';
 import { openStore } from '../../backup/stores/open-store.ts';
-import type { S3Options } from '../../backup/stores/snapshot-store.ts';
+import {
+  resultFileOption,
+  s3Options,
+  storeCommand,
+  writeResultFile,
+  type OutputArguments,
+  type ResultFileArguments,
+  type S3Arguments,
+} from './store-options.ts';
 
-interface OutputOptions {
-  readonly output: OutputFormat;
-}
-
-interface S3Arguments {
-  readonly s3Endpoint?: string;
-  readonly s3Region?: string;
-  readonly s3PathStyle?: boolean;
-}
-
-interface InspectArguments extends OutputOptions, S3Arguments {
-  readonly resultFile?: string;
-}
+type InspectArguments = OutputArguments & S3Arguments & ResultFileArguments;
 
 interface BackupArguments extends InspectArguments {
   readonly resume?: boolean;
   readonly wait: string;
 }
 
-interface RestoreArguments extends OutputOptions, S3Arguments {
+interface RestoreArguments extends OutputArguments, S3Arguments {
   readonly dataLogDir?: string;
   readonly ifEmpty?: boolean;
   readonly sha256?: string;
 }
-
-const ABOUT_LOCATIONS = `
-A location is a file name, or s3://bucket/key. Environment variables for S3:
-  AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY   credentials; others of the AWS CLI work, too
-  ZABCTL_S3_CA_BUNDLE                        PEM text of a private certificate authority
-  HTTPS_PROXY, HTTP_PROXY, NO_PROXY          a proxy, and the hosts and ranges to reach without it`;
 
 /** Adds the commands that take, verify, delete and restore backups. */
 export function addBackupCommands(program: Command): void {
@@ -120,7 +100,7 @@ function addRemoveCommand(program: Command): void {
   const description = 'Delete a backup, and its incomplete files or uploads. Succeeds if there is none.';
   storeCommand(program, 'remove-backup <location>', 'delete a backup', description)
     .addHelpText('after', examples('zabctl remove-backup s3://backups/monday.gz'))
-    .action(async (location: string, options: OutputOptions & S3Arguments) => {
+    .action(async (location: string, options: OutputArguments & S3Arguments) => {
       const store = await openStore(location, s3Options(options));
       await store.remove();
       await print(render({ removed: store.location }, options.output));
@@ -165,50 +145,6 @@ ${examples(
 /** A member that lost its disk must not start from the backup: the other members have newer data. */
 const NOTHING_RESTORED = `nothing restored: the ensemble is already bootstrapped (${BOOTSTRAPPED_VARIABLE}=true), and this member synchronizes from the leader\n`;
 
-/** A command with the options that all commands on stored snapshots share. */
-function storeCommand(program: Command, name: string, summary: string, description: string): Command {
-  return program
-    .command(name)
-    .summary(summary)
-    .description(description)
-    .configureHelp({ showGlobalOptions: false })
-    .addOption(new Option('-o, --output <format>', 'format of the result').choices(['text', 'json']).default('text'))
-    .option('--s3-endpoint <url>', 'URL of the S3 server (default: AWS)')
-    .option('--s3-region <name>', 'region of the bucket')
-    .option('--s3-path-style', 'put the bucket into the path, as most servers other than AWS need it')
-    .addHelpText('after', ABOUT_LOCATIONS);
-}
-
 function printWait(waitMs: number, reason: string): void {
   printProgress(`waiting ${Math.ceil(waitMs / 1000)} s: ${reason}`);
-}
-
-function s3Options({ s3Endpoint, s3Region, s3PathStyle = false }: S3Arguments): S3Options {
-  const caBundle = process.env['ZABCTL_S3_CA_BUNDLE'];
-  return {
-    endpoint: s3Endpoint,
-    region: s3Region,
-    pathStyle: s3PathStyle,
-    caBundle: caBundle === '' ? undefined : caBundle,
-  };
-}
-
-/** For Jobs: the operator reads the result from the termination message of the pod, which Kubernetes limits to 4,096 bytes. */
-function resultFileOption(): Option {
-  return new Option(
-    '--result-file <file>',
-    'also write what identifies the stored file to this file, as JSON',
-  ).hideHelp();
-}
-
-/** @throws CodedError ZK_OUTPUT_FAILED */
-function writeResultFile({ resultFile }: InspectArguments, fields: Fields): void {
-  if (resultFile === undefined) return;
-  try {
-    writeFileSync(resultFile, render(fields, 'json'));
-  } catch (error) {
-    throw new CodedError('ZK_OUTPUT_FAILED', `cannot write --result-file: ${String(error)}; check its path`, {
-      cause: error,
-    });
-  }
 }

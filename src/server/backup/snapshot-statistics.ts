@@ -1,3 +1,4 @@
+import type { Timeline } from '../../common/timeline.ts';
 import { decodeUtf8 } from '../../common/utf8.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import {
@@ -8,6 +9,7 @@ import {
   throwCorrupt,
   type ZnodeRecord,
 } from '../database/snapshot/snapshot-parser.ts';
+import { decodeTimeline, TIMELINE_PATH } from '../database/timeline-znode.ts';
 import { OPEN_ACL_ID } from '../database/tree/acl-table.ts';
 import { SLASH } from '../database/tree/path-key.ts';
 import { isSystemZnode } from './snapshot-digest.ts';
@@ -45,6 +47,7 @@ export class SnapshotStatistics implements SnapshotVisitor {
   maxZxid: Zxid = 0;
   /** Whether a znode's ACL is not in the ACL map. This happens when it was set after the map was written. */
   hasMissingAcl = false;
+  timeline: Timeline | undefined;
   readonly #aclIds = new Set([OPEN_ACL_ID]);
   readonly #largest: Subtree[] = [];
   /** The znodes from the root to the last one. The path of each is a prefix of `#path`. */
@@ -83,10 +86,16 @@ export class SnapshotStatistics implements SnapshotVisitor {
     else if (znode.ownerKind === 'container') this.containers++;
     else if (znode.ownerKind === 'ttl') this.ttlZnodes++;
     // Servers write the configuration outside of transactions, and its zxid can be higher than the last transaction's.
-    if (isSystemZnode(znode)) return;
+    if (isSystemZnode(znode)) return this.#noteTimeline(znode);
     for (const offset of [StatOffset.czxid, StatOffset.mzxid, StatOffset.pzxid]) {
       this.maxZxid = Math.max(this.maxZxid, longAt(znode.view, znode.statStart + offset));
     }
+  }
+
+  #noteTimeline(znode: ZnodeRecord): void {
+    if (pathIn(znode) !== TIMELINE_PATH) return;
+    const { memory, view, dataStart, dataEnd, statStart } = znode;
+    this.timeline = decodeTimeline(memory.subarray(dataStart, dataEnd), longAt(view, statStart + StatOffset.mzxid));
   }
 
   /** Makes the znode's path the current one, and closes the subtrees that do not contain it. */

@@ -1,4 +1,5 @@
 import { CodedError } from '../../common/errors.ts';
+import type { Timeline } from '../../common/timeline.ts';
 import { EPOCH_MAX, epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import { SnapshotParser, type SnapshotVisitor, throwCorrupt } from '../database/snapshot/snapshot-parser.ts';
 import { digestAt, SnapshotDecoder, type SnapshotTrailer } from '../storage/formats/snapshot-format.ts';
@@ -27,6 +28,8 @@ export interface SnapshotSummary {
   readonly fileBytes: number;
   /** The largest subtrees, largest first. A subtree is listed beside the one that contains it. */
   readonly subtrees: readonly Subtree[];
+  /** Absent if the ensemble was never restored or recovered. */
+  readonly timeline?: Timeline;
 }
 
 /**
@@ -87,6 +90,7 @@ export class SnapshotVerifier {
       dataBytes: statistics.dataBytes,
       fileBytes: this.#fileBytes,
       subtrees,
+      ...(statistics.timeline && { timeline: statistics.timeline }),
     };
   }
 
@@ -127,6 +131,6 @@ function fuzzySnapshotError(zxid: Zxid, reason: string): CodedError {
   return new CodedError(
     'ZK_SNAPSHOT_CORRUPT',
     `the snapshot is not the state at ${formatZxid(zxid)}: ${reason}. Apache ZooKeeper writes such fuzzy snapshots while it ` +
-      'applies transactions. Start a server with the snapshot and the transaction logs after it, and back up that server',
+      'applies transactions. Make a backup of the snapshot and the transaction logs after it with zabctl backup --from-dir',
   );
 }

@@ -21,6 +21,8 @@ export interface DecodedEntry {
 }
 
 const DIGEST_BYTES = 12;
+/** After session id, cxid and zxid. */
+const TIME_OFFSET = 20;
 
 // Shared by all calls. This is safe because encoding is synchronous and not reentrant.
 const scratch = new JuteWriter(4096);
@@ -53,6 +55,11 @@ export function decodeLogEntry(bytes: Uint8Array): DecodedEntry {
   const digest =
     reader.remaining < DIGEST_BYTES ? undefined : { version: reader.readInt(), treeDigest: reader.readLong() };
   return { header, txn, digest };
+}
+
+/** The time in the header of an entry, without decoding the rest. */
+export function timeOfEntry({ bytes }: LogEntry): number {
+  return new JuteReader(bytes, TIME_OFFSET).readExactLong();
 }
 
 export function writeTxnHeader(writer: JuteWriter, header: TxnHeader): void {

@@ -17,7 +17,7 @@ import {
 } from './formats/log-format.ts';
 import { WindowedFile } from './windowed-file.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
-import type { Disk } from './types.ts';
+import type { Disk, ReadableDisk } from './types.ts';
 
 /**
  * The maximum size of a batch: the records that one write appends before the next sync. A longer entry is a batch of its own. The limit
@@ -60,27 +60,58 @@ export interface ScannedEntry extends LogEntry {
  *   tail.
  */
 export function scanLog(disk: Disk, name: string, onEntry: (entry: ScannedEntry) => boolean | void): LogScan {
-  const file = new WindowedFile(disk, name);
-  const size = file.size;
-  const header = file.read(0, LOG_HEADER_BYTES);
-  const writer = decodeLogHeader(header);
-  if (writer === undefined) {
-    const { mark, hasOtherData } = scanTail(file, LOG_HEADER_BYTES);
-    const isEmpty = isTornLogHeader(header) && mark === undefined && !hasOtherData;
-    return { writer, entries: 0, lastZxid: undefined, end: 0, size, tail: isEmpty ? 'clean' : 'corrupt' };
-  }
+  const reader = new LogReader(disk, name);
+  const { writer, size } = reader;
   let entries = 0;
   let lastZxid: Zxid | undefined;
-  let end = LOG_HEADER_BYTES;
-  for (;;) {
-    const entry = readRecord(file, end);
-    if (entry === undefined) break;
-    if (onEntry(entry) === false) return { writer, entries, lastZxid, end, size, tail: 'clean' };
+  for (let entry = reader.next(); entry !== undefined; entry = reader.next()) {
+    if (onEntry(entry) === false) return { writer, entries, lastZxid, end: entry.start, size, tail: 'clean' };
     entries++;
     lastZxid = entry.zxid;
-    end = entry.end;
   }
-  return { writer, entries, lastZxid, end, size, tail: classifyTail(file, end, writer) };
+  return { writer, entries, lastZxid, end: reader.end, size, tail: reader.tail() };
+}
+
+/** Reads the records of a log file one at a time. See {@link LogScan} for its properties. */
+export class LogReader {
+  readonly writer: LogWriter | undefined;
+  readonly size: number;
+  end: number;
+  readonly #disk: ReadableDisk;
+  readonly #name: string;
+  readonly #file: WindowedFile;
+
+  constructor(disk: ReadableDisk, name: string) {
+    this.#disk = disk;
+    this.#name = name;
+    this.#file = new WindowedFile(disk, name);
+    this.size = this.#file.size;
+    this.writer = decodeLogHeader(this.#file.read(0, LOG_HEADER_BYTES));
+    this.end = this.writer === undefined ? 0 : LOG_HEADER_BYTES;
+  }
+
+  /** Undefined after the last valid record. The caller may keep the bytes. */
+  next(): ScannedEntry | undefined {
+    const entry = this.writer === undefined ? undefined : readRecord(this.#file, this.end);
+    if (entry !== undefined) this.end = entry.end;
+    return entry;
+  }
+
+  /** Call it after the last record. */
+  tail(): LogScan['tail'] {
+    const file = this.#file;
+    if (this.writer !== undefined) return classifyTail(file, this.end, this.writer);
+    const isHeaderTorn = isTornLogHeader(file.read(0, LOG_HEADER_BYTES));
+    const { mark, hasOtherData } = scanTail(file, LOG_HEADER_BYTES);
+    return isHeaderTorn && mark === undefined && !hasOtherData ? 'clean' : 'corrupt';
+  }
+
+  /** Whether a running server has appended a record since {@link next} found none. The tail then looks corrupt, but is not. */
+  hasGrown(): boolean {
+    const again = new LogReader(this.#disk, this.#name);
+    again.end = Math.max(again.end, this.end);
+    return again.next() !== undefined;
+  }
 }
 
 /** Reads the record at an offset. Returns undefined if there is no valid one. */

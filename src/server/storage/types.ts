@@ -26,6 +26,9 @@ export interface Disk {
   syncDirectory(): void;
 }
 
+/** What reading the files of a {@link Disk} needs. */
+export type ReadableDisk = Pick<Disk, 'list' | 'read' | 'size'>;
+
 /**
  * The two directories of a server: `version-2` in dataDir, with snapshots and epochs, and `version-2` in dataLogDir, with the log. The same
  * object if both are the same directory.

@@ -1,16 +1,16 @@
-import type { Disk } from './types.ts';
+import type { ReadableDisk } from './types.ts';
 
 const WINDOW_BYTES = 1024 * 1024;
 
 /** Reads a file through a buffer of one megabyte, so that reading many small records needs few reads of the disk. */
 export class WindowedFile {
   readonly size: number;
-  readonly #disk: Disk;
+  readonly #disk: ReadableDisk;
   readonly #name: string;
   #window: Uint8Array = new Uint8Array(0);
   #start = 0;
 
-  constructor(disk: Disk, name: string) {
+  constructor(disk: ReadableDisk, name: string) {
     this.#disk = disk;
     this.#name = name;
     this.size = disk.size(name);

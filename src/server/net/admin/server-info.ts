@@ -1,8 +1,9 @@
 import { arch, homedir, hostname, release, type } from 'node:os';
 import { join } from 'node:path';
 import { VERSION } from '../../../common/version.ts';
+import { VERSION_DIRECTORY } from '../../storage/formats/file-names.ts';
 import { FULL_VERSION } from '../../version.ts';
-import { directoryBytes, VERSION_DIRECTORY } from '../data-directory.ts';
+import { directoryBytes } from '../data-directory.ts';
 import type { ServerView } from '../server-view.ts';
 import { userName } from '../user-name.ts';
 

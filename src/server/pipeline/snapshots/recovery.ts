@@ -1,8 +1,8 @@
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import type { Zxid } from '../../../common/zxid.ts';
+import { Replay } from '../../../history/replay.ts';
 import { CONFIG_PATH, CONFIG_VERSION } from '../../database/state.ts';
-import type { Database, SnapshotLoader } from '../../database/types.ts';
-import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
+import type { Database } from '../../database/types.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 import { HISTORY_BYTES_MAX, newestEntries } from '../../zab/history.ts';
 import type { RecoveredState } from '../../zab/types.ts';
@@ -21,10 +21,10 @@ export function readStoredConfig(database: Database): string | undefined {
 /** Restores the database from the files on disk: the latest snapshot, then the log entries after it. */
 export class Recovery implements StateReceiver {
   readonly #database: Database;
+  readonly #replay: Replay;
   readonly #recentEntriesMax: number;
   /** The zxid of the loaded snapshot; 0 if there was none. */
   #snapshotZxid: Zxid = 0;
-  #loader: SnapshotLoader | undefined;
   #recentEntries: LogEntry[] = [];
   #recentBytes = 0;
 
@@ -33,31 +33,27 @@ export class Recovery implements StateReceiver {
    */
   constructor(database: Database, recentEntriesMax: number) {
     this.#database = database;
+    this.#replay = new Replay(database);
     this.#recentEntriesMax = recentEntriesMax;
   }
 
   begin(): void {
-    this.#database.clear();
+    this.#replay.begin();
     this.#snapshotZxid = 0;
-    this.#loader = undefined;
     this.#setRecentEntries([]);
   }
 
   snapshotChunk(bytes: Uint8Array): void {
-    this.#loader ??= this.#database.loader();
-    this.#loader.push(bytes);
+    this.#replay.snapshotChunk(bytes);
   }
 
   snapshotEnd(zxid: Zxid, digest: bigint | undefined): void {
-    this.#loader ??= this.#database.loader();
-    this.#loader.finish(zxid, digest);
+    this.#replay.snapshotEnd(zxid, digest);
     this.#snapshotZxid = zxid;
-    this.#loader = undefined;
   }
 
   entry(entry: LogEntry): void {
-    const { header, txn } = decodeLogEntry(entry.bytes);
-    this.#database.apply(header, txn);
+    this.#replay.entry(entry);
     this.#recentEntries.push(entry);
     this.#recentBytes += entry.bytes.length;
     // Shorten the list only at twice its limits, so that it is copied rarely.

@@ -1,5 +1,8 @@
 import { COUNTER_MAX, EPOCH_MAX, makeZxid, type Zxid } from '../../../common/zxid.ts';
 
+/** The subdirectory of dataDir and dataLogDir in which ZooKeeper keeps snapshots, logs and epochs. */
+export const VERSION_DIRECTORY = 'version-2';
+
 /**
  * An empty file in the data directory: this server was a member of an ensemble. If its data is lost, it must synchronize from the leader
  * and must not bootstrap an ensemble. The file is hidden, so that `rm dataDir/*` keeps it. Apache ZooKeeper ignores it.
