@@ -4236,6 +4236,10 @@ spec:
                       items:
                         type: string
                         maxLength: 253
+                    clientServicesRepairedAt:
+                      description: When the operator last tried to redirect one of them again.
+                      type: string
+                      format: date-time
                     statefulSet:
                       description: The detected layout of the StatefulSet.
                       type: object

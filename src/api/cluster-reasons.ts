@@ -104,7 +104,10 @@ export const CLUSTER_REASONS = {
 
   ClientServiceDiverted: blocked(
     'Degraded',
-    'A client Service of the source no longer selects the members, usually because the old manifest was applied again. No member is restarted meanwhile. Set its selector as the message says, and remove the Service from the old manifest.',
+    'A client Service of the source no longer selects the members, usually because the old manifest was applied again. No member is restarted meanwhile. The operator repairs it, at most every 30 seconds, while the namespace has the label zabkeeper.dev/take-over. Remove the Service from the old manifest.',
+  ),
+  ClientServiceRepaired: degraded(
+    'A client Service of the source was redirected again. Restarts wait for 30 seconds, in case the old manifest is applied once more.',
   ),
 
   // The manifest cannot be carried out.

@@ -127,6 +127,9 @@ export const takeOverStatus = z
       .array(z.string().max(253))
       .optional()
       .describe('The Services of the source that forward to the members once the way back is closed.'),
+    clientServicesRepairedAt: timestamp
+      .optional()
+      .describe('When the operator last tried to redirect one of them again.'),
     statefulSet: sourceLayout.optional().describe('The detected layout of the StatefulSet.'),
   })
   .meta({ 'x-kubernetes-map-type': 'atomic' });

@@ -23,10 +23,11 @@ export function planCluster(cluster: CoordinationCluster, observed: Observed, se
   const isReleased = outcomes.some(({ result }) => result.releasesResource === true);
   if (isReleased) return { steps, events: [], afterFailures: () => ({ events: [] }) };
   const { status, events } = conclude(state, outcomes, []);
+  const isNewManifest = cluster.status?.observedGeneration !== cluster.metadata.generation;
   return {
     steps,
     status,
-    events: [...manifestWarnings(cluster, settings), ...events],
+    events: [...(isNewManifest ? manifestWarnings(state) : []), ...events],
     afterFailures: (failures) => conclude(state, outcomes, failures),
     requeueAfterMs: requeueAfterMs(state, outcomes),
   };

@@ -27,17 +27,21 @@ export function sourceHosts(namespace: string): string[] {
 /** Starts three servers of Apache ZooKeeper with the objects, names, variables, directories and user of Bitnami's chart. */
 export async function installApacheEnsemble(namespace: string, variables: Variables = {}): Promise<void> {
   await runKindScript('build-apache-image.sh');
-  const ports = PORTS.map(([name, port]) => ({ name: `tcp-${name}`, port, targetPort: name }));
-  const service = (name: string, spec: object): object => ({
+  await apply(sourceService(namespace, 'zookeeper'));
+  await apply(sourceService(namespace, 'zookeeper-headless', { clusterIP: 'None', publishNotReadyAddresses: true }));
+  await apply(sourceStatefulSet(namespace, variables));
+  await kubectl(['-n', namespace, 'rollout', 'status', 'statefulset/zookeeper'], { timeoutMs: 300_000 });
+}
+
+/** A Service of the chart. */
+export function sourceService(namespace: string, name: string, spec: object = {}): object {
+  const ports = PORTS.map(([target, port]) => ({ name: `tcp-${target}`, port, targetPort: target }));
+  return {
     apiVersion: 'v1',
     kind: 'Service',
     metadata: { name, namespace, labels },
     spec: { selector: labels, ports, ...spec },
-  });
-  await apply(service('zookeeper', {}));
-  await apply(service('zookeeper-headless', { clusterIP: 'None', publishNotReadyAddresses: true }));
-  await apply(sourceStatefulSet(namespace, variables));
-  await kubectl(['-n', namespace, 'rollout', 'status', 'statefulset/zookeeper'], { timeoutMs: 300_000 });
+  };
 }
 
 /** How many pods of the source run Apache ZooKeeper. */

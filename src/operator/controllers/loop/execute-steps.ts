@@ -200,6 +200,7 @@ function isOptional(step: Step): boolean {
   return (
     step.do === 'expandClaim' ||
     step.do === 'patchMetadata' ||
+    step.do === 'patchService' ||
     (step.do === 'create' && step.kind === 'CoordinationBackup')
   );
 }

@@ -22,7 +22,7 @@ import { membershipStatus, planScaling, postponeScaling } from './scaling.ts';
 import { planStorage, storageStatus } from './storage.ts';
 import { assessSource, prepareTakeOver } from './take-over/assessment.ts';
 import { recordAttachment, reportAttachment } from './take-over/attachment.ts';
-import { checkRedirectedServices, redirectClients } from './take-over/client-services.ts';
+import { redirectClients, repairRedirectedServices } from './take-over/client-services.ts';
 import { closeWayBack, completeTakeOver, retireServers, secureSessions } from './take-over/completion.ts';
 import { holdTrialInPlace, replaceInPlace } from './take-over/in-place.ts';
 import { admitMembers, awaitSource, checkSource, removeOldServers } from './take-over/membership.ts';
@@ -138,8 +138,8 @@ export const DUTIES: readonly Duty[] = [
   duty(checkReadiness, SERVING_STAGES, 'together', { condition: 'MembersHealthy' }),
   // The same for voters elsewhere, after those that this operator can repair.
   duty(checkForeignServers, OWN_STAGES, 'together', { condition: 'MembersHealthy' }),
-  // Above rollout and scaling: the clients of a member that they stop would lose their sessions.
-  duty(checkRedirectedServices, ['Running'], 'members'),
+  // Above rollout and scaling: the clients of a member that they stop would lose their sessions. It acts first, as routeClients does.
+  duty(repairRedirectedServices, ['Running'], 'together', { actsFirst: true }),
   // Above scaling: a member without the current password would reject a reconfiguration.
   duty(planRollout, ['Forming', ...SERVING_STAGES], 'members', { condition: 'Updated' }),
   // It stands in for the next row until there is an ensemble to reconfigure.

@@ -91,3 +91,14 @@ test('a member that only the operator can create again is deleted only if the AP
   }
   assert.deepEqual(Object.fromEntries(checked), { 'test-0': [], 'test-1': ['test-1'], 'test-2': ['test-2'] });
 });
+
+test('members with an injected container restart from the first to the last, so that Kubernetes creates every pod', () => {
+  const cluster = readyCluster({ replicas: 5 });
+  cluster.hasInjector = true;
+  cluster.editStorage({ transactionLog });
+  for (let second = 0; second < 40; second++) {
+    for (const step of cluster.plan().steps) assert.ok(!('successors' in step), 'no pod depends on the operator');
+    cluster.runUnderWrites(1);
+  }
+  assert.deepEqual([cluster.status.phase, cluster.restarted], ['Ready', [0, 1, 2, 3, 4].map((id) => `test-${id}`)]);
+});

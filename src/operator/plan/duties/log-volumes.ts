@@ -83,6 +83,25 @@ export function ownSuccessors(observed: Observed, { role, podName }: MemberSlot)
   return isSkipped ? [statefulPod(set, podName)] : [];
 }
 
+/**
+ * The member to restart next so that the operator need not create a pod: the controller creates the first one without a log volume itself.
+ * Undefined unless a webhook adds to the pods, because this order can cost a leadership transfer for each member.
+ */
+export function nextWithoutOwnPod(observed: Observed, { role }: MemberSlot): string | undefined {
+  const set = observedSet(observed, role);
+  if (set === undefined || logSettings(set) === undefined) return undefined;
+  const pods = podNames(set).flatMap((name) => observed.pods.filter(({ metadata }) => metadata.name === name));
+  return pods.some((pod) => isInjected(pod, set)) ? pods.find(lacksLogVolume)?.metadata.name : undefined;
+}
+
+/** Whether a pod has containers or volumes that its StatefulSet does not ask for. */
+function isInjected({ spec: actual = {} }: Pod, { spec: { template, volumeClaimTemplates } }: StatefulSet): boolean {
+  const namesOf = ({ containers = [], initContainers = [], volumes = [] }: NonNullable<Pod['spec']>) =>
+    [...containers, ...initContainers, ...volumes].map(({ name }) => name);
+  const wanted = new Set([...namesOf(template.spec), ...volumeClaimTemplates.map(({ metadata }) => metadata.name)]);
+  return namesOf(actual).some((name) => !wanted.has(name));
+}
+
 function lacksLogVolume(pod: Pod | undefined): boolean {
   return pod !== undefined && pod.spec?.volumes?.some(({ name }) => name === LOG_CLAIM) !== true;
 }

@@ -13,7 +13,7 @@ import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { dnsDelay } from '../state/take-over.ts';
 import { pathTo, targetMode } from '../state/tls-mode.ts';
 import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
-import { ownSuccessors } from './log-volumes.ts';
+import { nextWithoutOwnPod, ownSuccessors } from './log-volumes.ts';
 import { nextToRestart } from './restart-order.ts';
 import { isTurnToRestart } from './restart-turns.ts';
 import { canLosePod, terminatingVolumes } from './terminating-claims.ts';
@@ -54,8 +54,8 @@ export function planRollout(state: ClusterState): DutyResult {
 
 /** Restarts one member that may be serving, if the others can do without it. */
 function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResult {
-  const { leader, leaderId, members, operation, absentForeignVoters, takeOver, now } = state;
-  const next = nextToRestart(outdated, leader);
+  const { leaderId, members, operation, absentForeignVoters, takeOver, now } = state;
+  const next = nextMember(state, outdated);
   if (next === undefined) return NOTHING_TO_DO;
   // Members that are joining or leaving do not hold up the update.
   const missing = members.filter(
@@ -80,6 +80,12 @@ function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResu
     `Restarting ${next.slot.podName}`,
     successors.length === 0 ? steps : steps.map((step) => Object.assign(step, { successors })),
   );
+}
+
+function nextMember({ leader, observed }: ClusterState, outdated: readonly Member[]): Member | undefined {
+  const next = nextToRestart(outdated, leader);
+  const first = next?.isServing === true ? nextWithoutOwnPod(observed, next.slot) : undefined;
+  return outdated.find(({ slot }) => slot.podName === first) ?? next;
 }
 
 function act(state: ClusterState, detail: string, steps: readonly Step[] = []): DutyResult {

@@ -51,6 +51,8 @@ export interface ClusterState extends Members {
    */
   readonly foreignObserverSet: StatefulSet | undefined;
   readonly operatorNamespace: string;
+  /** The DNS domain of the operator's pod, if it is known. */
+  readonly operatorDomain: string | undefined;
   /** RFC 3339. */
   readonly now: string;
   /** The server's image: the manifest's, or the one that came with the operator. */
@@ -149,6 +151,7 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
     stage,
     foreignObserverSet,
     operatorNamespace: settings.operatorNamespace,
+    operatorDomain: settings.clusterDomain,
     needsCertificates: usesCertificates,
     certificates: planCertificates({ ...basis, members: members.members }, usesCertificates),
     latch,

@@ -6,6 +6,7 @@ import { isIn, leaderName, type ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, unexpectedlyAbsent } from '../state/member-health.ts';
 import { diagnoseTls, rejectedConnections } from '../state/tls-failures.ts';
 import { needsPerson, preventsManifest, type Finding } from './findings.ts';
+import { manifestWarnings } from './manifest-warnings.ts';
 import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
 import { SHARED_STAGES, TAKE_OVER_STAGES } from '../state/stage.ts';
 import type { Server } from '../state/take-over.ts';
@@ -66,7 +67,7 @@ export function clusterConditions(
     Available: available(state),
     // As in a Deployment: False means that the operator cannot continue, not that it is idle.
     Progressing: blocker === undefined ? progressing(first) : isFalse(blocker),
-    Accepted: obstacle === undefined ? healthy('SpecAccepted') : isFalse(obstacle),
+    Accepted: obstacle === undefined ? accepted(state) : isFalse(obstacle),
     Bootstrapped: value('Bootstrapped'),
     MembersHealthy: value('MembersHealthy'),
     Updated: value('Updated'),
@@ -74,6 +75,11 @@ export function clusterConditions(
     StorageHealthy: value('StorageHealthy'),
     TlsHealthy: withTlsDetails(value('TlsHealthy'), state),
   };
+}
+
+function accepted(state: ClusterState): ConditionValue {
+  const value = healthy('SpecAccepted');
+  return { ...value, message: [value, ...manifestWarnings(state)].map(({ message }) => message).join('. ') };
 }
 
 function dutyCondition(type: DutyCondition, state: ClusterState, findings: readonly Finding[]): ConditionValue {

@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { FakeCluster } from '../testing/fake-cluster.ts';
-import { manifestWarnings } from './manifest-warnings.ts';
+import type { Plan } from '../model.ts';
+import { planCluster } from '../plan.ts';
+import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 test('resources without a memory limit get one warning', () => {
   const warningsOf = (spec: object): string[] =>
@@ -10,13 +11,22 @@ test('resources without a memory limit get one warning', () => {
   assert.deepEqual(warningsOf({}), []);
 });
 
+test('the condition Accepted keeps the warning about the memory limit', () => {
+  const { status, message } = readyCluster({ resources: { requests: { cpu: '100m' } } }).condition('Accepted');
+  assert.equal(status, 'True');
+  assert.match(message, /Set spec\.resources\.limits\.memory$/);
+});
+
 test('a clusterDomain other than that of the operator gets a warning with the right value', () => {
   const settings = {
     defaultImage: 'zabkeeper:test',
     operatorNamespace: 'zabkeeper-system',
     clusterDomain: 'corp.example',
   };
-  const [warning] = manifestWarnings(new FakeCluster().resource, settings);
-  assert.match(warning?.message ?? '', /^spec\.clusterDomain is cluster\.local, .* set it to corp\.example$/);
-  assert.deepEqual(manifestWarnings(new FakeCluster({ clusterDomain: 'corp.example' }).resource, settings), []);
+  const plan = (cluster: FakeCluster): Plan => planCluster(cluster.resource, cluster.observe(), settings);
+  const { events, status } = plan(new FakeCluster());
+  assert.match(events[0]?.message ?? '', /^spec\.clusterDomain is cluster\.local, .* set it to corp\.example$/);
+  assert.match(status?.message ?? '', /set it to corp\.example$/);
+  for (const cluster of [new FakeCluster({ clusterDomain: 'corp.example' }), readyCluster()])
+    assert.doesNotMatch(JSON.stringify([plan(cluster).events, plan(cluster).status]), /spec\.clusterDomain/);
 });

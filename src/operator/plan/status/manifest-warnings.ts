@@ -1,12 +1,9 @@
-import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
-import type { PlannedEvent, PlanSettings } from '../model.ts';
+import type { PlannedEvent } from '../model.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 
-/** Warnings about a valid manifest that is probably not what its author wants, once for each generation. */
-export function manifestWarnings(
-  { metadata, spec, status }: CoordinationCluster,
-  { clusterDomain }: PlanSettings,
-): readonly PlannedEvent[] {
-  if (status?.observedGeneration === metadata.generation) return [];
+/** Warnings about a valid manifest that is probably not what its author wants. Events expire, so the condition Accepted has them too. */
+export function manifestWarnings(state: ClusterState): readonly PlannedEvent[] {
+  const { spec } = state.cluster;
   const warnings: PlannedEvent[] = [];
   if (spec.resources.limits?.['memory'] === undefined) {
     const message =
@@ -14,9 +11,12 @@ export function manifestWarnings(
       'watches by the memory of the node. Set spec.resources.limits.memory';
     warnings.push({ type: 'Warning', reason: 'NoMemoryLimit', message });
   }
-  if (clusterDomain !== undefined && clusterDomain !== spec.clusterDomain && status?.bootstrap?.phase !== 'Completed') {
-    const message = `spec.clusterDomain is ${spec.clusterDomain}, but pods here have the DNS domain ${clusterDomain}. If the members do not find each other, set it to ${clusterDomain}`;
-    warnings.push({ type: 'Warning', reason: 'ClusterDomainDiffers', message });
-  }
-  return warnings;
+  const message = explainClusterDomain(state);
+  return message === undefined ? warnings : [...warnings, { type: 'Warning', reason: 'ClusterDomainDiffers', message }];
+}
+
+/** Why the members may not find each other. Once they have, the domain works, and cannot be changed. */
+export function explainClusterDomain({ cluster: { spec }, stage, operatorDomain }: ClusterState): string | undefined {
+  if (stage === 'Running' || operatorDomain === undefined || operatorDomain === spec.clusterDomain) return undefined;
+  return `spec.clusterDomain is ${spec.clusterDomain}, but pods here have the DNS domain ${operatorDomain}. If the members do not find each other, set it to ${operatorDomain}`;
 }

@@ -11,6 +11,7 @@ import { leaderName, type ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
 import { clusterConditions } from './conditions.ts';
 import type { Finding } from './findings.ts';
+import { explainClusterDomain } from './manifest-warnings.ts';
 import { clusterPhase } from './phase.ts';
 
 /** How old the members' zxids in the status may get, in milliseconds: on a busy ensemble they change all the time. */
@@ -39,7 +40,7 @@ export function clusterStatus(
   const summary: StatusFields = {
     observedGeneration: generation,
     phase: clusterPhase(state, findings),
-    message: findings[0] && truncateMessage(findings[0].message),
+    message: findings[0] && truncateMessage([findings[0].message, explainClusterDomain(state) ?? []].flat().join('. ')),
     replicas: withPod.filter(({ slot }) => slot.role === 'participant').length,
     readyReplicas: readyVoters,
     updatedReplicas: withPod.filter(({ isOutdated }) => !isOutdated).length,

@@ -8,6 +8,7 @@ import {
   type CoordinationClusterStatus,
 } from '../../../api/coordination-cluster.ts';
 import type { Restrictions } from '../../../api/restrictions.ts';
+import type { Pod } from '../../resources/kubernetes.ts';
 import { KUBECTL_RESTART_ANNOTATION, ORPHAN_FINALIZER } from '../../resources/names.ts';
 import { superUser } from '../../resources/operator-secret.ts';
 import type { Observed, Plan, PlannedEvent, Step } from '../model.ts';
@@ -41,6 +42,8 @@ export class FakeCluster extends FaultyCluster {
   operatorKey = 'the first key';
   /** What the installer allows. */
   restrictions: Restrictions = {};
+  /** A webhook adds an init container to each pod. */
+  hasInjector = false;
   readonly tls = new FakeTls(this.kubernetes);
   #resource: CoordinationCluster | undefined;
   #override = (observed: Observed): Observed => observed;
@@ -165,7 +168,7 @@ export class FakeCluster extends FaultyCluster {
       hasSeparateSessionSecret: secret !== undefined && secret.stringData?.['sessionSecret'] === undefined,
       derivedSecrets: { password: `password of ${this.operatorKey}`, sessionSecret: `secret of ${this.operatorKey}` },
       existing: [...this.objects.values()].filter(({ metadata }) => !/-(ca|tls|issued-\w+)$/.test(metadata.name)),
-      pods: [...this.pods.values()],
+      pods: [...this.pods.values()].map((pod) => (this.hasInjector ? injected(pod) : pod)),
       podCreationErrors: new Map(kubernetes.podCreationErrors),
       claims: [...this.claims.values()],
       claimsOnLostNodes: new Set(),
@@ -329,4 +332,9 @@ export function conditionOf(status: CoordinationClusterStatus | undefined, type:
   const condition = status?.conditions?.find((one) => one.type === type);
   assert.ok(condition, `the status has the condition ${type}`);
   return condition;
+}
+
+function injected(pod: Pod): Pod {
+  const initContainers = [{ name: 'istio-init' }, ...(pod.spec?.initContainers ?? [])];
+  return { ...pod, spec: { ...pod.spec, initContainers } };
 }

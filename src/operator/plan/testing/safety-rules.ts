@@ -27,6 +27,7 @@ interface CheckedCluster extends Pick<
   | 'leader'
 > {
   readonly resource: CoordinationCluster;
+  readonly hasInjector: boolean;
 }
 
 /** The ensemble is bootstrapped once, the API server accepts the status, and its fields do not contradict each other. */
@@ -93,7 +94,13 @@ export function checkPodDeletion(cluster: CheckedCluster, name: string): boolean
   const isVoter = cluster.voters.includes(serverId(name));
   assert.ok(!isVoter || everyVoterServes(cluster), `${name} is restarted while another voter is down`);
   const isLeader = cluster.leader === serverId(name);
-  assert.ok(!isLeader || outdated.length === 1, `the leader ${name} is restarted before ${outdated.join()}`);
+  // The one exception to the leader being last: see nextWithoutOwnPod in log-volumes.ts.
+  const keepsOrdinalOrder =
+    cluster.hasInjector && resource.spec.storage.transactionLog !== undefined && name === outdated.toSorted()[0];
+  assert.ok(
+    !isLeader || outdated.length === 1 || keepsOrdinalOrder,
+    `the leader ${name} is restarted before ${outdated.join()}`,
+  );
   return true;
 }
 

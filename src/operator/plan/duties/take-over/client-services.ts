@@ -1,7 +1,11 @@
 import { DEFAULT_CLIENT_PORT } from '../../../../api/ports.ts';
+import type { TakeOverStatus } from '../../../../api/take-over.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
 import { selectorLabels, selectorString } from '../../../resources/names.ts';
+import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
 import type { SourceService } from '../../../resources/take-over/source-objects.ts';
+import type { PlannedEvent, Step } from '../../model.ts';
+import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { hold, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
@@ -10,9 +14,20 @@ import { hold, proceed, resultOf, type Action, type TakeOverState } from './acti
 interface ClientService {
   readonly service: SourceService;
   readonly clientPorts: NonNullable<SourceService['spec']['ports']>;
+}
+
+interface SourceClientService extends ClientService {
   /** The admission policy lets the operator change only Services whose name begins with that of the source. */
   readonly mayRedirect: boolean;
 }
+
+/** The least time between two repairs. A GitOps tool that heals drift undoes each of them at once. */
+const REPAIR_INTERVAL_MS = 30_000;
+
+const REPAIRED = {
+  reason: 'ClientServiceRepaired',
+  message: `A client Service of the source was redirected to the members again. No member is restarted for ${REPAIR_INTERVAL_MS / 1000} seconds. Stop applying the old manifest`,
+} as const;
 
 /** Points the client Services of a source StatefulSet to the own members, so that its clients keep their address and their sessions. */
 export function redirectClients(state: TakeOverState): DutyResult {
@@ -23,15 +38,18 @@ export function redirectClients(state: TakeOverState): DutyResult {
 export function redirectServices(state: TakeOverState): Action | undefined {
   const next = clientServices(state).find(({ mayRedirect }) => mayRedirect);
   if (next === undefined) return checkOtherServices(state);
-  const { name, resourceVersion } = next.service.metadata;
-  const removed = Object.keys(next.service.spec.selector ?? {}).map((key) => [key, null] as const);
+  const message = `Service ${next.service.metadata.name} forwards to the new members from now on`;
+  return proceed(message, [redirect(state, next, { type: 'Normal', reason: 'TakingOver', message })]);
+}
+
+function redirect({ cluster }: ClusterState, { service, clientPorts }: ClientService, announce: PlannedEvent): Step {
+  const { name, resourceVersion } = service.metadata;
+  const removed = Object.keys(service.spec.selector ?? {}).map((key) => [key, null] as const);
   const spec = {
-    selector: { ...Object.fromEntries(removed), ...selectorLabels(state.cluster) },
-    ports: next.clientPorts.map((port) => Object.assign({}, port, { targetPort: DEFAULT_CLIENT_PORT })),
+    selector: { ...Object.fromEntries(removed), ...selectorLabels(cluster) },
+    ports: clientPorts.map((port) => Object.assign({}, port, { targetPort: DEFAULT_CLIENT_PORT })),
   };
-  const message = `Service ${name} forwards to the new members from now on`;
-  const announce = { type: 'Normal', reason: 'TakingOver', message } as const;
-  return proceed(message, [{ do: 'patchService', name, resourceVersion, spec, announce }]);
+  return { do: 'patchService', name, resourceVersion, spec, announce };
 }
 
 /** Holds while clients may depend on a Service that {@link redirectServices} cannot change. */
@@ -50,30 +68,50 @@ export function clientServiceNames(state: TakeOverState): string[] {
 }
 
 /**
- * After the take-over, the old manifest may be applied again. Connected clients notice nothing until their member restarts, so none does.
- * The Service is not changed back: the consent to that may be withdrawn, and a GitOps tool would change it again.
+ * After the take-over, the old manifest may be applied again, and the Services are then redirected again. Connected clients notice nothing
+ * until their member restarts, so none does until the Services have stayed repaired for {@link REPAIR_INTERVAL_MS}.
  */
-export function checkRedirectedServices({
-  cluster,
-  observed: { redirectedServices = [], pods },
-}: ClusterState): DutyResult {
-  const diverted = redirectedServices.find(
-    (service) => service.spec.selector !== undefined && !selectsAny(service, pods),
-  );
-  if (diverted === undefined || pods.length === 0 || cluster.spec.hibernated) return NOTHING_TO_DO;
-  const { name } = diverted.metadata;
+export function repairRedirectedServices(state: ClusterState): DutyResult {
+  const { cluster, now, observed } = state;
+  const { redirectedServices = [], pods } = observed;
+  const record = takeOverRecord(cluster);
+  if (record === undefined || redirectedServices.length === 0 || pods.length === 0 || cluster.spec.hibernated)
+    return NOTHING_TO_DO;
+  const diverted = redirectedServices.filter((one) => one.spec.selector !== undefined && !selectsAny(one, pods));
+  const { clientServicesRepairedAt: repairedAt } = record;
+  // An operator with a wrong clock may have recorded a future time.
+  const isRecent = repairedAt !== undefined && Math.abs(elapsedMs(repairedAt, now)) < REPAIR_INTERVAL_MS;
+  const [first] = diverted;
+  if (first === undefined) return isRecent ? { report: REPAIRED, occupiesMembers: true } : NOTHING_TO_DO;
+
+  const { name } = first.metadata;
   const message =
-    `Service ${name} no longer selects the members, so its clients cannot reconnect, and no member is restarted. Stop applying the old manifest, ` +
-    `give the Service the targetPort ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(cluster)}. ` +
+    `Service ${name} no longer selects the members, so its clients cannot reconnect, and no member is restarted. Stop applying the old manifest. ` +
+    `If the operator cannot repair the Service, give it the targetPort ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(cluster)}. ` +
     'If it has another purpose now, remove spec.bootstrap';
-  return { report: { reason: 'ClientServiceDiverted', message }, occupiesMembers: true };
+  const result = { report: { reason: 'ClientServiceDiverted', message }, occupiesMembers: true } as const;
+  const steps = isRecent ? [] : diverted.flatMap((service) => repair(state, service, record));
+  if (steps.length === 0) return result;
+  return { ...result, steps, records: { takeOver: { ...record, clientServicesRepairedAt: now } } };
+}
+
+/** The StatefulSet that named the ports may be gone. A Service without a client port has another purpose, and stays as it is. */
+function repair(state: ClusterState, service: SourceService, { statefulSet }: TakeOverStatus): Step[] {
+  const clientPorts = (service.spec.ports ?? []).filter(({ port, targetPort = port }) =>
+    typeof targetPort === 'number'
+      ? [DEFAULT_CLIENT_PORT, statefulSet?.clientPort].includes(targetPort)
+      : port === statefulSet?.clientPort || /^(tcp-)?client$/.test(targetPort),
+  );
+  if (clientPorts.length === 0) return [];
+  const message = `Redirecting Service ${service.metadata.name} to the members again. Remove it from the old manifest`;
+  return [redirect(state, { service, clientPorts }, { type: 'Warning', reason: 'ClientServiceDiverted', message })];
 }
 
 function clientServices({
   observed,
   takeOver: { record },
   source: { set, services, pods },
-}: TakeOverState): ClientService[] {
+}: TakeOverState): SourceClientService[] {
   const { statefulSet: layout } = record;
   if (layout === undefined || set === undefined) return [];
   const [server] = set.spec.template.spec.containers;
