@@ -6,6 +6,7 @@ import { FakeS3 } from '../testing/fake-s3.ts';
 import { startHttpServer } from '../testing/http-server.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { setVariables } from '../testing/variables.ts';
+import { mayReceiveToken } from './s3-credentials.ts';
 
 /** The error of a request that has no other source of credentials than these variables. */
 async function errorWith(t: TestContext, variables: Readonly<Record<string, string>>): Promise<string> {
@@ -32,6 +33,31 @@ test('a failure of EKS Pod Identity names its agent', async (t) => {
   const url = `http://${await startHttpServer(t, (_, response) => response.writeHead(500).end())}/v1/credentials`;
   const error = await errorWith(t, { AWS_CONTAINER_CREDENTIALS_FULL_URI: url });
   assert.ok(error.includes(`the agent of EKS Pod Identity or ECS at ${url} returned no credentials`), error);
+});
+
+test("the error has the agent's answer, without the token", async (t) => {
+  const agent = await startHttpServer(t, ({ headers }, response) =>
+    response.writeHead(400).end(`AccessDeniedException: no role for\n${headers.authorization}\n`),
+  );
+  const tokenFile = join(await temporaryDirectory(t), 'token');
+  await writeFile(tokenFile, 'hunter2');
+  const error = await errorWith(t, {
+    AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://${agent}/v1/credentials`,
+    AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: tokenFile,
+  });
+  assert.ok(error.includes('no credentials (status 400: AccessDeniedException: no role for ***);'), error);
+});
+
+test('a successful answer of the agent is never shown', async (t) => {
+  const agent = await startHttpServer(t, (_, response) => response.end('{"SecretAccessKey":"hunter2"}'));
+  const error = await errorWith(t, { AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://${agent}/` });
+  assert.match(error, /status 200/);
+  assert.doesNotMatch(error, /hunter2/);
+});
+
+test('the token is sent in plaintext only to a local agent', () => {
+  const urls = ['http://127.0.0.1:80/', 'https://a.example/', 'http://a.example/', 'http://127.0.0.1.example/', 'a'];
+  assert.deepEqual(urls.map(mayReceiveToken), [true, true, false, false, false]);
 });
 
 test('a role that cannot be assumed is named with the answer of STS, and without the token', async (t) => {

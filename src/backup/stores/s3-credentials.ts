@@ -1,5 +1,12 @@
+import { readFile } from 'node:fs/promises';
 import type { S3Client } from '@aws-sdk/client-s3';
 import { withoutLogin } from '../../common/text.ts';
+
+/** Loopback, and the agents of ECS and EKS. */
+const AGENT_HOST = /^(localhost|127(\.\d+){3}|\[::1\]|169\.254\.170\.(2|23)|\[fd00:ec2::23\])$/;
+
+const AGENT_TIMEOUT_MS = 2_000;
+const ANSWER_LENGTH_MAX = 400;
 
 /** The SDK got no credentials, so no request was sent to the S3 server. The message has the remedy. */
 export class CredentialsError extends Error {}
@@ -8,8 +15,8 @@ export class CredentialsError extends Error {}
 export function addCredentialsMiddleware({ middlewareStack, config }: S3Client): void {
   middlewareStack.add(
     (next) => async (args) => {
-      await config.credentials().catch((error: unknown) => {
-        throw new CredentialsError(explainCredentialsError(error), { cause: error });
+      await config.credentials().catch(async (error: unknown) => {
+        throw new CredentialsError(await explainCredentialsError(error), { cause: error });
       });
       return await next(args);
     },
@@ -18,7 +25,7 @@ export function addCredentialsMiddleware({ middlewareStack, config }: S3Client):
 }
 
 /** The errors of the SDK do not name their source. The variables do, in the order in which it tries them. */
-function explainCredentialsError(error: unknown): string {
+async function explainCredentialsError(error: unknown): Promise<string> {
   const { AWS_WEB_IDENTITY_TOKEN_FILE: tokenFile = '', AWS_ROLE_ARN: role = '' } = process.env;
   const { AWS_CONTAINER_CREDENTIALS_FULL_URI: url = '', AWS_CONTAINER_CREDENTIALS_RELATIVE_URI: path = '' } =
     process.env;
@@ -26,8 +33,34 @@ function explainCredentialsError(error: unknown): string {
     return `cannot assume the role ${role} with the token in ${tokenFile} (${String(error)}); check the trust policy of the role, and that STS is reachable`;
   }
   if (url !== '' || path !== '') {
-    // The SDK has discarded the error of this source, and reports that of the next one.
-    return `the agent of EKS Pod Identity or ECS at ${withoutLogin(path || url)} returned no credentials; check that it runs and is reachable, its log, and the role that is associated with the ServiceAccount or task`;
+    const answer = path === '' && mayReceiveToken(url) ? ` (${await askAgent(url)})` : '';
+    return `the agent of EKS Pod Identity or ECS at ${withoutLogin(path || url)} returned no credentials${answer}; check that it runs and is reachable, its log, and the role that is associated with the ServiceAccount or task`;
   }
   return `no credentials found (${String(error)}); set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or in a manifest credentialsSecretRef or serviceAccountName`;
+}
+
+/** Whether the SDK sends the token of the pod to this URL. */
+export function mayReceiveToken(url: string): boolean {
+  const { protocol, hostname = '', username, password } = URL.parse(url) ?? {};
+  const isTrusted = protocol === 'https:' || (protocol === 'http:' && AGENT_HOST.test(hostname));
+  return isTrusted && username === '' && password === '';
+}
+
+/** Repeats the request of the SDK, which discards the agent's answer and reports the error of the next source. */
+async function askAgent(url: string): Promise<string> {
+  const { AWS_CONTAINER_AUTHORIZATION_TOKEN_FILE: file = '', AWS_CONTAINER_AUTHORIZATION_TOKEN: given = '' } =
+    process.env;
+  let token = '';
+  const withoutToken = (text: string): string => (token === '' ? text : text.replaceAll(token, '***'));
+  try {
+    token = (file === '' ? given : await readFile(file, 'utf8')).trim();
+    const headers = token === '' ? {} : { authorization: token };
+    const response = await fetch(url, { headers, redirect: 'manual', signal: AbortSignal.timeout(AGENT_TIMEOUT_MS) });
+    const body = await response.text();
+    // Only such an answer may contain credentials.
+    if (response.ok) return `status ${response.status} when it was asked again`;
+    return `status ${response.status}: ${withoutToken(body).replaceAll(/\s+/g, ' ').trim().slice(0, ANSWER_LENGTH_MAX)}`;
+  } catch (error) {
+    return withoutToken(String(error instanceof Error ? (error.cause ?? error) : error));
+  }
 }
