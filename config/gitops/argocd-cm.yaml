@@ -5,6 +5,12 @@ data:
     if status == nil or status.observedGeneration ~= obj.metadata.generation then
       return { status = "Progressing", message = "Waiting for the operator" }
     end
+    for index = 1, #status.conditions do
+      local condition = status.conditions[index]
+      if condition.type == "Ready" and (condition.reason == "OnTrial" or condition.reason == "TakeOverReverted") then
+        return { status = "Suspended", message = condition.message }
+      end
+    end
     local byPhase = {
       Ready = "Healthy", Attached = "Healthy", Paused = "Suspended", Hibernated = "Suspended",
       Degraded = "Degraded", Blocked = "Degraded", Unavailable = "Degraded",

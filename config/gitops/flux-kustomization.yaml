@@ -6,7 +6,9 @@ spec:
       kind: CoordinationCluster
       inProgress: status.observedGeneration != metadata.generation
       failed: status.phase == 'Blocked'
-      current: status.phase in ['Ready', 'Attached', 'Paused', 'Hibernated']
+      current: >-
+        status.phase in ['Ready', 'Attached', 'Paused', 'Hibernated'] ||
+        status.conditions.exists(c, c.type == 'Ready' && c.reason in ['OnTrial', 'TakeOverReverted'])
     - apiVersion: zabkeeper.dev/v1alpha1
       kind: CoordinationBackup
       failed: status.phase == 'Failed'
