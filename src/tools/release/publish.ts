@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 import { folderOf, sbomFile, type BuiltRelease } from './build-release.ts';
-import { REPOSITORIES, repositoryOf, type ArtifactName } from './release.ts';
+import { isMissingTag, REPOSITORIES, repositoryOf, type ArtifactName } from './release.ts';
 import type { Signer } from './signer.ts';
 import { attempt, fail, report, run } from './tools.ts';
 
@@ -14,7 +14,9 @@ const RETRY = 'Check the registry and your login (crane auth login), and run thi
 export function publish(release: BuiltRelease, signer: Signer): void {
   const folder = folderOf(release.version);
   const referenceOf = (name: ArtifactName): string => `${repositoryOf(release, name)}@${release.digests[name]}`;
-  const missing = (Object.keys(REPOSITORIES) as ArtifactName[]).filter((name) => !isTagged(release, name));
+  const missing = (Object.keys(REPOSITORIES) as ArtifactName[]).filter(
+    (name) => !isTagged(release, name, { isPushed: false }),
+  );
   for (const name of missing) {
     const reference = referenceOf(name);
     report(`Pushing ${reference}`);
@@ -29,17 +31,16 @@ export function publish(release: BuiltRelease, signer: Signer): void {
   }
   for (const name of missing) {
     // Registries cannot set a tag conditionally, and another release may have set it during the push.
-    if (isTagged(release, name)) continue;
+    if (isTagged(release, name, { isPushed: true })) continue;
     run(`Cannot tag ${referenceOf(name)}. ${RETRY}`, ['crane', 'tag', referenceOf(name), release.version]);
   }
 }
 
-function isTagged(release: BuiltRelease, name: ArtifactName): boolean {
+function isTagged(release: BuiltRelease, name: ArtifactName, { isPushed }: { isPushed: boolean }): boolean {
   const tag = `${repositoryOf(release, name)}:${release.version}`;
   const { isSuccess, stdout, stderr } = attempt(['crane', 'digest', tag]);
   if (!isSuccess) {
-    // The error codes of the OCI distribution specification, and that of Harbor. After any other error the tag may exist.
-    if (/\b(MANIFEST_UNKNOWN|NAME_UNKNOWN|NOT_FOUND)\b/.test(stderr)) return false;
+    if (isMissingTag(stderr, isPushed)) return false;
     fail(`Cannot find out whether ${tag} exists. ${RETRY}\ncrane reports: ${stderr}`);
   }
   if (stdout.toString().trim() === release.digests[name]) return true;

@@ -1,3 +1,4 @@
+import { posix } from 'node:path';
 import { VERSION } from '../../common/version.ts';
 import { readProjectFile } from '../generated-files.ts';
 import { fail, run } from './tools.ts';
@@ -24,9 +25,24 @@ export const REPOSITORIES = {
 
 export type ArtifactName = keyof typeof REPOSITORIES;
 
+/** Its repositories are named ACCOUNT/NAME, without further levels. */
+const DOCKER_HUB = /^((index|registry-1)\.)?docker\.io(\/|$)/;
+
 /** The full name of a repository, without tag or digest. */
-export function repositoryOf({ registry }: Release, artifact: ArtifactName): string {
-  return registry === undefined ? REPOSITORIES[artifact] : `${registry}/${REPOSITORIES[artifact]}`;
+export function repositoryOf({ registry }: Pick<Release, 'registry'>, artifact: ArtifactName): string {
+  const path = REPOSITORIES[artifact];
+  if (registry === undefined) return path;
+  return `${registry}/${DOCKER_HUB.test(registry) ? posix.basename(path) : path}`;
+}
+
+/**
+ * Whether an error of `crane digest` means that the tag does not exist. After any other error it may.
+ *
+ * @param isPushed The repository exists. Until then, Quay and Docker Hub answer as if the login were wrong; if it is, the push fails.
+ */
+export function isMissingTag(error: string, isPushed: boolean): boolean {
+  // The error codes of the OCI distribution specification, and that of Harbor.
+  return /\b(MANIFEST_UNKNOWN|NAME_UNKNOWN|NOT_FOUND)\b/.test(error) || (!isPushed && /\bUNAUTHORIZED\b/.test(error));
 }
 
 /**
@@ -68,6 +84,9 @@ export function checkVersion(version: string): void {
 
 /** Requires a host, because the tools would take a name without one for a repository on a public registry. */
 export function checkRegistry(registry: string): void {
+  if (DOCKER_HUB.test(registry) && registry.split('/').length !== 2) {
+    fail(`REGISTRY is '${registry}', but Docker Hub has no other paths than accounts. Write docker.io/ACCOUNT.`);
+  }
   if (/^([a-z\d-]+(\.[a-z\d-]+)+|[a-z\d.-]+:\d+)(\/[a-z\d]+([._-]+[a-z\d]+)*)*$/.test(registry)) return;
   fail(`REGISTRY is '${registry}'. Write host/path in lower case, such as registry.example/zabkeeper.`);
 }
