@@ -55,12 +55,10 @@ export async function takeBackup(store: SnapshotStore, options: BackupOptions): 
   const { location } = store;
   const { signal } = options;
   const addresses = parseAdminAddresses(options.servers);
-  if (options.resume) {
-    await store.removeIncomplete();
-    if (await store.exists()) return { stored: await inspectSnapshot(store.read(), location), source: undefined };
-  }
+  const resumed = options.resume ? await resumeBackup(store) : undefined;
+  if (resumed !== undefined) return { stored: resumed, source: undefined };
   let source: SnapshotSource | undefined;
-  let sentSha256: string | undefined;
+  let announcedZxid: string | undefined;
   // A generator, so that the request starts only when the store is ready to write. Members limit the rate of snapshots, and a request
   // whose result cannot be stored would block the next attempt for minutes.
   async function* downloadSnapshot(): AsyncGenerator<Uint8Array> {
@@ -68,24 +66,47 @@ export async function takeBackup(store: SnapshotStore, options: BackupOptions): 
     const response = await requestSnapshot(addresses, options, gzip);
     const { download } = response;
     source = response.source;
+    announcedZxid = download.zxid;
     try {
-      const body = receiveBody(download, gzip, options.idleTimeoutMs);
-      yield* verifyInTransit(body, location, ({ summary, sha256 }) => {
-        checkZxid(download.zxid, formatZxid(summary.zxid));
-        sentSha256 = sha256;
-      });
+      yield* receiveBody(download, gzip, options.idleTimeoutMs);
     } finally {
       download.body.destroy();
     }
   }
-  const stored = await store.write(abortable(downloadSnapshot(), signal), async (chunks) => {
-    const inspected = await inspectSnapshot(abortable(chunks, signal), location);
+  const accept = ({ summary }: InspectedFile): void => checkZxid(announcedZxid, formatZxid(summary.zxid));
+  const stored = await storeVerified(store, downloadSnapshot(), signal, accept);
+  return { stored, source };
+}
+
+/** Removes what a killed attempt left, and returns the backup if an earlier attempt has stored it. */
+export async function resumeBackup(store: SnapshotStore): Promise<InspectedFile | undefined> {
+  await store.removeIncomplete();
+  return (await store.exists()) ? await inspectSnapshot(store.read(), store.location) : undefined;
+}
+
+/**
+ * Verifies a snapshot file on its way to a store, and again from there.
+ * @param accept May throw to reject the snapshot before it is stored.
+ */
+export async function storeVerified(
+  store: SnapshotStore,
+  chunks: AsyncIterable<Uint8Array>,
+  signal: AbortSignal | undefined,
+  accept?: (sent: InspectedFile) => void,
+): Promise<InspectedFile> {
+  const { location } = store;
+  let sentSha256: string | undefined;
+  const verified = verifyInTransit(chunks, location, (sent) => {
+    accept?.(sent);
+    sentSha256 = sent.sha256;
+  });
+  return await store.write(abortable(verified, signal), async (stored) => {
+    const inspected = await inspectSnapshot(abortable(stored, signal), location);
     if (inspected.sha256 === sentSha256) return inspected;
     throw backupFailed(
       `${location} contains another snapshot than was stored; check for another zabctl that writes there`,
     );
   });
-  return { stored, source };
 }
 
 function checkZxid(announced: string | undefined, received: string): void {

@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { CodedError } from '../common/errors.ts';
-import { epochOf, formatZxid, makeZxid, type Zxid } from '../common/zxid.ts';
+import { counterOf, epochOf, formatZxid, makeZxid, type Zxid } from '../common/zxid.ts';
 import { LogHistory } from '../history/log-history.ts';
 import {
   checkTimeline,
@@ -94,16 +94,10 @@ export class DirectoryHistory implements HistorySource {
     }
   }
 
-  /** False if there are only snapshots, as after a restore, or if the log is in another directory. */
-  get hasLog(): boolean {
-    return this.#log.firstZxid !== undefined;
-  }
-
   async lastEpoch(): Promise<number> {
-    const disk = new NodeDisk(this.#directory);
-    const lastZxid = Math.max(...[...this.#files, ...logFiles(disk.list())].map(({ zxid }) => zxid), 0);
     const { to } = await this.#follow(await this.#newestSnapshot());
-    return Math.max(readEpoch(disk, 'acceptedEpoch') ?? 0, epochOf(Math.max(lastZxid, to?.zxid ?? 0)));
+    const lastZxid = Math.max(this.#files[0]?.zxid ?? 0, to?.zxid ?? 0);
+    return Math.max(readEpoch(new NodeDisk(this.#directory), 'acceptedEpoch') ?? 0, epochOf(lastZxid));
   }
 
   async ranges(): Promise<readonly HistoryRange[]> {
@@ -137,6 +131,11 @@ export class DirectoryHistory implements HistorySource {
       throw missing(
         `${snapshot.name} is fuzzy, and needs the log up to ${formatZxid(snapshot.consistentZxid)}` +
           `${damage ? ` (${damage.message})` : ''}; if the log is in another directory, name it with --data-log-dir`,
+      );
+    }
+    if (this.#log.firstZxid === undefined && counterOf(to.zxid) > 0) {
+      this.#options.onWarning?.(
+        `${this.location} has no log; if it is in another directory, name that with --data-log-dir`,
       );
     }
     if (damage === undefined) return to;

@@ -40,6 +40,8 @@ class MemoryStore implements SnapshotStore {
   }
   exists = () => Promise.resolve(false);
   writeMetadata = () => Promise.resolve();
+  readRestoreMark = () => Promise.resolve(undefined);
+  writeRestoreMark = () => Promise.resolve();
   removeIncomplete = () => Promise.resolve();
   remove = () => Promise.resolve();
 }

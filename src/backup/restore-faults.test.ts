@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import fs from 'node:fs';
-import { syncBuiltinESMExports } from 'node:module';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { after, test } from 'node:test';
 import { streamSnapshotFile } from '../server/backup/snapshot-stream.ts';
 import { createDatabase } from '../server/database/database.ts';
 import { OpCode } from '../server/protocol/opcodes.ts';
-import { FileStore } from './stores/file-store.ts';
 import { restore } from './restore.ts';
+import { FaultyDisk } from './testing/faulty-disk.ts';
+import { backupAt } from './testing/snapshots.ts';
 
 const scratch = fs.mkdtempSync(join(tmpdir(), 'zabctl-faults-'));
 const backup = join(scratch, 'backup');
@@ -16,6 +16,10 @@ after(() => fs.rmSync(scratch, { recursive: true }));
 
 // Large enough for several writes.
 fs.writeFileSync(backup, Buffer.concat([...streamSnapshotFile(filled().snapshot())]));
+
+// As after the restore of another member. Writing the mark may fail without failing the restore.
+const epoch = 1100;
+fs.writeFileSync(join(scratch, '.backup.restored'), String(epoch));
 
 function filled() {
   const database = createDatabase({ watchSink: () => undefined });
@@ -28,83 +32,11 @@ function filled() {
   return database;
 }
 
-/** The functions with which a restore changes the disk. A change through another function would show in a test as a file that is not synced. */
-const CHANGES = [
-  'mkdirSync',
-  'rmSync',
-  'renameSync',
-  'chownSync',
-  'openSync',
-  'writeSync',
-  'fsyncSync',
-  'closeSync',
-] as const;
-
-type Call = (...args: unknown[]) => unknown;
-/** What happens at the chosen change: it fails, or the process crashes and makes no further changes. */
-type Fault = 'none' | 'error' | 'crash';
-
-class Crashed extends Error {}
-
-/** Injects a fault into one change of the disk, and records all changes. */
-class FaultyDisk {
-  changes = 0;
-  readonly log: string[] = [];
-  readonly #at: number;
-  readonly #fault: Fault;
-  readonly #code: string;
-  readonly #files = new Map<unknown, string>();
-  #hasCrashed = false;
-
-  constructor(at: number, fault: Fault, code = 'ENOSPC') {
-    this.#at = at;
-    this.#fault = fault;
-    this.#code = code;
-  }
-
-  /** Replaces functions of node:fs while `run` runs. */
-  async during<T>(run: () => Promise<T>): Promise<T> {
-    const functions = fs as unknown as Record<string, Call>;
-    const real = CHANGES.map((name) => [name, functions[name]] as const);
-    for (const [name, original] of real) {
-      if (original !== undefined) functions[name] = (...args) => this.#change(name, original, args);
-    }
-    syncBuiltinESMExports();
-    try {
-      return await run();
-    } finally {
-      for (const [name, original] of real) if (original !== undefined) functions[name] = original;
-      syncBuiltinESMExports();
-    }
-  }
-
-  #change(name: string, original: Call, args: unknown[]): unknown {
-    const file = typeof args[0] === 'number' ? this.#files.get(args[0]) : String(args[0]);
-    // Other files that this process uses.
-    if (file === undefined || !file.startsWith(scratch)) return original(...args);
-    if (this.#hasCrashed) throw new Crashed();
-    if (++this.changes === this.#at && this.#fault !== 'none') {
-      // A write can fail after some of its bytes were written.
-      if (name === 'writeSync') original(args[0], (args[1] as Uint8Array).subarray(0, 1000));
-      if (name === 'closeSync') original(args[0]);
-      if (this.#fault === 'error') {
-        throw Object.assign(new Error(`${this.#code}: no, ${name}`), { code: this.#code, syscall: name });
-      }
-      this.#hasCrashed = true;
-      throw new Crashed();
-    }
-    const result = original(...args);
-    if (name === 'openSync') this.#files.set(result, file);
-    this.log.push([name, basename(file), ...(name === 'renameSync' ? [basename(String(args[1]))] : [])].join(' '));
-    return result;
-  }
-}
-
 let directories = 0;
 async function run(disk: FaultyDisk) {
   const dataDir = join(scratch, `data-${directories++}`, 'of a member');
   const outcome = await disk
-    .during(() => restore(new FileStore(backup), dataDir, {}))
+    .during(() => restore(backupAt(backup), dataDir, { epoch }))
     .then(
       () => 'restored',
       (error: unknown) => error,
@@ -121,10 +53,10 @@ function filesOf(directory: string): Record<string, string> | undefined {
 }
 
 test('all files are durable before they appear in the data directory', async () => {
-  const disk = new FaultyDisk(0, 'none');
+  const disk = new FaultyDisk(scratch, 0, 'none');
   const { files, outcome } = await run(disk);
   assert.equal(outcome, 'restored');
-  assert.deepEqual(Object.keys(files ?? {}), ['acceptedEpoch', 'currentEpoch', 'snapshot.700000004']);
+  assert.deepEqual(Object.keys(files ?? {}), ['acceptedEpoch', 'currentEpoch', 'snapshot.44c00000000']);
   const published = disk.log.indexOf('renameSync version-2.restoring version-2');
   const last = (what: string) => disk.log.lastIndexOf(what);
   for (const name of ['restoring', 'acceptedEpoch', 'currentEpoch']) {
@@ -140,12 +72,12 @@ test('all files are durable before they appear in the data directory', async () 
 });
 
 test('after an error or a crash at any change of the disk, there is all data or none, and the next restore succeeds', async () => {
-  const healthy = new FaultyDisk(0, 'none');
+  const healthy = new FaultyDisk(scratch, 0, 'none');
   const expected = (await run(healthy)).files;
   assert.ok(healthy.changes > 25, `${healthy.changes} changes`);
   for (const fault of ['error', 'crash'] as const) {
     for (let at = 1; at <= healthy.changes; at++) {
-      const disk = new FaultyDisk(at, fault);
+      const disk = new FaultyDisk(scratch, at, fault);
       const { dataDir, outcome, files } = await run(disk);
       const where = `${fault} at ${at}, after ${disk.log.at(-1)}`;
       assert.notEqual(outcome, 'restored', where);
@@ -161,7 +93,7 @@ test('after an error or a crash at any change of the disk, there is all data or 
           );
         }
       }
-      await restore(new FileStore(backup), dataDir, { onlyIfEmpty: true });
+      await restore(backupAt(backup), dataDir, { epoch, onlyIfEmpty: true });
       assert.deepEqual(filesOf(join(dataDir, 'version-2')), expected, where);
       assert.deepEqual(fs.readdirSync(dataDir).toSorted(), ['.zabkeeper.lock', 'version-2'], where);
       fs.rmSync(dirname(dataDir), { recursive: true });

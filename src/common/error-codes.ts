@@ -99,8 +99,8 @@ export const ERROR_CODES = {
   },
   ZK_REPLACEMENT_UNFINISHED: {
     meaning:
-      '`zabctl restore --replace`, `recover` or `reinstate` was interrupted while it moved files. Nothing is lost. The server does not start.',
-    remedy: 'Run the same command again.',
+      '`zabctl restore --replace`, `recover` or `reinstate` was interrupted while it moved files, and the moves cannot be completed. Nothing is lost. The server does not start.',
+    remedy: 'Name the same `dataDir` and `dataLogDir` as in the interrupted command.',
   },
 
   // Operator.

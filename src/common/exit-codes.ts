@@ -16,7 +16,8 @@ export const SERVER_EXIT_CODES = {
 export const SERVER_EXIT_MEANINGS: Readonly<Record<keyof typeof SERVER_EXIT_CODES, string>> = {
   failed: 'Another failure. The log ends with the error.',
   configInvalid: 'The configuration or the command line is wrong.',
-  dataCorrupt: 'The log, a snapshot or an epoch file is damaged or missing, so that the server cannot start from them.',
+  dataCorrupt:
+    'The log, a snapshot or an epoch file is damaged, missing or from an earlier timeline, so that the server cannot start from them.',
   resourceInUse: 'Another process uses a port or the data directory.',
   storageFailed: 'The disk rejected a write, a sync or a rename. What is on it is intact.',
   diskFull: 'The disk is full. What is on it is intact.',

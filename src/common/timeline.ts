@@ -33,7 +33,10 @@ export function isBeforeTimeline(epoch: number, firstEpoch: number): boolean {
   return epoch > 0 && epoch < firstEpoch;
 }
 
-/** The newest epoch in a server's data: its current epoch, or that of its last zxid after an interrupted synchronization. */
+/**
+ * The newest epoch in a server's data: its current epoch, or that of its last zxid after an interrupted synchronization.
+ * Apache ZooKeeper's standalone server writes in epoch 0. That counts as 1 here, because it is not empty.
+ */
 export function dataEpoch(currentEpoch: number, lastZxid: Zxid): number {
-  return Math.max(currentEpoch, epochOf(lastZxid));
+  return Math.max(currentEpoch, epochOf(lastZxid), lastZxid > 0 ? 1 : 0);
 }

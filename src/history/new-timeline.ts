@@ -8,7 +8,7 @@ const EPOCH_MARGIN = 1000;
 const EPOCH_ROUNDING = 100;
 
 /** A member with an empty disk joins no ensemble beyond half of all epochs; see `server/zab/epoch-bounds.ts`. */
-const FIRST_EPOCH_MAX = 1_000_000;
+export const FIRST_EPOCH_MAX = 1_000_000;
 
 /** The first epoch of a timeline that is to be above everything up to `lastEpoch`, and above what followed unnoticed. */
 export function nextTimelineEpoch(lastEpoch: number): number {

@@ -1,12 +1,18 @@
 import { readFileSync } from 'node:fs';
 import { parseArgs } from 'node:util';
-import { isMarkedBootstrapped, REJECT_LINKS_VARIABLE, STOP_DELAY_VARIABLE } from '../common/environment-variables.ts';
+import {
+  isMarkedBootstrapped,
+  REJECT_LINKS_VARIABLE,
+  STOP_DELAY_VARIABLE,
+  TIMELINE_EPOCH_VARIABLE,
+} from '../common/environment-variables.ts';
 import { SERVER_EXIT_CODES } from '../common/exit-codes.ts';
 import { CodedError } from '../common/errors.ts';
 import type { ErrorCode } from '../common/error-codes.ts';
 import type { Logger } from '../common/types.ts';
 import { VERSION } from '../common/version.ts';
 import { parseStopDelayMs } from './config/stop-delay.ts';
+import { parseTimelineEpoch } from './config/timeline-epoch.ts';
 import { parseZooCfg } from './config/zoo-cfg.ts';
 import { permitBootstrap } from './net/bootstrap.ts';
 import { prepareDirectories, readServerId, rejectLinks } from './net/data-directory.ts';
@@ -15,6 +21,7 @@ import { AuditLog } from './net/audit/audit-log.ts';
 import { createLogs } from './net/logger.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
+import { prepareTimeline } from './net/timeline.ts';
 import { USAGE } from './usage.ts';
 
 const EXIT_CODES: Readonly<Partial<Record<ErrorCode, number>>> = {
@@ -25,6 +32,7 @@ const EXIT_CODES: Readonly<Partial<Record<ErrorCode, number>>> = {
   ZK_EPOCH_CORRUPT: SERVER_EXIT_CODES.dataCorrupt,
   ZK_LOG_CORRUPT: SERVER_EXIT_CODES.dataCorrupt,
   ZK_SNAPSHOT_CORRUPT: SERVER_EXIT_CODES.dataCorrupt,
+  ZK_TIMELINE_MISMATCH: SERVER_EXIT_CODES.dataCorrupt,
   ZK_DATA_IN_USE: SERVER_EXIT_CODES.resourceInUse,
   ZK_LISTEN_FAILED: SERVER_EXIT_CODES.resourceInUse,
 };
@@ -79,6 +87,7 @@ async function main(): Promise<void> {
   const stopDelayMs = parseStopDelayMs(process.env[STOP_DELAY_VARIABLE]);
   const { config: configured, warnings } = parseZooCfg(readText(file), file, readText);
   if (process.env[REJECT_LINKS_VARIABLE] === 'true') rejectLinks(configured);
+  const timelineEpoch = await prepareTimeline(configured, parseTimelineEpoch(process.env[TIMELINE_EPOCH_VARIABLE]));
   await prepareSeparateLog(configured, flags['move-log']);
   prepareDirectories(configured);
   const id = readServerId(configured.dataDir, flags['my-id-from-hostname']);
@@ -91,7 +100,7 @@ async function main(): Promise<void> {
   if (denial !== undefined) logger.warn(denial);
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
   const podUid = process.env['POD_UID'];
-  const server = await ZooServer.start({ config, own, logger, auditLog, podUid, failed: fail });
+  const server = await ZooServer.start({ config, own, logger, auditLog, podUid, timelineEpoch, failed: fail });
   if (config.sessionPasswords?.apache !== 'reject') {
     logger.warn(
       'the id of a session is enough to take it over: once no member is Apache ZooKeeper, set sessionPassword.secretFile and sessionPassword.apache=reject',

@@ -3,11 +3,13 @@ import {
   FORMED_VARIABLE,
   REJECT_LINKS_VARIABLE,
   STOP_DELAY_VARIABLE,
+  TIMELINE_EPOCH_VARIABLE,
 } from '../common/environment-variables.ts';
 
 const VARIABLES: Readonly<Record<string, string>> = {
   [BOOTSTRAPPED_VARIABLE]: 'true: the ensemble exists, ignore --initialize',
   [FORMED_VARIABLE]: 'the same, under its earlier name',
+  [TIMELINE_EPOCH_VARIABLE]: 'first epoch of the timeline: older data is rejected',
   [STOP_DELAY_VARIABLE]: 'how long to serve after SIGTERM (default 0)',
   [REJECT_LINKS_VARIABLE]: 'true: no symbolic links in the data directories',
   LOG_LEVEL: 'debug, info (default), warn or error',
@@ -28,5 +30,5 @@ export const USAGE = `usage: zabkeeper server [options] <zoo.cfg>
 Environment variables:
 
 ${Object.entries(VARIABLES)
-  .map(([name, meaning]) => `  ${name.padEnd(25)}${meaning}\n`)
+  .map(([name, meaning]) => `  ${name.padEnd(26)}${meaning}\n`)
   .join('')}`;

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { buffer } from 'node:stream/consumers';
 import { CodedError } from '../../common/errors.ts';
+import { backupAt } from '../testing/snapshots.ts';
 import { FileStore } from './file-store.ts';
 import { restore } from '../restore.ts';
 import type { VerifySnapshot } from './snapshot-store.ts';
@@ -99,7 +100,7 @@ test('the error of a failed read names the file', async (t) => {
   ] as const) {
     const message = new RegExp(`^cannot read ${directory}/${name}: ${code}`);
     await assert.rejects(buffer(new FileStore(`${directory}/${name}`).read()), { code: 'ZK_BACKUP_FAILED', message });
-    await assert.rejects(restore(new FileStore(`${directory}/${name}`), join(directory, 'data'), {}), { message });
+    await assert.rejects(restore(backupAt(`${directory}/${name}`), join(directory, 'data'), {}), { message });
   }
 });
 

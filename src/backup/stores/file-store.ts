@@ -1,11 +1,11 @@
 import { randomBytes } from 'node:crypto';
 import { createReadStream, existsSync } from 'node:fs';
-import { link, lstat, open, readdir, rename, rm } from 'node:fs/promises';
+import { link, lstat, open, readdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { CodedError } from '../../common/errors.ts';
 import { diskErrorRemedy, errorCodeOf } from '../disk-errors.ts';
-import { fsyncPath, makeDirectoryDurably } from '../durable-files.ts';
+import { fsyncPath, makeDirectoryDurably } from '../../server/storage/node/durable-files.ts';
 import type { InspectedFile } from '../snapshot-file.ts';
 import type { SnapshotStore, VerifySnapshot } from './snapshot-store.ts';
 
@@ -23,7 +23,7 @@ export class FileStore implements SnapshotStore {
   }
 
   async write(chunks: AsyncIterable<Uint8Array>, verify: VerifySnapshot): Promise<InspectedFile> {
-    const partial = `${this.location}${PARTIAL_INFIX}${randomBytes(4).toString('hex')}`;
+    const partial = this.#newPartialName();
     return await this.#guard('write', async () => {
       if (await isPresent(this.location)) throw this.#alreadyExists();
       makeDirectoryDurably(dirname(this.location));
@@ -53,6 +53,25 @@ export class FileStore implements SnapshotStore {
     return Promise.resolve();
   }
 
+  async readRestoreMark(): Promise<string | undefined> {
+    return await this.#guard('read the restore mark of', async () =>
+      (await isPresent(this.#markFile)) ? await readFile(this.#markFile, 'utf8') : undefined,
+    );
+  }
+
+  async writeRestoreMark(text: string): Promise<void> {
+    const partial = this.#newPartialName();
+    await this.#guard('write the restore mark of', async () => {
+      try {
+        await writeFile(partial, text, { flag: 'wx', flush: true });
+        await rename(partial, this.#markFile);
+        fsyncPath(dirname(this.location));
+      } finally {
+        await rm(partial, { force: true });
+      }
+    });
+  }
+
   async removeIncomplete(): Promise<void> {
     const directory = dirname(this.location);
     const prefix = `${basename(this.location)}${PARTIAL_INFIX}`;
@@ -69,8 +88,18 @@ export class FileStore implements SnapshotStore {
     await this.removeIncomplete();
     await this.#guard('remove', async () => {
       await rm(this.location, { force: true });
+      await rm(this.#markFile, { force: true });
       if (existsSync(dirname(this.location))) fsyncPath(dirname(this.location));
     });
+  }
+
+  #newPartialName(): string {
+    return `${this.location}${PARTIAL_INFIX}${randomBytes(4).toString('hex')}`;
+  }
+
+  /** Hidden, so that neither a pattern for backups nor Apache ZooKeeper takes it for a snapshot. */
+  get #markFile(): string {
+    return join(dirname(this.location), `.${basename(this.location)}.restored`);
   }
 
   /** Gives the complete file its name. `link` fails if the name is taken, whereas `rename` would replace the other file. */

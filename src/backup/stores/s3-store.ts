@@ -107,6 +107,24 @@ export class S3Store implements SnapshotStore {
     });
   }
 
+  async readRestoreMark(): Promise<string | undefined> {
+    return await this.#guard('read the restore mark of', async () => {
+      try {
+        const { Body } = await this.#client.send(new GetObjectCommand(this.#markObject));
+        return await Body?.transformToString();
+      } catch (error) {
+        if (isObjectMissing(error)) return undefined;
+        throw error;
+      }
+    });
+  }
+
+  async writeRestoreMark(text: string): Promise<void> {
+    await this.#guard('write the restore mark of', async () => {
+      await this.#client.send(new PutObjectCommand({ ...this.#markObject, Body: Buffer.from(text) }));
+    });
+  }
+
   /** Aborts incomplete multipart uploads. They are invisible in the bucket, but occupy paid storage. */
   async removeIncomplete(): Promise<void> {
     const { Bucket, Key } = this.#object;
@@ -125,6 +143,7 @@ export class S3Store implements SnapshotStore {
       // The description goes first: an object without one is not taken for a complete backup.
       await ignoreMissing(this.#client.send(new DeleteObjectCommand(this.#metadataObject)));
       await ignoreMissing(this.#client.send(new DeleteObjectCommand(this.#object)));
+      await ignoreMissing(this.#client.send(new DeleteObjectCommand(this.#markObject)));
     });
   }
 
@@ -183,6 +202,11 @@ export class S3Store implements SnapshotStore {
   get #metadataObject(): { readonly Bucket: string; readonly Key: string } {
     const { Bucket, Key } = this.#object;
     return { Bucket, Key: `${Key}.json` };
+  }
+
+  get #markObject(): { readonly Bucket: string; readonly Key: string } {
+    const { Bucket, Key } = this.#object;
+    return { Bucket, Key: `${Key}.restored` };
   }
 
   async #guard<T>(operation: string, run: () => Promise<T>): Promise<T> {

@@ -17,9 +17,12 @@ export interface SnapshotStore {
   read(): AsyncIterable<Uint8Array>;
   /** Stores a description of the snapshot next to it. A file store does nothing: the file can be inspected at any time. */
   writeMetadata(fields: Readonly<Record<string, unknown>>): Promise<void>;
+  /** The small text beside the snapshot in which restores record their epoch; undefined if there is none. */
+  readRestoreMark(): Promise<string | undefined>;
+  writeRestoreMark(text: string): Promise<void>;
   /** Removes incomplete files or uploads of this location that a killed process left. No other process may be writing there. */
   removeIncomplete(): Promise<void>;
-  /** Removes the snapshot, its description and incomplete attempts. Succeeds if there is nothing to remove. */
+  /** Removes the snapshot, its description, its mark and incomplete attempts. Succeeds if there is nothing to remove. */
   remove(): Promise<void>;
 }
 

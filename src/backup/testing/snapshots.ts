@@ -1,6 +1,9 @@
+import type { HistorySource } from '../../history/source.ts';
 import { streamSnapshotFile } from '../../server/backup/snapshot-stream.ts';
 import { createDatabase } from '../../server/database/database.ts';
 import { OpCode } from '../../server/protocol/opcodes.ts';
+import { BackupHistory } from '../backup-history.ts';
+import { FileStore } from '../stores/file-store.ts';
 
 /** The snapshot of a new ensemble without writes. */
 export const EMPTY_SNAPSHOT = Buffer.concat([
@@ -26,4 +29,9 @@ export function emptySnapshotAt(zxid: number): Buffer {
   const header = { sessionId: 1n, cxid: 1, zxid, timeMs: 1, type: OpCode.createSession };
   database.apply(header, { type: OpCode.createSession, timeoutMs: 1000 });
   return Buffer.concat([...streamSnapshotFile(database.snapshot())]);
+}
+
+/** A backup file as the source of `restore`. */
+export function backupAt(file: string): () => Promise<HistorySource> {
+  return () => Promise.resolve(new BackupHistory(new FileStore(file)));
 }

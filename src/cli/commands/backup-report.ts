@@ -1,7 +1,11 @@
 import { formatZxid } from '../../common/zxid.ts';
 import type { BackupResult } from '../../backup/backup.ts';
+import type { MemberData } from '../../backup/recover.ts';
 import type { RestoreResult } from '../../backup/restore.ts';
 import type { InspectedFile } from '../../backup/snapshot-file.ts';
+import type { HistoryPoint } from '../../history/source.ts';
+import { formatTime } from '../../history/target.ts';
+import type { SnapshotSummary } from '../../server/backup/snapshot-verifier.ts';
 import { formerInspectFields } from './former-names.ts';
 
 /** `text` has one line for each field, `json` is one object on one line. */
@@ -27,6 +31,7 @@ export function fileFields(location: string, { summary, bytes, sha256 }: Inspect
     digest: formatDigest(summary.digest),
     bytes,
     sha256,
+    timeline: summary.timeline?.id,
   };
 }
 
@@ -48,17 +53,54 @@ export function inspectFields(location: string, inspected: InspectedFile): Field
   };
 }
 
-/** The result of `zabctl restore`. */
-export function restoreFields(dataDir: string, { backup, digest }: RestoreResult): Fields {
-  const { zxid, znodes, ephemerals, sessions } = backup.summary;
+/** What identifies a point in an archive or a data directory. */
+export function pointFields(location: string, { timeline, timeMs }: HistoryPoint, summary: SnapshotSummary): Fields {
+  return {
+    location,
+    zxid: formatZxid(summary.zxid),
+    time: formatOptionalTime(timeMs),
+    timeline,
+    znodes: summary.znodes,
+    digest: formatDigest(summary.digest),
+    bytes: summary.fileBytes,
+  };
+}
+
+/** The result of `zabctl restore`, and of `zabctl recover` on the survivor. `zxid` is the last one of the old timeline. */
+export function restoreFields(dataDir: string, { branch, digest, point, timeline, setAside }: RestoreResult): Fields {
+  const { zxid, znodes, ephemerals, sessions } = branch;
   return {
     dataDir,
     zxid: formatZxid(zxid),
+    time: formatOptionalTime(point.timeMs),
     znodes: znodes - ephemerals,
     digest: formatDigest(digest),
     droppedEphemerals: ephemerals,
     droppedSessions: sessions,
+    timeline: timeline.id,
+    epoch: timeline.firstEpoch,
+    setAside,
   };
+}
+
+/** The result of `zabctl recover` without options. */
+export function memberDataFields(dataDir: string, data: MemberData): Fields {
+  const { last, setAside } = data;
+  return {
+    dataDir,
+    empty: last === undefined,
+    epoch: data.currentEpoch,
+    acceptedEpoch: data.acceptedEpoch,
+    zxid: formatZxid(last?.zxid ?? 0),
+    time: formatOptionalTime(last?.timeMs),
+    timeline: last?.timeline,
+    nextEpoch: data.nextEpoch,
+    setAside: setAside[0],
+  };
+}
+
+function formatOptionalTime(timeMs: number | undefined): string | undefined {
+  return timeMs === undefined ? undefined : formatTime(timeMs);
 }
 
 /** The result as text. Undefined fields are left out in both formats. */

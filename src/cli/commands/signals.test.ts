@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
+import { BackupHistory } from '../../backup/backup-history.ts';
 import { CodedError } from '../../common/errors.ts';
 import { takeBackup } from '../../backup/backup.ts';
 import { FileStore } from '../../backup/stores/file-store.ts';
@@ -99,6 +100,7 @@ test('an interrupted restore leaves no data', async (t) => {
         controller.abort(REASON);
       })(),
     );
-  await assert.rejects(restore(store, dataDir, { signal: controller.signal }), REASON);
+  const open = () => Promise.resolve(new BackupHistory(store, controller.signal));
+  await assert.rejects(restore(open, dataDir, {}), REASON);
   assert.deepEqual(await readdir(dataDir), ['.zabkeeper.lock']);
 });

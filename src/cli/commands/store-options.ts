@@ -2,6 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import type { S3Options } from '../../backup/stores/snapshot-store.ts';
 import { CodedError } from '../../common/errors.ts';
+import { parseTarget, type Target } from '../../history/target.ts';
+import { printProgress } from '../command-line/output.ts';
 import { render, type Fields, type OutputFormat } from './backup-report.ts';
 
 export interface OutputArguments {
@@ -12,6 +14,11 @@ export interface S3Arguments {
   readonly s3Endpoint?: string;
   readonly s3Region?: string;
   readonly s3PathStyle?: boolean;
+}
+
+export interface TargetArguments {
+  readonly to?: Target;
+  readonly timeline?: string;
 }
 
 export interface ResultFileArguments {
@@ -60,6 +67,22 @@ export function s3Options({ s3Endpoint, s3Region, s3PathStyle }: S3Arguments): S
 
 function nonEmpty(value: string | undefined): string | undefined {
   return value === '' ? undefined : value;
+}
+
+export function targetOption(): Option {
+  return new Option('--to <time|zxid>', 'a time with its zone, a zxid, or latest (the default)').argParser(parseTarget);
+}
+
+export function timelineOption(): Option {
+  return new Option('--timeline <id>', 'the timeline of an archive (default: the newest that has the point)');
+}
+
+export function dataLogDirOption(): Option {
+  return new Option('--data-log-dir <directory>', 'dataLogDir of zoo.cfg, if it is set');
+}
+
+export function printWarning(message: string): void {
+  printProgress(`warning: ${message}`);
 }
 
 /** For Jobs: the operator reads the result from the termination message of the pod, which Kubernetes limits to 4,096 bytes. */

@@ -6,6 +6,7 @@ import { createDatabase } from '../database/database.ts';
 import { SnapshotParser } from '../database/snapshot/snapshot-parser.ts';
 import { contentOf, readRemaining } from '../database/testing/snapshots.ts';
 import { type Transaction, transactions } from '../database/testing/transactions.ts';
+import { readTimeline, TIMELINE_PATH } from '../database/timeline-znode.ts';
 import type { Database } from '../database/types.ts';
 import { OpCode } from '../protocol/opcodes.ts';
 import type { Acl } from '../protocol/records.ts';
@@ -53,11 +54,13 @@ function verify(file: Uint8Array, { chunkBytes = 1000, nameZxid, visitor }: Veri
   return verifier.end();
 }
 
+const TIMELINE = { id: 'new', parent: 'old', branchZxid: 5, firstEpoch: 1100 };
+
 function restore(file: Uint8Array, chunkBytes?: number): { readonly file: Buffer; readonly digest: bigint } {
   const parts: Uint8Array[] = [];
-  const writer = new RestoredSnapshotWriter((part) => void parts.push(part.slice()));
-  const { zxid } = verify(file, { chunkBytes, visitor: writer });
-  const digest = writer.end(zxid);
+  const writer = new RestoredSnapshotWriter(TIMELINE, (part) => void parts.push(part.slice()));
+  verify(file, { chunkBytes, visitor: writer });
+  const digest = writer.end();
   return { file: Buffer.concat(parts), digest };
 }
 
@@ -118,7 +121,10 @@ test('restoring removes sessions and ephemeral znodes, and always gives the same
       assert.deepEqual([summary.digest, summary.sessions, summary.ephemerals], [restored.digest, 0, 0]);
       const target = load(restored.file, summary.zxid, summary.digest);
       const remaining = [...contentOf(source).znodes].filter(([path]) => !isEphemeral(source, path));
-      assert.deepEqual(contentOf(target), { sessions: new Map(), znodes: new Map(remaining) });
+      assert.deepEqual([summary.zxid, summary.timeline, readTimeline(target)], [0x44c00000000, TIMELINE, TIMELINE]);
+      const { sessions, znodes } = contentOf(target);
+      const kept = new Map([...znodes].filter(([path]) => path !== TIMELINE_PATH));
+      assert.deepEqual({ sessions, znodes: kept }, { sessions: new Map(), znodes: new Map(remaining) });
       if (source.ephemeralCount === 0) assert.equal(target.digest(), source.digest());
     }),
   );
@@ -139,7 +145,7 @@ test('restoring removes the configuration of the old ensemble', () => {
   const { file, digest } = restore(fileOf(source));
   const target = load(file, 0, digest);
   assert.equal(target.znode('/zookeeper/config')?.data?.length, 0);
-  assert.equal(target.znodeCount, source.znodeCount);
+  assert.equal(target.znodeCount, source.znodeCount + 1, 'only the timeline is added');
 });
 
 test('a file that is truncated, changed or extended anywhere is rejected', () => {

@@ -1,33 +1,45 @@
+import type { Timeline } from '../../common/timeline.ts';
 import { encodeUtf8 } from '../../common/utf8.ts';
-import type { Zxid } from '../../common/zxid.ts';
-import type { SnapshotVisitor, ZnodeRecord } from '../database/snapshot/snapshot-parser.ts';
+import { makeZxid, type Zxid } from '../../common/zxid.ts';
+import { throwCorrupt, type SnapshotVisitor, type ZnodeRecord } from '../database/snapshot/snapshot-parser.ts';
+import { encodeTimeline, TIMELINE_PATH } from '../database/timeline-znode.ts';
+import { OPEN_ACL_ID } from '../database/tree/acl-table.ts';
 import { SLASH } from '../database/tree/path-key.ts';
 import { JuteWriter } from '../protocol/jute-writer.ts';
+import { writeStatPersisted } from '../protocol/record-codecs.ts';
 import { SnapshotEncoder } from '../storage/formats/snapshot-format.ts';
 import { startsWith } from './bytes.ts';
 import { SnapshotDigest } from './snapshot-digest.ts';
 
+const SYSTEM_PATH = encodeUtf8('/zookeeper');
+const OLD_TIMELINE_PATH = encodeUtf8(TIMELINE_PATH);
 const CONFIG_PATH = encodeUtf8('/zookeeper/config');
 
 /** The length of a znode's data, which precedes it. */
 const LENGTH_BYTES = 4;
 
 /**
- * Turns the snapshot of a backup into the one that a new ensemble is bootstrapped from. It visits the former and writes
- * the latter, without what belongs to the old ensemble: sessions, ephemeral znodes and the ensemble's configuration.
+ * Turns the snapshot of a backup into the one that a new timeline begins with. It visits the former and writes
+ * the latter, without what belongs to the old ensemble: sessions, ephemeral znodes and the ensemble's configuration. Its zxid is the start
+ * of the timeline's first epoch, because servers compare the zxid of a reconnecting client with their last one.
  *
- * The same backup always gives the same bytes. So each member can restore it by itself, and all start with the same
+ * The same backup and timeline always give the same bytes. So each member can restore it by itself, and all start with the same
  * state.
  */
 export class RestoredSnapshotWriter implements SnapshotVisitor {
+  readonly #timeline: Timeline;
+  readonly #zxid: Zxid;
+  #hasTimeline = false;
   readonly #write: (bytes: Uint8Array) => void;
   readonly #encoder = new SnapshotEncoder();
   readonly #digest = new SnapshotDigest();
-  /** The path of the last ephemeral znode and a slash: the prefix of everything below it. */
-  #lastEphemeralPrefix: Uint8Array | undefined;
+  /** The path of the last omitted znode and a slash: the prefix of everything below it. */
+  #omittedPrefix: Uint8Array | undefined;
 
   /** @param write Receives the snapshot file in order. The bytes are only valid during the call. */
-  constructor(write: (bytes: Uint8Array) => void) {
+  constructor(timeline: Timeline, write: (bytes: Uint8Array) => void) {
+    this.#timeline = timeline;
+    this.#zxid = makeZxid(timeline.firstEpoch, 0);
     this.#write = write;
     write(this.#encoder.header());
   }
@@ -48,8 +60,9 @@ export class RestoredSnapshotWriter implements SnapshotVisitor {
     if (this.#isOmitted(znode)) return;
     this.#digest.znode(znode);
     const { memory, start, end, dataStart, dataEnd } = znode;
-    if (!isConfigZnode(znode)) {
+    if (!hasPath(znode, CONFIG_PATH)) {
       this.#write(this.#encoder.body(memory.subarray(start, end)));
+      if (hasPath(znode, SYSTEM_PATH)) this.#writeTimeline();
       return;
     }
     // Empty data: the members of the new ensemble write its configuration when they start.
@@ -59,22 +72,45 @@ export class RestoredSnapshotWriter implements SnapshotVisitor {
   }
 
   /** Writes the end of the file. @returns the digest of the restored tree. */
-  end(zxid: Zxid): bigint {
+  end(): bigint {
+    if (!this.#hasTimeline) throwCorrupt('it has no znode /zookeeper');
     this.#encode((writer) => writer.writeString('/'));
-    this.#write(this.#encoder.trailer(zxid, this.#digest.value));
+    this.#write(this.#encoder.trailer(this.#zxid, this.#digest.value));
     return this.#digest.value;
   }
 
+  /** The stat of its parent stays as it is, as for the other system znodes. So does the digest. */
+  #writeTimeline(): void {
+    const zxid = this.#zxid;
+    this.#hasTimeline = true;
+    this.#encode((writer) => {
+      writer.writeString(TIMELINE_PATH);
+      writer.writeBuffer(encodeTimeline(this.#timeline));
+      writer.writeExactLong(OPEN_ACL_ID);
+      const versions = { version: 0, cversion: 0, aversion: 0 };
+      writeStatPersisted(writer, {
+        czxid: zxid,
+        mzxid: zxid,
+        pzxid: zxid,
+        ctimeMs: 0,
+        mtimeMs: 0,
+        ...versions,
+        ephemeralOwner: 0n,
+      });
+    });
+  }
+
   /**
-   * Whether a znode is ephemeral or below an ephemeral one. Servers do not allow children of ephemeral znodes, but a
+   * Whether a znode is ephemeral, the old timeline, or below one of these. Servers do not allow children of ephemeral znodes, but a
    * file may contain them.
    */
-  #isOmitted({ memory, pathStart, pathEnd, ownerKind }: ZnodeRecord): boolean {
-    const prefix = this.#lastEphemeralPrefix;
+  #isOmitted(znode: ZnodeRecord): boolean {
+    const { memory, pathStart, pathEnd, ownerKind } = znode;
+    const prefix = this.#omittedPrefix;
     if (prefix !== undefined && startsWith(memory.subarray(pathStart, pathEnd), prefix)) return true;
-    if (ownerKind !== 'session') return false;
-    this.#lastEphemeralPrefix = new Uint8Array(pathEnd - pathStart + 1).fill(SLASH);
-    this.#lastEphemeralPrefix.set(memory.subarray(pathStart, pathEnd));
+    if (ownerKind !== 'session' && !hasPath(znode, OLD_TIMELINE_PATH)) return false;
+    this.#omittedPrefix = new Uint8Array(pathEnd - pathStart + 1).fill(SLASH);
+    this.#omittedPrefix.set(memory.subarray(pathStart, pathEnd));
     return true;
   }
 
@@ -85,6 +121,6 @@ export class RestoredSnapshotWriter implements SnapshotVisitor {
   }
 }
 
-function isConfigZnode({ memory, pathStart, pathEnd }: ZnodeRecord): boolean {
-  return pathEnd - pathStart === CONFIG_PATH.length && startsWith(memory.subarray(pathStart, pathEnd), CONFIG_PATH);
+function hasPath({ memory, pathStart, pathEnd }: ZnodeRecord, path: Uint8Array): boolean {
+  return pathEnd - pathStart === path.length && startsWith(memory.subarray(pathStart, pathEnd), path);
 }

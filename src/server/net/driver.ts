@@ -72,9 +72,9 @@ export class Driver {
   }
 
   /** Starts the member. Its state must have been recovered through {@link Member.recovery} before. */
-  start(recovery: Recovery, mayVote: boolean): void {
+  start(recovery: Recovery, mayVote: boolean, timelineEpoch = 0): void {
     const { acceptedEpoch, currentEpoch } = recovery;
-    this.push({ type: 'start', acceptedEpoch, currentEpoch, mayVote });
+    this.push({ type: 'start', acceptedEpoch, currentEpoch, mayVote, timelineEpoch });
   }
 
   /** Queues an input for the next step. */

@@ -43,6 +43,7 @@ import { RejectionLog } from './rejection-log.ts';
 import type { ServerView, StatsKind } from './server-view.ts';
 import { limitHttp } from './tcp/http-limits.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
+import { SetAsideKeeper } from './timeline.ts';
 import type { TlsAcceptor } from './tls/acceptor.ts';
 import { ServerTls } from './tls/server-tls.ts';
 
@@ -57,6 +58,8 @@ export interface ServerOptions {
   readonly auditLog?: AuditLog | undefined;
   /** See {@link ServerView.podUid}. */
   readonly podUid?: string | undefined;
+  /** The first epoch of the ensemble's timeline, if it is known from elsewhere than the tree. */
+  readonly timelineEpoch?: number;
   /** Called after a fatal error, such as a broken invariant or a failed disk. The process must exit immediately. */
   failed(error: unknown): void;
 }
@@ -82,6 +85,7 @@ export class ZooServer {
   readonly #locks: readonly InstanceLock[];
   readonly #rejections: RejectionLog;
   readonly #tls: ServerTls;
+  readonly #setAside: SetAsideKeeper;
   /** The HTTP servers that are listening. */
   readonly #httpServers = new Map<'admin' | 'metrics', HttpServer>();
   #adminAcceptor: TlsAcceptor | undefined;
@@ -117,6 +121,7 @@ export class ZooServer {
     this.#locks = locks;
     this.#rejections = new RejectionLog(logger);
     this.#tls = new ServerTls(logger, this.#rejections);
+    this.#setAside = new SetAsideKeeper(config, logger);
     this.#peers = new PeerDirectory(config.ensemble);
     const peerPorts = {
       serverId: own.id,
@@ -234,6 +239,7 @@ export class ZooServer {
     clearTimeout(timeout);
     this.#leader.disconnect();
     this.#tls.stop();
+    this.#setAside.stop();
     // Otherwise stopListening would wait until running snapshot downloads are complete.
     for (const server of this.#httpServers.values()) server.closeAllConnections();
     this.#adminAcceptor?.stop();
@@ -259,7 +265,7 @@ export class ZooServer {
       tookMs: Math.round(meter.totalMs.max),
     });
     await this.#listenAddresses.listen();
-    this.#driver.start(recovery, mayVoteAtStart(config));
+    this.#driver.start(recovery, mayVoteAtStart(config), this.#options.timelineEpoch);
     // Load the HTTP modules only after the first event loop turn, so that they do not delay the election and the first clients.
     await setImmediate();
     await this.#startHttp('admin', config.admin, async () => {
@@ -370,6 +376,7 @@ export class ZooServer {
     if (role.state === 'looking' || !role.serving) return;
     this.#election.endElection();
     recordBootstrapped(config);
+    this.#setAside.serving(role.epoch);
   }
 
   #onReconfiguration(text: string, version: Zxid): void {

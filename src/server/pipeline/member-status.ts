@@ -1,4 +1,5 @@
 import type { SyncedLearner } from '../../common/admin-api.ts';
+import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import type { Quota } from '../database/types.ts';
@@ -12,6 +13,8 @@ export interface MemberStatus {
   readonly isReadOnly: boolean;
   readonly lastZxid: Zxid;
   readonly epoch: number;
+  /** Absent if its data was never restored or recovered. */
+  readonly timeline?: Timeline | undefined;
   readonly znodes: number;
   readonly ephemerals: number;
   readonly watches: number;

@@ -1,6 +1,7 @@
 import { assert } from '../../common/errors.ts';
 import type { Random, ServerId, SessionId } from '../../common/types.ts';
 import { createDatabase } from '../database/database.ts';
+import { readTimeline } from '../database/timeline-znode.ts';
 import type { Database, DatabaseSnapshot } from '../database/types.ts';
 import { createZabPeer } from '../zab/peer.ts';
 import type { LearnerStatus, ZabInput, ZabOutput, ZabPeer } from '../zab/types.ts';
@@ -162,6 +163,7 @@ class ZabMember implements Member {
       isReadOnly: this.#readOnlyMode.isActive,
       lastZxid: database.lastZxid,
       epoch: role.state === 'looking' ? 0 : role.epoch,
+      timeline: readTimeline(database),
       znodes: database.znodeCount,
       ephemerals: database.ephemeralCount,
       watches: database.watches.count,
@@ -226,7 +228,7 @@ class ZabMember implements Member {
   #handleInput(input: MemberInput): void {
     switch (input.type) {
       case 'start':
-        this.#start(input.acceptedEpoch, input.currentEpoch, input.mayVote);
+        this.#start(input.acceptedEpoch, input.currentEpoch, input.mayVote, input.timelineEpoch);
         break;
       case 'clientConnected':
         this.#clients.handleConnect(input.client, input.address, input.security);
@@ -277,9 +279,10 @@ class ZabMember implements Member {
     }
   }
 
-  #start(acceptedEpoch: number, currentEpoch: number, mayVote: boolean): void {
+  #start(acceptedEpoch: number, currentEpoch: number, mayVote: boolean, knownTimelineEpoch = 0): void {
     assert(this.#zab === undefined, 'a member must be started only once');
-    const recovered = { acceptedEpoch, currentEpoch, ...this.#recovery.takeRecovered() };
+    const timelineEpoch = Math.max(knownTimelineEpoch, readTimeline(this.#database)?.firstEpoch ?? 0);
+    const recovered = { acceptedEpoch, currentEpoch, timelineEpoch, ...this.#recovery.takeRecovered() };
     this.#readOnlyMode.recover(currentEpoch);
     this.#zab = createZabPeer({ ...this.#config.zab, mayVote }, recovered);
     this.#clients.stopServing();
@@ -366,7 +369,8 @@ class ZabMember implements Member {
     if (progress === 'partial') {
       this.#stepZab({ type: 'snapshotProgress' });
     } else if (progress === 'complete') {
-      this.#stepZab({ type: 'snapshotReceived', configuration: readStoredConfig(this.#database) });
+      const timelineEpoch = readTimeline(this.#database)?.firstEpoch;
+      this.#stepZab({ type: 'snapshotReceived', configuration: readStoredConfig(this.#database), timelineEpoch });
     } else {
       this.#step.log('warn', 'the snapshot from the leader is corrupt; reconnecting', { error: progress.message });
       this.#stepZab({ type: 'stepDown', reason: 'the snapshot from the leader is corrupt' });

@@ -27,6 +27,8 @@ export type MemberInput =
       readonly acceptedEpoch: number;
       readonly currentEpoch: number;
       readonly mayVote: boolean;
+      /** The first epoch of the ensemble's timeline, if it is known from elsewhere than the tree. */
+      readonly timelineEpoch?: number;
     }
   | { readonly type: 'tick' }
   /* clients */

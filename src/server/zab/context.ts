@@ -6,6 +6,7 @@ import { History } from './history.ts';
 import { throwViolation } from './protocol-violation.ts';
 import { parseReconfigEntry } from './reconfig-entry.ts';
 import { isVoter, votersOf } from './membership.ts';
+import { TimelineFence } from './timeline-fence.ts';
 import { NO_PROPOSAL, type Vote } from './vote.ts';
 import type {
   LearnerConnection,
@@ -52,6 +53,7 @@ export interface LearnerMaster {
 export class PeerContext {
   readonly config: ZabConfig;
   readonly history: History;
+  readonly fence = new TimelineFence((message, fields) => this.log('warn', message, fields));
   /** The configuration in force: the newest one known to be committed. */
   membership: Membership;
   /**
@@ -106,6 +108,7 @@ export class PeerContext {
     this.config = config;
     this.membership = config.membership;
     this.mayVote = config.mayVote;
+    this.fence.raise(recovered.timelineEpoch);
     this.snapshotZxid = snapshotZxid;
     this.resetNextConfig(recovered.configuration);
     this.history = new History(config.committedLogEntries, lastZxid, recovered.recentEntries);

@@ -155,6 +155,7 @@ export class Election implements Role {
 
   #isBetter(candidate: Vote, current: Vote): boolean {
     if (candidate.leader === this.#avoided) return false;
+    if (!this.#context.fence.mayLead(candidate.peerEpoch)) return false;
     return isBetterVote(this.#context.electionMemberships, candidate, current);
   }
 
@@ -217,6 +218,7 @@ export class Election implements Role {
    */
   #checkQuorum(): void {
     if (!this.#canVote) return;
+    if (!this.#context.fence.mayLead(this.#proposal.peerEpoch)) return;
     const supporters = this.#supportersOf(this.#proposal, this.#roundVotes);
     if (!supporters.isQuorum()) this.#decideAtMs = Number.POSITIVE_INFINITY;
     else if (this.#isUnanimous(supporters)) this.#elect(this.#proposal);

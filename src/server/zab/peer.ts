@@ -233,6 +233,7 @@ class Peer implements ZabPeer {
         this.#role.snapshotProgress();
         return;
       case 'snapshotReceived':
+        this.#context.fence.raise(input.timelineEpoch);
         this.#role.snapshotReceived(input.configuration);
         return;
       case 'reloaded':
@@ -254,7 +255,8 @@ class Peer implements ZabPeer {
   }
 
   #receiveVote(from: ServerId, notification: Notification): void {
-    const { nonVotingPeers, nowMs } = this.#context;
+    const { nonVotingPeers, nowMs, fence } = this.#context;
+    if (!fence.admitsVote(from, notification)) return;
     const role = this.#role;
     const isLooking = notification.state === PeerState.looking;
     if (role instanceof Election && this.#adoptNewerConfigs(notification)) return;
@@ -296,6 +298,7 @@ class Peer implements ZabPeer {
     const membership = context.readMembership(config);
     if (membership === undefined || membership.version <= context.membership.version) return false;
     if (!isPlausibleEpoch(context, epochOf(membership.version))) return false;
+    if (context.fence.isOld(epochOf(membership.version))) return false;
     context.activate(membership);
     return true;
   }
@@ -303,7 +306,8 @@ class Peer implements ZabPeer {
   /** The version of a configuration is a zxid. No reconfiguration could replace one from a far later epoch. */
   #isPlausibleConfig(config: string): boolean {
     const membership = config === '' ? undefined : this.#context.readMembership(config);
-    return membership !== undefined && isPlausibleEpoch(this.#context, epochOf(membership.version));
+    if (membership === undefined || this.#context.fence.isOld(epochOf(membership.version))) return false;
+    return isPlausibleEpoch(this.#context, epochOf(membership.version));
   }
 
   /** Answers the vote of a server in an election with this server's state and vote. */

@@ -109,6 +109,8 @@ export interface RecoveredState {
   readonly snapshotZxid: Zxid;
   /** The text of the newest configuration in log and snapshot, committed or not. */
   readonly configuration?: string | undefined;
+  /** The first epoch of the ensemble's timeline, if it was restored or recovered. See `TimelineFence`. */
+  readonly timelineEpoch?: number | undefined;
 }
 
 /** An event for the state machine. */
@@ -132,7 +134,11 @@ export type ZabInput =
   /** On a learner: part of the snapshot arrived. Keeps a slow transfer from timing out. */
   | { readonly type: 'snapshotProgress' }
   /** On a learner: the snapshot is complete and has replaced the state. Its zxid is that of the SNAP packet. */
-  | { readonly type: 'snapshotReceived'; readonly configuration?: string | undefined }
+  | {
+      readonly type: 'snapshotReceived';
+      readonly configuration?: string | undefined;
+      readonly timelineEpoch?: number | undefined;
+    }
   /** The `persist` output with this ticket, and all before it, are durable. */
   | { readonly type: 'persisted'; readonly ticket: Ticket }
   /**

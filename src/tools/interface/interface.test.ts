@@ -5,7 +5,7 @@ import { test, type TestContext } from 'node:test';
 import { restore } from '../../backup/restore.ts';
 import { inspectSnapshot } from '../../backup/snapshot-file.ts';
 import { FileStore } from '../../backup/stores/file-store.ts';
-import { EMPTY_SNAPSHOT } from '../../backup/testing/snapshots.ts';
+import { backupAt, EMPTY_SNAPSHOT } from '../../backup/testing/snapshots.ts';
 import { temporaryDirectory } from '../../backup/testing/temporary-directory.ts';
 import { asLines } from '../../cli/command-line/output.ts';
 import { inspectFields, restoreFields } from '../../cli/commands/backup-report.ts';
@@ -45,7 +45,7 @@ async function zabctlInterface(t: TestContext): Promise<string[]> {
   const directory = await temporaryDirectory(t);
   const store = new FileStore(join(directory, 'backup'));
   writeFileSync(store.location, EMPTY_SNAPSHOT);
-  const restored = await restore(store, join(directory, 'data'), {});
+  const restored = await restore(backupAt(store.location), join(directory, 'data'), {});
   assert.ok(restored);
   const results = {
     inspect: inspectFields('', await inspectSnapshot(store.read(), '')),

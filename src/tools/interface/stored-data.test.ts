@@ -6,6 +6,7 @@ import { test, type TestContext } from 'node:test';
 import { restore } from '../../backup/restore.ts';
 import { inspectSnapshot } from '../../backup/snapshot-file.ts';
 import { FileStore } from '../../backup/stores/file-store.ts';
+import { backupAt } from '../../backup/testing/snapshots.ts';
 import { temporaryDirectory } from '../../backup/testing/temporary-directory.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { freePorts } from '../../server/net/testing/free-ports.ts';
@@ -45,7 +46,7 @@ for (const archive of readdirSync(RELEASES)) {
     const store = new FileStore(join(directory, 'backup.gz'));
     const { summary } = await inspectSnapshot(store.read(), store.location);
     assert.deepEqual([summary.digestChecked, summary.containers, summary.ttlZnodes], [true, 1, 1]);
-    await restore(store, join(directory, 'new'), {});
+    await restore(backupAt(store.location), join(directory, 'new'), {});
     await assertOpens(join(directory, 'new'), false);
   });
 }

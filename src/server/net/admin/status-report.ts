@@ -1,4 +1,5 @@
 import type { AdminStatus, VolumeSpace } from '../../../common/admin-api.ts';
+import { timelineJson } from '../../../common/timeline.ts';
 import { VERSION } from '../../../common/version.ts';
 import { formatZxid } from '../../../common/zxid.ts';
 import { formatServer } from '../../config/servers.ts';
@@ -22,6 +23,7 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     readOnly: status.isReadOnly,
     epoch: status.epoch,
     lastZxid: formatZxid(status.lastZxid),
+    timeline: status.timeline && timelineJson(status.timeline),
     leaderId: role.state === 'looking' ? null : role.state === 'leading' ? own.id : role.leader,
     version: VERSION,
     znodes: status.znodes,

@@ -1,7 +1,8 @@
 import { CONFIG_PATH } from '../../database/state.ts';
+import { TIMELINE_PATH } from '../../database/timeline-znode.ts';
 
-/** Znodes that ZooKeeper creates itself and that cannot be deleted (DataTree.isSpecialPath). */
-const SPECIAL_PATHS: ReadonlySet<string> = new Set(['/', '/zookeeper', '/zookeeper/quota', CONFIG_PATH]);
+/** Znodes that ZooKeeper creates itself and that cannot be deleted (DataTree.isSpecialPath), and the timeline. */
+const SPECIAL_PATHS: ReadonlySet<string> = new Set(['/', '/zookeeper', '/zookeeper/quota', CONFIG_PATH, TIMELINE_PATH]);
 
 /**
  * Returns the part of a path before its last slash, or undefined if there is none. Like ZooKeeper, it does not validate

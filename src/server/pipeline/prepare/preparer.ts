@@ -1,6 +1,7 @@
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { CONFIG_PATH, CONFIG_VERSION } from '../../database/state.ts';
+import { TIMELINE_PATH } from '../../database/timeline-znode.ts';
 import { aclBytes } from '../../database/tree/size-estimate.ts';
 import type { Database } from '../../database/types.ts';
 import { readKeeperOperations, type KeeperOperation, type KeeperWrite } from '../../protocol/client/keeper.ts';
@@ -222,6 +223,7 @@ export class Preparer {
     if (!isValidPath(path)) return ReplyCode.badArguments;
     const record = this.changes.get(path);
     if (record === undefined) return ReplyCode.noNode;
+    if (path === TIMELINE_PATH) return ReplyCode.noAuth;
     if (!this.#access.allows(record.acl, Perm.write, context.identities)) return ReplyCode.noAuth;
     // Members read the ensemble's configuration from this znode when they start. So a write of the super user triggers
     // the watches, but keeps the content. ZooKeeper replaces it, and restores it at the next start.

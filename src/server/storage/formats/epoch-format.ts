@@ -2,8 +2,8 @@ import { CodedError } from '../../../common/errors.ts';
 import { EPOCH_MAX } from '../../../common/zxid.ts';
 import { RESYNC_ADVICE } from '../recovery-errors.ts';
 
-/** The two files of a data directory that contain an epoch. */
-export type EpochFile = 'currentEpoch' | 'acceptedEpoch';
+/** The files of a data directory that contain an epoch. Only `zabctl recover` writes the last, for a member without data. */
+export type EpochFile = 'currentEpoch' | 'acceptedEpoch' | 'timelineEpoch';
 
 /** Encodes an epoch as ZooKeeper does: the decimal number without a line end. */
 export function encodeEpoch(epoch: number): Uint8Array {

@@ -273,7 +273,7 @@ export class Leader implements Role, LearnerMaster {
   }
 
   #receiveEpochAck(handler: LearnerHandler, ack: QuorumPacket): void {
-    const currentEpoch = readEpochAck(handler, ack);
+    const currentEpoch = readEpochAck(handler, ack, this.#context);
     const { serverId, lastZxid: zxid } = handler;
     this.#learners.advance(handler, 'acceptedEpoch');
     if (this.#phase !== 'offeringEpoch') {

@@ -1,3 +1,4 @@
+import { dataEpoch } from '../../../common/timeline.ts';
 import type { ServerId } from '../../../common/types.ts';
 import { epochOf, formatZxid, makeZxid } from '../../../common/zxid.ts';
 import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../protocol/quorum/messages.ts';
@@ -27,6 +28,8 @@ export function readLearnerInfo(
   if (protocolVersion < QUORUM_PROTOCOL_VERSION) {
     throwViolation(`learner ${serverId} uses the protocol of ZooKeeper 3.3 or older; upgrade it`);
   }
+  const acceptedEpoch = epochOf(zxid);
+  context.fence.checkLearner(serverId, acceptedEpoch);
   const { membership, nextMembership, config } = context;
   // While reconfigEnabled is switched on member by member, a learner may have the initial configuration with the version that an earlier
   // leader gave it. That is no reconfiguration, and rejecting it could leave a static leader without a quorum.
@@ -34,7 +37,6 @@ export function readLearnerInfo(
   if (configVersion > (nextMembership ?? membership).version && !isOnlyVersioned) {
     throwViolation(`learner ${serverId} has a newer configuration than this server: ${formatZxid(configVersion)}`);
   }
-  const acceptedEpoch = epochOf(zxid);
   if (!isPlausibleEpoch(context, acceptedEpoch)) {
     throwViolation(
       `learner ${serverId} reports an impossible epoch: ${acceptedEpoch}; replace its disk with an empty one`,
@@ -46,9 +48,14 @@ export function readLearnerInfo(
 }
 
 /** Reads ACKEPOCH, and records the bounds of the learner's log in its handler. Returns the current epoch that it reports. */
-export function readEpochAck(handler: LearnerHandler, { type, zxid, data }: QuorumPacket): number {
+export function readEpochAck(
+  handler: LearnerHandler,
+  { type, zxid, data }: QuorumPacket,
+  context: PeerContext,
+): number {
   if (type !== PacketType.ackEpoch || data === null) throwViolation(`received packet type ${type} instead of ACKEPOCH`);
   const { currentEpoch, snapshotZxid } = decodeEpochAck(data);
+  context.fence.checkLearner(handler.serverId, dataEpoch(currentEpoch, zxid));
   handler.lastZxid = zxid;
   handler.snapshotZxid = snapshotZxid;
   handler.hasDurableHistory = zxid !== NON_VOTING_ZXID;

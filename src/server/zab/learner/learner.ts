@@ -270,6 +270,7 @@ export class Learner implements Role {
     // They only must not return to a history older than their own.
     const minEpoch = this.#isAcceptedEpochBinding ? acceptedEpoch : currentEpoch;
     if (epoch < minEpoch) throwViolation(`the leader's epoch ${epoch} is older than epoch ${minEpoch} of this server`);
+    if (this.#context.fence.isOld(epoch)) throwViolation(`the leader's epoch ${epoch} is of an earlier timeline`);
     if (!isPlausibleLeaderEpoch(this.#context, epoch))
       throwViolation(`the leader offers an impossible epoch: ${epoch}`);
     this.#epoch = epoch;

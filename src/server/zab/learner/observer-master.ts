@@ -95,7 +95,7 @@ export class ObserverMaster implements LearnerMaster {
         return;
       }
       case 'offeredEpoch':
-        readEpochAck(handler, received);
+        readEpochAck(handler, received, this.#context);
         this.#observers.advance(handler, 'acceptedEpoch');
         this.#synchronize(handler);
         return;

@@ -1,4 +1,4 @@
-import { closeSync, fsyncSync, mkdirSync, openSync, writeSync } from 'node:fs';
+import { chownSync, closeSync, fsyncSync, mkdirSync, openSync, statSync, writeSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 
 /** Makes the content of a file durable. For a directory, its content are the names of the files in it. */
@@ -64,4 +64,32 @@ export class BufferedFile {
 
 function writeAll(file: number, bytes: Uint8Array): void {
   for (let offset = 0; offset < bytes.length;) offset += writeSync(file, bytes, offset);
+}
+
+/** Gives a new file the owner of its directory. An administrator often restores as root, and the server runs as another user. */
+export function inheritOwner(path: string): void {
+  if (process.getuid?.() !== 0) return;
+  const { uid, gid } = statSync(dirname(path));
+  chownSync(path, uid, gid);
+}
+
+/** Of the files that a restore writes into a data directory. */
+export const DATA_FILE_MODE = 0o640;
+
+/** Creates a small file in a data directory, and makes its content durable. Fails if it exists. */
+export function createDataFile(path: string, content: Uint8Array): void {
+  const file = new BufferedFile(path, DATA_FILE_MODE);
+  try {
+    inheritOwner(path);
+    file.write(content);
+    file.finish();
+  } finally {
+    file.close();
+  }
+}
+
+/** Creates a directory in a data directory, unless it exists. */
+export function createDataSubdirectory(path: string): void {
+  mkdirSync(path, { mode: 0o750, recursive: true });
+  inheritOwner(path);
 }

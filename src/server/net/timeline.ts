@@ -1,0 +1,75 @@
+import { TIMELINE_EPOCH_VARIABLE } from '../../common/environment-variables.ts';
+import { CodedError } from '../../common/errors.ts';
+import { isBeforeTimeline } from '../../common/timeline.ts';
+import type { Logger } from '../../common/types.ts';
+import type { ZooConfig } from '../config/zoo-cfg.ts';
+import { awaitedTimelineEpoch, epochOfData } from '../storage/node/directory-epochs.ts';
+import { lockDirectory } from '../storage/node/instance-lock.ts';
+import { finishReplacement, hasUnfinishedReplacement, resolveDirectories } from '../storage/node/replacement.ts';
+import { listSetAside, purgeSuperseded, supersede } from '../storage/node/set-aside.ts';
+
+const HOUR_MS = 3_600_000;
+
+/** How long data that was set aside is kept after the new timeline has served. It is the only copy of what a restore has undone. */
+const SET_ASIDE_KEPT_MS = 24 * HOUR_MS;
+
+/**
+ * Completes an interrupted restore or recovery, and checks that the data belongs to the ensemble's timeline.
+ *
+ * @param timelineEpoch From {@link TIMELINE_EPOCH_VARIABLE}.
+ * @returns the first epoch of the timeline, as far as it is known without the tree.
+ * @throws CodedError ZK_TIMELINE_MISMATCH, ZK_REPLACEMENT_UNFINISHED
+ */
+export async function prepareTimeline({ dataDir, dataLogDir }: ZooConfig, timelineEpoch: number): Promise<number> {
+  if (hasUnfinishedReplacement(dataDir)) {
+    const lock = await lockDirectory(dataDir);
+    try {
+      finishReplacement(resolveDirectories(dataDir, dataLogDir));
+    } finally {
+      lock.release();
+    }
+  }
+  const epoch = timelineEpoch === 0 ? 0 : epochOfData({ dataDir, dataLogDir });
+  if (!isBeforeTimeline(epoch, timelineEpoch)) return Math.max(timelineEpoch, awaitedTimelineEpoch(dataDir));
+  throw new CodedError(
+    'ZK_TIMELINE_MISMATCH',
+    `the data in ${dataDir} has epoch ${epoch}, from before the restore or recovery that began epoch ${timelineEpoch} ` +
+      `(${TIMELINE_EPOCH_VARIABLE}); move the files of this member to another place, and it synchronizes from the leader`,
+  );
+}
+
+/** What a server does with the data that a restore or recovery has set aside. */
+export class SetAsideKeeper {
+  readonly #config: ZooConfig;
+  readonly #logger: Logger;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(config: ZooConfig, logger: Logger) {
+    this.#config = config;
+    this.#logger = logger;
+  }
+
+  /** Call it before the first reply to a client. From then on `zabctl reinstate` must not bring the old data back. */
+  serving(epoch: number): void {
+    const { dataDir, purge } = this.#config;
+    const replaced = listSetAside(dataDir);
+    for (const setAside of replaced) if (setAside.epoch <= epoch) supersede(dataDir, setAside);
+    if (!purge || replaced.length === 0 || this.#timer !== undefined) return;
+    this.#timer = setInterval(() => this.#purge(), HOUR_MS).unref();
+    this.#purge();
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+
+  #purge(): void {
+    const { dataDir, dataLogDir } = this.#config;
+    purgeSuperseded(resolveDirectories(dataDir, dataLogDir), Date.now() - SET_ASIDE_KEPT_MS).then(
+      (directories) => {
+        for (const directory of directories) this.#logger.info('deleted data that was set aside', { directory });
+      },
+      (error: unknown) => this.#logger.warn('cannot delete data that was set aside', { reason: String(error) }),
+    );
+  }
+}

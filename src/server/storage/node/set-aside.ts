@@ -1,0 +1,68 @@
+import { existsSync, readdirSync, renameSync, statSync, utimesSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { fsyncPath } from './durable-files.ts';
+
+/** The two directories of a server. They are equal if zoo.cfg has no `dataLogDir`. */
+export interface DataDirectories {
+  readonly dataDir: string;
+  readonly dataLogDir: string;
+}
+
+/**
+ * Data that a restore or recovery has replaced. It is a complete data directory in `dataDir/set-aside.<sequence>.<epoch>`; a separate log
+ * is under the same name in dataLogDir.
+ */
+export interface SetAside {
+  readonly sequence: number;
+  /** The first epoch of the timeline that replaced it. */
+  readonly epoch: number;
+  /** The member has served since, so this data must not come back. Its name in dataDir then ends in `.superseded`. */
+  readonly isSuperseded: boolean;
+}
+
+const SUFFIX = '.superseded';
+
+/** Oldest first. */
+export function listSetAside(dataDir: string): SetAside[] {
+  const found = readdirSync(dataDir).flatMap((name) => {
+    const [, sequence, epoch, suffix] = /^set-aside\.([1-9]\d*)\.([1-9]\d*)(\.superseded)?$/.exec(name) ?? [];
+    return epoch === undefined
+      ? []
+      : [{ sequence: Number(sequence), epoch: Number(epoch), isSuperseded: suffix !== undefined }];
+  });
+  return found.sort((a, b) => a.sequence - b.sequence);
+}
+
+export function setAsideName({ sequence, epoch, isSuperseded }: SetAside): string {
+  return `set-aside.${sequence}.${epoch}${isSuperseded ? SUFFIX : ''}`;
+}
+
+/** The directories of this name in dataDir and dataLogDir. */
+export function subdirectories({ dataDir, dataLogDir }: DataDirectories, name: string): DataDirectories {
+  const logName = dataLogDir === dataDir ? name : name.replace(SUFFIX, '');
+  return { dataDir: join(dataDir, name), dataLogDir: join(dataLogDir, logName) };
+}
+
+/** Durably marks data as superseded. The time of its directory says since when. */
+export function supersede(dataDir: string, setAside: SetAside): void {
+  if (setAside.isSuperseded) return;
+  const path = join(dataDir, setAsideName(setAside));
+  const now = new Date();
+  utimesSync(path, now, now);
+  renameSync(path, path + SUFFIX);
+  fsyncPath(dataDir);
+}
+
+/** Deletes the data that was superseded before this time. @returns its directories in dataDir. */
+export async function purgeSuperseded(directories: DataDirectories, beforeMs: number): Promise<string[]> {
+  const purged: string[] = [];
+  for (const setAside of listSetAside(directories.dataDir).filter(({ isSuperseded }) => isSuperseded)) {
+    const { dataDir, dataLogDir } = subdirectories(directories, setAsideName(setAside));
+    if (statSync(dataDir).mtimeMs >= beforeMs) continue;
+    // The log first: only the name in dataDir leads to it.
+    for (const path of [dataLogDir, dataDir]) if (existsSync(path)) await rm(path, { recursive: true });
+    purged.push(dataDir);
+  }
+  return purged;
+}
