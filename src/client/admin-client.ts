@@ -2,19 +2,27 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { json } from 'node:stream/consumers';
 import {
   ADMIN_PATHS,
+  CHANGES,
   DISCONNECT_CLIENTS,
+  SESSION_ORIGINS,
   SNAPSHOT,
   SNAPSHOT_CONTENT_TYPE,
+  SNAPSHOT_TIME_HEADER,
   SNAPSHOT_ZXID_HEADER,
   SUCCESSOR_PARAMETER,
+  TIMELINE_HEADER,
   TRANSFER_LEADERSHIP,
   type AdminStatus,
   type CommandResponse,
   type DisconnectClientsResponse,
+  type SessionOriginsResponse,
   type TransferLeadershipResponse,
 } from '../common/admin-api.ts';
+import type { ChangeAnswer, ChangeRequest } from '../common/change-stream.ts';
 import { CodedError } from '../common/errors.ts';
+import { formatZxid, type Zxid } from '../common/zxid.ts';
 import { adminRequest, readJson, readText } from './admin-request.ts';
+import { changesQuery, readChangeAnswer } from './change-answer.ts';
 import type { ClientTls } from './tls.ts';
 
 /** How much of a response that is not JSON goes into an error message. */
@@ -35,6 +43,10 @@ export interface SnapshotDownload {
   readonly isCompressed: boolean;
   /** As `0x300000005`, if the member announced it. */
   readonly zxid: string | undefined;
+  /** The id of the member's timeline, if it announced it. */
+  readonly timeline: string | undefined;
+  /** By the member's clock. NaN if it did not announce it. */
+  readonly takenAtMs: number;
 }
 
 /** The admin port answered, but not with what was requested. */
@@ -112,7 +124,26 @@ export class AdminClient {
       throw new AdminRejection(path, body, await readText(body));
     }
     const isCompressed = headers['content-encoding'] === 'gzip';
-    return { body, isCompressed, zxid: headers[SNAPSHOT_ZXID_HEADER]?.toString() };
+    const [zxid, timeline] = [SNAPSHOT_ZXID_HEADER, TIMELINE_HEADER].map((name) => headers[name]?.toString());
+    return { body, isCompressed, zxid, timeline, takenAtMs: Number(headers[SNAPSHOT_TIME_HEADER]) };
+  }
+
+  /**
+   * The next batch of committed transactions, or why this member has none.
+   *
+   * @throws CodedError ZK_FRAME_MALFORMED, ZK_FRAME_TOO_LONG
+   */
+  async changes(request: ChangeRequest): Promise<ChangeAnswer> {
+    const path = `${ADMIN_PATHS.commands}/${CHANGES}`;
+    const response = await this.#send('GET', `${path}?${changesQuery(request)}`);
+    const answer = await readChangeAnswer(response, this.#address);
+    if (answer === undefined) throw new AdminRejection(path, response, await readText(response));
+    return answer;
+  }
+
+  /** Who sent the transactions after a zxid that came from clients of this member. */
+  async sessionOrigins(after: Zxid): Promise<SessionOriginsResponse> {
+    return (await this.#run('GET', `${SESSION_ORIGINS}?after=${formatZxid(after)}`)) as SessionOriginsResponse;
   }
 
   /** The size of the response is not limited: it may list every watch. */

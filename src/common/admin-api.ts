@@ -11,13 +11,35 @@ export const ADMIN_PATHS = { live: '/livez', ready: '/readyz', status: '/status'
 export const TRANSFER_LEADERSHIP = 'transfer_leadership';
 export const DISCONNECT_CLIENTS = 'disconnect_clients';
 export const SNAPSHOT = 'snapshot';
+export const CHANGES = 'changes';
+export const SESSION_ORIGINS = 'session_origins';
 
 /** The query parameter of `transfer_leadership` with the id of the new leader. */
 export const SUCCESSOR_PARAMETER = 'to';
 
 /** The response header of `snapshot` with its zxid, as `0x300000005`. */
 export const SNAPSHOT_ZXID_HEADER = 'last_zxid';
+/** The response header of `snapshot` with the member's time, in milliseconds since 1970. */
+export const SNAPSHOT_TIME_HEADER = 'taken_at_ms';
 export const SNAPSHOT_CONTENT_TYPE = 'application/octet-stream';
+
+/** The response header of `snapshot` and `changes` with the id of the member's timeline. */
+export const TIMELINE_HEADER = 'timeline';
+
+/** The query parameters of `changes`, for the fields of a `ChangeRequest`. Numbers are written as `0x300000005`. */
+export const CHANGES_PARAMETERS = { timeline: 'timeline', zxid: 'after', checksum: 'checksum' } as const;
+
+/** The response headers of `changes`, for the fields of a `ChangeBatch`. Its body are the records. */
+export const CHANGES_HEADERS = {
+  after: 'after_zxid',
+  lastZxid: 'last_zxid',
+  lastChecksum: 'last_checksum',
+  committedZxid: 'committed_zxid',
+  syncedAtMs: 'synced_at_ms',
+} as const;
+
+/** The response header of `changes` with the type of a `ChangeRejection`. The headers for its timeline and zxid are those of a batch. */
+export const CHANGES_REJECTION_HEADER = 'rejection';
 
 /** What a member does. It is `looking` while it has no leader, even if it serves read-only clients meanwhile. */
 export const MEMBER_STATES = ['leader', 'follower', 'observer', 'standalone', 'looking'] as const;
@@ -113,4 +135,19 @@ export interface TransferLeadershipResponse extends CommandResponse {
 export interface DisconnectClientsResponse extends CommandResponse {
   /** How many connections were closed. */
   readonly clients: number;
+}
+
+/** Who sent the recent transactions of this member's clients. The query parameter `after` is a zxid. */
+export interface SessionOriginsResponse extends CommandResponse {
+  readonly timeline: string;
+  readonly origins: readonly OriginFields[];
+}
+
+/** A `SessionOrigin` in JSON, with its numbers as `0x300000005`. */
+export interface OriginFields {
+  readonly session: string;
+  readonly firstZxid: string;
+  readonly lastZxid: string;
+  readonly users: readonly string[];
+  readonly address: string;
 }

@@ -1,7 +1,12 @@
+import type { OriginFields } from './admin-api.ts';
+import { formatSessionId } from './session-id.ts';
 import type { SessionId } from './types.ts';
-import type { Zxid } from './zxid.ts';
+import { formatZxid, type Zxid } from './zxid.ts';
 
 // The stream of committed transactions. A reader asks any member for the batch after its cursor. The member keeps no state for it.
+
+/** Stands for the timeline of an ensemble that was never restored or recovered, and so has no id. */
+export const INITIAL_TIMELINE = 'initial';
 
 /** A position in the history of an ensemble: the reader has everything up to and including `zxid`. */
 export interface ChangeCursor {
@@ -60,4 +65,14 @@ export interface SessionOrigin {
   /** The logins of the client, as `digest:alice` or `x509:CN=alice`. They contain no password or hash. */
   readonly users: readonly string[];
   readonly address: string;
+}
+
+export function encodeOrigin({ sessionId, firstZxid, lastZxid, users, address }: SessionOrigin): OriginFields {
+  const session = formatSessionId(sessionId);
+  return { session, firstZxid: formatZxid(firstZxid), lastZxid: formatZxid(lastZxid), users, address };
+}
+
+export function decodeOrigin({ session, firstZxid, lastZxid, users, address }: OriginFields): SessionOrigin {
+  const sessionId = BigInt.asIntN(64, BigInt(session));
+  return { sessionId, firstZxid: Number(firstZxid), lastZxid: Number(lastZxid), users, address };
 }

@@ -150,6 +150,42 @@ export const ERROR_CODES = {
       'A backup, data directory or archive does not contain the time, zxid or timeline. It is before the start, after the end or in a gap. The command did nothing.',
     remedy: 'Choose one of the points that the message names, or `latest`.',
   },
+  ZK_ARCHIVE_FAILED: {
+    meaning:
+      'The bucket or directory of an archive cannot be read or written. The archiver keeps trying, and nothing that is stored is lost. Clients are not affected.',
+    remedy:
+      'Correct what the message names: the S3 server, the credentials or the free space. The archiver then catches up from the logs of the members, or records a gap.',
+  },
+  ZK_ARCHIVE_CORRUPT: {
+    meaning: 'A segment or base snapshot of an archive is missing, truncated or altered. Nothing is restored in part.',
+    remedy:
+      'Put the object back, for example from an earlier version in the bucket, or use one of the targets that the message names. `zabctl archive verify` checks the whole archive.',
+  },
+  ZK_ARCHIVE_CONFLICT: {
+    meaning: 'Two archivers have different transactions at the same zxid of one timeline. The stored ones stay.',
+    remedy: 'Give each ensemble an archive location of its own.',
+  },
+  ZK_ARCHIVE_UNSUPPORTED: {
+    meaning: 'The location has an archive of a later release, or the files of another program.',
+    remedy: 'Use the release that wrote the archive, or correct the location.',
+  },
+  ZK_CHANGES_UNAVAILABLE: {
+    meaning:
+      'No member returns committed transactions. `zabctl changes` and the archiver keep trying if that can help.',
+    remedy:
+      'Check that the ensemble has a quorum, that `--server` names the admin ports of its members, and that `--auth` is the super user.',
+  },
+  ZK_CURSOR_TOO_OLD: {
+    meaning:
+      'No member has the transactions after a cursor any more. The archiver records a gap, and continues with a new base snapshot.',
+    remedy:
+      'Read them from an archive, or start again from now. To bridge longer interruptions, raise `autopurge.snapRetainCount` or `snapCount`.',
+  },
+  ZK_CURSOR_DIVERGED: {
+    meaning:
+      'A cursor is not part of the history of the ensemble, which was restored, recovered or bootstrapped again.',
+    remedy: 'Discard what was derived from the transactions, read the tree again, and start from now.',
+  },
   ZK_RESTORE_REJECTED: {
     meaning:
       'The target of a restore is a running server, or a data directory that is not empty. A restore never overwrites data.',

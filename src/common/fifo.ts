@@ -33,6 +33,11 @@ export class Fifo<T> {
     return item;
   }
 
+  /** The items, oldest first. */
+  toArray(): T[] {
+    return this.#items.slice(this.#head) as T[];
+  }
+
   clear(): void {
     this.#items = [];
     this.#head = 0;

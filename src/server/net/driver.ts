@@ -48,6 +48,9 @@ export class Driver {
   readonly #logger: Logger;
   readonly #meter: MemberMeter;
   #inputs: MemberInput[] = [];
+  /** The callbacks of {@link sync}, by token. */
+  readonly #syncs = new Map<number, (isSynced: boolean) => void>();
+  #nextSyncToken = 1;
   #scheduled = false;
   /** True while the state is recovered again after a truncation. Meanwhile inputs are queued. */
   #reloading = false;
@@ -82,6 +85,16 @@ export class Driver {
     if (this.#ended) return;
     this.#inputs.push(input);
     this.#schedule();
+  }
+
+  /**
+   * Resolves when the member has applied everything that the ensemble has committed by now; with false if its role changes first. The
+   * member must be serving.
+   */
+  sync(): Promise<boolean> {
+    const token = this.#nextSyncToken++;
+    this.push({ type: 'sync', token });
+    return new Promise((resolve) => this.#syncs.set(token, resolve));
   }
 
   #schedule(): void {
@@ -163,7 +176,12 @@ export class Driver {
       case 'truncateAndReload':
         return this.#truncateAndReload(output.zxid);
       case 'role':
+        for (const resolve of this.#syncs.values()) resolve(false);
+        this.#syncs.clear();
         return this.#events.role(output.role);
+      case 'synced':
+        this.#syncs.get(output.token)?.(true);
+        return void this.#syncs.delete(output.token);
       case 'configuration':
         return this.#events.configuration(output.text, output.version);
       case 'nextConfiguration':

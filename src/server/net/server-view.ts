@@ -1,3 +1,4 @@
+import { INITIAL_TIMELINE } from '../../common/change-stream.ts';
 import type { Logger, ServerId } from '../../common/types.ts';
 import type { OwnServer } from '../config/own-server.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
@@ -46,6 +47,10 @@ export interface ServerView {
   readonly logger: Logger;
   /** See {@link Member.snapshot}. */
   snapshot(): DatabaseSnapshot | undefined;
+  /** See {@link Driver.sync}. */
+  sync(): Promise<boolean>;
+  /** Resolves when everything that the member has applied is in its log files. */
+  flushLog(): Promise<void>;
   /** See {@link Member.digests}. */
   digests(): readonly ZxidDigest[] | undefined;
   /** Starts a leadership transfer to a synchronized follower, preferably `to`. Does nothing on a server that is not the leader. */
@@ -148,4 +153,9 @@ export function isServing({ status }: Pick<ServerView, 'status'>): boolean {
 /** True while the server answers at least the clients that accept a read-only server. */
 export function isServingReads(view: Pick<ServerView, 'status'>): boolean {
   return isServing(view) || view.status().isReadOnly;
+}
+
+/** The id of the timeline in the stream of committed transactions. */
+export function timelineOf({ status }: Pick<ServerView, 'status'>): string {
+  return status().timeline?.id ?? INITIAL_TIMELINE;
 }

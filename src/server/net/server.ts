@@ -348,6 +348,8 @@ export class ZooServer {
       tls: this.#tls,
       logger,
       snapshot: () => this.#member.snapshot(),
+      sync: () => this.#driver.sync(),
+      flushLog: () => new Promise((resolve) => this.#storage.persist([], resolve)),
       digests: () => this.#member.digests(),
       transferLeadership: (to) => this.#driver.push({ type: 'transferLeadership', to }),
       disconnectClients: () => this.#driver.push({ type: 'disconnectClients' }),

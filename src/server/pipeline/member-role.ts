@@ -14,6 +14,7 @@ import { LeaderService } from './services/leader-service.ts';
 import { LearnerService } from './services/learner-service.ts';
 import { LocalSessionService } from './services/local-session-service.ts';
 import { LocalSessions } from './sessions/local-sessions.ts';
+import { SessionOrigins } from './sessions/session-origins.ts';
 import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { Step } from './step.ts';
 import type { MemberConfig } from './member-config.ts';
@@ -41,6 +42,7 @@ export interface MemberRoleDependencies {
  * processed, and applies the transactions that ZAB delivers.
  */
 export class MemberRole {
+  readonly origins = new SessionOrigins();
   readonly #dependencies: MemberRoleDependencies;
   #current: ZabRole = { state: 'looking' };
   #membership: Membership;
@@ -88,6 +90,11 @@ export class MemberRole {
     this.#dependencies.step.emit({ type: 'role', role });
   }
 
+  /** See the input `sync`. */
+  sync(token: number): void {
+    (this.#leader ?? this.#learner)?.syncMember(token);
+  }
+
   changeMembership(membership: Membership): void {
     this.#membership = membership;
     this.#dependencies.step.emit({ type: 'configuration', text: membership.text, version: membership.version });
@@ -114,6 +121,7 @@ export class MemberRole {
     const request = proposal?.request ?? this.#learner?.takeRequestOf(header);
     if (request !== undefined) {
       const error = txn.type === OpCode.error ? txn.error : ReplyCode.ok;
+      this.origins.record(request, entry.zxid);
       auditor?.writeCompleted(request, error, result);
       clients.completeRequest(request, error, result);
     }

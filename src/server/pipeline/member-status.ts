@@ -1,4 +1,5 @@
 import type { SyncedLearner } from '../../common/admin-api.ts';
+import type { SessionOrigin } from '../../common/change-stream.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
@@ -112,5 +113,7 @@ export interface Inspection {
   readonly watcherCount: number;
   /** On a serving leader: when each session expires, by the monotonic clock. Undefined on other members. */
   readonly sessionExpiries: () => ReadonlyMap<SessionId, number> | undefined;
+  /** Who sent the transactions after a zxid, as far as they came from clients of this member and are recent. */
+  readonly sessionOrigins: (after: Zxid) => readonly SessionOrigin[];
   readonly quotas: () => Iterable<Quota>;
 }

@@ -204,6 +204,7 @@ class ZabMember implements Member {
       watcherCount: database.watches.watcherCount,
       localSessionCount: () => this.#role.localSessionCount,
       sessionExpiries: () => this.#role.leader?.sessionExpiries(),
+      sessionOrigins: (after) => this.#role.origins.after(after),
       quotas: () => database.quotas(),
     };
   }
@@ -260,6 +261,9 @@ class ZabMember implements Member {
         break;
       case 'disconnectClients':
         this.#clients.closeAll({ code: 'disconnectRequested', text: 'an administrator disconnected all clients' });
+        break;
+      case 'sync':
+        this.#role.sync(input.token);
         break;
       case 'leaderClosed':
         this.#incomingSnapshot.abort();

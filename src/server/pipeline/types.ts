@@ -73,7 +73,9 @@ export type MemberInput =
    */
   | { readonly type: 'transferLeadership'; readonly to?: ServerId | undefined }
   /** Close the connections of all clients. Their sessions stay, and they may connect again. */
-  | { readonly type: 'disconnectClients' };
+  | { readonly type: 'disconnectClients' }
+  /** A `sync` without a client. The output `synced` follows, unless the member does not serve or stops serving first. */
+  | { readonly type: 'sync'; readonly token: number };
 
 /** A snapshot that is serialized while the driver reads it. Structurally equal to the SnapshotSource of the storage. */
 export interface StateSnapshot {
@@ -138,6 +140,8 @@ export type MemberOutput =
   | { readonly type: 'nextConfiguration'; readonly text: string }
   /* reporting */
   | { readonly type: 'role'; readonly role: ZabRole }
+  /** The member has applied everything that the ensemble had committed at the input `sync` with this token. */
+  | { readonly type: 'synced'; readonly token: number }
   | {
       readonly type: 'log';
       readonly level: 'debug' | 'info' | 'warn';

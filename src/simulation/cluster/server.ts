@@ -261,6 +261,7 @@ export class SimulatedServer {
       case 'configuration':
         this.dependencies.onConfiguration(output.text);
         return;
+      case 'synced':
       case 'nextConfiguration':
       case 'pauseClients':
         return;

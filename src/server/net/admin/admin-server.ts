@@ -1,5 +1,12 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
-import { ADMIN_PATHS, DISCONNECT_CLIENTS, SNAPSHOT, TRANSFER_LEADERSHIP } from '../../../common/admin-api.ts';
+import {
+  ADMIN_PATHS,
+  CHANGES,
+  DISCONNECT_CLIENTS,
+  SESSION_ORIGINS,
+  SNAPSHOT,
+  TRANSFER_LEADERSHIP,
+} from '../../../common/admin-api.ts';
 import { DiskSpace } from '../monitoring/disk-space.ts';
 import { isServingReads, serverState } from '../server-view.ts';
 import type { ServerView } from '../server-view.ts';
@@ -7,6 +14,7 @@ import { AdminAuth } from './admin-auth.ts';
 import { ADMIN_COMMANDS, needsAdministrator, runAdminCommand } from './admin-commands.ts';
 import { sendError, sendJson, streamJson } from './admin-response.ts';
 import { checkTransport } from './admin-tls.ts';
+import { answerSessionOrigins, ChangesCommand } from './changes-command.ts';
 import { answerDisconnectClients } from './disconnect-clients-command.ts';
 import { HANDOVER } from './former-names.ts';
 import { rejectRestore } from './restore-command.ts';
@@ -39,6 +47,7 @@ type Handler = (request: IncomingMessage, query: URLSearchParams, response: Serv
 export function createAdminServer(view: ServerView): Server {
   const auth = new AdminAuth(view);
   const snapshots = new SnapshotCommand(view, auth);
+  const changes = new ChangesCommand(view, auth);
   const space = new DiskSpace(view.config);
   const transferAs =
     (command: string): Handler =>
@@ -46,6 +55,8 @@ export function createAdminServer(view: ServerView): Server {
       answerTransferLeadership(command, view, auth, query, response);
   const handlers: readonly (readonly [method: string, commands: readonly string[], Handler])[] = [
     ['GET', [SNAPSHOT, 'snap'], (request, query, response) => void snapshots.answer(request, query, response)],
+    ['GET', [CHANGES], (request, query, response) => void changes.answer(request, query, response)],
+    ['GET', [SESSION_ORIGINS], (_, query, response) => void answerSessionOrigins(view, auth, query, response)],
     ['POST', [TRANSFER_LEADERSHIP], transferAs(TRANSFER_LEADERSHIP)],
     ['POST', [HANDOVER], transferAs(HANDOVER)],
     ['POST', [DISCONNECT_CLIENTS], (request, _, response) => answerDisconnectClients(view, auth, request, response)],
@@ -111,7 +122,9 @@ function answerGet(path: string, view: ServerView, space: DiskSpace): Answer {
   if (path === commandUrl) {
     return {
       status: 200,
-      body: { commands: [...ADMIN_COMMANDS, ...POST_COMMANDS, HANDOVER, SNAPSHOT].toSorted() },
+      body: {
+        commands: [...ADMIN_COMMANDS, ...POST_COMMANDS, HANDOVER, SNAPSHOT, CHANGES, SESSION_ORIGINS].toSorted(),
+      },
     };
   }
   return { status: 404, body: { error: `${path} does not exist: try /livez, /readyz, /status or ${commandUrl}` } };

@@ -1,4 +1,4 @@
-import { formatSessionId } from '../../pipeline/sessions/session-ids.ts';
+import { formatSessionId } from '../../../common/session-id.ts';
 import type { ClientInfo } from '../../pipeline/member-status.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
 import type { ConnectionInfo, ServerView } from '../server-view.ts';

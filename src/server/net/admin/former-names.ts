@@ -1,6 +1,6 @@
+import { formatSessionId } from '../../../common/session-id.ts';
 import type { ServerId } from '../../../common/types.ts';
 import type { ClientInfo } from '../../pipeline/member-status.ts';
-import { formatSessionId } from '../../pipeline/sessions/session-ids.ts';
 import type { ServerView } from '../server-view.ts';
 import { LazyObject } from './lazy-json.ts';
 

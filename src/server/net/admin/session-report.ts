@@ -1,6 +1,6 @@
+import { formatSessionId } from '../../../common/session-id.ts';
 import { printableLine } from '../../../common/text.ts';
 import type { SessionId } from '../../../common/types.ts';
-import { formatSessionId } from '../../pipeline/sessions/session-ids.ts';
 import type { ServerView } from '../server-view.ts';
 
 // Which session owns which ephemeral znodes and watches: for `dump`, `wchc` and `wchp`, and for the same commands over HTTP.

@@ -10,6 +10,7 @@ import { parseZooCfg } from '../../config/zoo-cfg.ts';
 import { createDatabase } from '../../database/database.ts';
 import type { Database } from '../../database/types.ts';
 import type { AdminAccess } from '../../pipeline/auth/admin-access.ts';
+import type { MemberStatus } from '../../pipeline/member-status.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
 import { createAdminServer } from './admin-server.ts';
 import { listen, portOf, stopListening } from '../tcp/listen.ts';
@@ -54,6 +55,7 @@ async function startAdmin({
     logger: SILENT,
     checkAdminAccess: () => access,
     snapshotRequests,
+    status: () => ({}) as MemberStatus,
     snapshot: () => {
       if (!serving) return undefined;
       const source = database.snapshot();

@@ -3,11 +3,17 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { constants, createGzip } from 'node:zlib';
-import { SNAPSHOT, SNAPSHOT_CONTENT_TYPE, SNAPSHOT_ZXID_HEADER } from '../../../common/admin-api.ts';
+import {
+  SNAPSHOT,
+  SNAPSHOT_CONTENT_TYPE,
+  SNAPSHOT_TIME_HEADER,
+  SNAPSHOT_ZXID_HEADER,
+  TIMELINE_HEADER,
+} from '../../../common/admin-api.ts';
 import { formatZxid } from '../../../common/zxid.ts';
 import { streamSnapshotFile, snapshotFileBytes } from '../../backup/snapshot-stream.ts';
 import type { DatabaseSnapshot } from '../../database/types.ts';
-import type { ServerView } from '../server-view.ts';
+import { timelineOf, type ServerView } from '../server-view.ts';
 import type { AdminAuth } from './admin-auth.ts';
 import { NOT_SERVING, sendError, type AdminError } from './admin-response.ts';
 
@@ -83,6 +89,8 @@ export class SnapshotCommand {
       'content-type': SNAPSHOT_CONTENT_TYPE,
       'cache-control': 'no-store',
       [SNAPSHOT_ZXID_HEADER]: zxid,
+      [TIMELINE_HEADER]: timelineOf(this.#view),
+      [SNAPSHOT_TIME_HEADER]: Date.now(),
       snapshot_size: bytes,
       ...(gzip ? { 'content-encoding': 'gzip' } : { 'content-length': bytes }),
     });

@@ -1,6 +1,6 @@
+import { formatSessionId } from '../../../common/session-id.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { ApplyResult } from '../../database/types.ts';
-import { formatSessionId } from '../../pipeline/sessions/session-ids.ts';
 import type { ClientWrite, WriteAuditor } from '../../pipeline/member-observer.ts';
 import type { Identity } from '../../protocol/records.ts';
 import { userName } from '../user-name.ts';

@@ -6,6 +6,7 @@ import { OpCode } from '../../protocol/opcodes.ts';
 import type { Identity } from '../../protocol/records.ts';
 import type { SaslMechanism } from '../../sasl/mechanism.ts';
 import type { Expirable } from '../sessions/expiry-queue.ts';
+import type { RecordedOrigin } from '../sessions/session-origins.ts';
 import type { TrackedSession } from '../sessions/session-tracker.ts';
 import type { ClientId, CloseReason } from '../client-connection.ts';
 import type { ClientInfo } from '../member-status.ts';
@@ -85,6 +86,9 @@ export class Client implements Expirable {
   /** The xid and zxid of the last reply to a request, for the command `cons`. */
   lastCxid = -1;
   lastZxid: Zxid = 0;
+  /** What was recorded about its last write, and the identities of that write. */
+  lastOrigin: RecordedOrigin | undefined;
+  lastOriginIdentities: readonly Identity[] | undefined;
   expiresMs = 0;
   bucketMs = 0;
 

@@ -1,10 +1,10 @@
+import { formatSessionId } from '../../../common/session-id.ts';
 import type { Random, SessionId } from '../../../common/types.ts';
 import type { ApplyResult, Database } from '../../database/types.ts';
 import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
 import { ExpiryQueue } from '../sessions/expiry-queue.ts';
 import type { SessionIds } from '../sessions/session-ids.ts';
-import { formatSessionId } from '../sessions/session-ids.ts';
 import type { Step } from '../step.ts';
 import type { ClientId, CloseReason } from '../client-connection.ts';
 import type { MemberConfig } from '../member-config.ts';

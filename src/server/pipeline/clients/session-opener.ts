@@ -1,8 +1,9 @@
+import { formatSessionId } from '../../../common/session-id.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Database } from '../../database/types.ts';
 import type { CloseReason } from '../client-connection.ts';
 import type { MemberConfig } from '../member-config.ts';
-import { formatSessionId, type SessionIds } from '../sessions/session-ids.ts';
+import { type SessionIds } from '../sessions/session-ids.ts';
 import type { Step } from '../step.ts';
 import { createSessionRequest, type Client } from './client.ts';
 import { acceptConnectRequest, checkSessionPassword, writeHandshakeReply } from './handshake.ts';

@@ -1,7 +1,7 @@
+import { formatSessionId } from '../../../common/session-id.ts';
 import type { ErrorCode } from '../../../common/error-codes.ts';
 import type { Watches } from '../../database/types.ts';
 import type { Client } from '../clients/client.ts';
-import { formatSessionId } from '../sessions/session-ids.ts';
 import type { Step } from '../step.ts';
 
 /** Above this multiple of the quota no client gets another watch. */

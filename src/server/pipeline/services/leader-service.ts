@@ -1,3 +1,4 @@
+import { formatSessionId } from '../../../common/session-id.ts';
 import { assert } from '../../../common/errors.ts';
 import { Fifo } from '../../../common/fifo.ts';
 import type { ServerId, SessionId } from '../../../common/types.ts';
@@ -21,7 +22,6 @@ import { SESSION_MOVED } from '../clients/request-order.ts';
 import type { RequestService } from '../clients/request-service.ts';
 import type { ReconfigContext } from '../prepare/prepare-context.ts';
 import { Preparer, type WriteRequest } from '../prepare/preparer.ts';
-import { formatSessionId } from '../sessions/session-ids.ts';
 import { LOCAL_OWNER, SessionTracker, type SessionOwner } from '../sessions/session-tracker.ts';
 import type { Step } from '../step.ts';
 import type { MemberConfig } from '../member-config.ts';
@@ -149,6 +149,11 @@ export class LeaderService implements RequestService {
 
   sync(request: PendingRequest): void {
     this.#syncs.add(this.#lastProposedZxid, { request });
+  }
+
+  /** Like {@link sync}, with the output `synced` as its reply. */
+  syncMember(token: number): void {
+    this.#syncs.add(this.#lastProposedZxid, { token });
   }
 
   openSession(client: Client, request: PendingRequest): void {
@@ -306,6 +311,8 @@ export class LeaderService implements RequestService {
       if (waiter === undefined) return;
       if ('request' in waiter) {
         this.#clients.completeRequest(waiter.request, ReplyCode.ok, undefined);
+      } else if ('token' in waiter) {
+        this.#step.emit({ type: 'synced', token: waiter.token });
       } else {
         const packet: QuorumPacket = { type: PacketType.sync, zxid: 0, data: null, authinfo: null };
         this.#step.emit({ type: 'sendToLearners', connections: [waiter.learner], packet });

@@ -19,6 +19,10 @@ import type { Client, PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { RequestService } from '../clients/request-service.ts';
 import type { Step } from '../step.ts';
+import type { MemberSync } from './sync-queue.ts';
+
+/** The body of a SyncRequest for the path `/`. */
+const SYNC_OF_ROOT = Uint8Array.of(0, 0, 0, 1, 0x2f);
 
 /**
  * Serves the requests of clients on a follower or observer: forwards writes and syncs to the leader. An observer
@@ -33,7 +37,7 @@ export class LearnerService implements RequestService {
    */
   readonly #forwardedRequests = new Fifo<PendingRequest>();
   /** The leader answers syncs in order, and its answers do not name the request. */
-  readonly #syncs = new Fifo<PendingRequest | LearnerConnection>();
+  readonly #syncs = new Fifo<PendingRequest | LearnerConnection | MemberSync>();
   /** For each unanswered REVALIDATE, in order: the observer that sent it, or {@link OWN_CLIENTS}. */
   readonly #revalidations = new Fifo<LearnerConnection>();
   readonly #renewals = new Map<SessionId, Client>();
@@ -61,6 +65,16 @@ export class LearnerService implements RequestService {
   sync(request: PendingRequest): void {
     this.#syncs.push(request);
     this.#forward(request);
+  }
+
+  /**
+   * Like {@link sync}, with the output `synced` as its reply. It has no session. A leader of Apache ZooKeeper answers it all the same:
+   * its ProposalRequestProcessor ignores the result of the session check for the sync of a learner.
+   */
+  syncMember(token: number): void {
+    this.#syncs.push({ token });
+    const data = encodeForwardedRequest({ sessionId: 0n, cxid: 0, type: OpCode.sync, body: SYNC_OF_ROOT });
+    this.#send(PacketType.request, data, []);
   }
 
   openSession(_client: Client, request: PendingRequest): void {
@@ -110,8 +124,10 @@ export class LearnerService implements RequestService {
       }
       case PacketType.sync: {
         const request = this.#syncs.shift();
+        if (request === undefined) return;
         if (typeof request === 'number') this.#sendToObserver(request, packet);
-        else if (request !== undefined) this.#clients.completeRequest(request, ReplyCode.ok, undefined);
+        else if ('token' in request) this.#step.emit({ type: 'synced', token: request.token });
+        else this.#clients.completeRequest(request, ReplyCode.ok, undefined);
         break;
       }
       default:

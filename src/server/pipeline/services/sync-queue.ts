@@ -3,8 +3,13 @@ import { counterOf, type Zxid } from '../../../common/zxid.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
 import type { PendingRequest } from '../clients/client.ts';
 
-/** Where to reply to a sync: to a client of the leader, or to the learner that forwarded the request. */
-export type SyncWaiter = { readonly request: PendingRequest } | { readonly learner: LearnerConnection };
+/** A sync that the member itself has requested. */
+export interface MemberSync {
+  readonly token: number;
+}
+
+/** Where to reply to a sync: to a client of the leader, to the learner that forwarded the request, or to the member itself. */
+export type SyncWaiter = { readonly request: PendingRequest } | { readonly learner: LearnerConnection } | MemberSync;
 
 interface QueuedSync {
   readonly waiter: SyncWaiter;

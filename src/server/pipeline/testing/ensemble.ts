@@ -331,6 +331,7 @@ export class Ensemble {
         node.configuration = output.text;
         break;
       case 'role':
+      case 'synced':
       case 'nextConfiguration':
         break;
     }
