@@ -195,7 +195,7 @@ function rejectionError(address: string, { statusCode, reason, retryAfterMs }: A
 }
 
 /** The snapshot as it is to be stored. It is compressed here if the member does not do it. */
-async function* receiveBody(
+export async function* receiveBody(
   { body, isCompressed }: SnapshotDownload,
   gzip: boolean,
   idleTimeoutMs: number,

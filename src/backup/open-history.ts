@@ -1,9 +1,9 @@
 import { statSync } from 'node:fs';
-import { CodedError } from '../common/errors.ts';
 import type { HistorySource } from '../history/source.ts';
+import { ArchiveHistory } from './archive/archive-source.ts';
 import { BackupHistory } from './backup-history.ts';
 import { DirectoryHistory, isDataDirectory } from './directory-history.ts';
-import { openStore } from './stores/open-store.ts';
+import { openObjects, openStore } from './stores/open-store.ts';
 import type { S3Options } from './stores/snapshot-store.ts';
 
 export interface OpenHistoryOptions {
@@ -30,7 +30,7 @@ export async function openHistory(
     return new DirectoryHistory(location, { ...options, signal });
   }
   if (location.endsWith('/') || isDirectory(location)) {
-    throw new CodedError('ZK_CLI_ARGUMENTS', `${location} contains no snapshots or logs; check the location`);
+    return await ArchiveHistory.open(await openObjects(location, s3Options, signal), { ...options, signal });
   }
   return new BackupHistory(await openStore(location, s3Options, signal), signal);
 }

@@ -1,6 +1,7 @@
+import type { SessionOrigin } from '../common/change-stream.ts';
 import { CodedError } from '../common/errors.ts';
 import { formatZxid, type Zxid } from '../common/zxid.ts';
-import type { LogEntry } from '../server/protocol/transactions.ts';
+import type { LogEntry, TxnHeader } from '../server/protocol/transactions.ts';
 import { formatTime, type Target } from './target.ts';
 
 /** A state that a source can restore. */
@@ -53,6 +54,8 @@ export interface HistorySource {
   transactions(after: Zxid, point: HistoryPoint): AsyncIterable<readonly LogEntry[]>;
   /** Keeps an archive's retention from deleting what a restore to the point needs. Best effort: the store may be read-only. */
   hold?(point: HistoryPoint): Promise<void>;
+  /** Who sent these transactions of the point's timeline, by zxid, as far as an archive has recorded it. */
+  origins?(point: HistoryPoint, transactions: readonly TxnHeader[]): Promise<ReadonlyMap<Zxid, SessionOrigin>>;
 }
 
 /** As `0x300000005 (2026-03-01T14:02:00.000Z)`. */

@@ -12,7 +12,7 @@ import type { SnapshotStore, VerifySnapshot } from './snapshot-store.ts';
 const READ_CHUNK_BYTES = 256 * 1024;
 
 /** An incomplete file is called `<name>.partial-<8 hexadecimal digits>`. */
-const PARTIAL_INFIX = '.partial-';
+export const PARTIAL_INFIX = '.partial-';
 
 /** A snapshot in a file. The file gets its name only after its content is durable and verified. */
 export class FileStore implements SnapshotStore {
@@ -32,7 +32,7 @@ export class FileStore implements SnapshotStore {
         await pipeline(chunks, handle.createWriteStream());
         fsyncPath(partial);
         const inspected = await verify(readChunks(partial));
-        await this.#publish(partial);
+        if (!(await publish(partial, this.location))) throw this.#alreadyExists();
         return inspected;
       } finally {
         await handle.close();
@@ -102,21 +102,6 @@ export class FileStore implements SnapshotStore {
     return join(dirname(this.location), `.${basename(this.location)}.restored`);
   }
 
-  /** Gives the complete file its name. `link` fails if the name is taken, whereas `rename` would replace the other file. */
-  async #publish(partial: string): Promise<void> {
-    try {
-      await link(partial, this.location);
-    } catch (error) {
-      const code = errorCodeOf(error);
-      if (code === 'EEXIST') throw this.#alreadyExists(error);
-      if (!NO_HARD_LINKS.has(code)) throw error;
-      // File systems without hard links, such as SMB shares: a file created between this check and the rename is replaced.
-      if (await isPresent(this.location)) throw this.#alreadyExists(error);
-      await rename(partial, this.location);
-    }
-    fsyncPath(dirname(this.location));
-  }
-
   async #guard<T>(operation: string, run: () => Promise<T>): Promise<T> {
     try {
       return await run();
@@ -125,11 +110,25 @@ export class FileStore implements SnapshotStore {
     }
   }
 
-  #alreadyExists(cause?: unknown): CodedError {
-    return new CodedError('ZK_BACKUP_FAILED', `${this.location} exists and is not replaced; use another name`, {
-      cause,
-    });
+  #alreadyExists(): CodedError {
+    return new CodedError('ZK_BACKUP_FAILED', `${this.location} exists and is not replaced; use another name`);
   }
+}
+
+/** Durably gives a complete file its name; false if that is taken. `link` fails then, whereas `rename` would replace the other file. */
+export async function publish(partial: string, name: string): Promise<boolean> {
+  try {
+    await link(partial, name);
+  } catch (error) {
+    const code = errorCodeOf(error);
+    if (code === 'EEXIST') return false;
+    if (!NO_HARD_LINKS.has(code)) throw error;
+    // File systems without hard links, such as SMB shares: a file created between this check and the rename is replaced.
+    if (await isPresent(name)) return false;
+    await rename(partial, name);
+  }
+  fsyncPath(dirname(name));
+  return true;
 }
 
 /** Error codes of `link` on a file system without hard links. */

@@ -7,7 +7,7 @@ import { CodedError } from '../../common/errors.ts';
 import { withoutLogin } from '../../common/text.ts';
 import { addCredentialsMiddleware } from './s3-credentials.ts';
 import { proxyVariables } from './s3-proxy.ts';
-import { addWriteMiddleware } from './s3-write-middleware.ts';
+import { addEncryptionMiddleware, addWriteMiddleware } from './s3-write-middleware.ts';
 import type { S3Options } from './snapshot-store.ts';
 
 /** Attempts for each request, with exponential backoff: enough for an S3 server that restarts. */
@@ -22,7 +22,8 @@ const TIMEOUTS = { connectionTimeout: 10_000, socketTimeout: 60_000 };
  * @param signal Aborts all requests except DELETE, so that an interrupted upload can still be removed.
  * @throws CodedError ZK_CLI_ARGUMENTS
  */
-export function createS3Client({ endpoint, region, pathStyle, caBundle }: S3Options, signal?: AbortSignal): S3Client {
+export function createS3Client(options: S3Options, signal?: AbortSignal): S3Client {
+  const { endpoint, region, pathStyle, caBundle, kmsKeyId } = options;
   const agentOptions = { keepAlive: true, proxyEnv: proxyVariables(process.env, endpoint) };
   const client = new S3Client({
     // The SDK requires a region. Most other servers ignore it.
@@ -41,6 +42,7 @@ export function createS3Client({ endpoint, region, pathStyle, caBundle }: S3Opti
   });
   addCredentialsMiddleware(client);
   addWriteMiddleware(client);
+  if (kmsKeyId !== undefined) addEncryptionMiddleware(client, kmsKeyId);
   if (signal !== undefined) abortRequestsOn(signal, client);
   return client;
 }

@@ -231,7 +231,8 @@ export class S3Store implements SnapshotStore {
 }
 
 /** HTTP statuses. */
-const [NOT_FOUND, PRECONDITION_FAILED, RANGE_NOT_SATISFIABLE] = [404, 412, 416];
+const [NOT_FOUND, RANGE_NOT_SATISFIABLE] = [404, 416];
+export const PRECONDITION_FAILED = 412;
 
 /**
  * Error codes of a 404 response for a missing object. `NotFound` and the two others are the SDK's names for a response without a body. Other
@@ -242,12 +243,12 @@ const OBJECT_MISSING: ReadonlySet<string> = new Set(['NoSuchKey', 'NotFound', 'U
 /** Error code for an upload that was completed or aborted before. */
 const UPLOAD_MISSING = 'NoSuchUpload';
 
-function isObjectMissing(error: unknown): boolean {
+export function isObjectMissing(error: unknown): boolean {
   return statusOf(error) === NOT_FOUND && OBJECT_MISSING.has(errorNameOf(error));
 }
 
 /** Some servers, such as Google Cloud Storage, answer 404 when the object to delete does not exist. AWS answers 204. */
-async function ignoreMissing(removal: Promise<unknown>): Promise<void> {
+export async function ignoreMissing(removal: Promise<unknown>): Promise<void> {
   try {
     await removal;
   } catch (error) {

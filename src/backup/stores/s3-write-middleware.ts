@@ -26,3 +26,20 @@ export function addWriteMiddleware({ middlewareStack }: S3Client): void {
     { step: 'build', name: 'writeCompatibility' },
   );
 }
+
+/** The requests that begin an object. The parts of an upload inherit its encryption. */
+const CREATING_COMMANDS: ReadonlySet<string | undefined> = new Set([
+  'PutObjectCommand',
+  'CreateMultipartUploadCommand',
+]);
+
+/** Makes the server encrypt every new object with a key of its key management service. Reading needs no option. */
+export function addEncryptionMiddleware({ middlewareStack }: S3Client, kmsKeyId: string): void {
+  const encryption = { ServerSideEncryption: 'aws:kms', SSEKMSKeyId: kmsKeyId } as const;
+  middlewareStack.add(
+    (next, { commandName }) =>
+      (args) =>
+        next(CREATING_COMMANDS.has(commandName) ? { ...args, input: { ...args.input, ...encryption } } : args),
+    { step: 'initialize', name: 'encryption' },
+  );
+}

@@ -21,7 +21,7 @@ export interface ReceivedRequest {
   readonly body: Buffer;
 }
 
-/** An S3 server with one bucket, as far as backups need it. The e2e tests use a real server. */
+/** An S3 server with one bucket, as far as backups and archives need it. The e2e tests use a real server. */
 export class FakeS3 {
   readonly objects = new Map<string, Buffer>();
   readonly uploads = new Map<string, { readonly key: string; readonly parts: Buffer[] }>();
@@ -57,6 +57,23 @@ export class FakeS3 {
     if (!this.intercept(received, response)) this.#serve(received, response);
   }
 
+  /** In pages of two, so that every listing needs several. */
+  #list(query: URLSearchParams, response: ServerResponse): void {
+    const [prefix, after] = [query.get('prefix') ?? '', query.get('continuation-token') ?? ''];
+    const below = [...this.objects.keys()].filter((key) => key.startsWith(prefix));
+    const names = new Set(below.map((key) => key.slice(0, key.indexOf('/', prefix.length) + 1 || undefined)));
+    const [first, second, third] = [...names].filter((name) => name > after).sort();
+    const rows = [first, second]
+      .filter((name) => name !== undefined)
+      .map((name) =>
+        name.endsWith('/')
+          ? `<CommonPrefixes><Prefix>${name}</Prefix></CommonPrefixes>`
+          : `<Contents><Key>${name}</Key><Size>${this.objects.get(name)?.length}</Size></Contents>`,
+      );
+    const next = third === undefined ? '' : `<NextContinuationToken>${second}</NextContinuationToken>`;
+    response.end(`<ListBucketResult><Name>bucket</Name>${next}${rows.join('')}</ListBucketResult>`);
+  }
+
   #serve({ method, key, query, request, body }: ReceivedRequest, response: ServerResponse): void {
     const uploadId = query.get('uploadId') ?? '';
     const part = query.get('partNumber');
@@ -71,6 +88,7 @@ export class FakeS3 {
           response.end(`<ListMultipartUploadsResult>${rows.join('')}</ListMultipartUploadsResult>`);
           return;
         }
+        if (query.has('list-type')) return this.#list(query, response);
         const object = this.objects.get(key);
         if (object === undefined) respondWithError(response, 404, 'NoSuchKey');
         else serve(object, request, response);

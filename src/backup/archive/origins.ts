@@ -1,0 +1,99 @@
+import type { OriginFields } from '../../common/admin-api.ts';
+import { decodeOrigin, type SessionOrigin } from '../../common/change-stream.ts';
+import type { Zxid } from '../../common/zxid.ts';
+import { directoryOf, originsHour, originsKey, parseOriginsName } from '../../history/archive/layout.ts';
+import { parseFields } from '../../history/archive/segment.ts';
+import type { TxnHeader } from '../../server/protocol/transactions.ts';
+import type { ArchiveStore } from './archive-store.ts';
+import { withTimeout } from './member-stream.ts';
+import { pause } from './segment-writer.ts';
+import type { ArchiverContext, TimelineRun } from './timeline-run.ts';
+
+const COLLECT_INTERVAL_MS = 2000;
+
+/** Origins are filed under the archiver's time, and looked up by the leader's. */
+export const CLOCK_SKEW_MS_MAX = 600_000;
+
+/**
+ * Stores who sent the transactions. Each member knows that of its own clients, and forgets it when it stops, so this is best effort.
+ * @param finish Ends it after one more round.
+ */
+export async function keepCollectingOrigins(
+  context: ArchiverContext,
+  run: TimelineRun,
+  signal: AbortSignal,
+  finish: AbortSignal,
+): Promise<void> {
+  const { store, members, health } = context;
+  const collectedZxids = members.addresses.map((): Zxid => 0);
+  const collect = async (member: number, after: Zxid): Promise<readonly OriginFields[]> => {
+    const response = await withTimeout(COLLECT_INTERVAL_MS, signal, (limited) =>
+      members.client(member, limited).sessionOrigins(after),
+    ).catch(() => undefined);
+    return response?.timeline === run.ensembleTimeline ? response.origins : [];
+  };
+  while (!finish.aborted) {
+    await pause(COLLECT_INTERVAL_MS, finish);
+    // Rejected credentials would get this address locked out sooner.
+    if (members.isRejectedByAll) continue;
+    const byMember = await Promise.all(collectedZxids.map((after, member) => collect(member, after)));
+    const origins = byMember.flat();
+    if (origins.length === 0) continue;
+    const first = origins.reduce((zxid, { firstZxid }) => Math.min(zxid, Number(firstZxid)), Infinity);
+    const key = originsKey(run.catalog.id, Date.now(), { first, last: lastZxidOf(origins, 0) });
+    const bytes = await store.compress([Buffer.from(JSON.stringify({ origins }))]);
+    await health.retry('origins', signal, () => store.objects.create(key, bytes));
+    for (const [member, own] of byMember.entries()) collectedZxids[member] = lastZxidOf(own, collectedZxids[member]);
+  }
+}
+
+function lastZxidOf(origins: readonly OriginFields[], least: Zxid = 0): Zxid {
+  return origins.reduce((zxid, { lastZxid }) => Math.max(zxid, Number(lastZxid)), least);
+}
+
+/** The recorded origins of transactions, by zxid. A damaged object only leaves them unknown. */
+export async function readOrigins(
+  store: ArchiveStore,
+  timeline: string,
+  transactions: readonly TxnHeader[],
+): Promise<ReadonlyMap<Zxid, SessionOrigin>> {
+  const found = new Map<Zxid, SessionOrigin>();
+  // The leader's own transactions, such as the removal of a container, have no session.
+  let wanted = transactions.filter(({ sessionId }) => sessionId !== 0n).sort((a, b) => a.zxid - b.zxid);
+  const directory = directoryOf(timeline, 'origins');
+  for (const { name: hour } of await store.list(directory)) {
+    if (wanted[0] === undefined) break;
+    if (hour < originsHour(wanted[0].timeMs - CLOCK_SKEW_MS_MAX)) continue;
+    for (const { key, first, last } of await store.listParsed(`${directory}${hour}`, parseOriginsName)) {
+      const covered = wanted.slice(indexFrom(wanted, first), indexFrom(wanted, last + 1));
+      if (covered.every(({ zxid }) => found.has(zxid))) continue;
+      const bySession = Map.groupBy(await readObject(store, key), ({ sessionId }) => sessionId);
+      for (const { zxid, sessionId } of covered) {
+        const origin = bySession
+          .get(sessionId)
+          ?.find(({ firstZxid, lastZxid }) => firstZxid <= zxid && zxid <= lastZxid);
+        if (origin !== undefined) found.set(zxid, origin);
+      }
+    }
+    wanted = wanted.filter(({ zxid }) => !found.has(zxid));
+  }
+  return found;
+}
+
+async function readObject(store: ArchiveStore, key: string): Promise<SessionOrigin[]> {
+  const stored = await store.read(key);
+  const content = stored && store.decompress(stored);
+  const origins = content && parseFields(content)['origins'];
+  return Array.isArray(origins) ? (origins as OriginFields[]).map(decodeOrigin) : [];
+}
+
+/** The index of the first transaction with this zxid or a later one. */
+function indexFrom(sorted: readonly TxnHeader[], zxid: Zxid): number {
+  let [low, high] = [0, sorted.length];
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if ((sorted[middle]?.zxid ?? zxid) < zxid) low = middle + 1;
+    else high = middle;
+  }
+  return low;
+}

@@ -1,0 +1,115 @@
+import { CodedError } from '../../common/errors.ts';
+import { formatZxid, type Zxid } from '../../common/zxid.ts';
+import { RecordWalker } from '../../server/storage/formats/log-records.ts';
+import { formatPoint, targetUnavailable, type HistoryPoint } from '../source.ts';
+import { formatTarget, type Target } from '../target.ts';
+import type { StoredBase } from './catalog.ts';
+import type { RangeEnd, RestorableRange } from './ranges.ts';
+import { BrokenChainError, type SegmentChain } from './segment-chain.ts';
+
+type PastTarget = Exclude<Target, { type: 'latest' }>;
+
+/**
+ * The newest range that has a target.
+ *
+ * @param ranges At least one, oldest first.
+ * @throws CodedError ZK_TARGET_UNAVAILABLE with the nearest valid targets.
+ */
+export function findRange(location: string, ranges: readonly RestorableRange[], target: PastTarget): RestorableRange {
+  const wanted = target.type === 'zxid' ? target.zxid : target.timeMs;
+  const valueOf = ({ zxid, timeMs }: RangeEnd): number => (target.type === 'zxid' ? zxid : timeMs);
+  const found = ranges.findLast(({ from, to }) => valueOf(from) <= wanted && wanted <= valueOf(to));
+  if (found !== undefined) return found;
+  const ends = ranges.flatMap(({ from, to }) => [from, to]).sort((a, b) => valueOf(a) - valueOf(b));
+  const before = ends.findLast((end) => valueOf(end) < wanted);
+  const after = ends.find((end) => valueOf(end) > wanted);
+  const hasOneTimeline = ranges.every(({ timeline }) => timeline === ranges[0]?.timeline);
+  const nearest = [before, after]
+    .filter((end) => end !== undefined)
+    .map((end) => `${formatPoint(end)}${hasOneTimeline ? '' : ` of timeline ${end.timeline}`}`);
+  const choice = nearest.length === 1 ? 'the nearest valid target is' : 'the nearest valid targets are';
+  throw targetUnavailable(
+    location,
+    formatTarget(target),
+    `${causeOf(before, after)}; ${choice} ${nearest.join(' and ')}`,
+  );
+}
+
+function causeOf(before: RangeEnd | undefined, after: RangeEnd | undefined): string {
+  if (before === undefined) return 'it is before the oldest base snapshot';
+  if (after === undefined) return 'it is after the end of the archive';
+  return before.timeline === after.timeline ? 'it is in a gap of the archive' : 'it is between two timelines';
+}
+
+/** The newest base from which a replay reaches a zxid of the range. */
+export function baseBefore({ bases }: RestorableRange, zxid: Zxid): StoredBase {
+  return bases.findLast((base) => base.zxid <= zxid) ?? bases[0];
+}
+
+/** The last state of a range. */
+export function lastPoint(range: RestorableRange): HistoryPoint {
+  const { lastTimeMs, last } = range.tail;
+  return { timeline: range.timeline, zxid: last.zxid, timeMs: lastTimeMs === 0 ? range.from.timeMs : lastTimeMs };
+}
+
+/**
+ * The point of a target within its range.
+ * @throws CodedError ZK_TARGET_UNAVAILABLE, ZK_ARCHIVE_CORRUPT
+ */
+export async function findPoint(
+  location: string,
+  chain: SegmentChain,
+  range: RestorableRange,
+  target: PastTarget,
+): Promise<HistoryPoint> {
+  const { timeline, segments, bases } = range;
+  const base =
+    target.type === 'zxid'
+      ? baseBefore(range, target.zxid)
+      : (bases.findLast(({ timeMs }) => timeMs <= target.timeMs) ?? bases[0]);
+  let point = { timeline, zxid: base.zxid, timeMs: base.timeMs };
+  if (target.type === 'zxid' && target.zxid === base.zxid) return point;
+  // Times can go back, so the search uses their maximum. If that was passed before the base, the segments are scanned from the base on.
+  const first = await chain.search(segments, ({ last, maxTimeMs }) =>
+    target.type === 'zxid' ? last.zxid >= target.zxid : last.zxid > base.zxid && maxTimeMs > target.timeMs,
+  );
+  const previous = first > segments.first ? await chain.header(first - 1) : undefined;
+  if (previous !== undefined && previous.last.zxid > base.zxid) {
+    point = { timeline, zxid: previous.last.zxid, timeMs: previous.lastTimeMs };
+  }
+  try {
+    for await (const { records } of chain.follow({ first, last: segments.last }, point.zxid)) {
+      for (const part of records) {
+        for (const record = new RecordWalker(part); record.next();) {
+          const { zxid, timeMs } = record;
+          if (zxid <= point.zxid) continue;
+          const isBeyond = target.type === 'zxid' ? zxid > target.zxid : timeMs > target.timeMs;
+          if (isBeyond) return target.type === 'time' ? point : throwNoSuchZxid(point, zxid);
+          point = { timeline, zxid, timeMs };
+          if (target.type === 'zxid' && zxid === target.zxid) return point;
+        }
+      }
+    }
+  } catch (error) {
+    throw withNearestTargets(error, range);
+  }
+  if (target.type === 'time' && target.timeMs <= Math.max(range.completeUntilMs, base.timeMs)) return point;
+  const reason = `it is after the end of the archive; the nearest valid target is ${formatPoint(point)}`;
+  throw targetUnavailable(location, formatTarget(target), reason);
+
+  function throwNoSuchZxid(previous: HistoryPoint, next: Zxid): never {
+    const nearest = `the nearest valid targets are ${formatPoint(previous)} and ${formatZxid(next)}`;
+    throw targetUnavailable(location, formatTarget(target), `no committed transaction has this zxid; ${nearest}`);
+  }
+}
+
+/** Adds to a {@link BrokenChainError} what can still be restored. Other errors stay as they are. */
+export function withNearestTargets(error: unknown, range: RestorableRange): unknown {
+  if (!(error instanceof BrokenChainError)) return error;
+  const later = range.bases.find(({ zxid }) => zxid > error.reached);
+  const choice =
+    later === undefined
+      ? `the nearest valid target is ${formatZxid(error.reached)}`
+      : `the nearest valid targets are ${formatZxid(error.reached)} and ${formatPoint({ ...later, timeline: range.timeline })}`;
+  return new CodedError(error.code, `${error.message}; ${choice}`, { cause: error });
+}
