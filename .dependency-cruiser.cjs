@@ -62,6 +62,7 @@ const layers = {
     'src/client',
     'src/backup',
     'src/history',
+    'src/server/protocol',
     'src/server/backup',
     'src/server/storage',
   ],

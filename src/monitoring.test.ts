@@ -15,6 +15,7 @@ before(async () => {
   exported = await readExportedMetrics();
   exportedMetrics.set('zabkeeper', sampleNames(exported.leader));
   exportedMetrics.set('zabkeeper-operator', sampleNames(exported.operator));
+  exportedMetrics.set('zabkeeper-archiver', sampleNames(exported.archiver));
 });
 
 function sampleNames(text: string): ReadonlySet<string> {

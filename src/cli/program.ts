@@ -1,7 +1,9 @@
 import { Command } from 'commander';
 import { addAccessCommands } from './commands/access-commands.ts';
+import { addArchiveCommands } from './commands/archive-commands.ts';
 import { addAssessCommand } from './assess/assess-command.ts';
 import { addBackupCommands } from './commands/backup-commands.ts';
+import { addChangesCommand } from './commands/changes-command.ts';
 import { singleCommandContext } from './commands/command-context.ts';
 import { addCompletionCommand } from './command-line/completion-scripts.ts';
 import { addEnsembleCommands } from './commands/ensemble-commands.ts';
@@ -46,6 +48,8 @@ ${EXIT_STATUS}`,
   addAccessCommands(program);
   program.commandsGroup('Backups:');
   addBackupCommands(program);
+  addArchiveCommands(program);
+  addChangesCommand(program);
   program.commandsGroup('Shell:');
   program
     .command('shell')

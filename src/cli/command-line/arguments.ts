@@ -77,6 +77,22 @@ export function parseCount(option: string, text: string): number {
   throw invalidArgument(`${option} '${text}' is not a whole number; write for example ${option} 3`);
 }
 
+const UNIT_MS: Readonly<Record<string, number>> = { s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Parses a duration such as `90s`, `7d` or `1h30m`. */
+export function parseDurationMs(option: string, text: string): number {
+  const parts = /^(\d{1,7}[smhd]){1,4}$/.test(text) ? [...text.matchAll(/(\d+)(\D)/g)] : [];
+  const ms = parts.reduce((sum, [, count, unit = '']) => sum + Number(count) * (UNIT_MS[unit] ?? 0), 0);
+  if (ms > 0) return ms;
+  throw invalidArgument(`${option} '${text}' is not a duration above 0; write for example 90s, 30m, 24h or 7d`);
+}
+
+/** Parses the value of an option that is a TCP port. */
+export function parsePort(option: string, text: string): number {
+  if (/^[1-9]\d{0,4}$/.test(text) && Number(text) <= 0xffff) return Number(text);
+  throw invalidArgument(`${option} '${text}' is not a port; write a number from 1 to 65535`);
+}
+
 /** The error for a mistake on the command line. */
 export function invalidArgument(message: string): CodedError {
   return new CodedError('ZK_CLI_ARGUMENTS', message);

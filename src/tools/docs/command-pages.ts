@@ -41,6 +41,9 @@ function describeProgram(program: Command): Blocks {
 }
 
 function describeCommand(program: string, command: Command): Blocks {
+  if (command.commands.length > 0) {
+    return command.commands.map((each) => describeCommand(`${program} ${command.name()}`, each));
+  }
   return [
     `### ${program} ${command.name()}`,
     prose(command.description()),

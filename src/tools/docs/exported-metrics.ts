@@ -4,6 +4,9 @@ import { join } from 'node:path';
 import { parseCoordinationBackupSchedule } from '../../api/coordination-backup-schedule.ts';
 import { parseCoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../api/objects.ts';
+import { ArchiveService } from '../../backup/archive/archive-service.ts';
+import { archiverMetrics } from '../../backup/archive/status-server.ts';
+import { DirectoryObjects } from '../../backup/stores/directory-objects.ts';
 import { probeServer } from '../../client/probe.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { addGauges } from '../../operator/controllers/gauges.ts';
@@ -11,6 +14,7 @@ import { Metrics } from '../../operator/kube/metrics.ts';
 import { createAuthority } from '../../operator/pki/issue.ts';
 import type { ZooServer } from '../../server/net/server.ts';
 import { freePorts } from '../../server/net/testing/free-ports.ts';
+import { SILENT } from '../../server/net/testing/silent-logger.ts';
 import { startServer } from '../../server/net/testing/start-server.ts';
 import { until } from '../../server/net/testing/until.ts';
 
@@ -25,6 +29,7 @@ export interface ExportedMetrics {
   /** The leader, which has all metrics of a member. */
   readonly leader: string;
   readonly operator: string;
+  readonly archiver: string;
 }
 
 /** Starts an ensemble and the metrics of an operator in this process, and reads them once every metric has a value. */
@@ -35,7 +40,11 @@ export async function readExportedMetrics(): Promise<ExportedMetrics> {
     const members = await Promise.all(IDS.map(withFreePorts));
     const store = await writeKeyStore(directory);
     for (const member of members) servers.push(await startServer(zooCfg(member, members, directory, store), member.id));
-    return { leader: await readLeader(members), operator: await readOperator() };
+    return {
+      leader: await readLeader(members),
+      operator: await readOperator(),
+      archiver: await readArchiver(directory),
+    };
   } finally {
     await Promise.all(servers.map((server) => server.stop()));
     await rm(directory, { recursive: true });
@@ -103,6 +112,13 @@ async function exceedQuota(client: ZooKeeper): Promise<void> {
   await client.create(`${quota}/zookeeper_limits`, new TextEncoder().encode('count=-1,bytes=-1=;countHardLimit=0'));
   await client.create(`${quota}/zookeeper_stats`, new Uint8Array(0));
   await client.create('/limited', new Uint8Array(0)).catch(() => undefined);
+}
+
+/** An archiver has all its metrics before it runs. */
+function readArchiver(directory: string): Promise<string> {
+  const access = { servers: `${HOST}:8080`, auth: undefined, timeoutMs: 1 };
+  const settings = { ...access, retentionMs: 1, baseIntervalMs: 1, ensembleId: undefined };
+  return archiverMetrics(new ArchiveService(new DirectoryObjects(`${directory}/`), settings, SILENT)).metrics();
 }
 
 const NOON = '2026-01-01T12:00:00Z';

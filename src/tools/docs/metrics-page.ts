@@ -24,8 +24,8 @@ interface Metric {
   readonly help: string;
 }
 
-/** `docs/reference/metrics.md`: all metrics of members and operator. */
-export function metricsPage({ leader, operator }: ExportedMetrics): string {
+/** `docs/reference/metrics.md`: all metrics of members, operator and archiver. */
+export function metricsPage({ leader, operator, archiver }: ExportedMetrics): string {
   const { process = [], own: ofMembers = [] } = Object.groupBy(parse(leader), sourceOf);
   const { own: ofOperator = [] } = Object.groupBy(parse(operator), sourceOf);
   return page(
@@ -39,8 +39,11 @@ export function metricsPage({ leader, operator }: ExportedMetrics): string {
     '## Operator',
     'Each replica of the operator exports all metrics. Those about resources are the same on every replica, so take their maximum, not their sum.',
     sections(ofOperator, OPERATOR_SECTIONS),
+    '## Archiver',
+    'The [archiver](../guide/archive.md) exports these at its `--status-port`, which is 8080 in Kubernetes.',
+    metricTable(parse(archiver)),
     '## Node.js processes',
-    'Members and operator also export these metrics of their process.',
+    'Members, operator and archiver also export these metrics of their process.',
     metricTable(process),
   );
 }
