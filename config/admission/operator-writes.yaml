@@ -25,6 +25,7 @@ spec:
           - coordinationbackups
           - coordinationbackupschedules
           - coordinationclusters
+          - deployments
           - jobs
           - networkpolicies
           - persistentvolumeclaims
@@ -67,7 +68,7 @@ spec:
         variables.kind == 'Service' && request.operation == 'UPDATE' && request.name.startsWith(variables.source))
     - name: podSpecs
       expression: >-
-        variables.writtenKind in ['StatefulSet', 'Job'] ? [object.spec.template.spec] :
+        variables.writtenKind in ['StatefulSet', 'Deployment', 'Job'] ? [object.spec.template.spec] :
         variables.kind == 'Pod' && request.operation == 'CREATE' ? [object.spec] : []
     - name: claimSpecs
       expression: >-

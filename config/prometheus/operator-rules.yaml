@@ -91,6 +91,15 @@ spec:
             summary: "CoordinationCluster {{ $labels.namespace }}/{{ $labels.name }} has not reached its desired state for 15 minutes."
             description: "Its Ready condition states what is missing: kubectl -n {{ $labels.namespace }} describe cc {{ $labels.name }}"
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperclusternotready
+        - alert: ZabkeeperArchiveFailing
+          expr: max by (namespace, name) (zabkeeper_operator_cluster_condition{type="ArchiveHealthy"}) == 0
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "The archive of CoordinationCluster {{ $labels.namespace }}/{{ $labels.name }} lacks the writes of the last minutes."
+            description: "Its ArchiveHealthy condition states the reason: kubectl -n {{ $labels.namespace }} describe cc {{ $labels.name }}"
+            runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperarchivefailing
         - alert: ZabkeeperSpecRejected
           expr: max by (namespace, name) (zabkeeper_operator_cluster_condition{type="Accepted"}) == 0
           for: 5m

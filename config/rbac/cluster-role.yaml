@@ -48,6 +48,10 @@ rules:
   - apiGroups: [apps]
     resources: [statefulsets]
     verbs: [get, list, watch, create, patch, delete]
+  # For spec.archive.
+  - apiGroups: [apps]
+    resources: [deployments]
+    verbs: [get, create, patch, delete]
   # For spec.tls.issuerRef.
   - apiGroups: [cert-manager.io]
     resources: [certificates]

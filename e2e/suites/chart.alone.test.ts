@@ -60,6 +60,7 @@ test('helm install: the operator creates an ensemble, and monitoring objects mat
   writer = await Writer.start(await ClientPod.start(cluster.namespace), cluster.address, '/chart');
   const monitors = await kubectl(['-n', OPERATOR_NAMESPACE, 'get', 'podmonitors,prometheusrules', '-o', 'name']);
   assert.deepEqual(monitors.trim().split('\n').toSorted(), [
+    'podmonitor.monitoring.coreos.com/zabkeeper-archivers',
     'podmonitor.monitoring.coreos.com/zabkeeper-members',
     'podmonitor.monitoring.coreos.com/zabkeeper-operator',
     'prometheusrule.monitoring.coreos.com/zabkeeper-ensembles',

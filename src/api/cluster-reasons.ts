@@ -349,7 +349,40 @@ export const CLUSTER_REASONS = {
     'The API server rejected the expansion of a volume, usually because the StorageClass does not allow it. Set spec.storage.size back, or allow expansion in the StorageClass.',
   ),
 
+  // The archive.
+  ArchiverStarting: waiting('Updating', 'The pod that writes spec.archive starts, or stores its first base snapshot.'),
+  ArchiveFailing: degraded(
+    'The archiver does not run, cannot store, or is far behind. Clients are not affected. It catches up once the cause in the message is gone, and records a gap if the members have purged their logs by then.',
+  ),
+
+  // A restore in place, or the recovery of a lost quorum.
+  RecoveryRejected: blocked(
+    'Blocked',
+    'spec.restore or spec.recover has a stale token, or does not fit the state of the ensemble. Nothing was changed. Remove the request, or correct it and confirm it with status.confirmationToken.',
+  ),
+  CheckingRestore: working('Updating', 'A Job reads the source of spec.restore. The ensemble keeps serving meanwhile.'),
+  RecoveryAccepted: working('Recovering', 'The operator has recorded the request, and stops all members next.'),
+  StoppingMembers: working('Recovering', 'All members end, so that none continues the old timeline.'),
+  WaitingForSessions: waiting(
+    'Recovering',
+    'No member runs. The operator waits for maxSessionTimeout, so that no client still relies on a lock of the old timeline.',
+  ),
+  StartingTimeline: working('Recovering', 'The members set their old data aside and start on a new timeline.'),
+  RecoveryBlocked: blocked(
+    'Recovering',
+    'A member does not end or cannot start during a restore in place or a recovery. The old data is kept. Correct the cause, or remove the request to return to the old data.',
+  ),
+  RecoveryCompleted: working('Recovering', 'A majority serves on the new timeline, and clients are admitted.'),
+  CancellingRecovery: working(
+    'Recovering',
+    'The request was removed or changed before it was completed. The members start again with their old data.',
+  ),
+
   // Clients are not served.
+  Recovering: waiting(
+    'Recovering',
+    'Clients are admitted again when spec.restore or spec.recover has been carried out.',
+  ),
   NotBootstrapped: waiting('Bootstrapping', 'The ensemble has not been formed yet.'),
   NoQuorum: blocked(
     'Unavailable',
@@ -399,6 +432,8 @@ export const HEALTHY_REASONS = {
   AtDesiredScale: 'The ensemble has the members that the manifest asks for.',
   CertificatesCurrent: 'Members use mutual TLS with current certificates.',
   TlsDisabled: 'spec.tls.enabled is false: members do not authenticate each other.',
+  ArchiveCurrent: 'The archive has all but the last seconds of writes.',
+  ArchiveDisabled: 'spec.archive is not set.',
   EnoughSpace: 'No volume is nearly full, expanding or marked for deletion.',
 } as const;
 

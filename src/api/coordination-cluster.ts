@@ -1,5 +1,6 @@
 import { z } from 'zod';
-import { bootstrap, restoreSource } from './bootstrap.ts';
+import { archiveSpec, archiveStatus } from './archive.ts';
+import { bootstrap } from './bootstrap.ts';
 import { rule, validated } from './cel.ts';
 import { conditionList, uniqueItems, objectName, quantity, timestamp } from './common-schemas.ts';
 import { clientAuthentication, listeners } from './listeners.ts';
@@ -10,6 +11,8 @@ import type { KubeObject, ResourceType } from './objects.ts';
 import { podExtensions } from './pod-extensions.ts';
 import { jobsSpec } from './jobs.ts';
 import { podAnnotations, podLabels, podResources } from './pods.ts';
+import { recoverQuorum, recoveryStatus, restoreInPlace } from './recovery.ts';
+import { restoreSource } from './restore.ts';
 import { scheduling } from './scheduling.ts';
 import { tlsSpec, tlsStatus } from './tls.ts';
 import { serviceAnnotations, serviceLabels } from './services.ts';
@@ -234,6 +237,9 @@ export const coordinationClusterSpec = z.object({
     ),
   paused: z.boolean().default(false).describe('While true, the operator observes this cluster and changes nothing.'),
   bootstrap: bootstrap.optional(),
+  archive: archiveSpec,
+  restore: restoreInPlace,
+  recover: recoverQuorum,
 });
 
 /** What the operator observed of one member. */
@@ -312,6 +318,7 @@ export const CLUSTER_PHASES = [
   'Degraded',
   'Blocked',
   'Unavailable',
+  'Recovering',
   'Hibernated',
   'WakingUp',
   'Paused',
@@ -372,13 +379,19 @@ export const coordinationClusterStatus = z
     takeOver: takeOverStatus
       .optional()
       .describe('The source of spec.bootstrap.takeOver, and how far the take-over is.'),
+    archive: archiveStatus.optional().describe('What the archive of spec.archive can restore.'),
+    confirmationToken: z
+      .string()
+      .optional()
+      .describe('Confirms the next spec.restore or spec.recover. It changes with every request.'),
+    recovery: recoveryStatus.optional().describe('The last request of spec.restore or spec.recover.'),
     snapshotProblem: z
       .object({
         observedGeneration: z.int().describe('The generation of the manifest that names the snapshot.'),
         detail: z.string().max(1024).describe('What is wrong with it.'),
       })
       .optional()
-      .describe('Why the snapshot of spec.bootstrap.restore cannot be restored.'),
+      .describe('Why the source of spec.bootstrap.restore or spec.restore cannot be restored.'),
     conditions: conditionList.describe(
       'True is the normal state, except for Scaling, Degraded, DiskSpaceLow, Hibernated and Paused.',
     ),
@@ -421,7 +434,7 @@ const validatedParts = z.object({
 });
 
 /** Fields that cannot be derived again from what is observed. */
-const PERMANENT_FIELDS: ReadonlySet<string> = new Set(['bootstrap', 'membership', 'takeOver']);
+const PERMANENT_FIELDS: ReadonlySet<string> = new Set(['bootstrap', 'membership', 'takeOver', 'recovery']);
 
 /**
  * Reads a status that another version of the operator may have written. Fields with unknown values are dropped, since the next reconcile

@@ -25,6 +25,7 @@ import { podExtensionRules } from './pod-extensions.ts';
 import type { ResourceDefinition } from './custom-resource-definition.ts';
 import { LISTENER_RULES } from './listeners.ts';
 import { MULTI_CLUSTER_RULES } from './multi-cluster.ts';
+import { RECOVERY_RULES } from './recovery.ts';
 import { TAKE_OVER_RULES } from './take-over.ts';
 
 /** In CEL: the ensemble has not been formed yet. */
@@ -80,6 +81,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
       ...LISTENER_RULES,
       ...MULTI_CLUSTER_RULES,
       ...TAKE_OVER_RULES,
+      ...RECOVERY_RULES,
       rule(
         '!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated',
         'hibernated cannot be changed while paused is set: set paused to false first',
@@ -87,7 +89,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
       ),
       rule(
         "!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))",
-        'bootstrap cannot be changed once the bootstrap has started: create a new cluster to restore another snapshot',
+        'bootstrap cannot be changed once the bootstrap has started: use spec.restore to restore another snapshot',
         '.spec.bootstrap',
       ),
       rule(

@@ -4,7 +4,8 @@ import { jobScheduling } from './scheduling.ts';
 
 // No member depends on these fields. If Kubernetes rejects a Job because of them, the status of its owner has the answer.
 
-const amounts = z.object({
+/** CPU and memory. */
+export const resourceAmounts = z.object({
   cpu: intOrString.optional().describe('Such as 500m or 2.'),
   memory: intOrString.optional().describe('Such as 512Mi or 2Gi.'),
 });
@@ -16,8 +17,8 @@ export const jobsSpec = z
     podAnnotations: stringMap.optional().describe('Annotations of the pods.'),
     resources: z
       .object({
-        requests: amounts.optional().describe('Default: cpu 50m, memory 128Mi.'),
-        limits: amounts.optional().describe('Default: memory 512Mi.'),
+        requests: resourceAmounts.optional().describe('Default: cpu 50m, memory 128Mi.'),
+        limits: resourceAmounts.optional().describe('Default: memory 512Mi.'),
       })
       .optional()
       .describe('CPU and memory of each pod. An amount that is not set keeps its default.'),

@@ -6,3 +6,6 @@ export const DEFAULT_CLIENT_PORT = 2181;
 
 /** A plaintext client port on the loopback interface of each pod, for `kubectl exec` and `kubectl port-forward`. */
 export const LOCAL_CLIENT_PORT = 2180;
+
+/** Where the archiver serves its status and metrics. */
+export const ARCHIVER_PORT = 8080;

@@ -279,6 +279,11 @@ export const cases: readonly Case[] = [
     alerts: ['ZabkeeperClusterNotReady'],
   },
   {
+    when: 'the archive fails',
+    series: { [cluster('condition', 'type="ArchiveHealthy"')]: always(0) },
+    alerts: ['ZabkeeperArchiveFailing'],
+  },
+  {
     when: 'a spec is not accepted',
     series: { [cluster('condition', 'type="Accepted"')]: always(0) },
     alerts: ['ZabkeeperSpecRejected'],

@@ -4,7 +4,7 @@ import { COORDINATION_CLUSTER } from '../../api/coordination-cluster.ts';
 import type { ResourceType } from '../../api/objects.ts';
 import type { WorkResult } from '../kube/queue/workers.ts';
 import { RESTORE_CHECK_COMPONENT } from '../resources/backup/restore-check-job.ts';
-import { SCHEDULE_LABEL } from '../resources/names.ts';
+import { ARCHIVER_COMPONENT, SCHEDULE_LABEL } from '../resources/names.ts';
 import { backupKind, scheduleKind } from './backup/backup-kinds.ts';
 import { clusterKind, type ClusterKindOptions } from './cluster/cluster-kind.ts';
 import { Controller, type ControllerOptions } from './loop/controller.ts';
@@ -29,7 +29,7 @@ export interface KindRegistration {
 export const CONTROLLED_KINDS: readonly KindRegistration[] = [
   {
     type: COORDINATION_CLUSTER,
-    components: ['server', RESTORE_CHECK_COMPONENT],
+    components: ['server', ARCHIVER_COMPONENT, RESTORE_CHECK_COMPONENT],
     createController: (context) => new Controller(clusterKind(context), context),
   },
   {

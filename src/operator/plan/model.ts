@@ -5,6 +5,7 @@ import type { CoordinationClusterStatus } from '../../api/coordination-cluster.t
 import type { KubeObject, OwnerReference } from '../../api/objects.ts';
 import type { Restrictions } from '../../api/restrictions.ts';
 import type { AdminStatus } from '../../common/admin-api.ts';
+import type { ArchiveStatus } from '../../common/archive-status.ts';
 import type { ServerProbe } from '../../take-over/source-ensemble.ts';
 import type { TlsStoreStatus } from '../../common/tls-status.ts';
 import type { ConfigMap, Job, Kind, PersistentVolumeClaim, Pod, StatefulSet } from '../resources/kubernetes.ts';
@@ -89,6 +90,18 @@ export interface ObservedSource {
   readonly unreachableHosts?: readonly string[];
 }
 
+/** The fields of the archiver's `GET /status` that the plan uses. */
+export type ArchiverReport = Pick<ArchiveStatus, 'ranges' | 'lagMs' | 'failure'>;
+
+/** What was observed of the Deployment of `spec.archive`. */
+export interface ObservedArchiver {
+  readonly pods: readonly Pod[];
+  /** Of its newest pod; undefined if that does not answer. */
+  readonly report?: ArchiverReport | undefined;
+  /** Why Kubernetes creates no pod for it. */
+  readonly creationError?: string | undefined;
+}
+
 /** What was observed around one cluster. Absent means that the API server has no such object. */
 export interface Observed {
   /** RFC 3339. */
@@ -106,7 +119,7 @@ export interface Observed {
   readonly derivedSecrets: DerivedSecrets;
   /** The namespace assigns user and group ids to pods, as on OpenShift. */
   readonly hasAssignedIds?: boolean;
-  /** The CoordinationBackup that `spec.bootstrap.restore` names; only read before the ensemble is bootstrapped. */
+  /** The CoordinationBackup that a pending restore names. */
   readonly restoreBackup?: CoordinationBackup | undefined;
   /** What of that backup does not match the schema of this operator; `restoreBackup` is undefined then. */
   readonly restoreBackupSchemaErrors?: string | undefined;
@@ -118,6 +131,7 @@ export interface Observed {
   readonly restoreCheck?:
     | { readonly jobs: readonly Job[]; readonly pods: readonly Pod[]; readonly creationError?: string | undefined }
     | undefined;
+  readonly archiver?: ObservedArchiver | undefined;
   /** The ids of voters in other clusters that failed a readiness probe. */
   readonly unreadyForeignVoters?: ReadonlySet<number> | undefined;
   /** Whether the Secrets of `spec.clientAuthentication` exist and have what they are named for. */

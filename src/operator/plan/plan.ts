@@ -42,7 +42,9 @@ function conclude(state: ClusterState, outcomes: readonly Outcome[], failures: r
 
 /** Watches report most changes; this is for those that no watch reports, such as which members serve. */
 function requeueAfterMs(state: ClusterState, outcomes: readonly Outcome[]): number {
-  if (recordedFields(outcomes).bootstrap !== undefined) return REQUEUE.nowMs;
+  const { bootstrap, recovery } = recordedFields(outcomes);
+  if (bootstrap !== undefined || (recovery && recovery.phase !== state.cluster.status?.recovery?.phase))
+    return REQUEUE.nowMs;
   const [first] = findings(outcomes, []);
   if (first === undefined) return REQUEUE.idleMs;
   const { progress } = CLUSTER_REASONS[first.reason];

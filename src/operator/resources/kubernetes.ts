@@ -17,6 +17,7 @@ export const KINDS = {
   Pod: { group: '', version: 'v1', plural: 'pods', kind: 'Pod' },
   PersistentVolumeClaim: { group: '', version: 'v1', plural: 'persistentvolumeclaims', kind: 'PersistentVolumeClaim' },
   StatefulSet: { group: 'apps', version: 'v1', plural: 'statefulsets', kind: 'StatefulSet' },
+  Deployment: { group: 'apps', version: 'v1', plural: 'deployments', kind: 'Deployment' },
   PodDisruptionBudget: { group: 'policy', version: 'v1', plural: 'poddisruptionbudgets', kind: 'PodDisruptionBudget' },
   Job: { group: 'batch', version: 'v1', plural: 'jobs', kind: 'Job' },
   Certificate: { group: 'cert-manager.io', version: 'v1', plural: 'certificates', kind: 'Certificate' },
@@ -116,6 +117,21 @@ export interface Job extends KubeObject {
     readonly failed?: number;
     readonly conditions?: readonly PodCondition[];
   };
+}
+
+/** A Deployment of apps/v1. */
+export interface Deployment extends KubeObject {
+  readonly spec: {
+    readonly replicas: number;
+    readonly revisionHistoryLimit: number;
+    readonly selector: LabelSelector;
+    readonly strategy: {
+      readonly type: 'RollingUpdate';
+      readonly rollingUpdate: { readonly maxSurge: number; readonly maxUnavailable: number };
+    };
+    readonly template: Job['spec']['template'];
+  };
+  readonly status?: { readonly conditions?: readonly PodCondition[] };
 }
 
 /** An HTTP probe of the admin port. */

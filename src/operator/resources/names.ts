@@ -152,6 +152,24 @@ export function bootstrappedConfigMapName(cluster: CoordinationCluster): string 
   return `${cluster.metadata.name}-bootstrapped`;
 }
 
+/** The ConfigMap that marks the requests of `spec.restore` and `spec.recover` as ended. */
+export function recoveredConfigMapName(cluster: CoordinationCluster): string {
+  return `${cluster.metadata.name}-recovered`;
+}
+
+/** The Deployment of `spec.archive`, and its NetworkPolicy. */
+export function archiverName(cluster: CoordinationCluster): string {
+  return `${cluster.metadata.name}-archiver`;
+}
+
+/** Value of the label `app.kubernetes.io/component` of its pods. */
+export const ARCHIVER_COMPONENT = 'archiver';
+
+/** Labels that select these pods. */
+export function archiverLabels(cluster: CoordinationCluster): Record<string, string> {
+  return { ...selectorLabels(cluster), 'app.kubernetes.io/component': ARCHIVER_COMPONENT };
+}
+
 /** The namespace of an object that is not cluster-scoped. */
 export function namespaceOf({ metadata }: Pick<KubeObject, 'metadata'>): string {
   return metadata.namespace ?? 'default';

@@ -1,9 +1,9 @@
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { NetworkPeer } from '../../api/network-policy.ts';
-import { DEFAULT_CLIENT_PORT } from '../../api/ports.ts';
+import { ARCHIVER_PORT, DEFAULT_CLIENT_PORT } from '../../api/ports.ts';
 import { ownedMetadata } from './ensemble.ts';
 import type { NetworkPolicy, Pod } from './kubernetes.ts';
-import { networkPolicyName, PORTS, selectorLabels } from './names.ts';
+import { archiverLabels, archiverName, networkPolicyName, PORTS, selectorLabels } from './names.ts';
 import { activeRecord } from './take-over/member-config.ts';
 
 /** Where Prometheus runs with kube-prometheus, with its Helm charts, and on OpenShift. */
@@ -42,6 +42,11 @@ export function networkPolicy(
     ...admit([{ podSelector }, ...members], PORTS.quorum, PORTS.election, PORTS.admin),
     ...admit([operator], PORTS.admin, PORTS.operator),
     ...admit([component('backup')], PORTS.admin),
+    ...admit(
+      cluster.spec.archive ? [{ podSelector: { matchLabels: archiverLabels(cluster) } }] : [],
+      PORTS.admin,
+      PORTS.operator,
+    ),
     ...admit(metrics, PORTS.metrics),
     ...listeners.flatMap(({ allowFrom, port }) => admit(allowFrom, port)),
     ...admitForTakeOver(cluster, operator),
@@ -54,6 +59,22 @@ export function networkPolicy(
       podSelector,
       policyTypes: ['Ingress'],
       ingress: [...ingress, ...admitForAmbientMesh(ingress, pods)],
+    },
+  };
+}
+
+/** Opens the status port of the archiver to the operator and to Prometheus. */
+export function archiverNetworkPolicy(cluster: CoordinationCluster, operatorNamespace: string): NetworkPolicy {
+  const { metrics = PROMETHEUS } = cluster.spec.networkPolicy;
+  const operator = { ...inNamespace(operatorNamespace), ...component('operator') };
+  return {
+    apiVersion: 'networking.k8s.io/v1',
+    kind: 'NetworkPolicy',
+    metadata: ownedMetadata(cluster, archiverName(cluster)),
+    spec: {
+      podSelector: { matchLabels: archiverLabels(cluster) },
+      policyTypes: ['Ingress'],
+      ingress: admit([operator, ...metrics], ARCHIVER_PORT),
     },
   };
 }

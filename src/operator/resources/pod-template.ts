@@ -4,7 +4,9 @@ import {
   CLIENT_PORT_VARIABLE,
   REJECT_LINKS_VARIABLE,
   STOP_DELAY_VARIABLE,
+  TIMELINE_EPOCH_VARIABLE,
 } from '../../common/environment-variables.ts';
+import { timelineEpoch } from './backup/recovery-record.ts';
 import type { Ensemble } from './ensemble.ts';
 import { fingerprint } from './fingerprint.ts';
 import { bootstrappedVariables } from './bootstrapped.ts';
@@ -130,6 +132,7 @@ function serverContainer(ensemble: Ensemble, initialize: boolean): Container {
   const { cluster, image } = ensemble;
   const { spec } = cluster;
   const hasLogVolume = spec.storage.transactionLog !== undefined;
+  const epoch = timelineEpoch(cluster);
   return {
     name: SERVER_CONTAINER,
     image,
@@ -141,6 +144,8 @@ function serverContainer(ensemble: Ensemble, initialize: boolean): Container {
       { name: REJECT_LINKS_VARIABLE, value: 'true' },
       { name: STOP_DELAY_VARIABLE, value: String(STOP_DELAY_MS) },
       { name: CLIENT_PORT_VARIABLE, value: String(LOCAL_CLIENT_PORT) },
+      // A volume that returns with the data of an earlier timeline is refused, and then rebuilt.
+      ...(epoch === 0 ? [] : [{ name: TIMELINE_EPOCH_VARIABLE, value: String(epoch) }]),
       ...(initialize ? bootstrappedVariables(cluster) : []),
     ],
     ports: containerPorts(cluster),

@@ -20,6 +20,7 @@ const PHASES: Readonly<Record<ClusterPhase, string>> = {
   Degraded: 'Clients are served, and a member or volume needs attention.',
   Blocked: 'The operator cannot continue until a person changes something.',
   Unavailable: 'Clients are not served: the ensemble has no quorum.',
+  Recovering: 'The members are stopped and started for `spec.restore` or `spec.recover`. Clients are not served.',
   Hibernated: 'No member runs, because `spec.hibernated` is true. All data is kept.',
   WakingUp: 'The members are starting after a hibernation.',
   Paused: 'The operator changes nothing, because `spec.paused` is true.',

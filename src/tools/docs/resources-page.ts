@@ -36,6 +36,8 @@ const SECTIONS: Readonly<Record<string, FieldSections>> = {
     'Jobs of backups': ['jobs'],
     'Hibernation and pause': ['hibernated', 'paused'],
     'Restore, join and take-over': ['bootstrap'],
+    Archive: ['archive'],
+    'Restore in place and recovery': ['restore', 'recover'],
   },
   'CoordinationCluster status': {
     Summary: [
@@ -55,6 +57,7 @@ const SECTIONS: Readonly<Record<string, FieldSections>> = {
     ],
     'Members and volumes': ['members', 'membersObservedAt', 'membership', 'volumeSize'],
     'Operation and bootstrap': ['operation', 'bootstrap', 'snapshotProblem'],
+    'Archive and recovery': ['archive', 'confirmationToken', 'recovery'],
     Certificates: ['tls'],
     'Take-over': ['takeOver'],
   },

@@ -34,6 +34,7 @@
             - coordinationbackups
             - coordinationbackupschedules
             - coordinationclusters
+            - deployments
             - jobs
             - networkpolicies
             - persistentvolumeclaims
@@ -65,7 +66,7 @@
       - name: isTakenOver
         expression: variables.source != '' && ( variables.kind == 'StatefulSet' && request.name == variables.source || variables.kind == 'Pod' && request.operation == 'DELETE' && request.name.matches('^' + variables.source + '-[0-9]+$') || variables.kind == 'Service' && request.operation == 'UPDATE' && request.name.startsWith(variables.source))
       - name: podSpecs
-        expression: "variables.writtenKind in ['StatefulSet', 'Job'] ? [object.spec.template.spec] : variables.kind == 'Pod' && request.operation == 'CREATE' ? [object.spec] : []"
+        expression: "variables.writtenKind in ['StatefulSet', 'Deployment', 'Job'] ? [object.spec.template.spec] : variables.kind == 'Pod' && request.operation == 'CREATE' ? [object.spec] : []"
       - name: claimSpecs
         expression: "variables.writtenKind == 'StatefulSet' ? object.spec.?volumeClaimTemplates.orValue([]).map(claim, claim.spec) : variables.kind == 'PersistentVolumeClaim' && request.operation == 'CREATE' ? [object.spec] : []"
       - name: containers

@@ -3702,10 +3702,138 @@
                                     message: bootstrap.restore.backup.namespace must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
                             required:
                               - name
+                          archive:
+                            description: A point of an archive. Write {} for the end of the archive of spec.archive.
+                            type: object
+                            properties:
+                              destination:
+                                description: "Default: spec.archive.destination."
+                                type: object
+                                properties:
+                                  s3:
+                                    type: object
+                                    properties:
+                                      bucket:
+                                        type: string
+                                        maxLength: 63
+                                        description: The bucket. It must exist.
+                                        x-kubernetes-validations:
+                                          - rule: self.matches('^[a-z0-9][-.a-z0-9]{1,61}[a-z0-9]$')
+                                            message: "s3.bucket must be the name of a bucket alone, 3 to 63 lower-case letters, digits, dots and hyphens, such as my-backups: no s3:// and no path; what comes before the object names goes into s3.prefix"
+                                      prefix:
+                                        description: The prefix of the object names.
+                                        x-kubernetes-validations:
+                                          - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$')
+                                            message: s3.prefix must be letters, digits, - _ . and single slashes between them, such as team/zookeeper, without a slash at either end
+                                        type: string
+                                        maxLength: 512
+                                      endpoint:
+                                        description: "The URL of the S3 server. Default: Amazon S3."
+                                        x-kubernetes-validations:
+                                          - rule: self.matches('^https?://[^/?#[:space:]]+/?$')
+                                            message: s3.endpoint must be the URL of a server without a path, such as https://s3.example.com or http://minio.storage:9000
+                                        type: string
+                                        maxLength: 512
+                                      region:
+                                        description: "The region of the bucket. Default: us-east-1."
+                                        x-kubernetes-validations:
+                                          - rule: self.matches('^[-a-z0-9]+$')
+                                            message: s3.region must be the name of a region, such as eu-central-1
+                                        type: string
+                                        maxLength: 64
+                                      forcePathStyle:
+                                        description: Puts the bucket into the path instead of the host name. Many S3 servers other than Amazon need it.
+                                        type: boolean
+                                      credentialsSecretRef:
+                                        description: "A Secret of this namespace with the keys accessKeyId, secretAccessKey and, if needed, sessionToken. Default: the identity of the pods, see serviceAccountName."
+                                        type: object
+                                        properties:
+                                          name:
+                                            type: string
+                                            maxLength: 253
+                                            x-kubernetes-validations:
+                                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                                message: s3.credentialsSecretRef.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                            description: The name of the Secret.
+                                        required:
+                                          - name
+                                      serviceAccountName:
+                                        description: The ServiceAccount of the pods that store, read and remove snapshots, for identities that a cloud gives to ServiceAccounts (IRSA, workload identity).
+                                        x-kubernetes-validations:
+                                          - rule: self.matches('^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$')
+                                            message: s3.serviceAccountName must be the name of a ServiceAccount of this namespace, of lower-case letters, digits, dots and hyphens, such as backups
+                                        type: string
+                                        maxLength: 253
+                                      caBundle:
+                                        description: Further CA certificates to trust, in PEM format.
+                                        x-kubernetes-validations:
+                                          - rule: self.startsWith('-----BEGIN CERTIFICATE-----')
+                                            message: "s3.caBundle must be certificates in PEM: it begins with -----BEGIN CERTIFICATE-----"
+                                        type: string
+                                        maxLength: 65536
+                                    required:
+                                      - bucket
+                                    description: A bucket on Amazon S3 or another server with its protocol.
+                                  volume:
+                                    type: object
+                                    properties:
+                                      claimName:
+                                        type: string
+                                        maxLength: 253
+                                        x-kubernetes-validations:
+                                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                            message: volume.claimName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                        description: A PersistentVolumeClaim of this namespace that the user of the members can write to.
+                                      path:
+                                        description: "A directory on the volume. Default: its root."
+                                        x-kubernetes-validations:
+                                          - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$') && !self.split('/').exists(part, part == '..' || part == '.')
+                                            message: "volume.path must be a directory on the volume such as backups/zoo: relative, without .. and without a slash at either end"
+                                        type: string
+                                        maxLength: 512
+                                    required:
+                                      - claimName
+                                    description: A volume of this namespace.
+                                x-kubernetes-validations:
+                                  - rule: "[has(self.s3), has(self.volume)].filter(isSet, isSet).size() == 1"
+                                    message: destination must have exactly one of s3 (a bucket) and volume (a PersistentVolumeClaim)
+                              clusterName:
+                                description: "The cluster that wrote it. Default: this one."
+                                type: string
+                                maxLength: 63
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                    message: bootstrap.restore.archive.clusterName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                              clusterNamespace:
+                                description: "The namespace of that cluster. Default: this one."
+                                type: string
+                                maxLength: 63
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                    message: bootstrap.restore.archive.clusterNamespace must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                              to:
+                                description: "The point of the archive to restore: a time with its zone, or a zxid in quotes. Default: the last archived transaction."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^(latest|0x[0-9a-f]{1,16}|[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?(Z|[-+][0-9]{2}:[0-9]{2}))$')
+                                    message: to must be a time with its zone, such as 2026-05-04T14:02:00Z or 2026-05-04T16:02:00+02:00, a zxid such as 0x300000005, or latest
+                                type: string
+                                maxLength: 40
+                              timeline:
+                                description: "The timeline of the archive, from status.archive.ranges. Default: the one that was archived last."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[A-Za-z0-9][-_A-Za-z0-9]*$')
+                                    message: timeline must be an id from status.archive.ranges
+                                type: string
+                                maxLength: 64
+                              allowEmpty:
+                                description: If nothing is archived yet, a new ensemble begins with an empty tree. For the first start under GitOps.
+                                type: boolean
                         x-kubernetes-validations:
-                          - rule: "[has(self.backup), has(self.s3), has(self.volume)].filter(isSet, isSet).size() == 1"
-                            message: bootstrap.restore must have exactly one of backup (a CoordinationBackup), s3 (a bucket) and volume (a PersistentVolumeClaim)
-                        description: The snapshot that every member restores before it starts. Sessions and ephemeral znodes are left out.
+                          - rule: "[has(self.backup), has(self.archive), has(self.s3), has(self.volume)].filter(isSet, isSet).size() == 1"
+                            message: bootstrap.restore must have exactly one of backup (a CoordinationBackup), archive (a point in time), s3 (a bucket) and volume (a PersistentVolumeClaim)
+                          - rule: "!has(self.archive) || !has(self.sha256)"
+                            message: "bootstrap.restore.sha256 is the checksum of one file: an archive has none"
+                        description: What every member restores before it starts. Sessions and ephemeral znodes are left out.
                       join:
                         type: object
                         properties:
@@ -3795,6 +3923,454 @@
                       - rule: "[has(self.restore), has(self.join), has(self.takeOver)].filter(isSet, isSet).size() == 1"
                         message: bootstrap must have exactly one of restore (a snapshot), join (a running ensemble) and takeOver (one to replace)
                     description: "What a new ensemble begins with. Default: an empty tree. Has no effect once the ensemble is formed."
+                  archive:
+                    description: A continuous archive of all committed transactions. A pod beside the members writes it; it has the labels, annotations, scheduling and proxy of spec.jobs. Removing this field keeps what is stored.
+                    type: object
+                    properties:
+                      destination:
+                        type: object
+                        properties:
+                          s3:
+                            type: object
+                            properties:
+                              bucket:
+                                type: string
+                                maxLength: 63
+                                description: The bucket. It must exist.
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-.a-z0-9]{1,61}[a-z0-9]$')
+                                    message: "s3.bucket must be the name of a bucket alone, 3 to 63 lower-case letters, digits, dots and hyphens, such as my-backups: no s3:// and no path; what comes before the object names goes into s3.prefix"
+                              prefix:
+                                description: The prefix of the object names.
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$')
+                                    message: s3.prefix must be letters, digits, - _ . and single slashes between them, such as team/zookeeper, without a slash at either end
+                                type: string
+                                maxLength: 512
+                              endpoint:
+                                description: "The URL of the S3 server. Default: Amazon S3."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^https?://[^/?#[:space:]]+/?$')
+                                    message: s3.endpoint must be the URL of a server without a path, such as https://s3.example.com or http://minio.storage:9000
+                                type: string
+                                maxLength: 512
+                              region:
+                                description: "The region of the bucket. Default: us-east-1."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-a-z0-9]+$')
+                                    message: s3.region must be the name of a region, such as eu-central-1
+                                type: string
+                                maxLength: 64
+                              forcePathStyle:
+                                description: Puts the bucket into the path instead of the host name. Many S3 servers other than Amazon need it.
+                                type: boolean
+                              credentialsSecretRef:
+                                description: "A Secret of this namespace with the keys accessKeyId, secretAccessKey and, if needed, sessionToken. Default: the identity of the pods, see serviceAccountName."
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                    maxLength: 253
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                        message: s3.credentialsSecretRef.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                    description: The name of the Secret.
+                                required:
+                                  - name
+                              serviceAccountName:
+                                description: The ServiceAccount of the pods that store, read and remove snapshots, for identities that a cloud gives to ServiceAccounts (IRSA, workload identity).
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$')
+                                    message: s3.serviceAccountName must be the name of a ServiceAccount of this namespace, of lower-case letters, digits, dots and hyphens, such as backups
+                                type: string
+                                maxLength: 253
+                              caBundle:
+                                description: Further CA certificates to trust, in PEM format.
+                                x-kubernetes-validations:
+                                  - rule: self.startsWith('-----BEGIN CERTIFICATE-----')
+                                    message: "s3.caBundle must be certificates in PEM: it begins with -----BEGIN CERTIFICATE-----"
+                                type: string
+                                maxLength: 65536
+                            required:
+                              - bucket
+                            description: A bucket on Amazon S3 or another server with its protocol.
+                          volume:
+                            type: object
+                            properties:
+                              claimName:
+                                type: string
+                                maxLength: 253
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                    message: volume.claimName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                description: A PersistentVolumeClaim of this namespace that the user of the members can write to.
+                              path:
+                                description: "A directory on the volume. Default: its root."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$') && !self.split('/').exists(part, part == '..' || part == '.')
+                                    message: "volume.path must be a directory on the volume such as backups/zoo: relative, without .. and without a slash at either end"
+                                type: string
+                                maxLength: 512
+                            required:
+                              - claimName
+                            description: A volume of this namespace.
+                        x-kubernetes-validations:
+                          - rule: "[has(self.s3), has(self.volume)].filter(isSet, isSet).size() == 1"
+                            message: destination must have exactly one of s3 (a bucket) and volume (a PersistentVolumeClaim)
+                        description: "Where the archive is kept: in NAMESPACE/NAME/archive/ of a bucket, or in NAME/archive/ of a volume."
+                      retention:
+                        default: 7d
+                        description: "For how long every point in time stays restorable. Default: 7d."
+                        type: string
+                        maxLength: 8
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[1-9][0-9]{0,3}[mhd]$')
+                            message: archive.retention must be a number of minutes, hours or days, such as 30m, 24h or 7d
+                      baseInterval:
+                        default: 24h
+                        description: "The time between two base snapshots. A restore replays at most the transactions of this long. Default: 24h."
+                        type: string
+                        maxLength: 8
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[1-9][0-9]{0,3}[mhd]$')
+                            message: archive.baseInterval must be a number of minutes, hours or days, such as 30m, 24h or 7d
+                      kmsKeyId:
+                        description: "The KMS key with which S3 encrypts the objects. Default: the encryption of the bucket."
+                        type: string
+                        minLength: 1
+                        maxLength: 2048
+                      resources:
+                        description: CPU and memory of the archiver. Reading the past in its pod needs memory for the tree.
+                        type: object
+                        properties:
+                          requests:
+                            description: "Default: cpu 50m, memory 128Mi."
+                            type: object
+                            properties:
+                              cpu:
+                                description: Such as 500m or 2.
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                description: Such as 512Mi or 2Gi.
+                                x-kubernetes-int-or-string: true
+                          limits:
+                            description: "Default: the memory limit of the members."
+                            type: object
+                            properties:
+                              cpu:
+                                description: Such as 500m or 2.
+                                x-kubernetes-int-or-string: true
+                              memory:
+                                description: Such as 512Mi or 2Gi.
+                                x-kubernetes-int-or-string: true
+                    required:
+                      - destination
+                    x-kubernetes-validations:
+                      - rule: "!has(self.kmsKeyId) || has(self.destination.s3)"
+                        message: "archive.kmsKeyId applies only to a bucket: remove it, and encrypt the volume through its StorageClass"
+                  restore:
+                    description: Replaces the data of the formed ensemble, once. The cluster keeps its name, Services and CA; all sessions expire. Removing the request before it is completed brings the old data back.
+                    type: object
+                    properties:
+                      s3:
+                        description: An object in a bucket.
+                        type: object
+                        properties:
+                          bucket:
+                            type: string
+                            maxLength: 63
+                            description: The bucket. It must exist.
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9][-.a-z0-9]{1,61}[a-z0-9]$')
+                                message: "s3.bucket must be the name of a bucket alone, 3 to 63 lower-case letters, digits, dots and hyphens, such as my-backups: no s3:// and no path; what comes before the object names goes into s3.prefix"
+                          prefix:
+                            description: The prefix of the object names.
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$')
+                                message: s3.prefix must be letters, digits, - _ . and single slashes between them, such as team/zookeeper, without a slash at either end
+                            type: string
+                            maxLength: 512
+                          endpoint:
+                            description: "The URL of the S3 server. Default: Amazon S3."
+                            x-kubernetes-validations:
+                              - rule: self.matches('^https?://[^/?#[:space:]]+/?$')
+                                message: s3.endpoint must be the URL of a server without a path, such as https://s3.example.com or http://minio.storage:9000
+                            type: string
+                            maxLength: 512
+                          region:
+                            description: "The region of the bucket. Default: us-east-1."
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[-a-z0-9]+$')
+                                message: s3.region must be the name of a region, such as eu-central-1
+                            type: string
+                            maxLength: 64
+                          forcePathStyle:
+                            description: Puts the bucket into the path instead of the host name. Many S3 servers other than Amazon need it.
+                            type: boolean
+                          credentialsSecretRef:
+                            description: "A Secret of this namespace with the keys accessKeyId, secretAccessKey and, if needed, sessionToken. Default: the identity of the pods, see serviceAccountName."
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 253
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                    message: s3.credentialsSecretRef.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                description: The name of the Secret.
+                            required:
+                              - name
+                          serviceAccountName:
+                            description: The ServiceAccount of the pods that store, read and remove snapshots, for identities that a cloud gives to ServiceAccounts (IRSA, workload identity).
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$')
+                                message: s3.serviceAccountName must be the name of a ServiceAccount of this namespace, of lower-case letters, digits, dots and hyphens, such as backups
+                            type: string
+                            maxLength: 253
+                          caBundle:
+                            description: Further CA certificates to trust, in PEM format.
+                            x-kubernetes-validations:
+                              - rule: self.startsWith('-----BEGIN CERTIFICATE-----')
+                                message: "s3.caBundle must be certificates in PEM: it begins with -----BEGIN CERTIFICATE-----"
+                            type: string
+                            maxLength: 65536
+                          key:
+                            type: string
+                            minLength: 1
+                            maxLength: 512
+                            x-kubernetes-validations:
+                              - rule: "!self.startsWith('/') && !self.endsWith('/') && !self.split('/').exists(part, part == '..' || part == '.' || part == '')"
+                                message: "name must be that of one stored snapshot below the bucket or the volume, such as zoo/today.gz: no leading slash, no .."
+                            description: The name of the object, below prefix if that is set.
+                        required:
+                          - bucket
+                          - key
+                      volume:
+                        description: A file on a volume of this namespace.
+                        type: object
+                        properties:
+                          claimName:
+                            type: string
+                            maxLength: 253
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                message: volume.claimName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                            description: A PersistentVolumeClaim of this namespace that the user of the members can write to.
+                          path:
+                            description: "A directory on the volume. Default: its root."
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$') && !self.split('/').exists(part, part == '..' || part == '.')
+                                message: "volume.path must be a directory on the volume such as backups/zoo: relative, without .. and without a slash at either end"
+                            type: string
+                            maxLength: 512
+                          file:
+                            type: string
+                            minLength: 1
+                            maxLength: 512
+                            x-kubernetes-validations:
+                              - rule: "!self.startsWith('/') && !self.endsWith('/') && !self.split('/').exists(part, part == '..' || part == '.' || part == '')"
+                                message: "name must be that of one stored snapshot below the bucket or the volume, such as zoo/today.gz: no leading slash, no .."
+                            description: The name of the file, below path if that is set.
+                        required:
+                          - claimName
+                          - file
+                      sha256:
+                        description: The SHA-256 of the file in hexadecimal; another file is rejected.
+                        type: string
+                        maxLength: 64
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[0-9a-f]{64}$')
+                            message: sha256 must be 64 hexadecimal digits in lower case, as sha256sum prints them
+                      backup:
+                        description: A complete CoordinationBackup.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                message: restore.backup.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                            description: The name of the CoordinationBackup.
+                          namespace:
+                            description: "Its namespace. Default: that of the cluster. A backup of another namespace must allow this one in its annotation zabkeeper.dev/restorable-in, and the Secret with the credentials must exist in this namespace too."
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                message: restore.backup.namespace must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                        required:
+                          - name
+                      archive:
+                        description: A point of an archive. Write {} for the end of the archive of spec.archive.
+                        type: object
+                        properties:
+                          destination:
+                            description: "Default: spec.archive.destination."
+                            type: object
+                            properties:
+                              s3:
+                                type: object
+                                properties:
+                                  bucket:
+                                    type: string
+                                    maxLength: 63
+                                    description: The bucket. It must exist.
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[a-z0-9][-.a-z0-9]{1,61}[a-z0-9]$')
+                                        message: "s3.bucket must be the name of a bucket alone, 3 to 63 lower-case letters, digits, dots and hyphens, such as my-backups: no s3:// and no path; what comes before the object names goes into s3.prefix"
+                                  prefix:
+                                    description: The prefix of the object names.
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$')
+                                        message: s3.prefix must be letters, digits, - _ . and single slashes between them, such as team/zookeeper, without a slash at either end
+                                    type: string
+                                    maxLength: 512
+                                  endpoint:
+                                    description: "The URL of the S3 server. Default: Amazon S3."
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^https?://[^/?#[:space:]]+/?$')
+                                        message: s3.endpoint must be the URL of a server without a path, such as https://s3.example.com or http://minio.storage:9000
+                                    type: string
+                                    maxLength: 512
+                                  region:
+                                    description: "The region of the bucket. Default: us-east-1."
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[-a-z0-9]+$')
+                                        message: s3.region must be the name of a region, such as eu-central-1
+                                    type: string
+                                    maxLength: 64
+                                  forcePathStyle:
+                                    description: Puts the bucket into the path instead of the host name. Many S3 servers other than Amazon need it.
+                                    type: boolean
+                                  credentialsSecretRef:
+                                    description: "A Secret of this namespace with the keys accessKeyId, secretAccessKey and, if needed, sessionToken. Default: the identity of the pods, see serviceAccountName."
+                                    type: object
+                                    properties:
+                                      name:
+                                        type: string
+                                        maxLength: 253
+                                        x-kubernetes-validations:
+                                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                            message: s3.credentialsSecretRef.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                        description: The name of the Secret.
+                                    required:
+                                      - name
+                                  serviceAccountName:
+                                    description: The ServiceAccount of the pods that store, read and remove snapshots, for identities that a cloud gives to ServiceAccounts (IRSA, workload identity).
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$')
+                                        message: s3.serviceAccountName must be the name of a ServiceAccount of this namespace, of lower-case letters, digits, dots and hyphens, such as backups
+                                    type: string
+                                    maxLength: 253
+                                  caBundle:
+                                    description: Further CA certificates to trust, in PEM format.
+                                    x-kubernetes-validations:
+                                      - rule: self.startsWith('-----BEGIN CERTIFICATE-----')
+                                        message: "s3.caBundle must be certificates in PEM: it begins with -----BEGIN CERTIFICATE-----"
+                                    type: string
+                                    maxLength: 65536
+                                required:
+                                  - bucket
+                                description: A bucket on Amazon S3 or another server with its protocol.
+                              volume:
+                                type: object
+                                properties:
+                                  claimName:
+                                    type: string
+                                    maxLength: 253
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                        message: volume.claimName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                    description: A PersistentVolumeClaim of this namespace that the user of the members can write to.
+                                  path:
+                                    description: "A directory on the volume. Default: its root."
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$') && !self.split('/').exists(part, part == '..' || part == '.')
+                                        message: "volume.path must be a directory on the volume such as backups/zoo: relative, without .. and without a slash at either end"
+                                    type: string
+                                    maxLength: 512
+                                required:
+                                  - claimName
+                                description: A volume of this namespace.
+                            x-kubernetes-validations:
+                              - rule: "[has(self.s3), has(self.volume)].filter(isSet, isSet).size() == 1"
+                                message: destination must have exactly one of s3 (a bucket) and volume (a PersistentVolumeClaim)
+                          clusterName:
+                            description: "The cluster that wrote it. Default: this one."
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                message: restore.archive.clusterName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                          clusterNamespace:
+                            description: "The namespace of that cluster. Default: this one."
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                message: restore.archive.clusterNamespace must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                          to:
+                            description: "The point of the archive to restore: a time with its zone, or a zxid in quotes. Default: the last archived transaction."
+                            x-kubernetes-validations:
+                              - rule: self.matches('^(latest|0x[0-9a-f]{1,16}|[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?(Z|[-+][0-9]{2}:[0-9]{2}))$')
+                                message: to must be a time with its zone, such as 2026-05-04T14:02:00Z or 2026-05-04T16:02:00+02:00, a zxid such as 0x300000005, or latest
+                            type: string
+                            maxLength: 40
+                          timeline:
+                            description: "The timeline of the archive, from status.archive.ranges. Default: the one that was archived last."
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[A-Za-z0-9][-_A-Za-z0-9]*$')
+                                message: timeline must be an id from status.archive.ranges
+                            type: string
+                            maxLength: 64
+                          allowEmpty:
+                            description: If nothing is archived yet, a new ensemble begins with an empty tree. For the first start under GitOps.
+                            type: boolean
+                      confirm:
+                        type: string
+                        minLength: 1
+                        maxLength: 32
+                        description: The present value of status.confirmationToken.
+                    required:
+                      - confirm
+                    x-kubernetes-validations:
+                      - rule: "[has(self.backup), has(self.archive), has(self.s3), has(self.volume)].filter(isSet, isSet).size() == 1"
+                        message: restore must have exactly one of backup (a CoordinationBackup), archive (a point in time), s3 (a bucket) and volume (a PersistentVolumeClaim)
+                      - rule: "!has(self.archive) || !has(self.sha256)"
+                        message: "restore.sha256 is the checksum of one file: an archive has none"
+                      - rule: "!has(self.archive) || !has(self.archive.allowEmpty)"
+                        message: "restore.archive.allowEmpty would empty the ensemble: it applies only to bootstrap.restore"
+                  recover:
+                    description: Forms a new ensemble from one volume after a quorum is lost for good, once. Acknowledged writes may be lost; all sessions expire. kubectl zab recover shows the values.
+                    type: object
+                    properties:
+                      survivor:
+                        type: string
+                        maxLength: 63
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                            message: recover.survivor must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                        description: The pod of the voter with the newest data.
+                      zxid:
+                        type: string
+                        maxLength: 18
+                        description: Its last transaction, in quotes.
+                        x-kubernetes-validations:
+                          - rule: self.matches('^0x[0-9a-f]{1,16}$')
+                            message: recover.zxid must be a zxid such as 0x300000005
+                      foreignServersAreOff:
+                        description: Confirms that all servers outside this cluster are stopped for good. The new ensemble is without them.
+                        type: boolean
+                      confirm:
+                        type: string
+                        minLength: 1
+                        maxLength: 32
+                        description: The present value of status.confirmationToken.
+                    required:
+                      - survivor
+                      - zxid
+                      - confirm
               status:
                 type: object
                 properties:
@@ -3814,6 +4390,7 @@
                       - Degraded
                       - Blocked
                       - Unavailable
+                      - Recovering
                       - Hibernated
                       - WakingUp
                       - Paused
@@ -4046,6 +4623,43 @@
                             x-kubernetes-validations:
                               - rule: self.matches('^[0-9a-f]{64}$')
                                 message: sha256 must be 64 hexadecimal digits in lower case, as sha256sum prints them
+                          archive:
+                            description: "Set if key or file is the directory of an archive: the point that the manifest asks for."
+                            type: object
+                            properties:
+                              to:
+                                description: "The point of the archive to restore: a time with its zone, or a zxid in quotes. Default: the last archived transaction."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^(latest|0x[0-9a-f]{1,16}|[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?(Z|[-+][0-9]{2}:[0-9]{2}))$')
+                                    message: to must be a time with its zone, such as 2026-05-04T14:02:00Z or 2026-05-04T16:02:00+02:00, a zxid such as 0x300000005, or latest
+                                type: string
+                                maxLength: 40
+                              timeline:
+                                description: "The timeline of the archive, from status.archive.ranges. Default: the one that was archived last."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[A-Za-z0-9][-_A-Za-z0-9]*$')
+                                    message: timeline must be an id from status.archive.ranges
+                                type: string
+                                maxLength: 64
+                              allowEmpty:
+                                description: If nothing is archived yet, a new ensemble begins with an empty tree. For the first start under GitOps.
+                                type: boolean
+                          checked:
+                            description: What the check of the source found. Every member restores exactly this.
+                            type: object
+                            properties:
+                              epoch:
+                                type: integer
+                                description: The first epoch of the new timeline, above all that are known.
+                              zxid:
+                                type: string
+                                description: The last transaction that is restored.
+                              timeline:
+                                description: The timeline of the archive that has it.
+                                type: string
+                            required:
+                              - epoch
+                              - zxid
                       replicas:
                         type: integer
                         description: How many members formed the ensemble.
@@ -4290,8 +4904,281 @@
                       - replicas
                       - servers
                     x-kubernetes-map-type: atomic
+                  archive:
+                    description: What the archive of spec.archive can restore.
+                    type: object
+                    properties:
+                      location:
+                        type: string
+                        description: Where the archive is, as s3://BUCKET/PREFIX/ or volume://CLAIM/PATH/.
+                      ranges:
+                        maxItems: 16
+                        type: array
+                        items:
+                          type: object
+                          properties:
+                            timeline:
+                              type: string
+                              description: The id of its timeline.
+                            fromTime:
+                              type: string
+                              format: date-time
+                              description: The first time that can be restored.
+                            toTime:
+                              type: string
+                              format: date-time
+                              description: The last time that can be restored.
+                            fromZxid:
+                              type: string
+                              description: The first zxid that can be restored.
+                            toZxid:
+                              type: string
+                              description: The last zxid that can be restored.
+                          required:
+                            - timeline
+                            - fromTime
+                            - toTime
+                            - fromZxid
+                            - toZxid
+                        description: What can be restored, oldest first; at most the last 16 ranges.
+                      lagSeconds:
+                        type: integer
+                        description: How far the archive was behind the ensemble. Updated about once a minute.
+                    required:
+                      - location
+                      - ranges
+                      - lagSeconds
+                  confirmationToken:
+                    description: Confirms the next spec.restore or spec.recover. It changes with every request.
+                    type: string
+                  recovery:
+                    description: The last request of spec.restore or spec.recover.
+                    type: object
+                    properties:
+                      id:
+                        type: string
+                        description: The UID of the resource that this request belongs to.
+                      token:
+                        type: string
+                        description: The token that confirmed it.
+                      request:
+                        type: string
+                        description: A hash of the request. A manifest with another one cancels it.
+                      phase:
+                        type: string
+                        enum:
+                          - Stopping
+                          - Starting
+                          - Cancelling
+                          - Reinstating
+                          - Completed
+                          - Cancelled
+                          - Rejected
+                        description: "Stopping: the members end. Starting: they set their data aside and begin the new timeline. Cancelling, Reinstating: they end again, and start with the old data."
+                      message:
+                        description: Why it was rejected.
+                        type: string
+                        maxLength: 1024
+                      restoreFrom:
+                        description: What is restored.
+                        type: object
+                        properties:
+                          s3:
+                            description: An object in a bucket.
+                            type: object
+                            properties:
+                              bucket:
+                                type: string
+                                maxLength: 63
+                                description: The bucket. It must exist.
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-.a-z0-9]{1,61}[a-z0-9]$')
+                                    message: "s3.bucket must be the name of a bucket alone, 3 to 63 lower-case letters, digits, dots and hyphens, such as my-backups: no s3:// and no path; what comes before the object names goes into s3.prefix"
+                              prefix:
+                                description: The prefix of the object names.
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$')
+                                    message: s3.prefix must be letters, digits, - _ . and single slashes between them, such as team/zookeeper, without a slash at either end
+                                type: string
+                                maxLength: 512
+                              endpoint:
+                                description: "The URL of the S3 server. Default: Amazon S3."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^https?://[^/?#[:space:]]+/?$')
+                                    message: s3.endpoint must be the URL of a server without a path, such as https://s3.example.com or http://minio.storage:9000
+                                type: string
+                                maxLength: 512
+                              region:
+                                description: "The region of the bucket. Default: us-east-1."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-a-z0-9]+$')
+                                    message: s3.region must be the name of a region, such as eu-central-1
+                                type: string
+                                maxLength: 64
+                              forcePathStyle:
+                                description: Puts the bucket into the path instead of the host name. Many S3 servers other than Amazon need it.
+                                type: boolean
+                              credentialsSecretRef:
+                                description: "A Secret of this namespace with the keys accessKeyId, secretAccessKey and, if needed, sessionToken. Default: the identity of the pods, see serviceAccountName."
+                                type: object
+                                properties:
+                                  name:
+                                    type: string
+                                    maxLength: 253
+                                    x-kubernetes-validations:
+                                      - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                        message: s3.credentialsSecretRef.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                    description: The name of the Secret.
+                                required:
+                                  - name
+                              serviceAccountName:
+                                description: The ServiceAccount of the pods that store, read and remove snapshots, for identities that a cloud gives to ServiceAccounts (IRSA, workload identity).
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-.a-z0-9]*[a-z0-9])?$')
+                                    message: s3.serviceAccountName must be the name of a ServiceAccount of this namespace, of lower-case letters, digits, dots and hyphens, such as backups
+                                type: string
+                                maxLength: 253
+                              caBundle:
+                                description: Further CA certificates to trust, in PEM format.
+                                x-kubernetes-validations:
+                                  - rule: self.startsWith('-----BEGIN CERTIFICATE-----')
+                                    message: "s3.caBundle must be certificates in PEM: it begins with -----BEGIN CERTIFICATE-----"
+                                type: string
+                                maxLength: 65536
+                              key:
+                                type: string
+                                minLength: 1
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: "!self.startsWith('/') && !self.endsWith('/') && !self.split('/').exists(part, part == '..' || part == '.' || part == '')"
+                                    message: "name must be that of one stored snapshot below the bucket or the volume, such as zoo/today.gz: no leading slash, no .."
+                                description: The name of the object, below prefix if that is set.
+                            required:
+                              - bucket
+                              - key
+                          volume:
+                            description: A file on a volume of this namespace.
+                            type: object
+                            properties:
+                              claimName:
+                                type: string
+                                maxLength: 253
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                    message: volume.claimName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                description: A PersistentVolumeClaim of this namespace that the user of the members can write to.
+                              path:
+                                description: "A directory on the volume. Default: its root."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-_.A-Za-z0-9]+(/[-_.A-Za-z0-9]+)*$') && !self.split('/').exists(part, part == '..' || part == '.')
+                                    message: "volume.path must be a directory on the volume such as backups/zoo: relative, without .. and without a slash at either end"
+                                type: string
+                                maxLength: 512
+                              file:
+                                type: string
+                                minLength: 1
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: "!self.startsWith('/') && !self.endsWith('/') && !self.split('/').exists(part, part == '..' || part == '.' || part == '')"
+                                    message: "name must be that of one stored snapshot below the bucket or the volume, such as zoo/today.gz: no leading slash, no .."
+                                description: The name of the file, below path if that is set.
+                            required:
+                              - claimName
+                              - file
+                          sha256:
+                            description: The SHA-256 of the file in hexadecimal; another file is rejected.
+                            type: string
+                            maxLength: 64
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[0-9a-f]{64}$')
+                                message: sha256 must be 64 hexadecimal digits in lower case, as sha256sum prints them
+                          archive:
+                            description: "Set if key or file is the directory of an archive: the point that the manifest asks for."
+                            type: object
+                            properties:
+                              to:
+                                description: "The point of the archive to restore: a time with its zone, or a zxid in quotes. Default: the last archived transaction."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^(latest|0x[0-9a-f]{1,16}|[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}([.][0-9]{1,9})?(Z|[-+][0-9]{2}:[0-9]{2}))$')
+                                    message: to must be a time with its zone, such as 2026-05-04T14:02:00Z or 2026-05-04T16:02:00+02:00, a zxid such as 0x300000005, or latest
+                                type: string
+                                maxLength: 40
+                              timeline:
+                                description: "The timeline of the archive, from status.archive.ranges. Default: the one that was archived last."
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[A-Za-z0-9][-_A-Za-z0-9]*$')
+                                    message: timeline must be an id from status.archive.ranges
+                                type: string
+                                maxLength: 64
+                              allowEmpty:
+                                description: If nothing is archived yet, a new ensemble begins with an empty tree. For the first start under GitOps.
+                                type: boolean
+                          checked:
+                            description: What the check of the source found. Every member restores exactly this.
+                            type: object
+                            properties:
+                              epoch:
+                                type: integer
+                                description: The first epoch of the new timeline, above all that are known.
+                              zxid:
+                                type: string
+                                description: The last transaction that is restored.
+                              timeline:
+                                description: The timeline of the archive that has it.
+                                type: string
+                            required:
+                              - epoch
+                              - zxid
+                      survivor:
+                        description: The member that the ensemble is recovered from.
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            description: Its pod.
+                          zxid:
+                            type: string
+                            description: Its last transaction.
+                        required:
+                          - name
+                          - zxid
+                      epoch:
+                        type: integer
+                        description: The first epoch of the new timeline. No later request uses it again.
+                      previousEpoch:
+                        type: integer
+                        description: The first epoch of the timeline before; 0 for that of the bootstrap.
+                      replicas:
+                        type: integer
+                        description: How many voters take part.
+                      observers:
+                        type: integer
+                        description: How many observers take part.
+                      startedAt:
+                        type: string
+                        format: date-time
+                        description: When the request was accepted or rejected.
+                      stoppedAt:
+                        description: When the last member had ended.
+                        type: string
+                        format: date-time
+                      endedAt:
+                        description: When the request was completed or cancelled.
+                        type: string
+                        format: date-time
+                    required:
+                      - id
+                      - token
+                      - request
+                      - phase
+                      - epoch
+                      - previousEpoch
+                      - replicas
+                      - observers
+                      - startedAt
+                    x-kubernetes-map-type: atomic
                   snapshotProblem:
-                    description: Why the snapshot of spec.bootstrap.restore cannot be restored.
+                    description: Why the source of spec.bootstrap.restore or spec.restore cannot be restored.
                     type: object
                     properties:
                       observedGeneration:
@@ -4428,11 +5315,20 @@
               - rule: self.spec.serverIdOffset == oldSelf.spec.serverIdOffset || oldSelf.spec.?bootstrap.?takeOver.hasValue() && !self.?status.?bootstrap.hasValue() && (!self.?status.?takeOver.hasValue() || self.status.takeOver.servers.exists(server, server.id > oldSelf.spec.serverIdOffset))
                 message: "serverIdOffset cannot be changed: a member's id is written into its data; make a new cluster"
                 fieldPath: .spec.serverIdOffset
+              - rule: "!has(self.spec.restore) || !has(self.spec.recover)"
+                message: "restore and recover cannot both be set: remove the earlier request"
+                fieldPath: .spec.restore
+              - rule: has(self.spec.archive) || !self.spec.?restore.?archive.hasValue() || has(self.spec.restore.archive.destination)
+                message: restore.archive needs a destination, because spec.archive is not set
+                fieldPath: .spec.restore
+              - rule: has(self.spec.archive) || !self.spec.?bootstrap.?restore.?archive.hasValue() || has(self.spec.bootstrap.restore.archive.destination)
+                message: bootstrap.restore.archive needs a destination, because spec.archive is not set
+                fieldPath: .spec.bootstrap.restore
               - rule: "!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated"
                 message: "hibernated cannot be changed while paused is set: set paused to false first"
                 fieldPath: .spec.hibernated
               - rule: "!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))"
-                message: "bootstrap cannot be changed once the bootstrap has started: create a new cluster to restore another snapshot"
+                message: "bootstrap cannot be changed once the bootstrap has started: use spec.restore to restore another snapshot"
                 fieldPath: .spec.bootstrap
               - rule: "!self.spec.hibernated || self.spec.replicas == oldSelf.spec.replicas"
                 message: "replicas cannot be changed while hibernated is set: it takes a quorum to add or remove members; set hibernated to false first"

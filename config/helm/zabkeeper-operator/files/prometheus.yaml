@@ -23,6 +23,27 @@
 - apiVersion: monitoring.coreos.com/v1
   kind: PodMonitor
   metadata:
+    name: zabkeeper-archivers
+    namespace: zabkeeper-system
+  spec:
+    namespaceSelector:
+      any: true
+    selector:
+      matchLabels:
+        app.kubernetes.io/name: zabkeeper
+        app.kubernetes.io/component: archiver
+    podMetricsEndpoints:
+      - port: metrics
+        interval: 15s
+        relabelings:
+          - targetLabel: job
+            replacement: zabkeeper-archiver
+          - sourceLabels:
+              - __meta_kubernetes_pod_label_app_kubernetes_io_instance
+            targetLabel: cluster
+- apiVersion: monitoring.coreos.com/v1
+  kind: PodMonitor
+  metadata:
     name: zabkeeper-operator
     namespace: zabkeeper-system
   spec:
@@ -307,6 +328,15 @@
               summary: CoordinationCluster {{ $labels.namespace }}/{{ $labels.name }} has not reached its desired state for 15 minutes.
               description: "Its Ready condition states what is missing: kubectl -n {{ $labels.namespace }} describe cc {{ $labels.name }}"
               runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperclusternotready
+          - alert: ZabkeeperArchiveFailing
+            expr: max by (namespace, name) (zabkeeper_operator_cluster_condition{type="ArchiveHealthy"}) == 0
+            for: 5m
+            labels:
+              severity: warning
+            annotations:
+              summary: The archive of CoordinationCluster {{ $labels.namespace }}/{{ $labels.name }} lacks the writes of the last minutes.
+              description: "Its ArchiveHealthy condition states the reason: kubectl -n {{ $labels.namespace }} describe cc {{ $labels.name }}"
+              runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperarchivefailing
           - alert: ZabkeeperSpecRejected
             expr: max by (namespace, name) (zabkeeper_operator_cluster_condition{type="Accepted"}) == 0
             for: 5m

@@ -118,6 +118,15 @@
         - patch
         - delete
     - apiGroups:
+        - apps
+      resources:
+        - deployments
+      verbs:
+        - get
+        - create
+        - patch
+        - delete
+    - apiGroups:
         - cert-manager.io
       resources:
         - certificates

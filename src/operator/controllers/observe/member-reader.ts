@@ -7,7 +7,7 @@ import type { Pod } from '../../resources/kubernetes.ts';
 import { PORTS } from '../../resources/names.ts';
 
 /** How long a member may take to answer, in milliseconds: one that hangs must not delay the reconcile. */
-const ANSWER_TIMEOUT_MS = 1_500;
+export const ANSWER_TIMEOUT_MS = 1_500;
 
 /** Codes of OpenSSL and of `node:tls`. */
 const TLS_ERROR_CODE = /^(ERR_SSL_|ERR_TLS_|EPROTO$|CERT_|UNABLE_TO_|INVALID_)|SELF_SIGNED/;
@@ -77,10 +77,16 @@ export const readMembers: MemberReader = async (pods, access) => {
   return new Map(reports.flatMap(([name, report]) => (report === undefined ? [] : [[name, report]])));
 };
 
-async function readMember(pod: Pod, access: AdminAccess): Promise<MemberReport | undefined> {
-  const address = pod.status?.podIP;
+/** The address of a pod as the host of a URL; undefined while it has none. */
+export function hostOf({ status }: Pod): string | undefined {
+  const address = status?.podIP;
   if (address === undefined || address === '') return undefined;
-  const host = address.includes(':') ? `[${address}]` : address;
+  return address.includes(':') ? `[${address}]` : address;
+}
+
+async function readMember(pod: Pod, access: AdminAccess): Promise<MemberReport | undefined> {
+  const host = hostOf(pod);
+  if (host === undefined) return undefined;
   try {
     const member = new AdminClient(`${host}:${PORTS.admin}`, {
       signal: AbortSignal.timeout(ANSWER_TIMEOUT_MS),

@@ -5,6 +5,7 @@ import { isForbidden } from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Observed } from '../../plan/model.ts';
 import { jobProgress, podsOf } from '../../plan/shared/job-progress.ts';
+import { pendingRestore } from '../../plan/shared/recovery-requests.ts';
 import { restoreCheckLabels } from '../../resources/backup/restore-check-job.ts';
 import { KINDS, type Job, type PersistentVolumeClaim, type Pod } from '../../resources/kubernetes.ts';
 import { labelSelector, namespaceOf } from '../../resources/names.ts';
@@ -15,14 +16,15 @@ type Client = Pick<KubeClient, 'get' | 'list'>;
 
 type ObservedBackupSource = Pick<Observed, 'restoreBackup' | 'restoreBackupSchemaErrors' | 'isRestoreBackupForbidden'>;
 
-/** Reads what `spec.bootstrap.restore` names, and the Jobs that check it, from the API server itself. */
+/** Reads what a pending restore names, and the Jobs that check it, from the API server itself. */
 export async function observeRestore(
   cluster: CoordinationCluster,
   client: Client,
 ): Promise<ObservedBackupSource & Pick<Observed, 'restoreClaim' | 'restoreCheck'>> {
-  const { restore } = cluster.spec.bootstrap ?? {};
-  if (restore === undefined) return {};
-  const { backup, volume } = restore;
+  const { request } = pendingRestore(cluster) ?? {};
+  if (request === undefined) return {};
+  const { backup, archive } = request;
+  const { volume } = archive === undefined ? request : (archive.destination ?? cluster.spec.archive?.destination ?? {});
   const own = namespaceOf(cluster);
   const source = backup === undefined ? {} : await readBackup(backup.namespace ?? own, backup.name, client);
   const claimName = (source.restoreBackup?.spec.destination.volume ?? volume)?.claimName;

@@ -35,6 +35,7 @@ import { ownServiceAccount } from '../../resources/service-account.ts';
 import { multiClusterServices } from '../../resources/services.ts';
 import { hasAssignedIds } from './assigned-ids.ts';
 import type { MemberReader } from './member-reader.ts';
+import { observeArchiver } from './observe-archiver.ts';
 import { observeClientSecrets } from './observe-client-secrets.ts';
 import { observeRestore } from './observe-restore.ts';
 import type { OperatorKey } from './operator-key.ts';
@@ -47,7 +48,7 @@ import { observeUnusableClaims } from './volume-affinity.ts';
 /** The kinds that are read from caches. */
 export type CachedKind = Exclude<
   Kind,
-  'StatefulSet' | 'Secret' | 'ServiceAccount' | 'Job' | 'Certificate' | 'CoordinationBackup'
+  'StatefulSet' | 'Deployment' | 'Secret' | 'ServiceAccount' | 'Job' | 'Certificate' | 'CoordinationBackup'
 >;
 
 /** What {@link observe} reads with. */
@@ -89,11 +90,12 @@ export async function observe(
     : undefined;
   const wantedAccount = ownServiceAccount(cluster);
   const account = wantedAccount && (await client.get(KINDS.ServiceAccount, namespace, wantedAccount.metadata.name));
+  const { archiver, objects: ofArchiver } = await observeArchiver(cluster, client, caches.Pod);
   const sets = [statefulSet, observerSet].filter((set) => set !== undefined);
   const ownSets = sets.filter((set) => isOwnedBy(cluster, set));
   const isPodMissing = pods.length < ownSets.reduce((sum, { spec }) => sum + spec.replicas, 0);
   const isNamed = ({ kind, metadata }: KubeObject): boolean =>
-    others.some((one) => one?.kind === kind && one.metadata.name === metadata.name);
+    [...others, ...ofArchiver].some((one) => one?.kind === kind && one.metadata.name === metadata.name);
   const owned = [caches.ConfigMap, caches.Service, caches.NetworkPolicy]
     .flatMap((cache) => cachedMembers(cache, cluster))
     .filter((object) => isOwnedBy(cluster, object) && !isNamed(object));
@@ -101,7 +103,9 @@ export async function observe(
     now: client.now().toISOString(),
     statefulSet,
     observerSet,
-    existing: [...sets, secret, sessionSecret, account, ...others, ...owned].filter((object) => object !== undefined),
+    existing: [...sets, secret, sessionSecret, account, ...others, ...ofArchiver, ...owned].filter(
+      (object) => object !== undefined,
+    ),
     superUser: readSuperUser(secret),
     hasSeparateSessionSecret,
     derivedSecrets: await sources.key.derive(cluster),
@@ -117,7 +121,8 @@ export async function observe(
     clientSecrets: await observeClientSecrets(cluster, client),
     ...members,
     ...(await observeUnusableClaims(claims, pods, sources)),
-    ...(isBootstrapped(cluster) ? {} : await observeRestore(cluster, client)),
+    ...(await observeRestore(cluster, client)),
+    archiver,
   };
 }
 

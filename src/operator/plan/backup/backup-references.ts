@@ -2,9 +2,11 @@ import type { SnapshotLocation } from '../../../api/backup-destination.ts';
 import type { CoordinationBackup } from '../../../api/coordination-backup.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { backupSnapshotAccess } from '../../resources/backup/backup-jobs.ts';
+import { activeRecovery } from '../../resources/backup/recovery-record.ts';
 import { snapshotAccess } from '../../resources/backup/snapshot-access.ts';
 import { namespaceOf } from '../../resources/names.ts';
-import { bootstrapLatch, isBootstrapped } from '../shared/bootstrap-latch.ts';
+import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
+import { pendingRestore } from '../shared/recovery-requests.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isRestorableIn } from '../shared/restore-permission.ts';
 
@@ -15,18 +17,19 @@ import { isRestorableIn } from '../shared/restore-permission.ts';
 export const UNREADABLE_CLUSTER =
   'A cluster with spec.bootstrap.restore does not match the schema of this operator. Install operator and CRDs of the same version';
 
-/** The cluster that is being bootstrapped from the backup; undefined if there is none. */
+/** The cluster whose members are restoring the backup; undefined if there is none. */
 export function clusterBootstrappingFrom(
   backup: CoordinationBackup,
   clusters: readonly CoordinationCluster[],
 ): CoordinationCluster | undefined {
   return clusters.find((cluster) => {
     const { phase, restoreFrom } = bootstrapLatch(cluster) ?? {};
-    return !isTerminating(cluster) && phase === 'Started' && isStoredAt(restoreFrom, backup, cluster);
+    const source = phase === 'Started' ? restoreFrom : activeRecovery(cluster)?.restoreFrom;
+    return !isTerminating(cluster) && isStoredAt(source, backup, cluster);
   });
 }
 
-/** The cluster that is being bootstrapped from the backup, or will be by its manifest; undefined if there is none. */
+/** The cluster whose members are restoring the backup, or will by its manifest; undefined if there is none. */
 export function clusterReferencing(
   backup: CoordinationBackup,
   clusters: readonly CoordinationCluster[],
@@ -40,8 +43,8 @@ export function qualifiedName(cluster: CoordinationCluster): string {
 }
 
 function willRestore(backup: CoordinationBackup, cluster: CoordinationCluster): boolean {
-  const { restore } = cluster.spec.bootstrap ?? {};
-  if (restore === undefined || isTerminating(cluster) || isBootstrapped(cluster)) return false;
+  const { request: restore } = pendingRestore(cluster) ?? {};
+  if (restore === undefined || restore.archive !== undefined || isTerminating(cluster)) return false;
   const own = namespaceOf(cluster);
   if (restore.backup === undefined) return isStoredAt(restore, backup, cluster);
   const { name, namespace = own } = restore.backup;

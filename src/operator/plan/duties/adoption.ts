@@ -4,7 +4,8 @@ import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { ownerReference } from '../../resources/owner-reference.ts';
 import { listNames } from '../shared/objects.ts';
 import { isLeftBehind, setOwners } from '../shared/ownership.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import { isIn, type ClusterState } from '../state/cluster-state.ts';
+import { FORMED_STAGES } from '../state/stage.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
 /**
@@ -12,11 +13,11 @@ import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
  * other objects qualify only for an ensemble that has its data already: their pods could not take part in another bootstrap.
  */
 export function adoptable(state: ClusterState, objects: readonly KubeObject[]): readonly KubeObject[] {
-  const { cluster, stage, bootstrapDecision: decision, observed } = state;
-  const hasData =
-    stage === 'Running' || (decision !== undefined && 'latch' in decision && decision.latch.phase === 'Completed');
+  const { cluster, bootstrapDecision: decision, observed } = state;
+  const isLatched = isIn(state, FORMED_STAGES);
+  const hasData = isLatched || (decision !== undefined && 'latch' in decision && decision.latch.phase === 'Completed');
   const isFormed =
-    hasData && (stage === 'Running' || !(observed.statefulSet && mayBootstrap(observed.statefulSet.spec.template)));
+    hasData && (isLatched || !(observed.statefulSet && mayBootstrap(observed.statefulSet.spec.template)));
   return objects.filter((object) => isLeftBehind(cluster, object) && (isFormed || object.kind === 'Secret'));
 }
 

@@ -1,5 +1,5 @@
 import type { BootstrapLatch } from '../../../api/coordination-cluster.ts';
-import { snapshotAccess } from '../../resources/backup/snapshot-access.ts';
+import { sourceAccess } from '../../resources/backup/snapshot-access.ts';
 import { deleteIfHeld } from '../shared/job-progress.ts';
 import { explain } from '../shared/pod-diagnosis.ts';
 import { addFinalizer } from '../shared/prerequisites.ts';
@@ -16,7 +16,8 @@ export function decideBootstrapOnce(state: ClusterState): DutyResult {
   const { cluster, bootstrapDecision, snapshotCheck, certificates, observed } = state;
   if (bootstrapDecision === undefined) return NOTHING_TO_DO;
   if ('problem' in bootstrapDecision) return { report: bootstrapDecision.problem };
-  const restored = snapshotCheck?.result.is === 'valid' ? snapshotCheck.result.source : undefined;
+  const isFresh = bootstrapDecision.latch.origin === 'Fresh';
+  const restored = isFresh && snapshotCheck?.result.is === 'valid' ? snapshotCheck.result.source : undefined;
   const latch: BootstrapLatch =
     restored === undefined
       ? bootstrapDecision.latch
@@ -40,7 +41,7 @@ function describe({ origin, replicas, restoreFrom }: BootstrapLatch): string {
   if (origin === 'Joined') return 'Joining a running ensemble';
   if (origin === 'ExistingVolumes')
     return `Starting ${replicas} members with the volumes of an earlier cluster of this name`;
-  const source = restoreFrom === undefined ? '' : ` from ${snapshotAccess(restoreFrom).url}`;
+  const source = restoreFrom === undefined ? '' : ` from ${sourceAccess(restoreFrom).url}`;
   return `Forming a new ensemble of ${replicas} members${source}`;
 }
 

@@ -11,11 +11,15 @@ export function checkDataLoss({ members, membership, hasQuorum, observed }: Clus
     (member) => (hasEmptyDisk(member) || dataLoss(member, observed) !== undefined ? 'lost' : 'others'),
   );
   const voters = membership.voters.length;
-  if (hasQuorum || others.length === 0 || voters - lost.length >= majorityOf(voters)) return NOTHING_TO_DO;
+  if (hasQuorum || lost.length === 0 || voters - lost.length >= majorityOf(voters)) return NOTHING_TO_DO;
+  if (others.length === 0) {
+    const message = `The data of all voters are lost. Bring a lost volume back, or restore a backup or the archive with kubectl zab restore`;
+    return { report: { reason: 'MajorityLostData', message } };
+  }
   const claims = others.map(({ slot }) => slot.claimName).join(', ');
   const message =
     `The data of ${listPods(lost)} are lost, and the other voters are no majority. Do not delete ${claims}: only ${listPods(others)} may ` +
-    'still have the data. Bring a lost volume back, or save the data and restore them, see "A lost quorum" in the guide';
+    'still have the data. Bring a lost volume back, or continue with what is left: see kubectl zab recover';
   return { report: { reason: 'MajorityLostData', message } };
 }
 

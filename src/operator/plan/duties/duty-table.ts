@@ -1,4 +1,5 @@
 import { ALL_STAGES, OWN_STAGES, SERVING_STAGES, SHARED_STAGES, TAKE_OVER_STAGES } from '../state/stage.ts';
+import { archiveSummary, checkArchive } from './archive.ts';
 import { completeBootstrap, decideBootstrapOnce } from './bootstrap.ts';
 import { retryBootstrap } from './bootstrap-retry.ts';
 import { awaitCertificates, certificateStatus, loadCertificates, provideCertificates } from './certificates.ts';
@@ -16,6 +17,8 @@ import { retryPodCreation } from './pod-creation.ts';
 import { checkPreconditions } from './preconditions.ts';
 import { checkReadiness } from './readiness.ts';
 import { planRebuild } from './rebuild.ts';
+import { advanceRecovery } from './recovery/phases.ts';
+import { acceptRequest, tokenStatus } from './recovery/request.ts';
 import { planRestore, restoreStatus } from './restore.ts';
 import { planRollout } from './rollout.ts';
 import { membershipStatus, planScaling, postponeScaling } from './scaling.ts';
@@ -94,6 +97,12 @@ export const DUTIES: readonly Duty[] = [
 
   // ---- The members. Of the duties that take a server out of service, the higher one acts.
 
+  // Below nothing that waits for members: they may all be lost. It only records; the objects follow the recorded phase.
+  duty(advanceRecovery, ['Recovering'], 'together', { status: tokenStatus }),
+  // The same. It changes nothing in the ensemble, so a request that is rejected holds up no other duty.
+  duty(acceptRequest, ['Running'], 'together', {
+    status: (state) => ({ ...tokenStatus(state), ...restoreStatus(state) }),
+  }),
   // It stops all members, which makes restarting one of them pointless.
   duty(planHibernation, OWN_STAGES, 'members'),
   // A certificate that fails explains an absent member better than the rows below. Pods need the Secrets when they are created.
@@ -157,7 +166,7 @@ export const DUTIES: readonly Duty[] = [
   // It reports nothing, and only fills in for the StatefulSet controller, so no row depends on it.
   duty(provideLogVolumes, OWN_STAGES, 'together'),
   // It reports nothing, and acts first so that a rejected object does not leave clients with a frozen member.
-  duty(routeClients, OWN_STAGES, 'together', { actsFirst: true }),
+  duty(routeClients, ['New', 'Forming', 'Running'], 'together', { actsFirst: true }),
 
   // ---- What needs attention while all members serve.
 
@@ -169,6 +178,11 @@ export const DUTIES: readonly Duty[] = [
   }),
   // Below storage, which is more urgent: a rotation takes hours by design.
   duty(loadCertificates, ['Forming', 'Running'], 'together', { condition: 'TlsHealthy' }),
+  // Below what concerns clients: they never wait for the archive.
+  duty(checkArchive, ['Running', 'Recovering', 'Observing'], 'together', {
+    condition: 'ArchiveHealthy',
+    status: archiveSummary,
+  }),
   // It concerns only clients outside.
   duty(checkExternalAddresses, ['Running'], 'together'),
   // The last row: it makes the condition Ready True.

@@ -58,7 +58,10 @@ for (const [what, lose] of Object.entries(losses)) {
       cluster.runUnderWrites();
       const { reason, message } = cluster.condition('MembersHealthy');
       assert.equal(reason, 'RebuildBlocked');
-      assert.match(message, /it is the only voter\. Restore its volume, or create the cluster again from a backup$/);
+      assert.match(
+        message,
+        /it is the only voter\. Restore its volume, or restore a backup or the archive with kubectl zab restore$/,
+      );
       assert.equal(cluster.claims.size, 1);
     });
   });

@@ -37,7 +37,16 @@ export function planRebuild(state: ClusterState): DutyResult {
 }
 
 /** Why a member has lost its data for good, as a clause; undefined if it may still start with its volume. */
-export function dataLoss(member: Member, { claimsOnLostNodes, foreignClaims }: Observed): string | undefined {
+export function dataLoss(member: Member, observed: Observed): string | undefined {
+  const { pod, report, diagnosis } = member;
+  const isRunning =
+    report !== undefined || (pod && containerStatus(pod, SERVER_CONTAINER)?.state?.running) !== undefined;
+  const isCorrupt = diagnosis?.problem === 'DataCorrupt' && !isRunning;
+  return volumeLoss(member, observed) ?? (isCorrupt ? explainBriefly(diagnosis) : undefined);
+}
+
+/** The same for a volume that is gone, with whatever files it had. */
+export function volumeLoss(member: Member, { claimsOnLostNodes, foreignClaims }: Observed): string | undefined {
   const { slot, claim, pod, report } = member;
   // The member serves: whatever keeps the operator from reaching it says nothing about its data.
   if (report !== undefined || member.isPodReady) return undefined;
@@ -50,10 +59,8 @@ export function dataLoss(member: Member, { claimsOnLostNodes, foreignClaims }: O
   }
   // Kubernetes creates no second claim for an existing pod.
   const isClaimGone = claim === undefined && foreignClaims?.has(slot.claimName) !== true;
-  if (isClaimGone && member.hasLivePod && pod?.status?.phase === 'Pending')
-    return `its volume ${slot.claimName} is gone`;
-  const isRunning = pod !== undefined && containerStatus(pod, SERVER_CONTAINER)?.state?.running !== undefined;
-  return member.diagnosis?.problem === 'DataCorrupt' && !isRunning ? explainBriefly(member.diagnosis) : undefined;
+  const isWaiting = isClaimGone && member.hasLivePod && pod?.status?.phase === 'Pending';
+  return isWaiting ? `its volume ${slot.claimName} is gone` : undefined;
 }
 
 function rebuild(
@@ -65,7 +72,7 @@ function rebuild(
   if (!membership.isCurrent) {
     const [why, remedy] =
       membership.voters.length === 1
-        ? ['it is the only voter', 'Restore its volume, or create the cluster again from a backup']
+        ? ['it is the only voter', 'Restore its volume, or restore a backup or the archive with kubectl zab restore']
         : [
             'no leader has a quorum',
             `Bring ${takeOver === undefined ? 'another member' : 'the servers of the source'} back`,

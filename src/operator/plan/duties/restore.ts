@@ -1,5 +1,5 @@
 import type { ClusterState } from '../state/cluster-state.ts';
-import { snapshotAccess } from '../../resources/backup/snapshot-access.ts';
+import { sourceAccess } from '../../resources/backup/snapshot-access.ts';
 import type { Step } from '../model.ts';
 import { deleteByUid } from '../shared/deletions.ts';
 import { deleteIfHeld } from '../shared/job-progress.ts';
@@ -10,32 +10,40 @@ import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 const CHECK_INTERVAL_MS = 60_000;
 
 /** Verifies the snapshot of `spec.bootstrap.restore` before any member is created with it. */
-export function planRestore({
-  bootstrapDecision,
-  restore,
-  snapshotCheck,
-  snapshotProblem,
-  observed,
-}: ClusterState): DutyResult {
+export function planRestore(state: ClusterState): DutyResult {
+  const { bootstrapDecision, restore, cluster } = state;
   if (restore === undefined || bootstrapDecision === undefined || 'problem' in bootstrapDecision) return NOTHING_TO_DO;
   if (bootstrapDecision.latch.origin !== 'Fresh') {
+    // The end of its own archive is what the volumes have too, so one manifest serves with and without them.
+    const { archive } = cluster.spec.bootstrap?.restore ?? {};
+    const { to = 'latest', allowEmpty: _, ...other } = archive ?? {};
+    if (archive !== undefined && to === 'latest' && Object.keys(other).length === 0) return NOTHING_TO_DO;
     const message =
       'Volumes of an earlier cluster of this name exist, and a restore never replaces data. Remove spec.bootstrap.restore to continue with ' +
       'them: they may have the only copy of what was written after the snapshot. To see the snapshot, restore it under another name';
     return { report: { reason: 'RestoreSourceUnavailable', message } };
   }
+  return checkSource(state);
+}
+
+/** Has a Job read the source of a pending restore. Reports nothing once it has passed. */
+export function checkSource({ restore, snapshotCheck, snapshotProblem, observed }: ClusterState): DutyResult {
+  if (restore === undefined) return NOTHING_TO_DO;
   if ('problem' in restore) return { report: restore.problem };
-  if (snapshotCheck === undefined || snapshotCheck.result.is === 'valid') return NOTHING_TO_DO;
+  if (snapshotCheck === undefined || ['valid', 'empty'].includes(snapshotCheck.result.is)) return NOTHING_TO_DO;
 
   const { wantedJob, job, obsoleteJobs, result, source } = snapshotCheck;
   const cleanUp = obsoleteJobs.flatMap((one) => deleteByUid('Job', one));
-  const { url } = snapshotAccess(source);
+  const { url } = sourceAccess(source);
   const report =
     snapshotProblem === undefined
-      ? ({ reason: 'CheckingSnapshot', message: `A Job reads ${url} before any member restores it` } as const)
+      ? ({
+          reason: restore.field === 'spec.restore' ? 'CheckingRestore' : 'CheckingSnapshot',
+          message: `A Job reads ${url} before any member restores it`,
+        } as const)
       : ({
           reason: 'SnapshotUnusable',
-          message: `${url} cannot be restored: ${snapshotProblem}. Correct spec.bootstrap.restore or what it names; it is checked again every minute`,
+          message: `${url} cannot be restored: ${snapshotProblem}. Correct ${restore.field} or what it names; it is checked again every minute`,
         } as const);
   return { report, steps: [...cleanUp, ...(result.is === 'unchecked' ? startCheck() : endFailedCheck())] };
 

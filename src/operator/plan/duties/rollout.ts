@@ -139,7 +139,14 @@ function restarting({ members, membership }: ClusterState, next: Member): Planne
 
 /** Whether Kubernetes creates new pods of this role as the manifest asks. */
 export function isTemplateCurrent(state: ClusterState, role: MemberRole): boolean {
-  const { stage, observed, currentSizes } = state;
+  const template = observedSet(state.observed, role)?.spec.template;
+  if (template === undefined || !hasCurrentTemplate(state, role)) return false;
+  return mayBootstrap(template) === (role === 'participant' && state.stage === 'Forming');
+}
+
+/** The same, whatever the template does to prepare a volume. */
+export function hasCurrentTemplate(state: ClusterState, role: MemberRole): boolean {
+  const { observed, currentSizes } = state;
   const set = observedSet(observed, role);
   if (set === undefined) return false;
   const ensemble = ensembleOf(state, currentSizes);
@@ -147,7 +154,6 @@ export function isTemplateCurrent(state: ClusterState, role: MemberRole): boolea
   const annotations = template.metadata.annotations ?? {};
   return (
     Object.entries(wantedAnnotations(ensemble, role, set)).every(([key, value]) => annotations[key] === value) &&
-    mayBootstrap(template) === (role === 'participant' && stage === 'Forming') &&
     mounts(template.spec, configMap(ensemble).metadata.name) &&
     isObservedByKubernetes(set)
   );

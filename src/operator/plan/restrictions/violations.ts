@@ -3,6 +3,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import type { PlanSettings } from '../model.ts';
+import { isBootstrapped } from '../shared/bootstrap-latch.ts';
 import { allows, matches } from './patterns.ts';
 import { certifiedHosts, clusterReferences, storeReferences, type Reference } from './references.ts';
 
@@ -21,12 +22,12 @@ export function clusterViolation(
   restores: readonly BackupDestination[],
   settings: PlanSettings,
 ): string | undefined {
-  const references = [
-    ...clusterReferences(cluster),
-    ...restores.flatMap((source) => storeReferences('spec.bootstrap.restore', source)),
-  ];
+  const field = isBootstrapped(cluster) ? 'spec.restore' : 'spec.bootstrap.restore';
+  const references = [...clusterReferences(cluster), ...restores.flatMap((source) => storeReferences(field, source))];
+  // Its credentials are in a pod of their own, which runs a trusted image.
+  const archive = storeReferences('spec.archive.destination', cluster.spec.archive?.destination ?? {});
   return (
-    firstNotAllowed(cluster, references, settings) ??
+    firstNotAllowed(cluster, [...references, ...archive], settings) ??
     exposedCredential(cluster, references, settings) ??
     borrowedName(cluster)
   );

@@ -59,12 +59,23 @@ export function hasExceededDeadline({ status }: Job): boolean {
 
 /** The result of a complete Job; undefined if its pod, or the pod's termination message, is gone. */
 export function jobResult(job: Job, pods: readonly Pod[]): SnapshotResult | undefined {
-  for (const pod of podsOf(job, pods)) {
+  return jobOutputs(job, pods)
+    .map(toSnapshotResult)
+    .find((result) => result !== undefined);
+}
+
+/** The JSON objects that the successful pods of a Job have left in their termination messages. */
+export function jobOutputs(job: Job, pods: readonly Pod[]): Readonly<Record<string, unknown>>[] {
+  return podsOf(job, pods).flatMap((pod) => {
     const ended = taskState(pod)?.terminated;
-    const result = ended?.exitCode === 0 ? parseResult(ended.message) : undefined;
-    if (result !== undefined) return result;
-  }
-  return undefined;
+    if (ended?.exitCode !== 0) return [];
+    try {
+      return [{ ...(JSON.parse(ended.message ?? '') as object) }];
+    } catch {
+      // Truncated, or not from zabctl.
+      return [];
+    }
+  });
 }
 
 /** How many attempts of a Job failed, and why the last one did, for a message; empty if none has. */
@@ -128,25 +139,17 @@ function taskState(pod: Pod): ContainerState | undefined {
   return containerStatus(pod, SNAPSHOT_CONTAINER)?.state;
 }
 
-function parseResult(message: string | undefined): SnapshotResult | undefined {
-  try {
-    const { zxid, znodes, digest, bytes, sha256, member, version } = JSON.parse(message ?? '') as Record<
-      string,
-      unknown
-    >;
-    if (typeof zxid !== 'string' || typeof digest !== 'string' || typeof sha256 !== 'string') return undefined;
-    if (typeof znodes !== 'number' || typeof bytes !== 'number') return undefined;
-    return {
-      zxid,
-      znodes,
-      digest,
-      bytes,
-      sha256,
-      ...(typeof member === 'string' ? { member } : {}),
-      ...(typeof version === 'string' ? { version } : {}),
-    };
-  } catch {
-    // Truncated, or not from zabctl.
-    return undefined;
-  }
+function toSnapshotResult(output: Readonly<Record<string, unknown>>): SnapshotResult | undefined {
+  const { zxid, znodes, digest, bytes, sha256, member, version } = output;
+  if (typeof zxid !== 'string' || typeof digest !== 'string' || typeof sha256 !== 'string') return undefined;
+  if (typeof znodes !== 'number' || typeof bytes !== 'number') return undefined;
+  return {
+    zxid,
+    znodes,
+    digest,
+    bytes,
+    sha256,
+    ...(typeof member === 'string' ? { member } : {}),
+    ...(typeof version === 'string' ? { version } : {}),
+  };
 }

@@ -92,7 +92,10 @@ export function bootstrapChange(
   // A source that has become unavailable since the decision does not count as a change of the manifest.
   if (restore !== undefined && 'problem' in restore) return undefined;
   const { restoreFrom } = latch;
-  const wanted = restore && { ...restore.source, sha256: restore.source.sha256 ?? restoreFrom?.sha256 };
+  // The archive was empty.
+  if (restoreFrom === undefined && restore?.source.archive?.allowEmpty === true) return undefined;
+  const { sha256, checked } = restoreFrom ?? {};
+  const wanted = restore && { ...restore.source, sha256: restore.source.sha256 ?? sha256, checked };
   return canonicalJson(wanted) === canonicalJson(restoreFrom) ? undefined : 'spec.bootstrap.restore changed';
 }
 

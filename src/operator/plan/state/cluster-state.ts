@@ -1,14 +1,16 @@
-import type { RestoreSource } from '../../../api/bootstrap.ts';
+import type { RestoreSource } from '../../../api/restore.ts';
 import type { BootstrapLatch, ClusterOperation, CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
+import type { RecoveryStatus } from '../../../api/recovery.ts';
 import type { TlsMode } from '../../../api/tls.ts';
+import { activeRecovery } from '../../resources/backup/recovery-record.ts';
 import type { ApachePasswords, Ensemble } from '../../resources/ensemble.ts';
 import type { PersistentVolumeClaim, StatefulSet } from '../../resources/kubernetes.ts';
 import { allMemberSlots, memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
 import { superDigest, superUser, type SuperUser } from '../../resources/operator-secret.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
 import type { Observed, PlanSettings } from '../model.ts';
-import { clusterViolation } from '../restrictions/violations.ts';
+import { clusterViolation, trustedImage } from '../restrictions/violations.ts';
 import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isOfEarlierCluster, isOrphaned, isOwnedBy } from '../shared/ownership.ts';
@@ -20,6 +22,7 @@ import { restoreSource, type RestoreSourceState } from './restore-source.ts';
 import { nextApachePasswords } from './session-passwords.ts';
 import { snapshotCheck, type SnapshotCheck } from './snapshot-check.ts';
 import {
+  FORMED_STAGES,
   isOneOf,
   SERVING_STAGES,
   stageOf,
@@ -57,6 +60,8 @@ export interface ClusterState extends Members {
   readonly now: string;
   /** The server's image: the manifest's, or the one that came with the operator. */
   readonly image: string;
+  /** The image of pods that get credentials which the members do not have. */
+  readonly toolImage: string;
   /** The TLS mode of new pods. */
   readonly tlsMode: TlsMode;
   /** How new pods treat session passwords without a secret; undefined if they reject them. */
@@ -68,6 +73,8 @@ export interface ClusterState extends Members {
   readonly superUser: SuperUser;
   /** How the ensemble was bootstrapped, or is being bootstrapped; undefined before that is decided. */
   readonly latch: BootstrapLatch | undefined;
+  /** Set in the stage Recovering. */
+  readonly recovery: RecoveryStatus | undefined;
   /** Set in the stages of a take-over. */
   readonly source: Source | undefined;
   /** Set in those of them in which the servers of the source are recorded. */
@@ -76,9 +83,9 @@ export interface ClusterState extends Members {
   readonly violation: string | undefined;
   /** How the ensemble is to be bootstrapped. Only set while it has no objects that an earlier decision created. */
   readonly bootstrapDecision: BootstrapDecision | undefined;
-  /** What `spec.bootstrap.restore` names; undefined if it is not set. */
+  /** What a pending restore names, at the bootstrap or in place. */
   readonly restore: RestoreSourceState | undefined;
-  /** The check of that snapshot; only while the bootstrap is undecided. */
+  /** The check of that snapshot; only until the decision to restore it is recorded. */
   readonly snapshotCheck: SnapshotCheck | undefined;
   /** Why that snapshot cannot be restored. While it is checked once more, the result of the last check is valid. */
   readonly snapshotProblem: string | undefined;
@@ -97,9 +104,10 @@ export interface ClusterState extends Members {
 /** The state in some stages, with the fields that are certain to be set in all of them. */
 export type StateIn<S extends Stage> = ClusterState & { readonly stage: S } & Certain<
     S,
-    'Forming' | 'Running',
+    'Forming' | 'Running' | 'Recovering',
     'latch'
   > &
+  Certain<S, 'Recovering', 'recovery'> &
   Certain<S, TakeOverStage, 'source'> &
   Certain<S, StartedStage, 'takeOver'>;
 
@@ -122,7 +130,10 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
   const latch = bootstrapLatch(cluster);
   const image = cluster.spec.image ?? settings.defaultImage;
   const administrator = observed.superUser ?? superUser(observed.derivedSecrets.password);
-  const currentSizes = sizesOf(stage, (record ?? latch ?? cluster.spec).replicas, observed);
+  const recovery = stage === 'Recovering' ? activeRecovery(cluster) : undefined;
+  const currentSizes = recovery
+    ? { participant: recovery.replicas, observer: recovery.observers }
+    : sizesOf(stage, (record ?? latch ?? cluster.spec).replicas, observed);
   const tlsMode = nextTlsMode(cluster, stage, observed);
   const apachePasswords = nextApachePasswords(cluster, stage, observed);
   const basis = { cluster, observed, now: observed.now, image, tlsMode, apachePasswords, superUser: administrator };
@@ -142,7 +153,7 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
   const restore = restoreSource(cluster, observed);
   const isUndecided = stage === 'New' || (stage === 'Forming' && isDecisionVoid(cluster, latch, restore, observed));
   const bootstrapDecision = isUndecided ? decideBootstrap(cluster, observed) : undefined;
-  const isChecked = isUndecided && restore !== undefined && 'source' in restore;
+  const isChecked = (isUndecided || stage === 'Running') && restore !== undefined && 'source' in restore;
   const check = isChecked ? snapshotCheck(cluster, restore.source, image, observed) : undefined;
   return {
     ...basis,
@@ -154,10 +165,16 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
     operatorDomain: settings.clusterDomain,
     needsCertificates: usesCertificates,
     certificates: planCertificates({ ...basis, members: members.members }, usesCertificates),
+    toolImage: trustedImage(cluster, settings),
     latch,
+    recovery,
     source,
     takeOver,
-    violation: clusterViolation(cluster, stage === 'Running' ? [] : snapshotsToRead(latch, restore), settings),
+    violation: clusterViolation(
+      cluster,
+      snapshotsToRead(isOneOf(FORMED_STAGES, stage) ? recovery : latch, restore),
+      settings,
+    ),
     bootstrapDecision,
     restore,
     snapshotCheck: check,
@@ -202,10 +219,13 @@ export function leaderName({ leader, leaderId, takeOver }: ClusterState): string
   return leader?.slot.podName ?? takeOver?.leader?.name ?? (leaderId === undefined ? undefined : `server.${leaderId}`);
 }
 
-/** The latch keeps its source even if the CoordinationBackup that the manifest names is deleted or replaced. */
-function snapshotsToRead(latch: BootstrapLatch | undefined, restore: RestoreSourceState | undefined): RestoreSource[] {
+/** A recorded decision keeps its source even if the CoordinationBackup that the manifest names is deleted or replaced. */
+function snapshotsToRead(
+  decision: Pick<BootstrapLatch, 'restoreFrom'> | undefined,
+  restore: RestoreSourceState | undefined,
+): RestoreSource[] {
   const named = restore !== undefined && 'source' in restore ? restore.source : undefined;
-  return [latch?.restoreFrom, named].filter((source) => source !== undefined);
+  return [decision?.restoreFrom, named].filter((source) => source !== undefined);
 }
 
 function separateForeignSet(
@@ -258,7 +278,8 @@ function sizesFor(cluster: CoordinationCluster, { voters, observers }: Membershi
 function problemOf({ status, metadata }: CoordinationCluster, { result }: SnapshotCheck): string | undefined {
   if (result.is === 'unusable') return result.why;
   const { snapshotProblem: recorded } = status ?? {};
-  return result.is !== 'valid' && recorded?.observedGeneration === metadata.generation ? recorded?.detail : undefined;
+  const isPending = result.is === 'unchecked' || result.is === 'running';
+  return isPending && recorded?.observedGeneration === metadata.generation ? recorded?.detail : undefined;
 }
 
 function memberVolumes(

@@ -94,9 +94,12 @@ export function initialMembership(cluster: CoordinationCluster, latch: Bootstrap
     return { version: INITIAL_VERSION, voters: foreignServers.map(({ id }) => id), observers: [], foreignServers };
   }
   const sizes = { participant: latch?.replicas ?? cluster.spec.replicas, observer: 0 };
-  return {
-    version: INITIAL_VERSION,
-    voters: memberSlots(cluster, sizes).map(({ serverId }) => serverId),
-    observers: [],
-  };
+  return configurationOf(memberSlots(cluster, sizes));
+}
+
+/** The configuration of a zoo.cfg that lists these members. */
+export function configurationOf(slots: readonly MemberSlot[]): MembershipStatus {
+  const idsOf = (role: MemberSlot['role']): number[] =>
+    slots.flatMap((slot) => (slot.role === role ? [slot.serverId] : []));
+  return { version: INITIAL_VERSION, voters: idsOf('participant'), observers: idsOf('observer') };
 }

@@ -1,40 +1,63 @@
-import type { RestoreSource } from '../../../api/bootstrap.ts';
+import type { RestoreRequest, RestoreSource } from '../../../api/restore.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { backupLocation } from '../../resources/backup/backup-jobs.ts';
+import { archiveLocation } from '../../resources/backup/snapshot-access.ts';
 import { namespaceOf, RESTORABLE_IN_ANNOTATION } from '../../resources/names.ts';
 import type { Observed, Report } from '../model.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isRestorableIn } from '../shared/restore-permission.ts';
+import { pendingRestore, type PendingRestore } from '../shared/recovery-requests.ts';
 
-/** The snapshot that `spec.bootstrap.restore` names, or why it cannot be used at present. */
-export type RestoreSourceState = { readonly source: RestoreSource } | { readonly problem: Report };
+type Resolution = { readonly source: RestoreSource } | { readonly problem: Report };
+
+/** What a pending restore names, or why it cannot be used at present. */
+export type RestoreSourceState = Resolution & Pick<PendingRestore, 'field'>;
 
 /**
- * Resolves `spec.bootstrap.restore` to one file. The latch records the result, so that every member restores the same file, whatever
+ * Resolves a pending restore to one file or archive. The status records the result, so that every member restores the same, whatever
  * happens to the CoordinationBackup meanwhile.
  *
- * @returns undefined if the ensemble is to begin with an empty tree
+ * @returns undefined if nothing is to be restored
  */
 export function restoreSource(cluster: CoordinationCluster, observed: Observed): RestoreSourceState | undefined {
-  const restore = cluster.spec.bootstrap?.restore;
-  if (restore === undefined) return undefined;
-  const { backup, ...location } = restore;
-  const resolved = backup === undefined ? { source: location } : fromBackup(cluster, backup, observed);
-  return 'problem' in resolved ? resolved : (volumeProblem(cluster, resolved.source, observed) ?? resolved);
+  const pending = pendingRestore(cluster);
+  if (pending === undefined) return undefined;
+  const { field, request } = pending;
+  const resolved = request.backup
+    ? fromBackup(cluster, field, request.backup, observed)
+    : fromLocation(cluster, request);
+  return {
+    field,
+    ...(('source' in resolved ? volumeProblem(cluster, field, resolved.source, observed) : undefined) ?? resolved),
+  };
+}
+
+function fromLocation(cluster: CoordinationCluster, { s3, volume, sha256, archive }: RestoreRequest): Resolution {
+  if (archive === undefined)
+    return { source: { ...(s3 && { s3 }), ...(volume && { volume }), ...(sha256 && { sha256 }) } };
+  const {
+    // The CRD requires one of the two.
+    destination = cluster.spec.archive?.destination ?? {},
+    clusterNamespace = namespaceOf(cluster),
+    clusterName = cluster.metadata.name,
+    ...point
+  } = archive;
+  return { source: { ...archiveLocation(destination, clusterNamespace, clusterName), archive: point } };
 }
 
 function fromBackup(
   cluster: CoordinationCluster,
+  field: string,
   reference: { readonly name: string; readonly namespace?: string | undefined },
   { restoreBackup: backup, restoreBackupSchemaErrors: schemaErrors, isRestoreBackupForbidden }: Observed,
-): RestoreSourceState {
+): Resolution {
   const own = namespaceOf(cluster);
   const { name, namespace = own } = reference;
   const shown = `CoordinationBackup ${namespace}/${name}`;
   if (isRestoreBackupForbidden === true) {
     return unavailable(
       `The operator has no permission to read ${shown}. If it watches a single namespace, name the location of the snapshot in ` +
-        'spec.bootstrap.restore.s3 or .volume instead',
+        `${field}.s3 or .volume instead`,
     );
   }
   const isForeign = namespace !== own;
@@ -51,11 +74,11 @@ function fromBackup(
     );
   }
   if (backup === undefined) {
-    return unavailable(`${shown} does not exist. Create it, or correct spec.bootstrap.restore.backup`);
+    return unavailable(`${shown} does not exist. Create it, or correct ${field}.backup`);
   }
   const { status } = backup;
   if (status?.phase === 'Failed') {
-    return unavailable(`${shown} failed and has no snapshot. Name another one in spec.bootstrap.restore.backup`);
+    return unavailable(`${shown} failed and has no snapshot. Name another one in ${field}.backup`);
   }
   if (isTerminating(backup)) {
     return unavailable(
@@ -77,15 +100,14 @@ function fromBackup(
 /** Several members read the volume at the same time, so several nodes must be able to mount it. */
 function volumeProblem(
   { spec }: CoordinationCluster,
+  field: string,
   { volume }: RestoreSource,
   { restoreClaim: claim }: Observed,
-): RestoreSourceState | undefined {
+): Resolution | undefined {
   if (volume === undefined) return undefined;
   const { claimName } = volume;
   if (claim === undefined) {
-    return unavailable(
-      `PersistentVolumeClaim ${claimName} does not exist. Create it, or correct spec.bootstrap.restore`,
-    );
+    return unavailable(`PersistentVolumeClaim ${claimName} does not exist. Create it, or correct ${field}`);
   }
   const modes = claim.spec.accessModes ?? [];
   if (spec.replicas === 1 || modes.some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany'))
@@ -96,6 +118,6 @@ function volumeProblem(
   );
 }
 
-function unavailable(message: string): RestoreSourceState {
+function unavailable(message: string): Resolution {
   return { problem: { reason: 'RestoreSourceUnavailable', message } };
 }

@@ -5,7 +5,7 @@ import { PASSWORD_MODES, passwordModeOf } from '../../resources/session-password
 import type { Observed } from '../model.ts';
 import { unchangedMs } from '../shared/pod-diagnosis.ts';
 import { nextMode } from './passes.ts';
-import type { Stage } from './stage.ts';
+import { FORMED_STAGES, isOneOf, type Stage } from './stage.ts';
 
 /** ZooKeeper's default of `maxSessionTimeout`. */
 const SESSION_TIMEOUT_MAX_TICKS = 20;
@@ -19,7 +19,7 @@ export function nextApachePasswords(
   stage: Stage,
   observed: Observed,
 ): ApachePasswords | undefined {
-  if (stage !== 'Running') return undefined;
+  if (!isOneOf(FORMED_STAGES, stage)) return undefined;
   // The clients of the member that restarted last have their whole timeout to reconnect.
   const isSettled = (pod: Pod, current: string): boolean =>
     isPodReady(pod) && (current !== 'accept' || unchangedMs(pod, observed.now) >= sessionTimeoutMaxMs(cluster));
@@ -28,7 +28,8 @@ export function nextApachePasswords(
   return mode === 'reject' ? undefined : mode;
 }
 
-function sessionTimeoutMaxMs({ spec }: CoordinationCluster): number {
+/** The longest timeout that a session can have. */
+export function sessionTimeoutMaxMs({ spec }: CoordinationCluster): number {
   const configuredMs = Number(spec.config['maxSessionTimeout']);
   return configuredMs > 0 ? configuredMs : SESSION_TIMEOUT_MAX_TICKS * spec.tickTimeMs;
 }

@@ -1,9 +1,9 @@
-import type { RestoreSource } from '../../../api/bootstrap.ts';
+import type { RestoreSource } from '../../../api/restore.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { restoreCheckJob } from '../../resources/backup/restore-check-job.ts';
 import type { Job } from '../../resources/kubernetes.ts';
 import type { Observed } from '../model.ts';
-import { jobProgress, jobResult, lastFailure, podProblem } from '../shared/job-progress.ts';
+import { jobOutputs, jobProgress, lastFailure, podProblem } from '../shared/job-progress.ts';
 import { explain } from '../shared/pod-diagnosis.ts';
 import { isTerminating } from '../shared/objects.ts';
 
@@ -23,8 +23,10 @@ export interface SnapshotCheck {
   readonly result:
     | { readonly is: 'unchecked' }
     | { readonly is: 'running' }
-    /** `source` with the checksum of the file: a file that is replaced afterwards is rejected. */
+    /** `source` with what the check found, such as the checksum: a file that is replaced afterwards is rejected. */
     | { readonly is: 'valid'; readonly source: RestoreSource }
+    /** An archive with nothing in it, which the manifest allows. */
+    | { readonly is: 'empty' }
     | { readonly is: 'unusable'; readonly why: string };
 }
 
@@ -52,14 +54,23 @@ export function snapshotCheck(
     }
     case 'failed':
       return unusable(lastFailure(job, pods) ?? 'the pod that read it failed');
-    case 'complete': {
-      const result = jobResult(job, pods);
-      if (result === undefined) return { ...known, result: { is: 'unchecked' } };
-      const { sha256 } = result;
-      if (source.sha256 === undefined || source.sha256 === sha256) {
-        return { ...known, result: { is: 'valid', source: { ...source, sha256 } } };
-      }
-      return unusable(`the file has SHA-256 ${sha256}, but ${source.sha256} is required`);
-    }
+    case 'complete':
+      return { ...known, result: resultOf(source, jobOutputs(job, pods)[0] ?? {}) };
   }
+}
+
+/** @param output Of `zabctl inspect`. One that does not know timelines reports no epoch. */
+function resultOf(source: RestoreSource, output: Readonly<Record<string, unknown>>): SnapshotCheck['result'] {
+  const { empty, zxid, sha256, nextEpoch: epoch, timeline } = output;
+  if (empty === true && source.archive?.allowEmpty === true) return { is: 'empty' };
+  if (typeof zxid !== 'string') return { is: 'unchecked' };
+  if (source.archive !== undefined) {
+    if (typeof epoch !== 'number' || typeof timeline !== 'string') return { is: 'unchecked' };
+    return { is: 'valid', source: { ...source, checked: { epoch, zxid, timeline } } };
+  }
+  if (typeof sha256 !== 'string') return { is: 'unchecked' };
+  if (source.sha256 !== undefined && source.sha256 !== sha256) {
+    return { is: 'unusable', why: `the file has SHA-256 ${sha256}, but ${source.sha256} is required` };
+  }
+  return { is: 'valid', source: { ...source, sha256, ...(typeof epoch === 'number' && { checked: { epoch, zxid } }) } };
 }

@@ -1,5 +1,6 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOverStatus } from '../../../api/take-over.ts';
+import { activeRecovery } from '../../resources/backup/recovery-record.ts';
 import { takeOverRecord } from '../../resources/take-over/member-config.ts';
 import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
 import { isTerminating } from '../shared/objects.ts';
@@ -12,7 +13,12 @@ export const OWN_STAGES = [
   'Forming',
   // A member with an empty disk gets its data from the others. A cluster never returns to an earlier stage.
   'Running',
+  // All members stop and start again for `spec.restore` or `spec.recover`, and no client is admitted. The next stage is Running.
+  'Recovering',
 ] as const;
+
+/** The stages after the bootstrap. */
+export const FORMED_STAGES = ['Running', 'Recovering'] as const;
 
 /** The stages of a take-over in which members of the cluster may run beside the servers of the source. */
 export const SHARED_STAGES = [
@@ -62,7 +68,7 @@ export function isOneOf(stages: readonly Stage[], stage: Stage): boolean {
 /** The stage follows from the resource alone, so it is known before anything else is observed. */
 export function stageOf(cluster: CoordinationCluster): Stage {
   const phase = bootstrapLatch(cluster)?.phase;
-  if (phase === 'Completed') return 'Running';
+  if (phase === 'Completed') return activeRecovery(cluster) === undefined ? 'Running' : 'Recovering';
   const request = cluster.spec.bootstrap?.takeOver;
   if (request === undefined) return phase === 'Started' ? 'Forming' : 'New';
   // Deleting the manifest must not delete members that the quorum of the source depends on.

@@ -5,7 +5,7 @@ import { mountsCertificates, tlsModeOf } from '../../resources/tls/mode.ts';
 import type { Observed } from '../model.ts';
 import { NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diagnosis.ts';
 import { nextMode } from './passes.ts';
-import type { Stage } from './stage.ts';
+import { FORMED_STAGES, isOneOf, type Stage } from './stage.ts';
 
 /** The mode that the manifest asks for. */
 export function targetMode({ spec }: CoordinationCluster): TlsMode {
@@ -20,7 +20,7 @@ export function pathTo(target: TlsMode): readonly TlsMode[] {
 /** The mode for new pods, see {@link nextMode}. */
 export function nextTlsMode(cluster: CoordinationCluster, stage: Stage, observed: Observed): TlsMode {
   const target = targetMode(cluster);
-  if (stage !== 'Running') return target;
+  if (!isOneOf(FORMED_STAGES, stage)) return target;
   const isSettled = (pod: Pod, current: TlsMode): boolean => {
     if (current === 'Off' && !hasValidCertificates(observed)) return false;
     // TLS may be the reason why a member is not ready, so such a member must not prevent turning it off.

@@ -12,7 +12,7 @@ import { SHARED_STAGES, TAKE_OVER_STAGES } from '../state/stage.ts';
 import type { Server } from '../state/take-over.ts';
 
 /** Why no member is meant to run, if that is so. */
-type Stopped = Extract<ClusterReason, 'NotBootstrapped' | 'Hibernated' | 'Deleting'>;
+type Stopped = Extract<ClusterReason, 'NotBootstrapped' | 'Hibernated' | 'Recovering' | 'Deleting'>;
 
 type Availability = ConditionValue & { readonly reason: ClusterReason | HealthyReason };
 
@@ -24,6 +24,7 @@ const HEALTHY: Readonly<Record<DutyCondition, HealthyReason>> = {
   AtDesiredScale: 'AtDesiredScale',
   StorageHealthy: 'EnoughSpace',
   TlsHealthy: 'CertificatesCurrent',
+  ArchiveHealthy: 'ArchiveCurrent',
 };
 
 /** Conditions that say nothing while no member is meant to run. */
@@ -32,6 +33,7 @@ const ABOUT_RUNNING_MEMBERS: ReadonlySet<DutyCondition> = new Set([
   'Updated',
   'AtDesiredScale',
   'TlsHealthy',
+  'ArchiveHealthy',
 ]);
 
 /** Conditions whose duties run during a take-over too, as soon as the cluster has members. */
@@ -40,6 +42,7 @@ const CHECKED_IN_TAKE_OVER: ReadonlySet<DutyCondition> = new Set(['MembersHealth
 const STOPPED_MESSAGES: Readonly<Record<Stopped, string>> = {
   NotBootstrapped: 'Clients are admitted once the ensemble has been formed',
   Hibernated: 'The ensemble is hibernated: no member runs',
+  Recovering: 'Clients are admitted once the restore or recovery has ended',
   Deleting: 'The cluster is being deleted',
 };
 
@@ -74,6 +77,7 @@ export function clusterConditions(
     AtDesiredScale: value('AtDesiredScale'),
     StorageHealthy: value('StorageHealthy'),
     TlsHealthy: withTlsDetails(value('TlsHealthy'), state),
+    ArchiveHealthy: state.cluster.spec.archive === undefined ? healthy('ArchiveDisabled') : value('ArchiveHealthy'),
   };
 }
 
@@ -87,7 +91,8 @@ function dutyCondition(type: DutyCondition, state: ClusterState, findings: reado
   if (finding !== undefined) return isFalse(finding);
   if (isIn(state, TAKE_OVER_STAGES)) {
     const hasMembers = isIn(state, SHARED_STAGES) && state.observed.statefulSet !== undefined;
-    if (hasMembers && CHECKED_IN_TAKE_OVER.has(type)) return healthy(HEALTHY[type]);
+    const isChecked = type === 'ArchiveHealthy' ? state.stage === 'Observing' : CHECKED_IN_TAKE_OVER.has(type);
+    if (hasMembers && isChecked) return healthy(HEALTHY[type]);
     return { status: 'Unknown', reason: 'NotBootstrapped', message: 'Not checked in this stage of the take-over' };
   }
   const stopped = ABOUT_RUNNING_MEMBERS.has(type) ? whyStopped(state) : undefined;
@@ -169,6 +174,7 @@ function expectedOutage(state: ClusterState): keyof typeof EXPECTED_OUTAGES | un
 
 function whyStopped({ cluster, stage, isHibernated }: ClusterState): Stopped | undefined {
   if (isTerminating(cluster)) return 'Deleting';
+  if (stage === 'Recovering') return 'Recovering';
   if (stage !== 'Running') return 'NotBootstrapped';
   return isHibernated ? 'Hibernated' : undefined;
 }

@@ -6,13 +6,14 @@ import { available } from './conditions.ts';
 import type { Finding } from './findings.ts';
 
 /** Phases that the user has requested. They take precedence over Unavailable. */
-const REQUESTED: ReadonlySet<ClusterPhase> = new Set(['Deleting', 'Paused', 'Hibernated']);
+const REQUESTED: ReadonlySet<ClusterPhase> = new Set(['Deleting', 'Paused', 'Hibernated', 'Recovering']);
 
 /** The one word that `kubectl get` shows: that of the first finding, unless clients should be served and are not. */
 export function clusterPhase(state: ClusterState, [first]: readonly Finding[]): ClusterPhase {
   const phase = first === undefined ? 'Ready' : CLUSTER_REASONS[first.reason].phase;
   // Until the end of a take-over, the source is responsible for the clients.
   if (isIn(state, TAKE_OVER_STAGES)) return phase;
+  if (state.stage === 'Recovering' && phase === 'Degraded') return 'Recovering';
   const { status, reason } = available(state);
   if (reason === 'NoQuorum' && !REQUESTED.has(phase)) return 'Unavailable';
   // A degraded ensemble serves clients.

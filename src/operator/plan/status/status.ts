@@ -1,6 +1,7 @@
 import { nextConditions, truncateMessage } from '../../../api/conditions.ts';
 import type { CoordinationClusterStatus, MemberStatus } from '../../../api/coordination-cluster.ts';
 import { formerConditions } from '../../../api/former-names.ts';
+import { recoveryRecord } from '../../resources/backup/recovery-record.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import { selectorString } from '../../resources/names.ts';
 import { takeOverRecord } from '../../resources/take-over/member-config.ts';
@@ -60,6 +61,7 @@ export function clusterStatus(
     bootstrap: previous?.bootstrap,
     membership: previous?.membership,
     takeOver: takeOverRecord(cluster),
+    recovery: recoveryRecord(cluster),
   };
   const next = mergeFields([summary, ...contributions, permanent]);
   return previous !== undefined && isUnchanged(previous, next, now) ? previous : next;
@@ -83,7 +85,7 @@ function isReady({ isPodReady, report }: Member): boolean {
   return isPodReady && (report === undefined || report.serving);
 }
 
-/** Whether the status can stay as it is: nothing changed but the members' zxids, and the recorded ones are recent enough. */
+/** Whether the status can stay as it is: nothing changed but the zxids of members and archive, and the recorded ones are recent enough. */
 function isUnchanged(previous: CoordinationClusterStatus, next: CoordinationClusterStatus, now: string): boolean {
   const { membersObservedAt = '1970-01-01T00:00:00Z' } = previous;
   if (canonicalJson(previous) === canonicalJson({ ...next, membersObservedAt })) return true;
@@ -93,5 +95,6 @@ function isUnchanged(previous: CoordinationClusterStatus, next: CoordinationClus
 
 function withoutZxids(status: CoordinationClusterStatus): unknown {
   const members = status.members?.map((member) => ({ ...member, zxid: undefined, lag: undefined }));
-  return { ...status, members, membersObservedAt: undefined };
+  const archive = status.archive && { location: status.archive.location, ranges: status.archive.ranges.length };
+  return { ...status, members, archive, membersObservedAt: undefined };
 }

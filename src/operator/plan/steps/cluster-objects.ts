@@ -1,4 +1,6 @@
 import type { KubeObject } from '../../../api/objects.ts';
+import { recoveryRecord } from '../../resources/backup/recovery-record.ts';
+import { recoveredConfigMap, withRecovery } from '../../resources/backup/recovery.ts';
 import { withRestore } from '../../resources/backup/restore.ts';
 import { bootstrappedConfigMap } from '../../resources/bootstrapped.ts';
 import { configMap } from '../../resources/config-map.ts';
@@ -11,6 +13,7 @@ import {
   CLUSTER_UID_LABEL,
   DATA_CLAIM,
   OBSERVER_LABEL,
+  recoveredConfigMapName,
 } from '../../resources/names.ts';
 import { clientService, peerService } from '../../resources/services.ts';
 import { ownServiceAccount } from '../../resources/service-account.ts';
@@ -36,8 +39,12 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
     { do: 'apply', kind: 'ConfigMap', object: configMap(ensemble) },
     ...(account === undefined ? [] : [{ do: 'apply', kind: 'ServiceAccount', object: account } as const]),
     { do: 'apply', kind: 'PodDisruptionBudget', object: disruptionBudget(cluster) },
-    ...(stage === 'Running' ? [{ do: 'apply', kind: 'ConfigMap', object: bootstrapMark(state) } as const] : []),
-    { do: 'apply', kind: 'StatefulSet', object: onlyOver(observed.statefulSet, voterSet(state, ensemble)) },
+    ...(stage === 'Running' ? marks(state).map((object) => ({ do: 'apply', kind: 'ConfigMap', object }) as const) : []),
+    {
+      do: 'apply',
+      kind: 'StatefulSet',
+      object: onlyOver(observed.statefulSet, inRecovery(state, ensemble, voterSet(state, ensemble))),
+    },
     ...observerSet(state, ensemble),
     ...(isIn(state, SERVING_STAGES)
       ? [{ do: 'apply', kind: 'Service', object: clientService(cluster, isTrafficLabelled(state)) } as const]
@@ -45,11 +52,21 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
   ];
 }
 
-/** An adopted one keeps its data: they are immutable, and the pods of the bootstrap read the key of the cluster that created them. */
-function bootstrapMark({ cluster, observed: { existing } }: ClusterState): ConfigMap {
+/** The ConfigMaps that end the permissions of the pods that formed, restored or recovered the ensemble. */
+function marks({ cluster, observed: { existing } }: ClusterState): ConfigMap[] {
+  const present = (name: string): ConfigMap | undefined =>
+    existing.find((one): one is ConfigMap => one.kind === 'ConfigMap' && one.metadata.name === name);
   const mark = bootstrappedConfigMap(cluster);
-  const present = existing.find(({ kind, metadata }) => kind === mark.kind && metadata.name === mark.metadata.name);
-  return { ...mark, data: (present as ConfigMap | undefined)?.data ?? mark.data };
+  const record = recoveryRecord(cluster);
+  return [
+    // An adopted one keeps its data: they are immutable, and the pods of the bootstrap read the key of the cluster that created them.
+    { ...mark, data: present(mark.metadata.name)?.data ?? mark.data },
+    ...(record === undefined ? [] : [recoveredConfigMap(cluster, record, present(recoveredConfigMapName(cluster)))]),
+  ];
+}
+
+function inRecovery({ recovery, toolImage }: ClusterState, ensemble: Ensemble, set: StatefulSet): StatefulSet {
+  return recovery === undefined ? set : withRecovery(set, recovery, ensemble, toolImage);
 }
 
 /**
@@ -78,7 +95,8 @@ function voterSet({ cluster, stage, latch, observed }: ClusterState, ensemble: E
 }
 
 /** The StatefulSet of the observers exists while there are any. */
-function observerSet({ cluster, observed, foreignObserverSet }: ClusterState, ensemble: Ensemble): readonly Step[] {
+function observerSet(state: ClusterState, ensemble: Ensemble): readonly Step[] {
+  const { cluster, observed, foreignObserverSet } = state;
   if (foreignObserverSet !== undefined) return [];
   const { observerSet: existing, pods } = observed;
   if (ensemble.sizes.observer === 0) {
@@ -88,7 +106,7 @@ function observerSet({ cluster, observed, foreignObserverSet }: ClusterState, en
   }
   const claims = claimOptions(cluster.spec.storage, existing);
   const set = statefulSet(ensemble, 'observer', { initialize: false, ...claims });
-  return [{ do: 'apply', kind: 'StatefulSet', object: onlyOver(existing, set) }];
+  return [{ do: 'apply', kind: 'StatefulSet', object: onlyOver(existing, inRecovery(state, ensemble, set)) }];
 }
 
 /** The claim template is immutable in an existing StatefulSet, so it stays as it is; volumes are expanded one by one. */

@@ -4,7 +4,7 @@ import type { Ensemble } from '../../resources/ensemble.ts';
 import type { Pod, Service } from '../../resources/kubernetes.ts';
 import { connectionDetails } from '../../resources/listeners/connection-details.ts';
 import { externalServices } from '../../resources/listeners/external-services.ts';
-import { clientServiceName, memberSlots, peerServiceName } from '../../resources/names.ts';
+import { clientServiceName, memberSlots, networkPolicyName, peerServiceName } from '../../resources/names.ts';
 import { networkPolicy } from '../../resources/network-policy.ts';
 import { multiClusterServices } from '../../resources/services.ts';
 import { caBundle } from '../../resources/tls/secrets.ts';
@@ -19,7 +19,9 @@ export function networkPolicySteps({ cluster, observed, operatorNamespace }: Clu
   }
   return deleteIfUnchanged(
     'NetworkPolicy',
-    observed.existing.find(({ kind }) => kind === 'NetworkPolicy'),
+    observed.existing.find(
+      ({ kind, metadata }) => kind === 'NetworkPolicy' && metadata.name === networkPolicyName(cluster),
+    ),
   );
 }
 

@@ -1,12 +1,12 @@
 import type { KubeObject } from '../../../api/objects.ts';
-import { BOOTSTRAPPED_VARIABLE } from '../../../common/environment-variables.ts';
+import { BOOTSTRAPPED_VARIABLE, TIMELINE_EPOCH_VARIABLE } from '../../../common/environment-variables.ts';
 import { RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
 import type { ConfigMap, EnvVar } from '../../resources/kubernetes.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
-import type { FakeDisk } from './fake-ensemble.ts';
+import { MAY_ONLY_VOTE, type FakeDisk } from './fake-ensemble.ts';
 
 /** The last write in the snapshot that a cluster is restored from. */
-const SNAPSHOT_WRITE = 5;
+export const SNAPSHOT_WRITE = 5;
 
 /** The containers of a pod, as its template had them when the pod was created. */
 export interface FakeContainers {
@@ -26,13 +26,39 @@ interface FakeContainer {
  * with the flag `--initialize` begins with an empty tree, unless the ensemble is marked as bootstrapped.
  */
 export function startContainers(
+  podName: string,
   disk: FakeDisk,
   { containers, initContainers = [] }: FakeContainers,
   objects: ReadonlyMap<string, KubeObject>,
 ): void {
   const [restore, server] = [initContainers[0], containers[0]];
-  if (restore?.name === RESTORE_CONTAINER && !isBootstrapped(restore, objects)) disk.lastWrite ??= SNAPSHOT_WRITE;
+  if (restore?.name === RESTORE_CONTAINER && !isBootstrapped(restore, objects)) prepare(podName, disk, restore.args);
   if (server?.args.includes(INITIALIZE_FLAG) === true && !isBootstrapped(server, objects)) disk.lastWrite ??= 0;
+  const epoch = Number(server?.env?.find(({ name }) => name === TIMELINE_EPOCH_VARIABLE)?.value ?? 0);
+  // The server refuses the data of an earlier timeline like damaged data.
+  if (disk.lastWrite !== undefined && (disk.timelineEpoch ?? 0) < epoch) disk.isCorrupt = true;
+}
+
+/** The commands `restore`, `recover` and `reinstate` of zabctl. */
+function prepare(podName: string, disk: FakeDisk, args: readonly string[]): void {
+  const option = (name: string): string | undefined => (args.includes(name) ? args[args.indexOf(name) + 1] : undefined);
+  const epoch = Number(option('--epoch') ?? 0);
+  if (args.includes('--if-empty')) {
+    disk.lastWrite ??= SNAPSHOT_WRITE;
+  } else if (args[0] === 'reinstate') {
+    if (disk.timelineEpoch === epoch)
+      Object.assign(disk, { timelineEpoch: undefined, setAside: undefined }, disk.setAside);
+  } else if (disk.timelineEpoch !== epoch) {
+    const recovered = option('--survivor') === podName ? disk.lastWrite : MAY_ONLY_VOTE;
+    const lastWrite = args[0] === 'restore' ? SNAPSHOT_WRITE : recovered;
+    Object.assign(disk, {
+      setAside: { ...disk },
+      lastWrite,
+      configuration: undefined,
+      isCorrupt: false,
+      timelineEpoch: epoch,
+    });
+  }
 }
 
 /** Kubernetes resolves the reference of an environment variable each time the container starts. */

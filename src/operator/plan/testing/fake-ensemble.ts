@@ -18,7 +18,14 @@ export interface FakeDisk {
   /** Undefined while the server knows no other configuration than that of its zoo.cfg. */
   configuration: FakeConfiguration | undefined;
   isCorrupt: boolean;
+  /** The first epoch of its timeline; undefined for that of the bootstrap. */
+  timelineEpoch?: number | undefined;
+  /** What it had before that timeline. */
+  setAside?: FakeDisk | undefined;
 }
+
+/** The last write of an empty member in a recovery: it votes, but never leads. */
+export const MAY_ONLY_VOTE = -1;
 
 /** A server whose process runs. */
 export interface FakeServer {
@@ -40,6 +47,9 @@ export class FakeEnsemble {
   /** The last committed configuration; undefined before the first leader. */
   committed: FakeConfiguration | undefined;
   #epoch = 0;
+  #timelineEpoch = 0;
+  /** What was acknowledged and committed on the other timelines, which a cancelled request returns to. */
+  readonly #timelines = new Map<number, Pick<FakeEnsemble, 'acknowledged' | 'committed'>>();
 
   constructor(running: () => readonly FakeServer[]) {
     this.#running = running;
@@ -67,7 +77,8 @@ export class FakeEnsemble {
       .filter(({ version }) => version === newest)
       .sort((a, b) => a.voters.length - b.voters.length);
     const voters = configuration === undefined ? [] : votersOf(configuration, running);
-    if (configuration === undefined || voters.length < majorityOf(configuration.voters.length)) {
+    const hasData = voters.some(({ disk }) => disk.lastWrite !== MAY_ONLY_VOTE);
+    if (configuration === undefined || !hasData || voters.length < majorityOf(configuration.voters.length)) {
       this.leader = undefined;
       return;
     }
@@ -75,6 +86,7 @@ export class FakeEnsemble {
     const candidates = voters.filter(({ disk }) => disk.lastWrite === lastWrite);
     const leader = candidates.find(({ id }) => id === this.leader) ?? candidates[0];
     assert.ok(leader);
+    this.#enterTimeline(voters);
     assert.ok(
       lastWrite >= this.acknowledged,
       `${leader.name} leads with write ${lastWrite}, although write ${this.acknowledged} was acknowledged`,
@@ -83,13 +95,14 @@ export class FakeEnsemble {
       configuration.version >= (this.committed?.version ?? 0),
       `${leader.name} leads with configuration ${configuration.version}, although ${this.committed?.version} was committed`,
     );
-    if (this.leader !== leader.id) this.#epoch += 1;
+    if (this.leader !== leader.id) this.#epoch = Math.max(this.#epoch, this.#timelineEpoch) + 1;
     this.leader = leader.id;
     // The first leader commits the configuration of zoo.cfg with a version of its own.
     this.committed = configuration.version === 0 ? { ...configuration, version: 1 } : configuration;
     for (const { disk } of running) {
       disk.lastWrite = lastWrite;
       disk.configuration = this.committed;
+      disk.timelineEpoch = leader.disk.timelineEpoch;
     }
   }
 
@@ -132,7 +145,7 @@ export class FakeEnsemble {
       state: serving ? role : 'looking',
       serving,
       epoch: this.#epoch,
-      lastZxid: '0x0',
+      lastZxid: `0x${Math.max(0, server.disk.lastWrite ?? 0).toString(16)}`,
       leaderId: this.leader,
       version: '0.1.0',
       podUid,
@@ -141,6 +154,15 @@ export class FakeEnsemble {
       configuration: toReported(configuration),
       ...(role === 'leader' && serving ? { learners: this.#learners() } : {}),
     };
+  }
+
+  #enterTimeline(voters: readonly FakeServer[]): void {
+    const [epoch = 0, ...others] = new Set(voters.map(({ disk }) => disk.timelineEpoch ?? 0));
+    assert.deepEqual(others, [], 'voters of different timelines never run together');
+    if (epoch === this.#timelineEpoch) return;
+    this.#timelines.set(this.#timelineEpoch, { acknowledged: this.acknowledged, committed: this.committed });
+    this.#timelineEpoch = epoch;
+    Object.assign(this, this.#timelines.get(epoch) ?? { acknowledged: 0, committed: undefined });
   }
 
   /** The other servers that are connected to the leader. */

@@ -227,7 +227,7 @@ export class FakeKubernetes {
     if (pod === undefined || pod.metadata.deletionTimestamp !== undefined) return;
     const disk: FakeDisk = { lastWrite: undefined, configuration: undefined, isCorrupt: false };
     this.disks.set(pod.claimName, disk);
-    if (pod.process !== 'pending') startContainers(disk, pod.containers, this.objects);
+    if (pod.process !== 'pending') startContainers(podName, disk, pod.containers, this.objects);
     this.pods.set(podName, {
       ...pod,
       process: pod.process === 'hung' ? 'running' : pod.process,
@@ -293,6 +293,8 @@ export class FakeKubernetes {
     const version = `${metadata.generation} ${metadata.annotations?.[POD_CREATION_RETRY_ANNOTATION]}`;
     for (const pod of this.pods.keys()) {
       if (statefulSetOf(pod) !== name || serverId(pod) <= start + set.spec.replicas) continue;
+      // On a lost node, it stays terminating.
+      if (this.pods.get(pod)?.metadata.deletionTimestamp !== undefined) continue;
       onScaleDown(pod);
       this.removePod(pod);
     }
@@ -353,7 +355,7 @@ export class FakeKubernetes {
     const hasVolume = this.claims.get(claimName)?.status?.capacity !== undefined;
     const isPending = !hasVolume || image.includes('missing');
     const process = isPending ? 'pending' : image.includes('crashing') ? 'crashing' : 'running';
-    if (!isPending) startContainers(this.disk(claimName), template.spec, this.objects);
+    if (!isPending) startContainers(name, this.disk(claimName), template.spec, this.objects);
     this.pods.set(name, {
       apiVersion: 'v1',
       kind: 'Pod',

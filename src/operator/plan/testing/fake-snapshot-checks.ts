@@ -3,8 +3,12 @@ import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
 import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
 import type { Observed } from '../model.ts';
 
-/** The outcome of a check: the checksum of a valid file, an error message, or a pod that cannot start. */
-export type CheckOutcome = { readonly sha256: string } | { readonly error: string } | 'cannot start';
+/** The outcome of a check: the result for a valid source, an error message, or a pod that cannot start. */
+export type CheckOutcome =
+  | { readonly sha256: string; readonly nextEpoch?: number; readonly timeline?: string }
+  | { readonly empty: true }
+  | { readonly error: string }
+  | 'cannot start';
 
 /** The status of a container that a webhook has added. */
 export const SIDECAR = { name: 'proxy', state: { running: {} } };
@@ -53,9 +57,9 @@ export class FakeSnapshotChecks {
       return this.#setPod(job, { waiting });
     }
     this.reads++;
-    const isValid = 'sha256' in outcome;
+    const isValid = !('error' in outcome);
     const message = isValid
-      ? JSON.stringify({ zxid: '0x5', znodes: 5, digest: '0x9', bytes: 100, sha256: outcome.sha256 })
+      ? JSON.stringify({ zxid: '0x5', znodes: 5, digest: '0x9', bytes: 100, ...outcome })
       : outcome.error;
     this.#setPod(job, { terminated: { exitCode: isValid ? 0 : 1, message } });
     if (this.hasSidecar) return;

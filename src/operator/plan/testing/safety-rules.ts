@@ -3,6 +3,7 @@ import { CLUSTER_REASONS, type ClusterReason } from '../../../api/cluster-reason
 import type { CoordinationCluster, CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import { isFormerCondition } from '../../../api/former-names.ts';
 import type { KubeObject } from '../../../api/objects.ts';
+import { activeRecovery } from '../../resources/backup/recovery-record.ts';
 import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM, isFenced } from '../../resources/names.ts';
 import { isLarger } from '../shared/quantity.ts';
@@ -52,7 +53,13 @@ export function checkStatus(
 }
 
 /** No condition contradicts the phase, and there is a message exactly where the cluster is not ready. */
-export function checkConsistency({ phase, message, conditions: all = [], bootstrap }: CoordinationClusterStatus): void {
+export function checkConsistency({
+  phase,
+  message,
+  conditions: all = [],
+  bootstrap,
+  recovery,
+}: CoordinationClusterStatus): void {
   const conditions = all.filter((condition) => !isFormerCondition(condition));
   const statusOf = (type: string) => conditions.find((condition) => condition.type === type)?.status;
   const shown = JSON.stringify({ phase, message, conditions: conditions.map(({ type, status }) => [type, status]) });
@@ -65,7 +72,9 @@ export function checkConsistency({ phase, message, conditions: all = [], bootstr
       `all is well: ${shown}`,
     );
   if (phase === 'Blocked') assert.equal(statusOf('Accepted'), 'False', shown);
-  if (phase === 'Unavailable' || phase === 'Bootstrapping') assert.equal(statusOf('Available'), 'False', shown);
+  const isStopped = phase === 'Recovering' && recovery?.phase !== 'Stopping';
+  if (phase === 'Unavailable' || phase === 'Bootstrapping' || isStopped)
+    assert.equal(statusOf('Available'), 'False', shown);
   if (phase === 'Degraded') assert.equal(statusOf('Available'), 'True', shown);
   if (statusOf('Bootstrapped') === 'True') assert.equal(bootstrap?.phase, 'Completed', shown);
   const reasons = conditions.filter(({ status }) => status === 'False').map(({ reason }) => reason as ClusterReason);
@@ -127,6 +136,14 @@ export function checkVolumeDeletion(
   const { voters = [], observers = [] } = ensemble.committed ?? {};
   if (!voters.includes(id) && !observers.includes(id)) return;
   assert.ok(!kubernetes.isUsable(claimName), `${claimName} is deleted although its member can use it`);
+  if (activeRecovery(resource) !== undefined) {
+    assert.equal(
+      kubernetes.claims.get(claimName)?.status?.phase,
+      'Lost',
+      `${claimName} has files, which a recovery keeps`,
+    );
+    return;
+  }
   const others = serving.map(serverId).filter((one) => one !== id && voters.includes(one));
   assert.ok(others.length >= majorityOf(voters.length), `${claimName} is deleted without a quorum of others`);
 }
@@ -147,11 +164,12 @@ export function checkOwner({ resource, kubernetes }: CheckedCluster, key: string
   assert.ok(!isForeign, `${key} belongs to ${owners[0]?.kind} ${owners[0]?.name}`);
 }
 
-/** Only hibernation leaves the voters without replicas. */
+/** Only hibernation and recovery leave the voters without replicas. */
 export function checkStatefulSetSize({ resource, statefulSet }: CheckedCluster, object: KubeObject): void {
   if (object.kind !== 'StatefulSet' || object.metadata.name !== statefulSet?.metadata.name) return;
   const { replicas } = (object as StatefulSet).spec;
-  assert.ok(replicas > 0 || resource.spec.hibernated, 'only hibernation leaves the voters without replicas');
+  const isStopped = resource.spec.hibernated || activeRecovery(resource) !== undefined;
+  assert.ok(replicas > 0 || isStopped, 'only hibernation and recovery leave the voters without replicas');
 }
 
 /** The StatefulSet removes the pod of a voter only in a hibernation. */

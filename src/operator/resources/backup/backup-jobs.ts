@@ -2,10 +2,10 @@ import type { SnapshotLocation } from '../../../api/backup-destination.ts';
 import { COORDINATION_BACKUP, type CoordinationBackup } from '../../../api/coordination-backup.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Job } from '../kubernetes.ts';
-import { memberAddress, operatorSecretName, PORTS } from '../names.ts';
+import { memberAddress, PORTS } from '../names.ts';
 import { adminTlsMount } from '../tls/mounts.ts';
 import { snapshotAccess, snapshotLocation, type SnapshotAccess } from './snapshot-access.ts';
-import { snapshotJob, type PodSettings, type SnapshotTask } from './snapshot-job.ts';
+import { snapshotJob, superUserVariables, type PodSettings, type SnapshotTask } from './snapshot-job.ts';
 
 /** How often Kubernetes retries a failed pod, with exponential backoff. */
 const BACKOFF_LIMIT = 4;
@@ -62,7 +62,6 @@ export function backupSnapshotAccess(backup: CoordinationBackup): SnapshotAccess
 export function backupJob(backup: CoordinationBackup, cluster: CoordinationCluster, settings: PodSettings): Job {
   const snapshot = backupSnapshotAccess(backup);
   const servers = (cluster.status?.members ?? []).map(({ name }) => `${memberAddress(cluster, name)}:${PORTS.admin}`);
-  const secretKeyRef = { name: operatorSecretName(cluster), key: 'password' };
   const tls = adminTlsMount(cluster);
   return buildJob(backup, backupJobName(backup), settings, {
     tls,
@@ -74,10 +73,7 @@ export function backupJob(backup: CoordinationBackup, cluster: CoordinationClust
       ['--result-file', '/dev/termination-log'],
       snapshot.zabctlOptions,
     ),
-    env: [
-      { name: 'SUPER_PASSWORD', valueFrom: { secretKeyRef } },
-      { name: 'ZABCTL_AUTH', value: 'digest:super:$(SUPER_PASSWORD)' },
-    ],
+    env: superUserVariables(cluster),
   });
 }
 

@@ -1,9 +1,10 @@
-import type { RestoreSource } from '../../../api/bootstrap.ts';
+import type { RestoreSource } from '../../../api/restore.ts';
 import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { fingerprint } from '../fingerprint.ts';
 import type { Job } from '../kubernetes.ts';
-import { snapshotAccess } from './snapshot-access.ts';
-import { snapshotJob } from './snapshot-job.ts';
+import { targetOptions } from './restore.ts';
+import { sourceAccess } from './snapshot-access.ts';
+import { snapshotJob, withMemoryForTree } from './snapshot-job.ts';
 
 /** Value of the label `app.kubernetes.io/component` of the Jobs that check a snapshot before a restore. */
 export const RESTORE_CHECK_COMPONENT = 'restore-check';
@@ -32,13 +33,23 @@ export function restoreCheckJob(
   image: string,
   hasAssignedIds = false,
 ): Job {
-  const snapshot = snapshotAccess(source);
+  const snapshot = sourceAccess(source);
+  const { archive = {} } = source;
+  const target = [...targetOptions(archive), ...(archive.allowEmpty === true ? ['--allow-empty'] : [])];
   const { imagePullPolicy } = cluster.spec;
   const identity = { name: '', labels: restoreCheckLabels(cluster), ownerType: COORDINATION_CLUSTER };
-  const settings = { image, imagePullPolicy, cluster, hasAssignedIds, options: cluster.spec.jobs };
+  const options = source.archive === undefined ? cluster.spec.jobs : withMemoryForTree(cluster, cluster.spec.jobs);
+  const settings = { image, imagePullPolicy, cluster, hasAssignedIds, options };
   const job = snapshotJob(cluster, identity, settings, {
     snapshot,
-    args: ['inspect', snapshot.zabctlLocation, '--result-file', '/dev/termination-log', ...snapshot.zabctlOptions],
+    args: [
+      'inspect',
+      snapshot.zabctlLocation,
+      ...target,
+      '--result-file',
+      '/dev/termination-log',
+      ...snapshot.zabctlOptions,
+    ],
     env: [],
     backoffLimit: 0,
     ttlSecondsAfterFinished: TTL_SECONDS_AFTER_FINISHED,

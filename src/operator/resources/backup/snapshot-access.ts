@@ -1,4 +1,5 @@
 import type { BackupDestination, DESTINATIONS, SnapshotLocation } from '../../../api/backup-destination.ts';
+import type { RestoreSource } from '../../../api/restore.ts';
 import { assert } from '../../../common/errors.ts';
 import type { EnvVar } from '../kubernetes.ts';
 
@@ -66,6 +67,13 @@ export function snapshotAccess(location: SnapshotLocation): SnapshotAccess {
   return accessOf(kind, location);
 }
 
+/** The same for the source of a restore. `zabctl` knows an archive by the slash at the end of its location. */
+export function sourceAccess(source: RestoreSource): SnapshotAccess {
+  const access = snapshotAccess(source);
+  if (source.archive === undefined) return access;
+  return { ...access, zabctlLocation: `${access.zabctlLocation}/`, url: `${access.url}/` };
+}
+
 /** Generic, so that the compiler relates the function to its location. */
 function accessOf<K extends Kind>(kind: K, location: Pick<SnapshotLocation, K>): SnapshotAccess {
   return ACCESS[kind](location[kind] as NonNullable<SnapshotLocation[K]>);
@@ -88,6 +96,11 @@ export function snapshotLocation({ s3, volume }: BackupDestination, name: string
     volume: volume && { ...volume, file: name },
   };
   return Object.fromEntries(Object.entries(locations).filter(([, location]) => location !== undefined));
+}
+
+/** The directory with the archive of a cluster. A volume belongs to one namespace, other destinations may be shared. */
+export function archiveLocation(destination: BackupDestination, namespace: string, cluster: string): SnapshotLocation {
+  return snapshotLocation(destination, `${destination.volume === undefined ? `${namespace}/` : ''}${cluster}/archive`);
 }
 
 function joinPath(directory: string | undefined, name: string): string {

@@ -2,8 +2,8 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { JobOptions } from '../../../api/jobs.ts';
 import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import { fingerprint } from '../fingerprint.ts';
-import type { EnvVar, Job } from '../kubernetes.ts';
-import { MANAGER, namespaceOf, TEMPLATE_HASH_ANNOTATION } from '../names.ts';
+import type { Container, EnvVar, Job } from '../kubernetes.ts';
+import { MANAGER, namespaceOf, operatorSecretName, TEMPLATE_HASH_ANNOTATION } from '../names.ts';
 import { ownerReference } from '../owner-reference.ts';
 import { CONTAINER_SECURITY_CONTEXT, podSecurityContext, type PodIdentity } from '../security-context.ts';
 import type { TlsMount } from '../tls/mounts.ts';
@@ -43,7 +43,7 @@ export function snapshotJob(
   task: SnapshotTask,
 ): Job {
   const { name, labels, ownerType } = identity;
-  const template = podTemplate(labels, settings, task);
+  const template = zabctlPod(labels, settings, task);
   return {
     apiVersion: 'batch/v1',
     kind: 'Job',
@@ -80,10 +80,27 @@ export function proxyVariables(options: JobOptions): EnvVar[] {
   );
 }
 
-function podTemplate(
+/** Options whose default memory limit is that of the members. A snapshot is streamed, but the replay of an archive holds the tree. */
+export function withMemoryForTree({ spec }: CoordinationCluster, options: JobOptions): JobOptions {
+  const memory = spec.resources.limits?.['memory'];
+  const limits = { ...(memory === undefined ? {} : { memory }), ...options?.resources?.limits };
+  return { ...options, resources: { ...options?.resources, limits } };
+}
+
+/** The variables with which `zabctl` logs in as the super user of a cluster. */
+export function superUserVariables(cluster: CoordinationCluster): EnvVar[] {
+  return [
+    { name: 'SUPER_PASSWORD', valueFrom: { secretKeyRef: { name: operatorSecretName(cluster), key: 'password' } } },
+    { name: 'ZABCTL_AUTH', value: 'digest:super:$(SUPER_PASSWORD)' },
+  ];
+}
+
+/** A pod that runs `zabctl` with access to a store. @param container Further fields of its container. */
+export function zabctlPod(
   labels: Record<string, string>,
   { image, imagePullPolicy, cluster, hasAssignedIds, options }: PodSettings,
-  { snapshot, tls, args, env }: SnapshotTask,
+  { snapshot, tls, args, env }: Pick<SnapshotTask, 'snapshot' | 'tls' | 'args' | 'env'>,
+  container: Partial<Container> = {},
 ): Job['spec']['template'] {
   const { imagePullSecrets, scheduling } = cluster?.spec ?? {};
   const { podLabels, podAnnotations, resources } = options ?? {};
@@ -114,6 +131,7 @@ function podTemplate(
           securityContext: CONTAINER_SECURITY_CONTEXT,
           terminationMessagePolicy: 'FallbackToLogsOnError',
           volumeMounts: [...snapshot.volumeMounts, ...(tls?.volumeMounts ?? [])],
+          ...container,
         },
       ],
       volumes: [...snapshot.volumes, ...(tls?.volumes ?? [])],

@@ -40,16 +40,22 @@ export function memberTlsKeys({ cluster, tlsMode }: Ensemble): Record<string, st
   };
 }
 
-/** How `zabctl` in a Job gets access to the admin ports. */
-export function adminTlsMount(cluster: CoordinationCluster): TlsMount & { readonly zabctlOptions: readonly string[] } {
-  if (!usesAdminTls(cluster)) return { ...NO_MOUNT, zabctlOptions: [] };
+/** How `zabctl` uses the mounted certificates: as options, or as the variables that stand for them. */
+interface ZabctlTls {
+  readonly zabctlOptions: readonly string[];
+  readonly zabctlVariables: Readonly<Record<string, string>>;
+}
+
+/** How `zabctl` in a Job or in the archiver gets access to the admin ports. */
+export function adminTlsMount(cluster: CoordinationCluster): TlsMount & ZabctlTls {
+  if (!usesAdminTls(cluster)) return { ...NO_MOUNT, zabctlOptions: [], zabctlVariables: {} };
+  const files = Object.entries({ ca: `${CA_FILE}.crt`, cert: `${DEFAULT_FILE}.crt`, key: `${DEFAULT_FILE}.key` });
   return {
     ...mount(adminSecretName(cluster)),
-    zabctlOptions: [
-      `--tls-ca=${TLS_DIRECTORY}/${CA_FILE}.crt`,
-      `--tls-cert=${TLS_DIRECTORY}/${DEFAULT_FILE}.crt`,
-      `--tls-key=${TLS_DIRECTORY}/${DEFAULT_FILE}.key`,
-    ],
+    zabctlOptions: files.map(([name, file]) => `--tls-${name}=${TLS_DIRECTORY}/${file}`),
+    zabctlVariables: Object.fromEntries(
+      files.map(([name, file]) => [`ZABCTL_TLS_${name.toUpperCase()}`, `${TLS_DIRECTORY}/${file}`]),
+    ),
   };
 }
 

@@ -1,0 +1,70 @@
+import { STATUS_RANGES_MAX } from '../../../api/archive.ts';
+import { ARCHIVER_PORT } from '../../../api/ports.ts';
+import { archiveAccess, ARCHIVER_CONTAINER } from '../../resources/backup/archiver.ts';
+import { archiverName } from '../../resources/names.ts';
+import type { Report } from '../model.ts';
+import { isTerminating } from '../shared/objects.ts';
+import { diagnosePod, elapsedMs, explain, NOT_READY_TIMEOUT_MS } from '../shared/pod-diagnosis.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
+
+/** From this lag on, in milliseconds, the archive needs attention. An election or a short fault of the bucket passes earlier. */
+const LAG_MAX_MS = 30_000;
+
+/** Reports an archiver that does not run, fails or falls behind. Its objects are in `steps/archiver-objects.ts`. */
+export function checkArchive(state: ClusterState): DutyResult {
+  const { cluster, isHibernated, members } = state;
+  // Without a member that serves there is nothing to archive, and another duty says why.
+  if (cluster.spec.archive === undefined || isHibernated || !members.some(({ isServing }) => isServing))
+    return NOTHING_TO_DO;
+  return { report: archiverProblem(state) };
+}
+
+/** What can be restored. It is needed most on a bad day, so the last report stays while the archiver does not answer. */
+export function archiveSummary({ cluster, observed }: ClusterState): StatusFields {
+  const { archive } = cluster.spec;
+  if (archive === undefined) return {};
+  const location = archiveAccess(cluster, archive).url;
+  const { ranges = [], lagMs = 0 } = observed.archiver?.report ?? {};
+  const previous = cluster.status?.archive;
+  if (ranges.length === 0 && previous?.location === location) return { archive: previous };
+  return { archive: { location, ranges: ranges.slice(-STATUS_RANGES_MAX), lagSeconds: Math.round(lagMs / 1000) } };
+}
+
+function archiverProblem({ cluster, observed, now }: ClusterState): Report | undefined {
+  const { pods = [], report, creationError } = observed.archiver ?? {};
+  const name = archiverName(cluster);
+  const live = pods.filter((pod) => !isTerminating(pod));
+  // During an update the old pod keeps archiving, and the new one may fail.
+  const diagnosis = (live.length === 0 ? [undefined] : live)
+    .map((pod) => diagnosePod(pod, { container: ARCHIVER_CONTAINER, creationError, now }))
+    .find((one) => one !== undefined);
+  if (diagnosis !== undefined) return failing(`${name} does not run: ${explain(diagnosis, `deployment/${name}`)}`);
+  const starting = { reason: 'ArchiverStarting', message: `Waiting for ${name} to store its first snapshot` } as const;
+  if (report === undefined) {
+    const isOld = live.some(
+      ({ metadata }) => elapsedMs(metadata.creationTimestamp ?? now, now) >= NOT_READY_TIMEOUT_MS,
+    );
+    return isOld
+      ? failing(
+          `The operator cannot connect to port ${ARCHIVER_PORT} of ${name}. Allow that in the namespace's NetworkPolicies`,
+        )
+      : starting;
+  }
+  const { failure, lagMs, ranges } = report;
+  if (failure !== undefined && (lagMs >= LAG_MAX_MS || ranges.length === 0)) {
+    return failing(
+      `Nothing is archived since ${failure.since}: ${failure.code}: ${failure.message}. The archiver keeps trying, and clients are not affected`,
+    );
+  }
+  if (ranges.length === 0) return starting;
+  return lagMs < LAG_MAX_MS
+    ? undefined
+    : failing(
+        `The archive is more than ${LAG_MAX_MS / 1000} s behind the ensemble. If it does not catch up, raise spec.archive.resources, and see kubectl logs deployment/${name}`,
+      );
+}
+
+function failing(message: string): Report {
+  return { reason: 'ArchiveFailing', message };
+}

@@ -1,0 +1,148 @@
+import type { RecoveryStatus } from '../../../../api/recovery.ts';
+import { RESTORE_CONTAINER } from '../../../resources/backup/restore.ts';
+import { memberSlots } from '../../../resources/names.ts';
+import type { Report, Step } from '../../model.ts';
+import { deleteIfUnchanged } from '../../shared/deletions.ts';
+import { elapsedMs, explain } from '../../shared/pod-diagnosis.ts';
+import type { StateIn } from '../../state/cluster-state.ts';
+import { listAbsent, listRemaining } from '../../state/member-health.ts';
+import type { Member } from '../../state/members.ts';
+import { configurationOf } from '../../state/membership.ts';
+import { requestHash } from '../../shared/recovery-requests.ts';
+import { sessionTimeoutMaxMs } from '../../state/session-passwords.ts';
+import { isObservedByKubernetes } from '../../state/stateful-sets.ts';
+import type { DutyResult } from '../duty.ts';
+import { volumeLoss } from '../rebuild.ts';
+import { hasCurrentTemplate } from '../rollout.ts';
+
+type Recovering = StateIn<'Recovering'>;
+
+/**
+ * Carries out an accepted request. The StatefulSets follow from the recorded phase, so this only decides when the next phase begins:
+ *
+ *     Stopping -> Starting -> Completed
+ *        |           |
+ *        |        Cancelling -> Reinstating -> Cancelled
+ *        +---------------------------------------^
+ */
+export function advanceRecovery(state: Recovering): DutyResult {
+  const { cluster, recovery } = state;
+  const isWithdrawn = requestHash(cluster) !== recovery.request;
+  switch (recovery.phase) {
+    case 'Stopping':
+      return isWithdrawn ? end(state, 'Cancelled') : (awaitStop(state) ?? awaitSessions(state));
+    case 'Starting':
+      return isWithdrawn ? enter(state, { phase: 'Cancelling' }, CANCELLING) : awaitQuorum(state);
+    case 'Cancelling':
+      return awaitStop(state) ?? enter(state, { phase: 'Reinstating' }, CANCELLING);
+    default:
+      return awaitOldData(state);
+  }
+}
+
+const CANCELLING = {
+  reason: 'CancellingRecovery',
+  message: 'The request was removed or changed. The old data is brought back',
+} as const;
+
+/** A pod that does not terminate may still serve the old data behind a partition. Only an administrator can know that it is off. */
+function awaitStop({ members, observed }: Recovering): DutyResult | undefined {
+  const remaining = members.filter(({ pod }) => pod !== undefined);
+  const stuck = remaining.find(({ diagnosis }) => diagnosis?.problem === 'PodStuckTerminating');
+  if (stuck !== undefined) {
+    const node = stuck.pod?.spec?.nodeName ?? 'NAME';
+    const message = `${stuck.slot.podName} does not terminate, and may still serve the old data. Bring its node back, or switch it off and confirm that with kubectl delete node ${node}`;
+    return { report: { reason: 'RecoveryBlocked', message } };
+  }
+  const sets = [observed.statefulSet, observed.observerSet].filter((set) => set !== undefined);
+  if (remaining.length === 0 && sets.every((set) => set.spec.replicas === 0 && isObservedByKubernetes(set)))
+    return undefined;
+  const message = `Waiting for the members to end${remaining.length === 0 ? '' : `: ${listRemaining(remaining)}`}`;
+  return { report: { reason: 'StoppingMembers', message } };
+}
+
+/** A client acts on its locks until its session timeout has passed without a server. The new timeline must not grant them earlier. */
+function awaitSessions(state: Recovering): DutyResult {
+  const { cluster, recovery, now, currentSizes } = state;
+  const { stoppedAt = now } = recovery;
+  const timeoutMs = sessionTimeoutMaxMs(cluster);
+  const until = new Date(Date.parse(stoppedAt) + timeoutMs).toISOString();
+  if (elapsedMs(stoppedAt, now) < timeoutMs) {
+    const message = `All members have ended. Waiting until ${until}, when the longest session has timed out and its client has given up its locks`;
+    return enter(state, { stoppedAt }, { reason: 'WaitingForSessions', message });
+  }
+  const started = enter(state, { phase: 'Starting' }, { reason: 'StartingTimeline', message: 'The members start' });
+  // Neither the old membership nor a pending reconfiguration is part of the new timeline.
+  return {
+    ...started,
+    records: { ...started.records, membership: configurationOf(memberSlots(cluster, currentSizes)) },
+  };
+}
+
+/** A member that is not ready by then joins later, or is rebuilt: its server refuses the data of the old timeline. */
+function awaitQuorum(state: Recovering): DutyResult {
+  const { recovery, members, hasQuorum, leader } = state;
+  if (hasQuorum && (leader?.report?.epoch ?? 0) >= recovery.epoch) return end(state, 'Completed');
+  const absent = members.filter(({ isServing }) => !isServing);
+  const message = `The members start on a new timeline. Waiting for ${absent.length === 0 ? 'a leader' : listAbsent(absent)}`;
+  const wayBack = 'The old data is kept: to return to it, remove the request';
+  return { steps: repair(state), report: failure(absent, wayBack) ?? { reason: 'StartingTimeline', message } };
+}
+
+/** Every member must be back on the old timeline: one that kept the new one would win every election. */
+function awaitOldData(state: Recovering): DutyResult {
+  const pending = state.members.filter((member) => !isPrepared(member));
+  if (pending.length === 0) return end(state, 'Cancelled');
+  const message = `${CANCELLING.message}. Waiting for ${listAbsent(pending)}`;
+  const wayOut = 'Every member must start once, or its volume claim must be deleted';
+  return { steps: repair(state), report: failure(pending, wayOut) ?? { ...CANCELLING, message } };
+}
+
+function isPrepared({ pod, report }: Member): boolean {
+  const container = pod?.status?.initContainerStatuses?.find(({ name }) => name === RESTORE_CONTAINER);
+  return report !== undefined || container?.state?.terminated?.exitCode === 0;
+}
+
+/** Replaces claims whose volumes no longer exist, and pods that a corrected manifest may help. No member serves clients now. */
+function repair(state: Recovering): readonly Step[] {
+  const { members, observed, recovery } = state;
+  return members.flatMap((member): readonly Step[] => {
+    const { slot, pod, claim, logClaim, isOutdated } = member;
+    const loss = volumeLoss(member, observed);
+    const isSurvivor = recovery.phase === 'Starting' && slot.podName === recovery.survivor?.name;
+    if (loss === undefined || isSurvivor) {
+      return isOutdated && hasCurrentTemplate(state, slot.role) ? deleteIfUnchanged('Pod', pod) : [];
+    }
+    const message = `${slot.podName} gets a new volume ${slot.claimName}: ${loss}`;
+    return [
+      ...deleteIfUnchanged('PersistentVolumeClaim', claim, { type: 'Warning', reason: 'RebuildingMember', message }),
+      ...deleteIfUnchanged('PersistentVolumeClaim', logClaim),
+      ...deleteIfUnchanged('Pod', pod),
+    ];
+  });
+}
+
+/** A long replay also keeps a pod from being ready, so that alone is no failure. */
+function failure(members: readonly Member[], remedy: string): Report | undefined {
+  const failed = members.find(({ diagnosis }) => diagnosis !== undefined && diagnosis.problem !== 'NotReady');
+  if (failed?.diagnosis === undefined) return undefined;
+  const { podName } = failed.slot;
+  return {
+    reason: 'RecoveryBlocked',
+    message: `${podName} cannot start: ${explain(failed.diagnosis, `pod/${podName}`)}. ${remedy}`,
+  };
+}
+
+function enter({ recovery }: Recovering, change: Partial<RecoveryStatus>, report: Report): DutyResult {
+  return { records: { recovery: { ...recovery, ...change } }, report };
+}
+
+function end(state: Recovering, phase: 'Completed' | 'Cancelled'): DutyResult {
+  const report: Report =
+    phase === 'Completed'
+      ? { reason: 'RecoveryCompleted', message: 'A majority serves on the new timeline. Clients are admitted now' }
+      : { reason: 'CancellingRecovery', message: 'The request is cancelled. The members continue with the old data' };
+  const { records } = enter(state, { phase, endedAt: state.now }, report);
+  // Members that are still starting are no fault.
+  return { records: { ...records, operation: 'WakeUp' }, report };
+}

@@ -1,0 +1,242 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { SNAPSHOT_WRITE } from '../../testing/fake-containers.ts';
+import { readyCluster, type FakeCluster } from '../../testing/fake-cluster.ts';
+
+const BUCKET = { s3: { bucket: 'backups', key: 'zoo.gz' } };
+/** Sessions of 4 s keep the runs short. */
+const SPEC = { config: { maxSessionTimeout: 4000 } };
+
+function clusterWithWrites(spec: object = {}): FakeCluster {
+  const cluster = readyCluster({ ...SPEC, ...spec });
+  cluster.snapshotChecks.outcome = { sha256: 'ab'.repeat(32), nextEpoch: 1001, timeline: 'first' };
+  for (let write = 0; write < 20; write++) cluster.write();
+  cluster.run(2);
+  return cluster;
+}
+
+function withLostQuorum(spec: object = {}): FakeCluster {
+  const cluster = clusterWithWrites(spec);
+  cluster.losePersistentVolume('data-test-0');
+  cluster.wipeDisk('test-2');
+  cluster.run(3);
+  return cluster;
+}
+
+const token = (cluster: FakeCluster): string => cluster.status.confirmationToken ?? '';
+const restore = (cluster: FakeCluster, source: object = BUCKET) =>
+  cluster.edit({ restore: { ...source, confirm: token(cluster) } });
+const recover = (cluster: FakeCluster, change: object = {}) =>
+  cluster.edit({ recover: { survivor: 'test-1', zxid: '0x14', confirm: token(cluster), ...change } });
+const initArgs = (cluster: FakeCluster): string =>
+  cluster.statefulSet?.spec.template.spec.initContainers?.[0]?.args.join(' ') ?? '';
+
+function runUntil(cluster: FakeCluster, phase: string): void {
+  for (let second = 0; cluster.status.recovery?.phase !== phase; second++) {
+    assert.ok(second < 60, `no phase ${phase}: ${cluster.status.message}`);
+    cluster.run(1);
+  }
+}
+
+function assertReady(cluster: FakeCluster, lastWrites: readonly number[]): void {
+  cluster.run(30);
+  assert.equal(cluster.status.phase, 'Ready', cluster.status.message ?? '');
+  assert.deepEqual(cluster.lastWrites, lastWrites);
+  assert.equal(cluster.endpoints.length, lastWrites.length);
+}
+
+test('a restore in place keeps objects and volumes, restarts each member once, and happens once', () => {
+  const cluster = clusterWithWrites({ observers: { replicas: 1 } });
+  cluster.run(10);
+  const identities = () =>
+    [...cluster.objects.values(), ...cluster.claims.values()]
+      .filter(({ kind }) => ['Service', 'Secret', 'PersistentVolumeClaim'].includes(kind))
+      .map(({ metadata }) => metadata.uid);
+  const before = identities();
+  restore(cluster);
+  runUntil(cluster, 'Completed');
+  assertReady(cluster, [SNAPSHOT_WRITE, SNAPSHOT_WRITE, SNAPSHOT_WRITE, SNAPSHOT_WRITE]);
+  assert.deepEqual(identities(), before);
+  assert.deepEqual(cluster.restarted, []);
+  assert.deepEqual(
+    [...cluster.disks.values()].map(({ setAside }) => setAside?.lastWrite),
+    [20, 20, 20, 20],
+  );
+
+  cluster.write();
+  cluster.wipeDisk('test-0');
+  assert.equal(cluster.disks.get('data-test-0')?.lastWrite, undefined, 'its pod does not restore a second time');
+  assertReady(cluster, [6, 6, 6, 6]);
+});
+
+test('a manifest with a request does nothing to a new cluster on the same volumes', () => {
+  const cluster = clusterWithWrites();
+  restore(cluster);
+  const { spec } = cluster.resource;
+  cluster.delete();
+  cluster.run(5);
+  cluster.create(spec);
+  cluster.run(30);
+  assert.deepEqual(cluster.lastWrites, [20, 20, 20]);
+  assert.equal(cluster.condition('Accepted').reason, 'RecoveryRejected');
+  assert.match(cluster.status.message ?? '', new RegExp(`nothing was changed.*set it to ${token(cluster)}`));
+});
+
+test('the ensemble serves on while the source is unusable, or the image too old', () => {
+  const cluster = clusterWithWrites();
+  cluster.snapshotChecks.outcome = { error: 'ZK_NO_SUCH_POINT: the archive begins at 14:00' };
+  restore(cluster);
+  cluster.run(10);
+  assert.match(cluster.status.message ?? '', /begins at 14:00\. Correct spec\.restore/);
+  assert.equal(cluster.serving.length, 3);
+  cluster.snapshotChecks.outcome = { sha256: 'ab'.repeat(32) };
+  cluster.snapshotChecks.deleteFinishedJobs();
+  cluster.run(10);
+  assert.match(cluster.status.message ?? '', /image cannot restore in place/);
+  assert.deepEqual(cluster.lastWrites, [20, 20, 20]);
+});
+
+test('every member restores the point that the check resolved, and each request has a higher epoch', () => {
+  const cluster = clusterWithWrites();
+  const archive = { destination: { s3: { bucket: 'backups' } }, to: '2026-01-01T00:00:00Z' };
+  const epochs = [1, 2].map(() => {
+    restore(cluster, { archive });
+    runUntil(cluster, 'Starting');
+    cluster.run(1);
+    assert.match(
+      initArgs(cluster),
+      /^restore s3:..backups.default.test.archive. .data --replace --to 0x5 --timeline first --epoch/,
+    );
+    assertReady(cluster, [5, 5, 5]);
+    return cluster.status.recovery?.epoch;
+  });
+  assert.deepEqual(epochs, [1001, 2002]);
+});
+
+test('no member starts before the longest session has timed out, and no client is admitted before the end', () => {
+  const cluster = clusterWithWrites({ config: { maxSessionTimeout: 25_000 } });
+  restore(cluster);
+  runUntil(cluster, 'Stopping');
+  let secondsWithoutPods = 0;
+  while (cluster.status.recovery?.phase !== 'Completed') {
+    cluster.run(1);
+    if (cluster.pods.size === 0) secondsWithoutPods++;
+    if (secondsWithoutPods > 0) assert.deepEqual(cluster.endpoints, []);
+    assert.equal(cluster.status.phase, 'Recovering');
+  }
+  assert.ok(secondsWithoutPods >= 25, `${secondsWithoutPods} s`);
+});
+
+test('a lost quorum is never recovered by itself, and continues from the survivor once confirmed', () => {
+  const cluster = withLostQuorum();
+  cluster.run(120);
+  assert.match(cluster.status.message ?? '', /only test-1 may still have the data.*kubectl zab recover/);
+  assert.equal(cluster.leader, undefined);
+  recover(cluster);
+  assertReady(cluster, [20, 20, 20]);
+  assert.equal(cluster.disks.get('data-test-1')?.setAside?.lastWrite, 20);
+});
+
+for (const [what, change, message] of [
+  ['another zxid', { zxid: '0x13' }, /test-1 is at 0x14, not 0x13\. The newest data is on test-1, at 0x14/],
+  ['an empty member', { survivor: 'test-2', zxid: '0x0' }, /test-2 does not have the newest data\. .* on test-1/],
+  ['a member that is down', { survivor: 'test-0' }, /test-0 does not answer/],
+  ['no member', { survivor: 'other-1' }, /other-1 is not a voter of this cluster/],
+  ['a stale token', { confirm: 't0' }, /confirm is not the present token/],
+] as const) {
+  test(`a confirmation that names ${what} is rejected`, () => {
+    const cluster = withLostQuorum();
+    const pods = [...cluster.pods.values()].map(({ metadata }) => metadata.uid);
+    recover(cluster, change);
+    cluster.run(20);
+    assert.match(cluster.status.message ?? '', message);
+    assert.deepEqual(
+      [...cluster.pods.values()].map(({ metadata }) => metadata.uid),
+      pods,
+    );
+    recover(cluster);
+    assertReady(cluster, [20, 20, 20]);
+  });
+}
+
+test('a request that met a quorum is not carried out when the quorum is lost later', () => {
+  const cluster = clusterWithWrites();
+  recover(cluster);
+  cluster.run(3);
+  assert.match(cluster.status.message ?? '', /has a quorum/);
+  cluster.wipeDisk('test-0');
+  cluster.wipeDisk('test-2');
+  cluster.run(60);
+  assert.equal(cluster.status.recovery?.phase, 'Rejected');
+  assert.equal(cluster.leader, undefined);
+});
+
+test('a survivor whose volume would end with its pod is not stopped', () => {
+  const cluster = withLostQuorum();
+  cluster.deleteClaim('data-test-1');
+  recover(cluster);
+  cluster.run(20);
+  assert.match(cluster.status.message ?? '', /marked for deletion.*--from-dir/);
+  assert.equal(cluster.disks.get('data-test-1')?.lastWrite, 20);
+});
+
+test('a member on a lost node holds the recovery until it is confirmed to be off', () => {
+  const cluster = clusterWithWrites();
+  cluster.loseNode(0);
+  cluster.wipeDisk('test-2');
+  cluster.run(2);
+  recover(cluster);
+  cluster.run(90);
+  assert.equal(cluster.status.recovery?.phase, 'Stopping');
+  assert.match(cluster.status.message ?? '', /test-0 does not terminate.*kubectl delete node node-0$/);
+  cluster.killPod('test-0');
+  assertReady(cluster, [20, 20, 20]);
+});
+
+test('a volume of the old timeline that returns later is rebuilt', () => {
+  const cluster = clusterWithWrites();
+  cluster.stopNode(2);
+  restore(cluster);
+  runUntil(cluster, 'Completed');
+  cluster.run(5);
+  cluster.startNode(2);
+  assertReady(cluster, [5, 5, 5]);
+});
+
+test('after the loss of all volumes the status advises a restore, which works', () => {
+  const cluster = clusterWithWrites();
+  for (const index of [0, 1, 2]) cluster.losePersistentVolume(`data-test-${index}`);
+  cluster.run(3);
+  assert.match(cluster.status.message ?? '', /data of all voters are lost.*kubectl zab restore/);
+  restore(cluster);
+  assertReady(cluster, [5, 5, 5]);
+});
+
+for (const phase of ['Stopping', 'Starting']) {
+  for (const seconds of [0, 1, 2]) {
+    test(`a request that is removed ${seconds} s into ${phase} leaves the old data`, () => {
+      const cluster = clusterWithWrites();
+      restore(cluster);
+      runUntil(cluster, phase);
+      cluster.run(seconds);
+      cluster.edit({ restore: undefined });
+      assertReady(cluster, [20, 20, 20]);
+      assert.equal(cluster.status.recovery?.phase, 'Cancelled');
+    });
+  }
+}
+
+test('the operator may crash after any write of any reconcile', () => {
+  for (let reconcile = 0; reconcile < 14; reconcile++) {
+    for (let writes = 0; writes < 14; writes += 1 + (reconcile % 2)) {
+      const cluster = withLostQuorum();
+      recover(cluster);
+      cluster.run(reconcile);
+      cluster.reconcile(writes);
+      // The next operator takes a while to get the lease.
+      for (let second = 0; second < 3; second++) cluster.tick();
+      cluster.run(16);
+      assert.deepEqual([cluster.status.phase, ...cluster.lastWrites], ['Ready', 20, 20, 20], `${reconcile}, ${writes}`);
+    }
+  }
+});

@@ -1,0 +1,153 @@
+import type { RecoverRequest, RecoveryStatus } from '../../../../api/recovery.ts';
+import { chooseSurvivor } from '../../../../common/survivor.ts';
+import { epochOf } from '../../../../common/zxid.ts';
+import { recoveryRecord, timelineEpoch } from '../../../resources/backup/recovery-record.ts';
+import { sourceAccess } from '../../../resources/backup/snapshot-access.ts';
+import { deleteIfHeld } from '../../shared/job-progress.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
+import { listForeign } from '../../state/foreign-servers.ts';
+import { notReadyReason } from '../../state/member-health.ts';
+import { confirmationToken, requestHash } from '../../shared/recovery-requests.ts';
+import { NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
+import { checkSource } from '../restore.ts';
+
+/** How far a new timeline begins above the highest known epoch: members that did not answer may have held further elections. */
+const EPOCH_MARGIN = 1000;
+
+/** Decides about `spec.restore` or `spec.recover`. The ensemble is left alone until the request is recorded. */
+export function acceptRequest(state: ClusterState): DutyResult {
+  const { cluster } = state;
+  const { restore, recover, hibernated } = cluster.spec;
+  const { confirm } = restore ?? recover ?? {};
+  if (confirm === undefined) return NOTHING_TO_DO;
+  const field = restore === undefined ? 'spec.recover' : 'spec.restore';
+  const last = recoveryRecord(cluster);
+  if (last !== undefined && last.request === requestHash(cluster)) {
+    return last.phase === 'Rejected' ? rejected(`${field} was rejected: ${last.message}`) : NOTHING_TO_DO;
+  }
+  const token = confirmationToken(cluster);
+  if (confirm !== token) {
+    return rejected(
+      `${field}.confirm is not the present token, so nothing was changed. To replace the data that the ensemble has now, set it to ${token}. Otherwise remove ${field}`,
+    );
+  }
+  if (hibernated) return reject(state, 'the ensemble is hibernated. Set spec.hibernated to false, and ask again');
+  return recover === undefined ? acceptRestore(state) : acceptRecovery(state, recover);
+}
+
+/** The token, for `kubectl zab` and for people. */
+export function tokenStatus({ cluster }: ClusterState): StatusFields {
+  return { confirmationToken: confirmationToken(cluster) };
+}
+
+function acceptRestore(state: ClusterState): DutyResult {
+  const { foreignServers, snapshotCheck, observed } = state;
+  if (foreignServers.length > 0) {
+    return reject(
+      state,
+      `${listForeign(foreignServers)} would keep the present data. Remove the servers outside this cluster from the ensemble first`,
+    );
+  }
+  if (snapshotCheck?.result.is !== 'valid') return checkSource(state);
+  const { source } = snapshotCheck.result;
+  if (source.checked === undefined) {
+    return reject(state, "the members' image cannot restore in place. Remove spec.image or set a newer one");
+  }
+  const epoch = Math.max(source.checked.epoch, nextEpoch(state));
+  const restoreFrom = { ...source, checked: { ...source.checked, epoch } };
+  const accepted = accept(
+    state,
+    { epoch, restoreFrom },
+    `Restoring ${sourceAccess(source).url} up to ${source.checked.zxid}`,
+  );
+  return { ...accepted, steps: deleteIfHeld(snapshotCheck.job, observed.restoreCheck?.pods ?? []) };
+}
+
+/** A request that does not fit the facts is rejected for good: kept pending, it would be carried out at some later outage. */
+function acceptRecovery(
+  state: ClusterState,
+  { survivor: name, zxid, foreignServersAreOff }: RecoverRequest,
+): DutyResult {
+  const { members, hasQuorum, foreignServers } = state;
+  if (hasQuorum)
+    return reject(state, 'the ensemble has a quorum, and nothing needs to be recovered. Remove the request');
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const best = chooseSurvivor(
+    voters.flatMap(({ slot, report }) => (report ? [{ ...report, name: slot.podName }] : [])),
+  );
+  const advice =
+    best === undefined
+      ? 'No voter that answers has data: restore a backup or the archive instead'
+      : `The newest data is on ${best.name}, at ${best.lastZxid}: see kubectl zab recover`;
+  const member = voters.find(({ slot }) => slot.podName === name);
+  if (member === undefined) return reject(state, `${name} is not a voter of this cluster. ${advice}`);
+  const { report, losesVolumeWithPod } = member;
+  if (report === undefined) return reject(state, `${name} does not answer (${notReadyReason(member)}). ${advice}`);
+  if (Number(report.lastZxid) !== Number(zxid))
+    return reject(state, `${name} is at ${report.lastZxid}, not ${zxid}. ${advice}`);
+  if (best?.epoch !== report.epoch || best.lastZxid !== report.lastZxid) {
+    return reject(state, `${name} does not have the newest data. ${advice}`);
+  }
+  if (losesVolumeWithPod) {
+    return reject(
+      state,
+      `the volume of ${name} is marked for deletion, and would end with its pod. Copy its data with zabctl backup --from-dir, and restore that`,
+    );
+  }
+  if (foreignServers.length > 0 && foreignServersAreOff !== true) {
+    return reject(
+      state,
+      `${listForeign(foreignServers)} could form a quorum with the old data. Stop them for good, and confirm that with foreignServersAreOff`,
+    );
+  }
+  const survivor = { name, zxid: report.lastZxid };
+  return accept(state, { epoch: nextEpoch(state), survivor }, `Recovering from ${name} at ${survivor.zxid}`);
+}
+
+/** Above every epoch that a member, the status or the archive has shown, and above that of every earlier request. */
+function nextEpoch({ cluster, members, observed }: ClusterState): number {
+  const { members: recorded = [], archive, membership } = cluster.status ?? {};
+  const zxids = [
+    ...recorded.map(({ zxid = '0' }) => zxid),
+    ...(observed.archiver?.report ?? archive ?? { ranges: [] }).ranges.map(({ toZxid }) => toZxid),
+    `0x${membership?.version ?? '0'}`,
+  ];
+  const epochs = [...members.map(({ report }) => report?.epoch ?? 0), ...zxids.map((zxid) => epochOf(Number(zxid)))];
+  return Math.max(recoveryRecord(cluster)?.epoch ?? 0, ...epochs) + EPOCH_MARGIN;
+}
+
+function accept(
+  state: ClusterState,
+  plan: Pick<RecoveryStatus, 'epoch' | 'restoreFrom' | 'survivor'>,
+  what: string,
+): DutyResult {
+  return {
+    records: { recovery: { ...newRecord(state), ...plan, phase: 'Stopping' } },
+    report: { reason: 'RecoveryAccepted', message: `${what}. All members are stopped next` },
+    occupiesMembers: true,
+  };
+}
+
+function reject(state: ClusterState, why: string): DutyResult {
+  const field = state.cluster.spec.restore === undefined ? 'spec.recover' : 'spec.restore';
+  const message = why.slice(0, 1024);
+  const recovery = { ...newRecord(state), phase: 'Rejected', message } as const;
+  return { ...rejected(`${field} was rejected: ${message}`), records: { recovery } };
+}
+
+function rejected(message: string): DutyResult {
+  return { report: { reason: 'RecoveryRejected', message } };
+}
+
+function newRecord({ cluster, currentSizes, now }: ClusterState): Omit<RecoveryStatus, 'phase'> {
+  return {
+    id: cluster.metadata.uid ?? '',
+    token: confirmationToken(cluster),
+    request: requestHash(cluster) ?? '',
+    epoch: recoveryRecord(cluster)?.epoch ?? 0,
+    previousEpoch: timelineEpoch(cluster),
+    replicas: currentSizes.participant,
+    observers: currentSizes.observer,
+    startedAt: now,
+  };
+}

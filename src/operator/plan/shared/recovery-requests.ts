@@ -1,0 +1,31 @@
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { RestoreRequest } from '../../../api/restore.ts';
+import { activeRecovery, recoveryRecord } from '../../resources/backup/recovery-record.ts';
+import { fingerprint } from '../../resources/fingerprint.ts';
+import { isBootstrapped } from './bootstrap-latch.ts';
+
+/** The token that confirms the next `spec.restore` or `spec.recover`. Every request uses it up, and a new resource has another one. */
+export function confirmationToken(cluster: CoordinationCluster): string {
+  // With a letter first, YAML never reads it as a number.
+  return `t${fingerprint([cluster.metadata.uid, recoveryRecord(cluster)?.token]).slice(0, 8)}`;
+}
+
+/** Identifies the request in the manifest; undefined if there is none. */
+export function requestHash({ spec: { restore, recover } }: CoordinationCluster): string | undefined {
+  return (restore ?? recover) && fingerprint({ restore, recover });
+}
+
+/** A request to restore whose source has to be read. */
+export interface PendingRestore {
+  readonly request: RestoreRequest;
+  readonly field: 'spec.bootstrap.restore' | 'spec.restore';
+}
+
+/** What the manifest asks to restore, unless that is done, under way in place, or not confirmed. */
+export function pendingRestore(cluster: CoordinationCluster): PendingRestore | undefined {
+  const { bootstrap, restore } = cluster.spec;
+  if (!isBootstrapped(cluster))
+    return bootstrap?.restore && { request: bootstrap.restore, field: 'spec.bootstrap.restore' };
+  if (restore?.confirm !== confirmationToken(cluster) || activeRecovery(cluster) !== undefined) return undefined;
+  return { request: restore, field: 'spec.restore' };
+}

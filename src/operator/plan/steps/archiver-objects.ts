@@ -1,0 +1,27 @@
+import { archiver } from '../../resources/backup/archiver.ts';
+import type { Ensemble } from '../../resources/ensemble.ts';
+import type { Kind } from '../../resources/kubernetes.ts';
+import { archiverName } from '../../resources/names.ts';
+import { archiverNetworkPolicy } from '../../resources/network-policy.ts';
+import type { Step } from '../model.ts';
+import { deleteByUid } from '../shared/deletions.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
+
+/** Applies the archiver and its NetworkPolicy, or deletes them. What is stored stays. */
+export function archiverSteps(state: ClusterState, ensemble: Ensemble): readonly Step[] {
+  const { cluster, observed, recovery, toolImage, operatorNamespace } = state;
+  const { archive, networkPolicy, hibernated } = cluster.spec;
+  const remove = (kind: Kind): readonly Step[] =>
+    observed.existing
+      .filter((object) => object.kind === kind && object.metadata.name === archiverName(cluster))
+      .flatMap((object) => deleteByUid(kind, object));
+  if (archive === undefined) return [...remove('NetworkPolicy'), ...remove('Deployment')];
+  // It stores the last transactions of members that are stopping, but no timeline that may still be cancelled.
+  const isIdle = recovery === undefined ? hibernated && observed.pods.length === 0 : recovery.stoppedAt !== undefined;
+  return [
+    ...(networkPolicy.enabled
+      ? [{ do: 'apply', kind: 'NetworkPolicy', object: archiverNetworkPolicy(cluster, operatorNamespace) } as const]
+      : remove('NetworkPolicy')),
+    { do: 'apply', kind: 'Deployment', object: archiver(ensemble, archive, toolImage, isIdle ? 0 : 1) },
+  ];
+}

@@ -1,0 +1,91 @@
+import type { ArchiveSpec } from '../../../api/archive.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import { ARCHIVER_PATHS } from '../../../common/archive-status.ts';
+import { ownedMetadata, type Ensemble } from '../ensemble.ts';
+import type { Deployment, EnvVar } from '../kubernetes.ts';
+import { ARCHIVER_PORT } from '../../../api/ports.ts';
+import {
+  archiverLabels,
+  archiverName,
+  memberAddress,
+  memberSlots,
+  namespaceOf,
+  objectLabels,
+  PORTS,
+} from '../names.ts';
+import { adminTlsMount } from '../tls/mounts.ts';
+import { archiveLocation, escapeVariables, sourceAccess, type SnapshotAccess } from './snapshot-access.ts';
+import { superUserVariables, withMemoryForTree, zabctlPod } from './snapshot-job.ts';
+
+/** The container of the archiver's pod. */
+export const ARCHIVER_CONTAINER = 'archiver';
+
+/** How a pod gets access to the archive of a cluster. */
+export function archiveAccess(cluster: CoordinationCluster, { destination }: ArchiveSpec): SnapshotAccess {
+  return sourceAccess({ ...archiveLocation(destination, namespaceOf(cluster), cluster.metadata.name), archive: {} });
+}
+
+/**
+ * The Deployment that follows the members and writes the archive. It alone has the credentials of the store. Its variables let
+ * `zabctl` read the archive in the pod without further options.
+ */
+export function archiver(ensemble: Ensemble, archive: ArchiveSpec, image: string, replicas: 0 | 1): Deployment {
+  const { cluster, sizes, hasAssignedIds } = ensemble;
+  const { imagePullPolicy, jobs } = cluster.spec;
+  const snapshot = archiveAccess(cluster, archive);
+  const tls = adminTlsMount(cluster);
+  const servers = memberSlots(cluster, sizes).map(({ podName }) => `${memberAddress(cluster, podName)}:${PORTS.admin}`);
+  const labels = { ...objectLabels(cluster), ...archiverLabels(cluster) };
+  const args = [
+    ...['--server', servers.join(','), 'archive', 'run', snapshot.zabctlLocation],
+    ...['--retention', archive.retention, '--base-interval', archive.baseInterval],
+    ...['--status-port', String(ARCHIVER_PORT)],
+    ...(archive.kmsKeyId === undefined ? [] : [`--s3-kms-key-id=${archive.kmsKeyId}`]),
+  ];
+  const { s3 } = archive.destination;
+  const env = variables({
+    ZABCTL_FROM: snapshot.zabctlLocation,
+    ZABCTL_S3_ENDPOINT: s3?.endpoint,
+    ZABCTL_S3_REGION: s3?.region,
+    ZABCTL_S3_PATH_STYLE: s3?.forcePathStyle === true ? 'true' : undefined,
+    ...tls.zabctlVariables,
+  });
+  const options = withMemoryForTree(cluster, { ...jobs, resources: archive.resources });
+  const template = zabctlPod(
+    labels,
+    { image, imagePullPolicy, cluster, hasAssignedIds, options },
+    { snapshot, tls, args, env: [...superUserVariables(cluster), ...env] },
+    {
+      name: ARCHIVER_CONTAINER,
+      ports: [{ name: 'metrics', containerPort: ARCHIVER_PORT }],
+      livenessProbe: {
+        httpGet: { path: ARCHIVER_PATHS.live, port: 'metrics' },
+        periodSeconds: 10,
+        timeoutSeconds: 5,
+        failureThreshold: 6,
+      },
+    },
+  );
+  return {
+    apiVersion: 'apps/v1',
+    kind: 'Deployment',
+    metadata: ownedMetadata(cluster, archiverName(cluster)),
+    spec: {
+      replicas,
+      revisionHistoryLimit: 0,
+      selector: { matchLabels: archiverLabels(cluster) },
+      // Two archivers may overlap in a bucket, which leaves no pause. A volume may attach to only one node.
+      strategy: {
+        type: 'RollingUpdate',
+        rollingUpdate: s3 === undefined ? { maxSurge: 0, maxUnavailable: 1 } : { maxSurge: 1, maxUnavailable: 0 },
+      },
+      template: { ...template, spec: { ...template.spec, restartPolicy: 'Always' } },
+    },
+  };
+}
+
+function variables(values: Readonly<Record<string, string | undefined>>): EnvVar[] {
+  return Object.entries(values).flatMap(([name, value]) =>
+    escapeVariables(value === undefined ? [] : [value]).map((escaped) => ({ name, value: escaped })),
+  );
+}
