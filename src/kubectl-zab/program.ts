@@ -12,8 +12,10 @@ import { connect } from './commands/connect.ts';
 import { fence, findFence, unfence } from './commands/fence.ts';
 import { DEFAULT_TAIL, logs } from './commands/logs.ts';
 import { promote } from './commands/promote.ts';
+import { recover } from './commands/recover.ts';
 import { report } from './commands/report.ts';
 import { restart } from './commands/restart.ts';
+import { restore } from './commands/restore.ts';
 import { status } from './commands/status.ts';
 import { COMPLETION_SCRIPT } from './completion.ts';
 import { OUTPUT_FORMATS, render, type OutputFormat, type Result } from './format.ts';
@@ -153,6 +155,37 @@ function addOperationCommands(program: Command): void {
     .option('--no-wait', 'return when the backup is requested')
     .addHelpText('after', examples('kubectl zab backup', 'kubectl zab backup --volume backups --name before-upgrade'))
     .action(action(findCluster, backup));
+
+  operation('restore [cluster]', 3600)
+    .summary('replace the data by a backup or a point in time')
+    .description(
+      'Replace all data of a cluster, which keeps its name, Services and CA. The source is checked first. Then all members stop, and all sessions expire.',
+    )
+    .option('--to <point>', 'a point of the archive: a time with its zone, a zxid, or latest')
+    .option('--timeline <id>', 'the timeline of the archive (default: the one that was archived last)')
+    .addOption(new Option('--backup <name>', 'a complete CoordinationBackup').conflicts(['to', 'timeline']))
+    .option('-y, --yes', 'do not ask')
+    .option('--no-wait', 'return when the restore is requested')
+    .addHelpText(
+      'after',
+      examples('kubectl zab restore --to 2026-05-04T14:02:00Z', 'kubectl zab restore --backup example-1'),
+    )
+    .action(action(findCluster, restore));
+
+  operation('recover [cluster]', 3600)
+    .summary('continue after a quorum is lost for good')
+    .description(
+      'Show what each volume and the archive have, and what may be lost. With --survivor and --zxid, form a new ensemble from that volume.',
+    )
+    .option('--survivor <member>', 'the voter with the newest data')
+    .option('--zxid <zxid>', 'its last transaction, as the plan shows it')
+    .option('--foreign-servers-are-off', 'confirm that all servers outside this cluster are stopped for good')
+    .option('--no-wait', 'return when the recovery is requested')
+    .addHelpText(
+      'after',
+      examples('kubectl zab recover', 'kubectl zab recover --survivor example-0 --zxid 0x400000008'),
+    )
+    .action(action(findCluster, recover));
 }
 
 /** The action of a command: finds what its argument names, runs it with its options, and prints the result if it has one. */

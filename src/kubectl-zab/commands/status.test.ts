@@ -14,6 +14,7 @@ function overviewWith(more: Partial<Overview>): Overview {
     namespace: 'default',
     phase: 'Ready',
     message: undefined,
+    archive: undefined,
     address: 'zoo:2181',
     tls: undefined,
     ...empty,

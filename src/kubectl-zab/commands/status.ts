@@ -50,6 +50,7 @@ async function readOverview(target: Target) {
       .map(({ port }) => `${clientServiceName(cluster)}.${namespaceOf(cluster)}:${port}`)
       .join(' '),
     tls: cluster.status?.tls,
+    archive: cluster.status?.archive,
     members: members.map(({ name, id, role, ready, zxid, lag, version, volumeNearlyFull = false }, index) => {
       const live = answers[index];
       const liveLag = live === leader ? 0 : leader?.learners?.find((learner) => learner.id === id)?.lag;
@@ -93,6 +94,7 @@ export function formatOverview(overview: Overview, nowMs: number): string {
     events,
     warnings,
     tls,
+    archive,
   } = withPrintableTexts(overview);
   return [
     [
@@ -100,6 +102,7 @@ export function formatOverview(overview: Overview, nowMs: number): string {
       `Phase:    ${health(phase, phase === 'Ready')}${message === undefined ? '' : `: ${message}`}`,
       `Address:  ${address}`,
       ...formatTls(tls),
+      ...formatArchive(archive),
     ].join('\n'),
     table(
       ['MEMBER', 'ROLE', 'STATE', 'ZXID', 'LAG', 'CLIENTS', 'MEMORY', 'DATA', 'DISK', 'VERSION', 'NODE'],
@@ -135,6 +138,18 @@ function formatTls(tls: Overview['tls']): string[] {
     `TLS:      ${mode}${expiresAt === undefined ? '' : `, certificates of ${issuer} valid until ${expiresAt}`}`,
     ...authorities.map((ca) => `CA:       ${ca.fingerprint.slice(0, FINGERPRINT_LENGTH)}, valid until ${ca.expiresAt}`),
     ...(caActivationAt === undefined ? [] : [`          Clients must trust the new CA by ${caActivationAt}`]),
+  ];
+}
+
+/** The lines about what the archive can restore; none without an archive. */
+export function formatArchive(archive: Overview['archive']): string[] {
+  if (archive === undefined) return [];
+  const ranges = archive.ranges.map(
+    (one) => `${one.fromTime} to ${one.toTime}, ${one.fromZxid} to ${one.toZxid}, timeline ${one.timeline}`,
+  );
+  return [
+    `Archive:  ${archive.location}, lag ${archive.lagSeconds} s`,
+    ...(ranges.length === 0 ? ['nothing can be restored yet'] : ranges).map((line) => `          ${line}`),
   ];
 }
 
