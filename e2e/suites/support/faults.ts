@@ -17,12 +17,12 @@ export async function killProcess(pod: PodObject, container?: string): Promise<v
 }
 
 /** Freezes the process of a pod's first container, so that it seems to hang. */
-export async function pauseProcess(pod: PodObject): Promise<void> {
-  await controlTask({ pod }, 'pause');
+export async function pauseProcess(pod: PodObject, container?: string): Promise<void> {
+  await controlTask({ pod, container }, 'pause');
 }
 
-export async function resumeProcess(pod: PodObject): Promise<void> {
-  await controlTask({ pod }, 'resume');
+export async function resumeProcess(pod: PodObject, container?: string): Promise<void> {
+  await controlTask({ pod, container }, 'resume');
 }
 
 /** Deletes the PersistentVolume of a member, as if its disk had failed, and its pod. */
@@ -51,10 +51,10 @@ export async function damageEpoch(namespace: string, podName: string): Promise<v
 }
 
 /** Deletes all files on a member's volume, and kills the member. Its pod and its claim stay. */
-export async function wipeVolume(namespace: string, podName: string): Promise<void> {
+export async function wipeVolume(namespace: string, podName: string, { isPaused = false } = {}): Promise<void> {
   const pod = await podOf(namespace, podName);
   // A running member could write new files.
-  await pauseProcess(pod);
+  if (!isPaused) await pauseProcess(pod);
   await onVolume(namespace, podName, 'shopt -s dotglob; rm -r *');
   await killProcess(pod);
 }

@@ -75,20 +75,40 @@ export class Writer {
    * @param options `mayExpire`: the ensemble was down for longer than the session timeout.
    */
   async stopAndVerify({ mayExpire = false } = {}): Promise<number> {
-    await this.script.finish();
-    const children = new Set((await this.pod.run('list_children', this.address, this.path)).split('\n'));
-    const lost = this.acknowledged().filter(({ name }) => !children.has(name));
-    assert.deepEqual(lost, [], 'acknowledged writes are lost');
+    await this.stop();
+    assert.deepEqual(await this.lostWrites(), [], 'acknowledged writes are lost');
     const rejected = this.script.lines.filter((line) => line.startsWith('rejected'));
     assert.deepEqual(rejected, [], 'writes were rejected');
     if (!mayExpire) this.assertSameSession();
     return this.acknowledged().length;
   }
 
+  async stop(): Promise<void> {
+    await this.script.finish();
+  }
+
+  /** After a restore: the time from the first acknowledged write that is lost to the last one. No write in between may be there. */
+  async missingMs(): Promise<number> {
+    const lost = await this.lostWrites();
+    const [first, last] = [lost[0], lost.at(-1)];
+    if (first === undefined || last === undefined) return 0;
+    assert.equal(
+      this.writes.indexOf(last) - this.writes.indexOf(first) + 1,
+      lost.length,
+      'the lost writes are consecutive',
+    );
+    return last.atMs - first.atMs;
+  }
+
   /** @throws AssertionError if the session of the writer has expired */
   assertSameSession(): void {
     const sessions = new Set(this.script.lines.filter((line) => line.startsWith('session ')));
     assert.equal(sessions.size, 1, `a session expired: ${[...sessions].join(', ')}`);
+  }
+
+  private async lostWrites(): Promise<AcknowledgedWrite[]> {
+    const children = new Set((await this.pod.run('list_children', this.address, this.path)).split('\n'));
+    return this.acknowledged().filter(({ name }) => !children.has(name));
   }
 
   /** In the order of the writes. Parses each line once: there are thousands, and waiting calls this often. */

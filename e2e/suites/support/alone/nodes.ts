@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { waitFor } from '../../../support/wait-for.ts';
 import { docker } from '../faults.ts';
+import { commandsOf, runCommands } from '../guide.ts';
 import { apply, get, kubectl, list, type KubernetesObject } from '../kubectl.ts';
 
 interface NodeObject extends KubernetesObject {
@@ -31,7 +32,7 @@ export async function withoutNode(name: string, verify: () => Promise<void>): Pr
   const { podCIDR, podCIDRs, providerID } = node.spec;
   try {
     await stopNode(name);
-    await kubectl(['delete', 'node', name]);
+    await runCommands('default', await commandsOf('disaster-recovery.md', 'A lost node', { NAME: name }));
     // Kubernetes would delete the pods itself, a minute later.
     const podsOnNode = ['pods', '--all-namespaces', `--field-selector=spec.nodeName=${name}`];
     await kubectl(['delete', ...podsOnNode, '--force', '--grace-period=0']);

@@ -1,0 +1,41 @@
+import assert from 'node:assert/strict';
+import { readFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { parse } from 'yaml';
+import { runProgram } from '../../support/run-program.ts';
+import { kubectlCommand } from './kubectl.ts';
+
+const PLUGIN = join(import.meta.dirname, '../../../src/kubectl-zab/main.ts');
+
+/** The example values of a guide, with what a user replaces them by. */
+type Placeholders = Readonly<Record<string, string>>;
+
+async function blocksOf(language: string, page: string, heading: string, placeholders: Placeholders): Promise<string> {
+  const markdown = await readFile(new URL(`../../../docs/guide/${page}`, import.meta.url), 'utf8');
+  const section = markdown.split(/^##+ /m).find((each) => each.startsWith(`${heading}\n`)) ?? '';
+  const blocks = section.matchAll(new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\`$`, 'gm'));
+  let text = [...blocks].map(([, block]) => block).join('');
+  assert.notEqual(text, '', `docs/guide/${page} has no ${language} below "${heading}"`);
+  for (const [example, value] of Object.entries(placeholders)) text = text.replaceAll(example, value);
+  return text;
+}
+
+/** The commands below a heading of a page in docs/guide. */
+export function commandsOf(page: string, heading: string, placeholders: Placeholders = {}): Promise<string> {
+  return blocksOf('sh', page, heading, placeholders);
+}
+
+/** The part of a manifest below such a heading. */
+export async function manifestOf(page: string, heading: string, placeholders: Placeholders = {}): Promise<object> {
+  return parse(await blocksOf('yaml', page, heading, placeholders)) as object;
+}
+
+/** Runs commands as a user would whose context has this namespace, and who has installed the plugin. Returns their output. */
+export async function runCommands(namespace: string, commands: string, timeoutMs = 300_000): Promise<string> {
+  const options = kubectlCommand(['-n', namespace]).args.join(' ');
+  const inNamespace = `kubectl() { if [ "$1" = zab ]; then shift; node '${PLUGIN}' ${options} "$@"; else command kubectl ${options} "$@"; fi; }`;
+  const script = `${inNamespace}\n${commands}`;
+  const { exitCode, output } = await runProgram({ program: 'bash', args: ['-euc', script], timeoutMs });
+  assert.equal(exitCode, 0, output);
+  return output;
+}
