@@ -2,6 +2,7 @@ import { dataEpoch, isBeforeTimeline } from '../../common/timeline.ts';
 import type { ServerId } from '../../common/types.ts';
 import { PeerState, type Notification } from '../protocol/quorum/messages.ts';
 import { throwViolation } from './protocol-violation.ts';
+import { NO_PROPOSAL } from './vote.ts';
 
 /**
  * Keeps members from before a restore or recovery out of the ensemble. ZAB would replace their data with the leader's and then count
@@ -43,7 +44,8 @@ export class TimelineFence {
       this.#oldMembers.add(from);
       return false;
     }
-    if (leader === from) this.#oldMembers.delete(from);
+    // An observer proposes no leader, so it cannot show that it has other data now. Its votes only ask for the leader.
+    if (leader === from || leader === NO_PROPOSAL) this.#oldMembers.delete(from);
     return state !== PeerState.looking || !this.#oldMembers.has(from);
   }
 
