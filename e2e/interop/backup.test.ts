@@ -35,9 +35,16 @@ function restore(file: string, member: Member): Promise<Record<string, unknown>>
   return zabctlJson('restore', file, member.dataDir, '--data-log-dir', member.dataLogDir);
 }
 
-/** Without the ephemeral znodes of the sample tree and their parent, whose Stat depends on them. */
+/** Without the ephemeral znodes of the sample tree and their parent, whose Stat depends on them, and without the timeline. */
 function withoutEphemerals(tree: ReadonlyMap<string, Znode>): Map<string, Znode> {
-  return new Map([...tree].filter(([path]) => !path.startsWith('/members')));
+  return new Map(
+    [...tree]
+      .filter(([path]) => !path.startsWith('/members') && path !== '/zookeeper/timeline')
+      .map(([path, znode]) => [
+        path,
+        path === '/zookeeper' ? { ...znode, stat: { ...znode.stat, numChildren: 0, cversion: 0 } } : znode,
+      ]),
+  );
 }
 
 async function treeOf(member: Member): Promise<Map<string, Znode>> {
@@ -56,6 +63,7 @@ async function assertRestored(ensemble: Ensemble, tree: ReadonlyMap<string, Znod
       [...found.keys()].filter((path) => path.startsWith('/members')),
       ['/members'],
     );
+    assert.match(found.get('/zookeeper/timeline')?.data ?? '', /"firstEpoch":1[01]00/);
   }
 }
 

@@ -74,12 +74,13 @@ export class Member {
   }
 
   /** Writes `zoo.cfg` and starts the process. Call `untilServing` before you connect clients. */
-  async start(): Promise<void> {
+  async start(variables: Readonly<Record<string, string>> = {}): Promise<void> {
     if (this.#process !== undefined) throw new Error(`member ${this.spec.id} is already running`);
     await this.#writeFiles();
     const { program, args } = serverCommand(this.spec.kind, this.zooCfg, this.spec.jvm, this.spec.classPath);
     const log = openSync(this.logFile, 'a');
-    const child = spawn(program, args, { stdio: ['ignore', log, log], cwd: this.spec.directory });
+    const env = { ...process.env, ...variables };
+    const child = spawn(program, args, { stdio: ['ignore', log, log], cwd: this.spec.directory, env });
     closeSync(log);
     killOnExit(child);
     this.#process = child;
