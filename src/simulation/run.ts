@@ -1,15 +1,16 @@
 import { SeededRandom } from '../common/testing/seeded-random.ts';
 import { checkRun } from './checkers/check-run.ts';
 import { Cluster } from './cluster/cluster.ts';
-import type { Environment, ServerLog } from './cluster/environment.ts';
+import type { ServerLog } from './cluster/environment.ts';
 import { REAP_INTERVAL_MS, TICK_TIME_MS } from './cluster/member-config.ts';
 import { HEALTHY, Network } from './cluster/network.ts';
 import { Scheduler } from './cluster/scheduler.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { emptyHistory } from './history/history.ts';
 import type { FinalState } from './history/history.ts';
+import { createClient, createClients, endFaults, type RunContext } from './run-context.ts';
 import { scenarioOf } from './scenarios.ts';
-import type { Scenario } from './scenarios.ts';
+import { runTimelines } from './timelines/timeline-run.ts';
 import { Administrator } from './workload/administrator.ts';
 import { SimulatedClient } from './workload/client.ts';
 import { readFinalState } from './workload/final-state-reader.ts';
@@ -48,13 +49,6 @@ export interface RunResult {
   readonly committed: number;
   /** What happened to the servers, one line for each event; if requested, with the lines of their logs. */
   readonly trace: readonly string[];
-}
-
-interface RunContext extends Environment {
-  readonly scenario: Scenario;
-  readonly cluster: Cluster;
-  /** Adds a line to {@link RunResult.trace}. */
-  readonly log: (event: string) => void;
 }
 
 /** When the phases ended; Infinity for a phase that the run did not reach. */
@@ -109,6 +103,21 @@ export function runSeed(seed: number, hasServerLogs = false): RunResult {
   for (const id of cluster.ids) cluster.start(id);
 
   const context = { scenario, cluster, scheduler, network, random, history, log };
+  const resultOf = (violations: readonly string[]): RunResult => ({
+    seed,
+    scenario: scenario.name,
+    servers: cluster.ids.length,
+    violations,
+    acknowledged: history.operations.filter(({ outcome }) => outcome.type === 'ok').length,
+    committed: history.committedLog.size,
+    trace,
+  });
+  if (scenario.hasTimelines) {
+    return resultOf([
+      ...(setUp(context) ? runTimelines(context) : ['no ensemble formed']),
+      ...cluster.unexpectedFailures,
+    ]);
+  }
   const phases = runPhases(context);
   const violations = [...phases.violations, ...cluster.unexpectedFailures];
   const quietUntilMs = scheduler.nowMs;
@@ -131,15 +140,7 @@ export function runSeed(seed: number, hasServerLogs = false): RunResult {
       hasLocalSessions: scenario.hasLocalSessions,
     }),
   );
-  return {
-    seed,
-    scenario: scenario.name,
-    servers: cluster.ids.length,
-    violations,
-    acknowledged: history.operations.filter(({ outcome }) => outcome.type === 'ok').length,
-    committed: history.committedLog.size,
-    trace,
-  };
+  return resultOf(violations);
 }
 
 function runPhases(context: RunContext): Phases {
@@ -198,10 +199,8 @@ function startWorkloadAndFaults(context: RunContext): {
   readonly workload: readonly WorkloadClient[];
   readonly stopFaults: () => void;
 } {
-  const { scenario, cluster, scheduler, network, random, history, log } = context;
-  const clients = Array.from({ length: random.between(3, 7) }, (_, index) =>
-    createClient(`client-${index + 1}`, random.pick(scenario.sessionTimeoutsMs), context),
-  );
+  const { scenario, cluster, scheduler, random, history, log } = context;
+  const clients = createClients(context);
   const workload = clients.map(
     (client) => new WorkloadClient(client, scenario, { scheduler, random: random.fork(), history }),
   );
@@ -226,20 +225,9 @@ function startWorkloadAndFaults(context: RunContext): {
     nemesis.stop();
     administrator.stop();
     readOnlyClient.stop();
-    network.reset();
-    network.conditions = HEALTHY;
-    for (const id of cluster.ids) {
-      cluster.setDiskLatency(id, undefined);
-      cluster.stallDisk(id, false);
-      cluster.repairAndStart(id);
-    }
+    endFaults(context);
   };
   return { workload, stopFaults };
-}
-
-function createClient(host: string, timeoutMs: number, context: RunContext, acceptsReadOnly = false): SimulatedClient {
-  const environment = { ...context, random: context.random.fork() };
-  return new SimulatedClient(host, context.cluster.ids, timeoutMs, environment, acceptsReadOnly);
 }
 
 function readFinalStates(context: RunContext): readonly FinalState[] {

@@ -31,6 +31,8 @@ export interface Scenario extends FaultSchedule {
   readonly hasLocalSessions: boolean;
   /** Whether observers replicate from followers. */
   readonly hasObserverMasters: boolean;
+  /** Whether the ensemble is restored and recovered during the run. Such a run has its own phases and checks; see `timelines/`. */
+  readonly hasTimelines: boolean;
   /** How likely the parent of a sequential znode is the one with a quota. */
   readonly quotaProbability: number;
 }
@@ -79,6 +81,7 @@ const MIXED: Scenario = {
   expiringNodeProbability: 0.08,
   hasLocalSessions: false,
   hasObserverMasters: false,
+  hasTimelines: false,
   quotaProbability: 0.1,
 };
 
@@ -242,6 +245,25 @@ export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
     spares: [0, 1],
     reconfigurationProbability: 0.3,
     hasObserverMasters: true,
+  },
+  {
+    ...SMALL,
+    name: 'timelines',
+    faults: {
+      crash: 4,
+      'crashes during election': 3,
+      'crashes during catch-up': 3,
+      'crash during write': 3,
+      'power failure': 1,
+      isolation: 4,
+      partition: 2,
+      'one-way partition': 2,
+      'leadership transfer': 2,
+    },
+    voters: [3, 3, 5],
+    diskLatenciesMs: [4, 40],
+    startsFromBackup: [false],
+    hasTimelines: true,
   },
 ];
 

@@ -2,7 +2,7 @@ import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import type { ServerId } from '../../common/types.ts';
 import { readMembership } from '../../server/config/reconfiguration.ts';
 import { votersOf } from '../../server/zab/membership.ts';
-import type { History } from '../history/history.ts';
+import { emptyHistory, type History } from '../history/history.ts';
 import { backupState } from './backup-state.ts';
 import { serverLine, voterGroupLines } from './configuration.ts';
 import { ElectionLinks } from './election-links.ts';
@@ -47,6 +47,10 @@ interface Machine {
   clockSkewMs: number;
   /** Whether the server may vote with an empty disk: initial voters have ZooKeeper's `initialize` file. */
   canBootstrap: boolean;
+  /** The first epoch of the timeline that the member was emptied for, or 0. */
+  timelineEpoch: number;
+  /** Where its server records what it commits. */
+  history: History;
   server: SimulatedServer | undefined;
   storage: SimulatedStorage | undefined;
   /** Set after the last fault: a server that still shuts down is started again. */
@@ -109,6 +113,8 @@ export class Cluster {
         disk,
         clockSkewMs,
         canBootstrap: id <= voters,
+        timelineEpoch: 0,
+        history,
         server: undefined,
         storage: undefined,
         restartsOnExit: false,
@@ -130,7 +136,7 @@ export class Cluster {
       network: this.network,
       electionLinks: this.electionLinks,
       random,
-      history: this.history,
+      history: machine.history,
       onServerLog: this.onServerLog,
       storage,
       clockSkewMs: machine.clockSkewMs,
@@ -146,7 +152,7 @@ export class Cluster {
       server.crash(false);
       this.handleExit(machine, server, reason);
     };
-    server.start(this.dbAutocreate || machine.canBootstrap || hasSynchronized(machine));
+    server.start(this.dbAutocreate || machine.canBootstrap || hasSynchronized(machine), machine.timelineEpoch);
   }
 
   /**
@@ -160,11 +166,33 @@ export class Cluster {
     const machine = this.machine(id);
     const haveOthersData = [...this.machines.values()].every((other) => other === machine || hasSynchronized(other));
     if (this.dbAutocreate || !haveOthersData) return false;
+    this.replaceDisk(id, new SimulatedDisk(this.random.fork()));
+    return true;
+  }
+
+  /** Stops the server, and gives its machine another disk, without the configurations that it has saved. */
+  replaceDisk(id: ServerId, disk: SimulatedDisk, timelineEpoch = 0): void {
     this.crash(id, true);
-    machine.disk = new SimulatedDisk(this.random.fork());
+    const machine = this.machine(id);
+    machine.disk = disk;
     machine.canBootstrap = false;
     machine.configuration = machine.initialConfiguration;
-    return true;
+    machine.timelineEpoch = timelineEpoch;
+    machine.history = this.history;
+  }
+
+  /** The stopped member stays in a timeline that has ended. What it commits with other such members is not the ensemble's history. */
+  leaveBehind(id: ServerId): void {
+    this.machine(id).history = emptyHistory();
+  }
+
+  diskOf(id: ServerId): SimulatedDisk {
+    return this.machine(id).disk;
+  }
+
+  /** Undefined while the server is down. */
+  statusOf(id: ServerId): SimulatedServer['status'] | undefined {
+    return this.machine(id).server?.status;
   }
 
   /**

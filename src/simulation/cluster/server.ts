@@ -80,12 +80,12 @@ export class SimulatedServer {
     return this.member.status();
   }
 
-  start(mayVote: boolean): void {
+  start(mayVote: boolean, timelineEpoch: number): void {
     this.exitOnError(() => {
       const recovery = this.recover();
       const { acceptedEpoch, currentEpoch } = recovery;
       this.listen();
-      this.enqueue({ type: 'start', acceptedEpoch, currentEpoch, mayVote });
+      this.enqueue({ type: 'start', acceptedEpoch, currentEpoch, mayVote, timelineEpoch });
     });
   }
 

@@ -3,7 +3,7 @@ import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import { createDatabase } from '../../server/database/database.ts';
 import { DEFAULT_SETTINGS } from '../../server/storage/engine.ts';
 import { snapshotName } from '../../server/storage/formats/file-names.ts';
-import { SnapshotWriter } from '../../server/storage/snapshot-files.ts';
+import { SnapshotWriter, type Decompressors } from '../../server/storage/snapshot-files.ts';
 import { FaultDisk, SimulatedCrash } from '../../server/storage/testing/fault-disk.ts';
 import { SingleThreadStorage } from '../../server/storage/testing/single-thread-storage.ts';
 import type { Recovery, RecoveryReceiver, SnapshotSource, StorageOperation } from '../../server/storage/types.ts';
@@ -89,7 +89,7 @@ export class SimulatedStorage {
       onWarning: () => {},
       trustEmptySnapshot: false,
       isStandalone: false,
-      decompressors: { gzip: rejectCompressed, snappy: rejectCompressed },
+      decompressors: NO_DECOMPRESSORS,
     });
   }
 
@@ -145,6 +145,8 @@ export class SimulatedStorage {
     this.onFailure(reason);
   }
 }
+
+export const NO_DECOMPRESSORS: Decompressors = { gzip: rejectCompressed, snappy: rejectCompressed };
 
 function rejectCompressed(): never {
   throw new CodedError('ZK_ASSERTION', 'the simulator writes no compressed snapshots');

@@ -30,6 +30,7 @@ export class CommitRecorder {
   applied(entry: LogEntry, previousZxid: Zxid): void {
     const { zxid, bytes } = entry;
     const { sessionId } = decodeLogEntry(bytes).header;
+    this.#history.appliedEntries.set(zxid, { bytes, previousZxid });
     this.#uncommitted.set(zxid, { zxid, previousZxid, checksum: checksumOf(bytes), sessionId });
   }
 

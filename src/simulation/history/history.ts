@@ -93,6 +93,8 @@ export interface History {
   /** Every start of a leadership. */
   readonly leaders: { readonly server: ServerId; readonly epoch: number; readonly atMs: number }[];
   readonly committedLog: CommittedLog;
+  /** Every entry that a server has applied, committed or not, with the last zxid of the state before it. */
+  readonly appliedEntries: Map<Zxid, { readonly bytes: Uint8Array; readonly previousZxid: Zxid }>;
   /** Contradictions between servers or replies that were detected during the run. */
   readonly contradictions: string[];
   readonly expirations: SessionExpiration[];
@@ -123,6 +125,7 @@ export function emptyHistory(): History {
     replyCount: 0,
     leaders: [],
     committedLog: new CommittedLog(),
+    appliedEntries: new Map(),
     contradictions: [],
     expirations: [],
     sessionOwners: new Map(),

@@ -10,6 +10,7 @@ import { QUOTA_MUTANTS } from './quota-mutants.ts';
 import { READ_ONLY_MUTANTS } from './read-only-mutants.ts';
 import { SESSION_MUTANTS } from './session-mutants.ts';
 import { THROTTLE_MUTANTS } from './throttle-mutants.ts';
+import { TIMELINE_MUTANTS } from './timeline-mutants.ts';
 import { WATCH_MUTANTS } from './watch-mutants.ts';
 
 /** Defects that break a guarantee of the server. The simulator or a test must detect each of them. */
@@ -26,4 +27,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...THROTTLE_MUTANTS,
   ...OBSERVER_MASTER_MUTANTS,
   ...PEER_SECURITY_MUTANTS,
+  ...TIMELINE_MUTANTS,
 ];
