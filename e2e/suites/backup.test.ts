@@ -9,6 +9,9 @@ import type { Writer } from './support/writer.ts';
 
 // Backups and restores while a client writes. backup-faults.test.ts has schedules, and backups that do not succeed at once.
 
+/** A restore adds /zookeeper/timeline. */
+const TIMELINE_ZNODES = 1;
+
 const cluster = new ClusterUnderTest('e2e-backup');
 const { namespace } = cluster;
 const restoredFromBucket = new ClusterUnderTest('e2e-restored');
@@ -68,7 +71,7 @@ test('a cluster of another namespace restores a backup once its annotation permi
   const source = await getBackup(namespace, 'to-bucket');
   const copy = await waitForBackup(restoredFromBucket.namespace, 'again');
   assert.equal(copy.status.digest, source?.status?.digest);
-  assert.equal(copy.status.znodes, source?.status?.znodes);
+  assert.equal(copy.status.znodes, (source?.status?.znodes ?? 0) + TIMELINE_ZNODES);
   await kubectl(['-n', restoredFromBucket.namespace, 'delete', 'cb', '--all']);
   await restoredFromBucket.remove();
 });
@@ -100,7 +103,7 @@ test('a cluster restores a snapshot by its location, and explains a wrong locati
   await createBackup(namespace, name, { clusterRef: { name: restoredFromVolume.name }, destination: s3.destination() });
   const copy = await waitForBackup(namespace, name);
   assert.equal(copy.status.digest, source.status.digest);
-  assert.equal(copy.status.znodes, source.status.znodes);
+  assert.equal(copy.status.znodes, (source.status.znodes ?? 0) + TIMELINE_ZNODES);
   await kubectl(['-n', namespace, 'delete', 'cc', restoredFromVolume.name, '--wait=false']);
 });
 

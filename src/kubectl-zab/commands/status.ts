@@ -1,5 +1,6 @@
 import { styleText } from 'node:util';
 import { COORDINATION_CLUSTER } from '../../api/coordination-cluster.ts';
+import { isFormerCondition } from '../../api/former-names.ts';
 import { formatError } from '../../cli/command-line/format-error.ts';
 import type { AdminStatus } from '../../common/admin-api.ts';
 import { clientServiceName, isFenced, namespaceOf } from '../../operator/resources/names.ts';
@@ -110,12 +111,14 @@ export function formatOverview(overview: Overview, nowMs: number): string {
     ),
     table(
       ['CONDITION', 'STATUS', 'AGE', 'REASON'],
-      conditions.map((one) => [
-        one.type,
-        health(one.status, one.status === 'True'),
-        formatAge(one.lastTransitionTime, nowMs),
-        one.status === 'True' || one.message === message ? one.reason : `${one.reason}: ${one.message}`,
-      ]),
+      conditions
+        .filter((one) => !isFormerCondition(one))
+        .map((one) => [
+          one.type,
+          health(one.status, one.status === 'True'),
+          formatAge(one.lastTransitionTime, nowMs),
+          one.status === 'True' || one.message === message ? one.reason : `${one.reason}: ${one.message}`,
+        ]),
     ),
     table(
       ['EVENT', 'AGE', 'OBJECT', 'MESSAGE'],
