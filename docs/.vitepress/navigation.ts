@@ -63,6 +63,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'Understand',
     'explain/architecture',
     'explain/zab',
+    'explain/timelines',
     'explain/archive-format',
     'explain/simulator',
     'explain/operator',
