@@ -2,7 +2,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { setImmediate } from 'node:timers/promises';
 import { CodedError } from '../common/errors.ts';
-import { counterOf, epochOf, formatZxid, makeZxid, type Zxid } from '../common/zxid.ts';
+import { epochOf, formatZxid, makeZxid, type Zxid } from '../common/zxid.ts';
 import { LogHistory } from '../history/log-history.ts';
 import {
   checkTimeline,
@@ -133,7 +133,7 @@ export class DirectoryHistory implements HistorySource {
           `${damage ? ` (${damage.message})` : ''}; if the log is in another directory, name it with --data-log-dir`,
       );
     }
-    if (this.#log.firstZxid === undefined && counterOf(to.zxid) > 0) {
+    if (this.#log.firstZxid === undefined && this.#options.logDirectory === undefined) {
       this.#options.onWarning?.(
         `${this.location} has no log; if it is in another directory, name that with --data-log-dir`,
       );

@@ -188,3 +188,16 @@ test('data that the new timeline has superseded is not reinstated, and is purged
   assert.equal((await purgeSuperseded(member, Date.now() + 1000)).length, 1);
   assert.deepEqual(filesBelow(member.root), liveFiles(member));
 });
+
+test('reinstate never separates the snapshots from their log', async (t) => {
+  const member = await createMember(t);
+  const { dataDir } = member;
+  fs.rmSync(join(dataDir, '.separate-log'));
+  const original = liveFiles(member);
+  await ATTEMPTS['recover --empty'](member, 1100);
+  await assert.rejects(reinstate(dataDir, undefined, 1100), { code: 'ZK_RESTORE_REJECTED', message: /--data-log-dir/ });
+  await goBack(member, 1100);
+  await recoverEmpty(dataDir, { epoch: 2100 });
+  await goBack(member, 2100);
+  assert.deepEqual(liveFiles(member), original);
+});

@@ -1,15 +1,17 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError } from '../common/errors.ts';
+import { isBeforeTimeline } from '../common/timeline.ts';
 import { formatZxid, type Zxid } from '../common/zxid.ts';
 import { checkFirstEpoch, nextTimelineEpoch } from '../history/new-timeline.ts';
 import type { HistoryPoint } from '../history/source.ts';
 import { LATEST } from '../history/target.ts';
-import { SEPARATE_LOG_FILE, VERSION_DIRECTORY } from '../server/storage/formats/file-names.ts';
+import { VERSION_DIRECTORY } from '../server/storage/formats/file-names.ts';
 import { epochOfData, readEpochOrZero } from '../server/storage/node/directory-epochs.ts';
 import { replaceData, resolveDirectories } from '../server/storage/node/replacement.ts';
 import {
   listSetAside,
+  LOG_SET_ASIDE_FILE,
   setAsideName,
   subdirectories,
   supersede,
@@ -122,17 +124,25 @@ export async function reinstate(
         `${dataDir} was replaced again for epoch ${newest.epoch}; to undo that too, use this --epoch`,
       );
     }
-    checkIsReplaceable(directories);
     const incoming = setAsideName(first);
-    if (dataLogDir === undefined && existsSync(join(dataDir, incoming, SEPARATE_LOG_FILE))) {
-      throw restoreRejected(
-        `the log of ${join(dataDir, incoming)} is in another directory; name it with --data-log-dir`,
-      );
-    }
+    const affected = directoriesToReinstate(directories, first);
+    checkIsReplaceable(affected);
     for (const attempt of later) supersede(dataDir, attempt);
-    replaceData(directories, incoming, setAsideName({ sequence: nextSequence(dataDir), epoch, isSuperseded: true }));
+    replaceData(affected, incoming, setAsideName({ sequence: nextSequence(dataDir), epoch, isSuperseded: true }));
     return join(dataDir, incoming);
   });
+}
+
+/** The snapshots must come back together with their log, whether or not the attempt was told its directory. */
+function directoriesToReinstate(directories: DataDirectories, attempt: SetAside): DataDirectories {
+  const { dataDir, dataLogDir } = directories;
+  const setAside = join(dataDir, setAsideName(attempt));
+  if (!existsSync(join(setAside, LOG_SET_ASIDE_FILE))) {
+    const hasOldLog = isBeforeTimeline(epochOfData({ dataDir: dataLogDir, dataLogDir }), attempt.epoch);
+    return hasOldLog ? { dataDir, dataLogDir: dataDir } : directories;
+  }
+  if (dataLogDir !== dataDir) return directories;
+  throw restoreRejected(`the log of ${setAside} is in another directory; name it with --data-log-dir`);
 }
 
 async function findConfirmedData(

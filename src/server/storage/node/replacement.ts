@@ -9,7 +9,7 @@ import {
   VERSION_DIRECTORY,
 } from '../formats/file-names.ts';
 import { createDataFile, createDataSubdirectory, fsyncPath } from './durable-files.ts';
-import { subdirectories, type DataDirectories } from './set-aside.ts';
+import { LOG_SET_ASIDE_FILE, subdirectories, type DataDirectories } from './set-aside.ts';
 
 /*
  * The data of a member consists of several files, on up to two volumes, so no single rename can replace it. A journal makes the
@@ -66,12 +66,15 @@ export function finishReplacement(directories: DataDirectories): void {
   if (journal.phase === 'out') {
     const outgoing = subdirectories(affected, journal.outgoing);
     for (const path of pathsOf(outgoing)) createDataSubdirectory(path);
+    const marker = join(outgoing.dataDir, LOG_SET_ASIDE_FILE);
+    if (journal.hasLogDirectory && !existsSync(marker)) createDataFile(marker, new Uint8Array(0));
     for (const path of pathsOf(affected)) fsyncPath(path);
     moveData(affected, outgoing);
     writeJournal(dataDir, { ...journal, phase: 'in' });
   }
   const incoming = subdirectories(affected, journal.incoming);
   moveData(incoming, affected);
+  rmSync(join(incoming.dataDir, LOG_SET_ASIDE_FILE), { force: true });
   for (const path of pathsOf(incoming)) if (existsSync(path)) removeEmptied(path);
   for (const path of pathsOf(affected)) fsyncPath(path);
   rmSync(join(dataDir, JOURNAL_FILE));

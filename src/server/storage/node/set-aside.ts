@@ -21,6 +21,9 @@ export interface SetAside {
   readonly isSuperseded: boolean;
 }
 
+/** An empty file among data that was set aside: its log was set aside too, in dataLogDir. */
+export const LOG_SET_ASIDE_FILE = '.log-set-aside';
+
 const SUFFIX = '.superseded';
 
 /** Oldest first. */
