@@ -4,6 +4,7 @@ import type { InvalidManifests } from './manifests/cases.ts';
 import { BOOTSTRAP, COORDINATION_BACKUP, COORDINATION_BACKUP_SCHEDULE } from './manifests/coordination-backup.ts';
 import { COORDINATION_CLUSTER } from './manifests/coordination-cluster.ts';
 import { LISTENERS } from './manifests/listeners.ts';
+import { RECOVERY } from './manifests/recovery.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { eventMessages } from './support/events.ts';
 import { apply, kubectl, KubectlError } from './support/kubectl.ts';
@@ -20,7 +21,7 @@ before(async () => {
 after(() => cluster.remove());
 
 const INVALID: Readonly<Record<string, InvalidManifests>> = {
-  CoordinationCluster: { ...COORDINATION_CLUSTER, ...BOOTSTRAP, ...LISTENERS },
+  CoordinationCluster: { ...COORDINATION_CLUSTER, ...BOOTSTRAP, ...RECOVERY, ...LISTENERS },
   CoordinationBackup: COORDINATION_BACKUP,
   CoordinationBackupSchedule: COORDINATION_BACKUP_SCHEDULE,
 };

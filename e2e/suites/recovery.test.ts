@@ -118,6 +118,10 @@ test('a request in the manifest can be cancelled, is carried out once, and does 
   await inPhase('Completed');
   await cluster.waitUntilReady();
   await shell('kubectl exec example-0 -- zabctl create /kept && kubectl delete cc example');
+  await waitFor('the members have ended', async () => (await cluster.pods()).length === 0, {
+    timeoutMs: 90_000,
+    intervalMs: 500,
+  });
   await follow('A deleted CoordinationCluster', { 'example.yaml': `- <<'END'\n${JSON.stringify(manifest)}\nEND` });
   await cluster.waitForCondition('Available', { status: 'True' });
   await cluster.waitForCondition('Accepted', { reason: 'RecoveryRejected', message: /not the present token/ });
