@@ -15,6 +15,7 @@ import { Administrator } from './workload/administrator.ts';
 import { SimulatedClient } from './workload/client.ts';
 import { readFinalState } from './workload/final-state-reader.ts';
 import { ReadOnlyWorkloadClient } from './workload/read-only-client.ts';
+import { StreamReaders } from './workload/stream-readers.ts';
 import { createInitialZnodes, WorkloadClient } from './workload/workload-client.ts';
 
 /* The phases of a run, in milliseconds of virtual time. */
@@ -221,7 +222,10 @@ function startWorkloadAndFaults(context: RunContext): {
     onReconfigurationSent: () => nemesis.partitionDuringReconfiguration(),
   });
   if (random.chance(scenario.reconfigurationProbability)) administrator.start();
+  const readers = scenario.hasArchive ? new StreamReaders(cluster, { ...context, random: random.fork() }) : undefined;
+  readers?.start();
   const stopFaults = (): void => {
+    readers?.endFaults();
     nemesis.stop();
     administrator.stop();
     readOnlyClient.stop();

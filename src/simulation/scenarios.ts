@@ -35,6 +35,8 @@ export interface Scenario extends FaultSchedule {
   readonly hasTimelines: boolean;
   /** How likely the parent of a sequential znode is the one with a quota. */
   readonly quotaProbability: number;
+  /** Whether a subscriber and archivers follow the stream of committed transactions. */
+  readonly hasArchive: boolean;
 }
 
 const MIXED: Scenario = {
@@ -83,6 +85,7 @@ const MIXED: Scenario = {
   hasObserverMasters: false,
   hasTimelines: false,
   quotaProbability: 0.1,
+  hasArchive: false,
 };
 
 /** Three voters that are never reconfigured. */
@@ -93,7 +96,7 @@ const SMALL: Scenario = { ...MIXED, voters: [3], observers: [0, 1], spares: [0],
  * mutants that name it; see `mutants/`.
  */
 export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
-  MIXED,
+  { ...MIXED, hasArchive: true },
   {
     ...SMALL,
     name: 'power failures',
@@ -145,6 +148,12 @@ export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
     spares: [0, 1],
     dbAutocreate: [false],
     startsFromBackup: [true, true, false],
+  },
+  {
+    ...SMALL,
+    name: 'archives',
+    faults: { 'stale leader': 2, 'rotating majorities': 2, isolation: 2, 'power failure': 1, 'slow link': 1 },
+    hasArchive: true,
   },
   {
     ...SMALL,

@@ -11,6 +11,7 @@ import { checkOrder } from './order.ts';
 import { checkQuota } from './quotas.ts';
 import { checkReadOnly } from './read-only.ts';
 import { checkSessions } from './sessions.ts';
+import { checkStreams } from './streams.ts';
 import { checkVersions } from './versions.ts';
 import { checkWatches } from './watches.ts';
 
@@ -46,6 +47,7 @@ export function checkRun(history: History, finalStates: readonly FinalState[], f
     ...checkReadOnly(history, finalState, facts.quietPhase.sinceMs),
     // A local session also ends when its client reconnects to another server.
     ...checkSessions(history, finalState, facts.hasLocalSessions ? Infinity : facts.faultsEndedMs),
+    ...checkStreams(history, finalState === undefined ? Infinity : facts.quietPhase.sinceMs),
     ...checkEpochs(history, facts.zxidsPerEpoch),
     ...(finalState === undefined ? [] : checkDurability(history, finalState)),
     ...(finalState !== undefined && facts.startsFromBackup ? checkBackup(finalState) : []),

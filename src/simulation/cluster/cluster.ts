@@ -4,6 +4,7 @@ import { readMembership } from '../../server/config/reconfiguration.ts';
 import { votersOf } from '../../server/zab/membership.ts';
 import { emptyHistory, type History } from '../history/history.ts';
 import { backupState } from './backup-state.ts';
+import type { SimulatedFeed } from './change-feed.ts';
 import { serverLine, voterGroupLines } from './configuration.ts';
 import { ElectionLinks } from './election-links.ts';
 import type { Environment, ServerLog } from './environment.ts';
@@ -221,6 +222,11 @@ export class Cluster {
   /** Makes the server transfer its leadership to a follower. Does nothing if the server is not the leader. */
   transferLeadership(id: ServerId, to: ServerId | undefined): void {
     this.machine(id).server?.transferLeadership(to);
+  }
+
+  /** Undefined while the server is down. */
+  feedOf(id: ServerId): SimulatedFeed | undefined {
+    return this.machine(id).server?.feed;
   }
 
   crashAfterDiskOperations(id: ServerId, operations: number): void {

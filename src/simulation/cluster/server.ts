@@ -4,6 +4,7 @@ import type { MemberConfig } from '../../server/pipeline/member-config.ts';
 import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../../server/pipeline/types.ts';
 import type { Recovery } from '../../server/storage/types.ts';
 import { CommitRecorder } from '../history/commit-recorder.ts';
+import { SimulatedFeed } from './change-feed.ts';
 import type { ElectionLinks } from './election-links.ts';
 import type { Environment } from './environment.ts';
 import { hostOf } from './network.ts';
@@ -38,6 +39,7 @@ const START_TIME_MS = 1_700_000_000_000;
  */
 export class SimulatedServer {
   readonly id: ServerId;
+  readonly feed: SimulatedFeed;
   /** The process executes nothing before this moment of virtual time. */
   pausedUntilMs = 0;
   /** How far the wall clock is ahead of virtual time. The monotonic clock is always right. */
@@ -66,6 +68,11 @@ export class SimulatedServer {
     this.id = config.zab.serverId;
     this.dependencies = dependencies;
     this.clockSkewMs = dependencies.clockSkewMs;
+    this.feed = new SimulatedFeed({
+      ...dependencies,
+      status: () => this.status,
+      sync: (token) => this.enqueue({ type: 'sync', token }),
+    });
     this.commitRecorder = new CommitRecorder(this.id, dependencies.history);
     this.member = createMember(config, dependencies.random, {
       onApplied: (entry, isCommitted) => {
@@ -262,6 +269,8 @@ export class SimulatedServer {
         this.dependencies.onConfiguration(output.text);
         return;
       case 'synced':
+        this.feed.handleSynced(output.token);
+        return;
       case 'nextConfiguration':
       case 'pauseClients':
         return;

@@ -93,6 +93,10 @@ export class SimulatedStorage {
     });
   }
 
+  get files(): FaultDisk {
+    return this.disk.files;
+  }
+
   recover(receiver: RecoveryReceiver): Recovery {
     return this.storage.recover(receiver);
   }

@@ -34,6 +34,21 @@ export class CommittedLog {
     return this.#longestEpoch;
   }
 
+  get lastZxid(): Zxid {
+    return this.#lastZxid;
+  }
+
+  /** In order. */
+  zxids(): Zxid[] {
+    return [...this.#entries.keys()].sort((a, b) => a - b);
+  }
+
+  /** Whether this entry was committed, or has a zxid of which no server reported the entry. */
+  mayContain(zxid: Zxid, checksum: number): boolean {
+    const known = this.#entries.get(zxid);
+    return known === undefined ? this.#isInGap(zxid) : known.checksum === checksum;
+  }
+
   has(zxid: Zxid): boolean {
     return this.#entries.has(zxid);
   }
@@ -63,6 +78,10 @@ export class CommittedLog {
     );
   }
 
+  #isInGap(zxid: Zxid): boolean {
+    return this.#gaps.some(({ after, through }) => zxid > after && zxid <= through);
+  }
+
   #add(entry: CommittedEntry): string | undefined {
     const { server, zxid, previousZxid } = entry;
     const lastZxid = this.#lastZxid;
@@ -70,7 +89,7 @@ export class CommittedLog {
     this.#sessions.add(entry.sessionId);
     this.#longestEpoch = Math.max(this.#longestEpoch, counterOf(zxid));
     if (zxid < lastZxid) {
-      if (this.#gaps.some(({ after, through }) => zxid > after && zxid <= through)) return undefined;
+      if (this.#isInGap(zxid)) return undefined;
       return `server ${server} committed ${formatZxid(zxid)}, which was missing when ${formatZxid(lastZxid)} was committed`;
     }
     this.#lastZxid = zxid;

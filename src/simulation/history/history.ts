@@ -3,6 +3,7 @@ import type { Zxid } from '../../common/zxid.ts';
 import type { Stat } from '../../server/protocol/records.ts';
 import type { Watch } from '../workload/client-watches.ts';
 import { CommittedLog } from './committed-log.ts';
+import { emptyStreams, type Streams } from './streams.ts';
 
 /** A client operation. Every `value` is written only once in a run, so that a read shows which write it observed. */
 export type Operation =
@@ -106,6 +107,7 @@ export interface History {
   readonly activatedConfigurations: { readonly server: ServerId; readonly text: string }[];
   /** The configurations that `reconfig` returned to the administrator. */
   readonly acknowledgedConfigurations: string[];
+  readonly streams: Streams;
 }
 
 /** A session that a server reported as expired. */
@@ -132,6 +134,7 @@ export function emptyHistory(): History {
     sessionEvents: new Map(),
     activatedConfigurations: [],
     acknowledgedConfigurations: [],
+    streams: emptyStreams(),
   };
 }
 

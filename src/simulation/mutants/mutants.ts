@@ -1,3 +1,4 @@
+import { ARCHIVE_MUTANTS } from './archive-mutants.ts';
 import { DISK_MUTANTS } from './disk-mutants.ts';
 import { EXPIRY_MUTANTS } from './expiry-mutants.ts';
 import { HISTORY_MUTANTS } from './history-mutants.ts';
@@ -28,4 +29,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...OBSERVER_MASTER_MUTANTS,
   ...PEER_SECURITY_MUTANTS,
   ...TIMELINE_MUTANTS,
+  ...ARCHIVE_MUTANTS,
 ];
