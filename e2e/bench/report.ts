@@ -77,12 +77,12 @@ function p99s(measurements: readonly Measurement[]): number[] {
   return measurements.flatMap(({ p99Ms }) => p99Ms ?? []);
 }
 
-function spread(values: readonly number[]): string {
+export function spread(values: readonly number[]): string {
   if (values.length === 1) return round(median(values));
   return `${round(median(values))} [${round(Math.min(...values))} - ${round(Math.max(...values))}]`;
 }
 
-function median(values: readonly number[]): number {
+export function median(values: readonly number[]): number {
   const sorted = values.toSorted((a, b) => a - b);
   return sorted[Math.floor(sorted.length / 2)] ?? Number.NaN;
 }
