@@ -1,23 +1,28 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { ArchiveHistory } from '../../backup/archive/archive-source.ts';
+import { verifyArchive } from '../../backup/archive/verify.ts';
 import { restore } from '../../backup/restore.ts';
 import { inspectSnapshot } from '../../backup/snapshot-file.ts';
+import { DirectoryObjects } from '../../backup/stores/directory-objects.ts';
 import { FileStore } from '../../backup/stores/file-store.ts';
 import { backupAt } from '../../backup/testing/snapshots.ts';
 import { temporaryDirectory } from '../../backup/testing/temporary-directory.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { freePorts } from '../../server/net/testing/free-ports.ts';
 import { startServer } from '../../server/net/testing/start-server.ts';
+import { decodeLogEntry } from '../../server/protocol/transaction-codec.ts';
 import { assertSampleData, SAMPLE_SETTINGS } from './sample-data.ts';
 
 const RELEASES = join(import.meta.dirname, 'releases');
+const ARCHIVES = join(import.meta.dirname, 'archives');
 
 async function unpack(t: TestContext, archive: string): Promise<string> {
   const directory = await temporaryDirectory(t);
-  execFileSync('tar', ['-xzf', join(RELEASES, archive), '-C', directory]);
+  execFileSync('tar', ['-xzf', resolve(RELEASES, archive), '-C', directory]);
   return directory;
 }
 
@@ -47,6 +52,22 @@ for (const archive of readdirSync(RELEASES)) {
     const { summary } = await inspectSnapshot(store.read(), store.location);
     assert.deepEqual([summary.digestChecked, summary.containers, summary.ttlZnodes], [true, 1, 1]);
     await restore(backupAt(store.location), join(directory, 'new'), {});
+    await assertOpens(join(directory, 'new'), false);
+  });
+}
+
+for (const name of readdirSync(ARCHIVES)) {
+  test(`${name}: the archive is verified and restored, and says who wrote`, async (t) => {
+    const directory = await unpack(t, join(ARCHIVES, name));
+    const archive = await ArchiveHistory.open(new DirectoryObjects(`${directory}/archive/`));
+    assert.partialDeepStrictEqual(await verifyArchive(archive), { bases: 2, comparisons: 1, problems: [] });
+    const [range = assert.fail('the archive has no range')] = archive.restorable;
+    assert.ok(range.to.timeMs > range.tail.completeUntilMs, 'a mark confirms the idle time');
+    const point = await archive.resolve({ type: 'time', timeMs: range.to.timeMs });
+    const last = (await Array.fromAsync(archive.transactions(range.from.zxid, point))).flat().at(-1);
+    const origins = await archive.origins(point, [decodeLogEntry(last?.bytes ?? assert.fail()).header]);
+    assert.deepEqual(origins.get(point.zxid)?.users, ['digest:alice']);
+    await restore(() => Promise.resolve(archive), join(directory, 'new'), {});
     await assertOpens(join(directory, 'new'), false);
   });
 }
