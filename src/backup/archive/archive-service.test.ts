@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
-import { readdir, rm } from 'node:fs/promises';
+import { readdir, rm, truncate } from 'node:fs/promises';
 import { describe, it, type TestContext } from 'node:test';
 import { AdminClient } from '../../client/admin-client.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import type { ArchiveStatus } from '../../common/archive-status.ts';
-import { digestIdentity } from '../../common/digest-hashes.ts';
 import { CodedError } from '../../common/errors.ts';
 import { LATEST } from '../../history/target.ts';
 import { decodeLogEntry } from '../../server/protocol/transaction-codec.ts';
 import { freePorts } from '../../server/net/testing/free-ports.ts';
+import { SUPER_USER } from '../../server/net/testing/secured-server.ts';
 import { SILENT } from '../../server/net/testing/silent-logger.ts';
 import { startServer } from '../../server/net/testing/start-server.ts';
 import { until } from '../../server/net/testing/until.ts';
@@ -21,7 +21,7 @@ import { ArchiveHistory } from './archive-source.ts';
 import { startStatusServer } from './status-server.ts';
 import { verifyArchive } from './verify.ts';
 
-const AUTH = 'digest:super:secret';
+const AUTH = `digest:${SUPER_USER.credentials}`;
 
 /** A directory whose writes can be made to fail. */
 class FailingObjects extends DirectoryObjects {
@@ -48,7 +48,7 @@ clientPortAddress=127.0.0.1
 admin.serverAddress=127.0.0.1
 admin.serverPort=${adminPort}
 admin.rateLimiterIntervalInMS=0
-DigestAuthenticationProvider.superDigest=${digestIdentity('super:secret', 'SHA-1')}
+${SUPER_USER.zooCfg}
 ${config}`);
   let server = await start();
   stops.push(() => server.stop());
@@ -147,6 +147,29 @@ void describe('an archiver', { concurrency: true }, () => {
     world.objects.isFailing = false;
     await archiver.untilStatus('it has recovered', (status) => !status.failure && status.lagTransactions === 0);
     assert.deepEqual(await world.archivedNames(), ['during']);
+  });
+
+  void it('starts with a full store, so that retention can free it', async (t) => {
+    const world = await setUp(t);
+    const first = world.startArchiver({ baseIntervalMs: 500 });
+    await until('there are two bases', () => first.service.context.counts.bases >= 2);
+    await first.stop();
+    world.objects.isFailing = true;
+    world.startArchiver({ retentionMs: 100 });
+    const bases = `${world.directory}/archive/timelines/initial/bases`;
+    await until('one base is left', async () => (await readdir(bases)).length === 1);
+  });
+
+  void it('reads the transactions of a damaged last segment again', async (t) => {
+    const world = await setUp(t);
+    const first = world.startArchiver();
+    await first.untilComplete(0);
+    await world.create('/again');
+    await first.stop();
+    const segments = `${world.directory}/archive/timelines/initial/segments/0000000`;
+    await truncate(`${segments}/${(await readdir(segments)).sort().at(-1)}`, 10);
+    await world.startArchiver().untilComplete();
+    assert.deepEqual(await world.archivedNames(), ['again']);
   });
 
   void it('records a gap if the log was purged while it did not run', async (t) => {

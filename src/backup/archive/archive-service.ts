@@ -12,11 +12,12 @@ import type { ObjectStore } from '../stores/object-store.ts';
 import { ArchiveStore } from './archive-store.ts';
 import { keepTakingBases } from './base-snapshots.ts';
 import { Health } from './health.ts';
-import { MemberStream, withTimeout, type MemberAccess } from './member-stream.ts';
+import { MemberStream, type MemberAccess } from './member-stream.ts';
 import { keepCollectingOrigins } from './origins.ts';
 import { prune } from './prune.ts';
 import { SegmentWriter, type WriterEnd } from './segment-writer.ts';
 import { TimelineRun, type ArchiverContext } from './timeline-run.ts';
+import { withTimeout } from './timers.ts';
 
 export interface ArchiveSettings extends MemberAccess {
   readonly retentionMs: number;
@@ -96,7 +97,9 @@ export class ArchiveService {
     this.#timelines = await loadCatalog(store);
     const format = { format: ARCHIVE_FORMAT };
     if (!(await hasArchive(store))) await store.createJson(FORMAT_KEY, format);
-    if (!(await store.createJson(FORMAT_KEY, format))) return;
+    // A full bucket must not end the start here: retention may free space.
+    const isReplaced = await store.createJson(FORMAT_KEY, format).catch(() => false);
+    if (!isReplaced) return;
     logger.warn('this S3 server ignores conditional writes; run only one archiver at a time for this location');
   }
 
@@ -131,8 +134,9 @@ export class ArchiveService {
     const generations = this.#timelines.map(({ id }) => Number(/-(\d{1,6})$/.exec(id)?.[1] ?? 1));
     const newest = Math.max(1, ...generations.filter((each, at) => idOf(each) === this.#timelines[at]?.id));
     const id = idOf(idOf(newest) === diverged ? newest + 1 : newest);
-    await store.createJson(timelineKey(id), { ...ensemble.details, id, ensembleTimeline: ensemble.id });
-    const catalog = this.#timelines.find((each) => each.id === id) ?? (await loadTimeline(store, id));
+    const listed = this.#timelines.find((each) => each.id === id);
+    if (!listed) await store.createJson(timelineKey(id), { ...ensemble.details, id, ensembleTimeline: ensemble.id });
+    const catalog = listed ?? (await loadTimeline(store, id));
     if (catalog.damagedEnd !== undefined) {
       logger.error(`ZK_ARCHIVE_CORRUPT: ${catalog.damagedEnd}; reading its transactions from the members again`);
     }

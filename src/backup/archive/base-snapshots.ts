@@ -8,8 +8,8 @@ import type { SegmentHeader } from '../../history/archive/segment.ts';
 import { abortable } from '../abortable.ts';
 import { receiveBody } from '../backup.ts';
 import { inspectSnapshot, verifyInTransit } from '../snapshot-file.ts';
-import { withTimeout } from './member-stream.ts';
 import type { ArchiverContext, TimelineRun } from './timeline-run.ts';
+import { withTimeout } from './timers.ts';
 
 const CHECK_INTERVAL_MS = 100;
 

@@ -5,6 +5,7 @@ import { CodedError } from '../../common/errors.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { areIntactRecords } from '../../server/storage/formats/log-records.ts';
 import { parseAdminAddresses } from '../snapshot-sources.ts';
+import { withTimeout } from './timers.ts';
 
 /** How to reach the admin ports of an ensemble. */
 export interface MemberAccess {
@@ -78,27 +79,6 @@ export class MemberStream {
       this.#problems.set(member, describeProblem(error));
       return undefined;
     }
-  }
-}
-
-/** Runs an operation with a signal that is also aborted after a time. Unlike `AbortSignal.any`, it leaves nothing behind in `signal`. */
-export async function withTimeout<T>(
-  timeoutMs: number,
-  signal: AbortSignal,
-  run: (signal: AbortSignal) => Promise<T>,
-): Promise<T> {
-  signal.throwIfAborted();
-  const limited = new AbortController();
-  const abort = (): void => limited.abort(signal.reason);
-  const timer = setTimeout(() => limited.abort(new Error(`no answer within ${timeoutMs} ms`)), timeoutMs);
-  signal.addEventListener('abort', abort);
-  try {
-    return await run(limited.signal);
-  } catch (error) {
-    throw limited.signal.aborted ? limited.signal.reason : error;
-  } finally {
-    clearTimeout(timer);
-    signal.removeEventListener('abort', abort);
   }
 }
 

@@ -5,9 +5,8 @@ import { directoryOf, originsHour, originsKey, parseOriginsName } from '../../hi
 import { parseFields } from '../../history/archive/segment.ts';
 import type { TxnHeader } from '../../server/protocol/transactions.ts';
 import type { ArchiveStore } from './archive-store.ts';
-import { withTimeout } from './member-stream.ts';
-import { pause } from './segment-writer.ts';
 import type { ArchiverContext, TimelineRun } from './timeline-run.ts';
+import { pause, withTimeout } from './timers.ts';
 
 const COLLECT_INTERVAL_MS = 2000;
 

@@ -1,5 +1,4 @@
 import { EventEmitter, once } from 'node:events';
-import { setTimeout as delay } from 'node:timers/promises';
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { markKey, segmentKey } from '../../history/archive/layout.ts';
@@ -7,6 +6,7 @@ import { SegmentChain } from '../../history/archive/segment-chain.ts';
 import { encodeSegment, type Segment } from '../../history/archive/segment.ts';
 import { isCaughtUp } from '../../history/change-follower.ts';
 import type { ArchiverContext, TimelineRun } from './timeline-run.ts';
+import { pause } from './timers.ts';
 
 /** How often the stream is read, and so how often a segment is stored, unless there is a backlog. */
 const READ_INTERVAL_MS = 1000;
@@ -134,7 +134,7 @@ export class SegmentWriter {
     this.#markedAtMs = performance.now();
     const { id } = this.#run.catalog;
     try {
-      await store.createNamed(markKey(id, mark));
+      await health.watchStore(() => store.createNamed(markKey(id, mark)));
       for (const old of this.#run.replaceMarks(mark)) await store.objects.remove(markKey(id, old));
       health.succeed('store');
     } catch (error) {
@@ -143,9 +143,4 @@ export class SegmentWriter {
       health.fail('store', error);
     }
   }
-}
-
-/** Waits for a time, or until `signal` is aborted. */
-export async function pause(durationMs: number, signal: AbortSignal): Promise<void> {
-  await delay(Math.max(0, durationMs), undefined, { signal }).catch(() => undefined);
 }

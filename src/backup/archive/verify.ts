@@ -32,7 +32,7 @@ export async function verifyArchive(
   archive: ArchiveHistory,
   onProgress?: (zxid: Zxid, transactions: number) => void,
 ): Promise<Verification> {
-  const problems = archive.timelines.flatMap(({ damagedEnd }) => damagedEnd ?? []);
+  const problems = archive.timelines.flatMap(({ damagedTails }) => damagedTails);
   const result: Verification = { bases: 0, transactions: 0, comparisons: 0, problems };
 
   async function verifyFrom(range: RestorableRange, base: BaseSnapshot, next: BaseSnapshot | undefined): Promise<void> {

@@ -30,6 +30,8 @@ export interface TimelineCatalog {
   readonly tails: readonly SegmentHeader[];
   /** Says what is wrong with the segment after the last intact one, if there is such a segment. */
   readonly damagedEnd: string | undefined;
+  /** The same for the ends of all ranges. */
+  readonly damagedTails: readonly string[];
   /** Sorted by range and zxid. */
   readonly bases: readonly StoredBase[];
   readonly marks: readonly Mark[];
@@ -82,11 +84,13 @@ export async function loadTimeline(objects: ArchiveObjects, id: string): Promise
 
   const chain = new SegmentChain(objects, id);
   const tails: SegmentHeader[] = [];
-  let [bytes, damagedEnd]: [number, string | undefined] = [0, undefined];
+  const damages = new Map<number, string>();
+  let bytes = 0;
   for (let number = last; number >= firstSegment;) {
     const segment = await chain.read(number);
     if ('damage' in segment) {
-      if (tails.length === 0) damagedEnd = chain.describe(segment);
+      // Of several in a row the first one counts, which is visited last.
+      damages.set(tails.length, chain.describe(segment));
       number--;
       continue;
     }
@@ -96,7 +100,8 @@ export async function loadTimeline(objects: ArchiveObjects, id: string): Promise
   const oldest = firstSegment === 0 ? undefined : await chain.read(firstSegment);
   const deletedBytes = oldest === undefined || 'damage' in oldest ? 0 : oldest.header.bytesBefore;
   const end = { nextSegment: last + 1, tail: tails.at(-1), bytes };
-  return { id, firstSegment, deletedBytes, end, tails, damagedEnd, bases, marks };
+  const damagedTails = [...damages.values()];
+  return { id, firstSegment, deletedBytes, end, tails, damagedEnd: damages.get(0), damagedTails, bases, marks };
 }
 
 /** The catalog after further segments were stored. */
