@@ -41,7 +41,14 @@ async function measureWriters(directory: string): Promise<string[]> {
   const ports = ensemble.members.map(({ clientPort }) => clientPort);
   let loads = 0;
   const load = async (payloadBytes: number): Promise<number> => {
-    const spec = { ...writes, ports, payloadBytes, warmUpMs: measureMs / 3, measureMs, root: `/load-${loads++}` };
+    const spec = {
+      ...writes,
+      ports,
+      payloadBytes,
+      warmUpMs: Math.round(measureMs / 3),
+      measureMs,
+      root: `/load-${loads++}`,
+    };
     return (await runLoad(spec)).operationsPerSecond;
   };
   const archivedLoad = async (payloadBytes: number): Promise<number> => {

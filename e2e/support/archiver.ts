@@ -1,17 +1,24 @@
 import { spawn, type ChildProcess } from 'node:child_process';
+import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import type { ArchiveStatus } from '../../src/common/archive-status.ts';
-import { digestIdentity } from '../../src/common/digest-hashes.ts';
 import { freePorts } from './free-ports.ts';
 import { killOnExit } from './kill-on-exit.ts';
 import type { Member } from './member.ts';
 import { nodeCommand } from './server-programs.ts';
 import { waitFor } from './wait-for.ts';
 
+/** What tests read of the archiver's `GET /status`. */
+interface ArchiveStatus {
+  readonly ranges: readonly { readonly timeline: string }[];
+  readonly gaps: readonly unknown[];
+  readonly lastZxid?: string;
+  readonly completeUntil?: string;
+}
+
 /** What members need in zoo.cfg for an {@link Archiver}: a super user, and a snapshot at any time. */
 export const archivedSettings = {
   'admin.rateLimiterIntervalInMS': 0,
-  'DigestAuthenticationProvider.superDigest': digestIdentity('super:secret', 'SHA-1'),
+  'DigestAuthenticationProvider.superDigest': `super:${hash('sha1', 'super:secret', 'base64')}`,
 };
 
 /** The options of `zabctl` for the admin ports of these members. */
