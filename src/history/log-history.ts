@@ -24,7 +24,9 @@ export class LogHistory {
    *   at the end of an epoch.
    */
   constructor(disks: readonly ReadableDisk[], snapshotZxids: readonly Zxid[]) {
-    const files = disks.toReversed().flatMap((disk) => logFiles(disk.list()).map((file) => ({ ...file, disk })));
+    const files = disks
+      .toReversed()
+      .flatMap((disk) => logFiles(disk.list()).map(({ name, zxid }) => ({ name, zxid, disk })));
     this.#files = [...new Map(files.map((file) => [file.zxid, file])).values()].sort((a, b) => a.zxid - b.zxid);
     this.#snapshotZxids = snapshotZxids.toSorted((a, b) => a - b);
   }

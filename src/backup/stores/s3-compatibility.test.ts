@@ -63,7 +63,11 @@ test('a 404 for an object or upload to delete counts as success, a 404 for the b
     return true;
   };
   await s3.store('k').remove();
-  assert.equal(s3.requests.filter(({ method }) => method === 'DELETE').length, 4);
+  assert.equal(
+    s3.requests.filter(({ method }) => method === 'DELETE').length,
+    5,
+    'two uploads, description, snapshot and mark',
+  );
   s3.intercept = ({ method }, response) => {
     if (method === 'DELETE') respondWithError(response, 404, 'NoSuchBucket');
     return method === 'DELETE';

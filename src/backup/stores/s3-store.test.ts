@@ -82,3 +82,15 @@ test('only incomplete uploads and files of the same backup are removed', async (
   await s3.store('a').remove();
   assert.deepEqual([...s3.objects.keys()], ['a.gz']);
 });
+
+test('a restore mark can be replaced, and is removed with its backup', async (t) => {
+  const s3 = await FakeS3.start(t);
+  const store = s3.store('k');
+  assert.equal(await store.readRestoreMark(), undefined);
+  for (const text of ['1100\n', '2100\n']) {
+    await store.writeRestoreMark(text);
+    assert.equal(await store.readRestoreMark(), text);
+  }
+  await store.remove();
+  assert.equal(s3.objects.size, 0);
+});

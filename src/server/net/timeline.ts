@@ -55,21 +55,21 @@ export class SetAsideKeeper {
     const replaced = listSetAside(dataDir);
     for (const setAside of replaced) if (setAside.epoch <= epoch) supersede(dataDir, setAside);
     if (!purge || replaced.length === 0 || this.#timer !== undefined) return;
-    this.#timer = setInterval(() => this.#purge(), HOUR_MS).unref();
-    this.#purge();
+    this.#timer = setInterval(() => void this.#purge(), HOUR_MS).unref();
+    void this.#purge();
   }
 
   stop(): void {
     clearInterval(this.#timer);
   }
 
-  #purge(): void {
+  async #purge(): Promise<void> {
     const { dataDir, dataLogDir } = this.#config;
-    purgeSuperseded(resolveDirectories(dataDir, dataLogDir), Date.now() - SET_ASIDE_KEPT_MS).then(
-      (directories) => {
-        for (const directory of directories) this.#logger.info('deleted data that was set aside', { directory });
-      },
-      (error: unknown) => this.#logger.warn('cannot delete data that was set aside', { reason: String(error) }),
-    );
+    try {
+      const purged = await purgeSuperseded(resolveDirectories(dataDir, dataLogDir), Date.now() - SET_ASIDE_KEPT_MS);
+      for (const directory of purged) this.#logger.info('deleted data that was set aside', { directory });
+    } catch (error) {
+      this.#logger.warn('cannot delete data that was set aside', { reason: String(error) });
+    }
   }
 }

@@ -1,0 +1,52 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { writeDataFile } from '../../backup/testing/data-directories.ts';
+import { temporaryDirectory } from '../../backup/testing/temporary-directory.ts';
+import { parseTimelineEpoch } from '../config/timeline-epoch.ts';
+import { parseZooCfg, type ZooConfig } from '../config/zoo-cfg.ts';
+import { SILENT } from './testing/silent-logger.ts';
+import { prepareTimeline, SetAsideKeeper } from './timeline.ts';
+
+function configOf(dataDir: string): ZooConfig {
+  return parseZooCfg(`dataDir=${dataDir}\nclientPort=2181`, 'zoo.cfg', () => '').config;
+}
+
+test('a server rejects data from before its timeline, unless an interrupted restore replaces it', async (t) => {
+  const dataDir = await temporaryDirectory(t);
+  const config = configOf(dataDir);
+  assert.equal(await prepareTimeline(config, 1100), 1100, 'an empty disk is fine');
+  writeDataFile(dataDir, 'log.5', '');
+  await assert.rejects(prepareTimeline(config, 1100), { code: 'ZK_TIMELINE_MISMATCH' });
+
+  writeDataFile(join(dataDir, 'restoring'), 'timelineEpoch', '2100');
+  const journal = { phase: 'out', incoming: 'restoring', outgoing: 'set-aside.1.2100', hasLogDirectory: false };
+  for (const unusable of [{ hasLogDirectory: true }, { outgoing: '../elsewhere' }]) {
+    writeFileSync(join(dataDir, '.replacement'), JSON.stringify({ ...journal, ...unusable }));
+    await assert.rejects(prepareTimeline(config, 1100), { code: 'ZK_REPLACEMENT_UNFINISHED' });
+  }
+  writeFileSync(join(dataDir, '.replacement'), JSON.stringify(journal));
+  assert.equal(await prepareTimeline(config, 1100), 2100);
+  assert.deepEqual(readdirSync(join(dataDir, 'set-aside.1.2100', 'version-2')), ['log.5']);
+});
+
+test('the variable is empty or an epoch', () => {
+  assert.deepEqual([undefined, '', '1100'].map(parseTimelineEpoch), [0, 0, 1100]);
+  for (const text of ['0x44c', '-1', '2097152'])
+    assert.throws(() => parseTimelineEpoch(text), { code: 'ZK_CONFIG_INVALID' });
+});
+
+test('a serving member deletes only data that was superseded more than a day ago', async (t) => {
+  const dataDir = await temporaryDirectory(t);
+  for (const name of ['set-aside.1.1100.superseded', 'set-aside.2.2100', 'set-aside.3.3100']) {
+    mkdirSync(join(dataDir, name));
+    utimesSync(join(dataDir, name), 0, 0);
+  }
+  const deleted = Promise.withResolvers<unknown>();
+  const keeper = new SetAsideKeeper(configOf(dataDir), { ...SILENT, info: deleted.resolve });
+  keeper.serving(2101);
+  await deleted.promise;
+  keeper.stop();
+  assert.deepEqual(readdirSync(dataDir), ['set-aside.2.2100.superseded', 'set-aside.3.3100']);
+});
