@@ -5,7 +5,8 @@ import { CreateMode, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
 import type { Txn } from '../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
-import { isValidPath, parentForDelete, parentPath } from './paths.ts';
+import { isValidPath } from '../../protocol/valid-path.ts';
+import { parentForDelete, parentPath } from './paths.ts';
 import type { MultiWrite, Prepared, PrepareContext } from './prepare-context.ts';
 
 /** Limits the deletes of one request even if `jute.maxbuffer` is larger: no other request is served meanwhile. */

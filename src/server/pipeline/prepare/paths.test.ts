@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isValidPath, parentForDelete, parentPath, sequentialPath } from './paths.ts';
+import { isValidPath } from '../../protocol/valid-path.ts';
+import { parentForDelete, parentPath, sequentialPath } from './paths.ts';
 
 test('paths are valid by the same rules as in ZooKeeper', () => {
   for (const path of ['/', '/a', '/a/b', '/a.b', '/..a', '/a..', '/.a', '/...', '/ä', '/a b', '/\u{d7ff}', '/\ufeff']) {

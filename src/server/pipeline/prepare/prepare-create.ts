@@ -4,11 +4,13 @@ import { aclBytes, ZNODE_BYTES } from '../../database/tree/size-estimate.ts';
 import type { CreateRequest, CreateTtlRequest } from '../../protocol/client/requests.ts';
 import { CreateMode, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
 import type { Acl } from '../../protocol/records.ts';
+import { markedCounter } from '../../protocol/sequence-marker.ts';
 import type { Txn } from '../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
 import type { DataSizeLimit } from './data-size-limit.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
-import { isValidPath, parentPath, sequentialPath } from './paths.ts';
+import { isValidPath } from '../../protocol/valid-path.ts';
+import { parentPath, sequentialPath } from './paths.ts';
 import { isEphemeralOwner, type Prepared, type PrepareContext, type PrepareSettings } from './prepare-context.ts';
 import type { QuotaCheck } from './quota-check.ts';
 
@@ -54,7 +56,12 @@ export function prepareCreate(
   const bytes = ZNODE_BYTES + utf8LengthMax(path) + dataLength + aclBytes(acl);
   if (!sizeLimit.reserve(path, bytes, context.zxid)) return ReplyCode.quotaExceeded;
 
-  const parentCVersion = (parentRecord.cversion + 1) | 0;
+  const marked = markedCounter(path);
+  const isRaised =
+    marked !== undefined &&
+    marked > parentRecord.cversion &&
+    access.allows(parentRecord.acl, Perm.admin, context.identities);
+  const parentCVersion = isRaised ? marked : (parentRecord.cversion + 1) | 0;
   changes.recordChange(parentRecord, context.zxid);
   parentRecord.cversion = parentCVersion;
   parentRecord.childCount++;

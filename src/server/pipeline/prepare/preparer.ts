@@ -16,7 +16,8 @@ import type { SessionOwner, SessionTracker } from '../sessions/session-tracker.t
 import { DataSizeLimit } from './data-size-limit.ts';
 import { flattenParts, KeeperWrites } from './keeper-writes.ts';
 import { OutstandingChanges } from './outstanding-changes.ts';
-import { isValidPath, parentForDelete } from './paths.ts';
+import { isValidPath } from '../../protocol/valid-path.ts';
+import { parentForDelete } from './paths.ts';
 import {
   isEphemeralOwner,
   type MultiWrite,
