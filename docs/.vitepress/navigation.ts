@@ -52,6 +52,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/former-names',
     'guide/backup',
     'guide/archive',
+    'guide/look-back',
     'guide/restore',
     'guide/monitor',
     'guide/gitops',

@@ -10,6 +10,8 @@ import { addEnsembleCommands } from './commands/ensemble-commands.ts';
 import { formatUsageError } from './command-line/format-error.ts';
 import { addGlobalOptions, readGlobalOptions } from './command-line/global-options.ts';
 import { examples } from './command-line/help.ts';
+import { addLookBackCommands } from './commands/look-back-commands.ts';
+import { pastReader } from './commands/past.ts';
 import { runShell } from './commands/shell.ts';
 import { addZnodeCommands } from './commands/znode-commands.ts';
 
@@ -40,7 +42,9 @@ ${EXIT_STATUS}`,
   addGlobalOptions(program);
   const context = singleCommandContext(() => readGlobalOptions(program));
   program.commandsGroup('Znodes:');
-  addZnodeCommands(program, context);
+  addZnodeCommands(program, { ...context, past: pastReader(() => readGlobalOptions(program)) });
+  program.commandsGroup('The past:');
+  addLookBackCommands(program);
   program.commandsGroup('Members of the ensemble:');
   addEnsembleCommands(program, context);
   addAssessCommand(program);

@@ -48,7 +48,12 @@ export interface CreateOptions {
 
 /** One operation of {@link ZooKeeper.multi}. The default version -1 accepts every version. */
 export type TransactionOperation =
-  | { readonly type: 'create'; readonly path: string; readonly data?: Uint8Array; readonly options?: CreateOptions }
+  | {
+      readonly type: 'create';
+      readonly path: string;
+      readonly data?: Uint8Array | null;
+      readonly options?: CreateOptions;
+    }
   | { readonly type: 'delete' | 'check'; readonly path: string; readonly version?: number }
   | { readonly type: 'set'; readonly path: string; readonly data: Uint8Array | null; readonly version?: number };
 
@@ -187,6 +192,11 @@ export class ZooKeeper {
   async sync(path = '/'): Promise<void> {
     const request = { path: this.#withChroot(path) };
     await this.#session.request(OpCode.sync, path, (writer) => requests.writePathRequest(writer, request), ignoreReply);
+  }
+
+  /** The identities of this connection: its address and its logins. */
+  async whoAmI(): Promise<readonly responses.ClientIdentity[]> {
+    return this.#session.request(OpCode.whoAmI, '', () => undefined, responses.readWhoAmIResponse);
   }
 
   /** Carries out all operations atomically. If one fails, none has an effect, and its error is thrown. */

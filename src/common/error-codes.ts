@@ -199,6 +199,15 @@ export const ERROR_CODES = {
     meaning: '`zabctl` could not write its result to stdout. The command itself succeeded.',
     remedy: 'If stdout is a file, free space on its disk. Do not repeat a write before you have checked the znode.',
   },
+  ZK_NOT_CONFIRMED: {
+    meaning: 'The plan of `undo` was not confirmed. The command did nothing.',
+    remedy: 'Answer the question on a terminal with `yes`, or add `--yes`.',
+  },
+  ZK_WRITE_INCOMPLETE: {
+    meaning: 'A command that writes a subtree stopped before its end. What it wrote stays.',
+    remedy:
+      'Remove the cause that the message names, and run the same command with the same login. It writes the rest.',
+  },
   ZK_INTERRUPTED: {
     meaning: 'A signal stopped `zabctl`. It removed its incomplete files and uploads before it exited.',
     remedy: 'Run the command again.',

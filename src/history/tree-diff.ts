@@ -40,12 +40,12 @@ export function changedAspects(before: ZnodeView, after: ZnodeView): ZnodeAspect
   return aspects;
 }
 
-function isSameData(a: Uint8Array | null, b: Uint8Array | null): boolean {
+export function isSameData(a: Uint8Array | null, b: Uint8Array | null): boolean {
   if (a === null || b === null) return a === b;
   return a.length === b.length && a.every((byte, at) => byte === b[at]);
 }
 
-function isSameAcl(a: readonly Acl[], b: readonly Acl[]): boolean {
+export function isSameAcl(a: readonly Acl[], b: readonly Acl[]): boolean {
   return (
     a.length === b.length &&
     a.every(({ perms, scheme, id }, at) => perms === b[at]?.perms && scheme === b[at].scheme && id === b[at].id)

@@ -1,5 +1,6 @@
 import type { Command } from 'commander';
 import { COORDINATION_BACKUP_SCHEDULE } from '../api/coordination-backup-schedule.ts';
+import { COORDINATION_BACKUP } from '../api/coordination-backup.ts';
 import { COORDINATION_CLUSTER } from '../api/coordination-cluster.ts';
 import { complete, COMPLETE_COMMAND } from '../cli/command-line/completion.ts';
 import { asLines } from '../cli/command-line/output.ts';
@@ -15,6 +16,7 @@ const DIRECTIVES = { files: ':0', noFiles: ':4' };
 /** The arguments and options whose value is the name of an object, with its kind. */
 const KINDS: Readonly<Record<string, string>> = {
   cluster: resourceName(COORDINATION_CLUSTER),
+  backup: resourceName(COORDINATION_BACKUP),
   schedule: resourceName(COORDINATION_BACKUP_SCHEDULE),
   namespace: 'namespaces',
   volume: 'persistentvolumeclaims',

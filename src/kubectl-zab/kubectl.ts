@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { spawn, spawnSync, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
@@ -23,6 +23,7 @@ export interface PortForward {
 
 /** A frozen node accepts the request and never answers. */
 const FORWARD_TIMEOUT_MS = 15_000;
+const CLEAN_UP_TIMEOUT_MS = 10_000;
 
 const running = new Set<ChildProcess>();
 process.on('exit', () => {
@@ -82,11 +83,39 @@ export class Kubectl {
     }
   }
 
+  /**
+   * Runs a program in a container, with the output and the terminal of this process. Its exit status becomes that of this process.
+   * @param firstLine Sent to its stdin, before what the user types.
+   */
+  async exec(container: readonly string[], command: readonly string[], firstLine?: string): Promise<void> {
+    const { stdin, stdout, stderr } = process;
+    // A remote terminal merges stderr into stdout, changes line breaks, and echoes its input.
+    const isTerminal = stdin.isTTY && stdout.isTTY && stderr.isTTY && firstLine === undefined;
+    const flags = isTerminal ? ['--stdin', '--tty'] : firstLine === undefined ? [] : ['--stdin'];
+    const child = spawn('kubectl', [...this.#flags, 'exec', ...flags, ...container, '--', ...command], {
+      stdio: [isTerminal ? 'inherit' : 'pipe', 'inherit', 'inherit'],
+    });
+    running.add(child);
+    child.stdin?.on('error', () => undefined).write(firstLine === undefined ? '' : `${firstLine}\n`);
+    if (child.stdin !== null && stdin.isTTY && firstLine !== undefined) stdin.pipe(child.stdin);
+    else child.stdin?.end();
+    const [code] = (await once(child, 'exit')) as [number | null];
+    running.delete(child);
+    if (stdin.isTTY) stdin.unref();
+    process.exitCode = code ?? 1;
+  }
+
+  /** Cleans up when this process exits, also after Ctrl-C. */
+  runAtExit(args: readonly string[]): void {
+    process.once('exit', () => spawnSync('kubectl', [...this.#flags, ...args], { timeout: CLEAN_UP_TIMEOUT_MS }));
+  }
+
+  get #flags(): string[] {
+    return Object.entries(this.#options).flatMap(([name, value]) => (value === undefined ? [] : `--${name}=${value}`));
+  }
+
   #start(args: readonly string[], input = '') {
-    const flags = Object.entries(this.#options).flatMap(([name, value]) =>
-      value === undefined ? [] : `--${name}=${value}`,
-    );
-    const child = spawn('kubectl', [...flags, ...args]);
+    const child = spawn('kubectl', [...this.#flags, ...args]);
     running.add(child);
     // If kubectl ends without reading its input, its exit code reports the failure.
     child.stdin.on('error', () => undefined).end(input);

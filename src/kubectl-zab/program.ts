@@ -20,6 +20,7 @@ import { status } from './commands/status.ts';
 import { COMPLETION_SCRIPT } from './completion.ts';
 import { OUTPUT_FORMATS, render, type OutputFormat, type Result } from './format.ts';
 import { Kubectl, type KubectlOptions } from './kubectl.ts';
+import { addLookBackCommands } from './look-back-program.ts';
 
 const NOTES = `
 A cluster need not be named if its namespace has only one. A member is named by its pod.
@@ -37,6 +38,7 @@ export function createPlugin(): Command {
     .version(VERSION, '--version', 'print the version of the plugin')
     .addHelpText('after', NOTES + examples('kubectl zab status', 'kubectl zab -n kafka promote example-1'));
   addInspectionCommands(program.commandsGroup('Inspect:'));
+  addLookBackCommands(program.commandsGroup('Look back:'));
   addOperationCommands(program.commandsGroup('Operate:'));
   program
     .commandsGroup('Shell:')

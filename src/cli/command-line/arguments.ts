@@ -1,4 +1,5 @@
 import { CodedError } from '../../common/errors.ts';
+import { isValidPath } from '../../server/protocol/valid-path.ts';
 
 // Parsers of option values. Each throws a CodedError with code ZK_CLI_ARGUMENTS for an invalid value.
 
@@ -18,6 +19,14 @@ export function parseWaitMs(seconds: string): number {
   const ms = Number(seconds) * 1000;
   if (seconds.trim() !== '' && ms >= 0 && ms <= DELAY_MS_MAX) return ms;
   throw invalidArgument(`--wait '${seconds}' is not a number of seconds; write for example --wait 300`);
+}
+
+/** Checks the path of a znode where no server does. */
+export function parsePath(path: string): string {
+  if (isValidPath(path)) return path;
+  throw invalidArgument(
+    `'${path}' is not a path; write an absolute one without a slash at its end, such as /config/app`,
+  );
 }
 
 /** Parses `--auth`, `scheme:credentials`. */

@@ -1,5 +1,14 @@
+import { Option } from 'commander';
 import { CodedError } from '../../common/errors.ts';
 import { printable } from '../../common/text.ts';
+
+export interface OutputArguments {
+  readonly output: 'text' | 'json';
+}
+
+export function outputOption(): Option {
+  return new Option('-o, --output <format>', 'format of the result').choices(['text', 'json']).default('text');
+}
 
 /** Like {@link printUnchanged}, but text has escapes in place of control characters: it can come from any client or server. */
 export function print(result: string | Uint8Array): Promise<void> {
@@ -42,4 +51,13 @@ export async function printUnchanged(result: string | Uint8Array): Promise<void>
 /** Ends each text with a line break. */
 export function asLines(lines: readonly string[]): string {
   return lines.map((line) => `${line}\n`).join('');
+}
+
+/** Prints each line as soon as it is known, which leaves nothing to print at the end. */
+export async function printLines(lines: AsyncIterable<string> | Iterable<string>, signal?: AbortSignal): Promise<''> {
+  for await (const line of lines) {
+    await print(`${line}\n`);
+    if (signal?.aborted === true) break;
+  }
+  return '';
 }

@@ -1,4 +1,3 @@
-import { isUtf8 } from 'node:buffer';
 import { formatSessionId } from '../../common/session-id.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { formatCursor } from '../../history/cursor.ts';
@@ -7,6 +6,7 @@ import { OpCode, ReplyCode } from '../../server/protocol/opcodes.ts';
 import { decodeLogEntry } from '../../server/protocol/transaction-codec.ts';
 import type { LogEntry, Txn } from '../../server/protocol/transactions.ts';
 import { adler32 } from '../../server/storage/formats/adler32.ts';
+import { dataFields } from './znode-format.ts';
 
 type Fields = Readonly<Record<string, unknown>>;
 
@@ -60,10 +60,4 @@ function operationFields(txn: Txn): Fields {
 
 function createFields({ path, data, acl }: Extract<Txn, { parentCVersion: number }>): Fields {
   return { type: 'create', path, ...dataFields(data), acl };
-}
-
-function dataFields(data: Uint8Array | null): Fields {
-  if (data === null) return { data };
-  const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
-  return isUtf8(bytes) ? { data: bytes.toString() } : { dataBase64: bytes.toString('base64') };
 }

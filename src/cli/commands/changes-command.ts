@@ -7,9 +7,10 @@ import { formatTime, parseTarget } from '../../history/target.ts';
 import { invalidArgument } from '../command-line/arguments.ts';
 import { readGlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
+import { changesOptions } from '../command-line/look-back-options.ts';
 import { asLines, print, printProgress } from '../command-line/output.ts';
 import { changeEvent } from './change-event.ts';
-import { addS3Options, s3Options, type S3Arguments } from './store-options.ts';
+import { addS3Options, dataLogDirOption, s3Options, type S3Arguments } from './store-options.ts';
 
 interface ChangesArguments extends S3Arguments {
   readonly from?: string;
@@ -26,14 +27,8 @@ export function addChangesCommand(program: Command): void {
     .summary('print committed transactions as JSON lines')
     .description(
       'Print committed transactions as JSON lines, without gap or duplicate across leader changes. With a location, read an archive or a data directory instead of the ensemble.',
-    )
-    .option(
-      '--from <cursor>',
-      'start after this cursor or zxid; with a location also a time (default: now, or the start of the newest range)',
-    )
-    .option('--no-follow', 'stop after what is committed now')
-    .option('--heartbeat', 'print a line of the type progress every second while there is no transaction')
-    .option('--data-log-dir <directory>', 'for a data directory: dataLogDir of zoo.cfg, if it is set');
+    );
+  for (const option of [...changesOptions(), dataLogDirOption()]) command.addOption(option);
   addS3Options(command)
     .addHelpText(
       'after',

@@ -1,5 +1,7 @@
+import type { Command } from 'commander';
 import { ZooKeeperError } from '../../client/errors.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
+import type { TreeView } from '../../history/tree.ts';
 import { parseIdentity } from '../command-line/arguments.ts';
 import type { GlobalOptions } from '../command-line/global-options.ts';
 import { readInput } from '../command-line/input.ts';
@@ -9,7 +11,17 @@ import { CLIENT_PORT_VARIABLE } from '../../common/environment-variables.ts';
 const LOCAL_SERVER = `127.0.0.1:${process.env[CLIENT_PORT_VARIABLE] ?? 2181}`;
 
 /** Works on the ensemble and returns what to print. If it can take long, it returns early when `signal` is aborted. */
-export type Operation = (zk: ZooKeeper, signal: AbortSignal) => Promise<string | Uint8Array>;
+export type Operation<Client = ZooKeeper> = (zk: Client, signal: AbortSignal) => Promise<string | Uint8Array>;
+
+/** What the running ensemble and its past can both answer. */
+export type ZnodeReader = Pick<ZooKeeper, 'get' | 'children' | 'getAcl'>;
+
+/** Lets a command read the past in place of the running ensemble. */
+export interface PastReader {
+  addOptions(command: Command): Command;
+  /** Undefined if the options of the command do not ask for the past. */
+  open(command: Command): Promise<TreeView | undefined>;
+}
 
 /** What differs for a command between the command line and the interactive shell. */
 export interface CommandContext {
@@ -19,6 +31,8 @@ export interface CommandContext {
   readInput(argument: string | undefined): Promise<Uint8Array>;
   /** A prompt or another result follows the output, which must therefore end with a line break. */
   readonly endsLines: boolean;
+  /** Not in the shell, which is also a part of `kubectl zab`. */
+  readonly past?: PastReader;
 }
 
 /** A session with the ensemble. */

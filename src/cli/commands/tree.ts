@@ -1,53 +1,84 @@
 import { posix } from 'node:path';
 import { isFailure } from '../../client/errors.ts';
-import type { Stat, ZooKeeper } from '../../client/zookeeper.ts';
+import type { Stat } from '../../client/zookeeper.ts';
+import { childPath } from '../../history/tree.ts';
+import type { OutputArguments } from '../command-line/output.ts';
+import type { ZnodeReader } from './command-context.ts';
+import { statFields } from './znode-format.ts';
 
 /** How many siblings are read at once: a round trip for each znode would be slow, and all at once would burden the member. */
 const BATCH_SIZE = 100;
 
-interface Entry {
+interface Znode {
   readonly path: string;
   readonly children: readonly string[];
-  readonly notes: readonly string[];
+  /** Or why it could not be read. */
+  readonly stat: Stat | 'no permission' | 'deleted';
 }
 
-/** Draws a znode and `depth` levels of its descendants. It is not a snapshot: the tree can change while it is read. */
-export async function* treeLines(zk: ZooKeeper, path: string, depth: number): AsyncGenerator<string> {
-  const { children, stat } = await zk.children(path);
-  const root = { path, children, notes: notesOf(stat) };
-  yield label(path, root, depth);
+/** A znode, and its place in a walk. */
+interface TreeEntry extends Znode {
+  /** 0 for the root of the walk. */
+  readonly level: number;
+  readonly isLastSibling: boolean;
+}
+
+/** A znode and `depth` levels of its descendants, parents first. It is not a snapshot: the tree can change while it is read. */
+async function* treeEntries(zk: ZnodeReader, path: string, depth: number): AsyncGenerator<TreeEntry> {
+  const root = { path, ...(await zk.children(path)), level: 0, isLastSibling: true };
+  yield root;
   // No recursion: a chain of znodes can be deeper than the call stack.
-  const levels = depth === 0 ? [] : [{ siblings: childrenOf(zk, root), indent: '' }];
-  for (let level = levels.at(-1); level !== undefined; level = levels.at(-1)) {
-    const next = await level.siblings.next();
+  const levels = depth === 0 ? [] : [childrenOf(zk, root)];
+  for (let siblings = levels.at(-1); siblings !== undefined; siblings = levels.at(-1)) {
+    const next = await siblings.next();
     if (next.done === true) {
       levels.pop();
       continue;
     }
-    const { entry, isLast } = next.value;
-    const [branch, trunk] = isLast ? ['└── ', '    '] : ['├── ', '│   '];
-    const remaining = depth - levels.length;
-    yield level.indent + branch + label(posix.basename(entry.path), entry, remaining);
-    if (remaining > 0) levels.push({ siblings: childrenOf(zk, entry), indent: level.indent + trunk });
+    yield next.value;
+    if (levels.length < depth) levels.push(childrenOf(zk, next.value));
   }
 }
 
-async function* childrenOf(zk: ZooKeeper, parent: Entry): AsyncGenerator<{ entry: Entry; isLast: boolean }> {
+/** Draws {@link treeEntries}. */
+export async function* treeLines(
+  zk: ZnodeReader,
+  root: string,
+  depth: number,
+  format: OutputArguments['output'] = 'text',
+): AsyncGenerator<string> {
+  const indents = [''];
+  for await (const entry of treeEntries(zk, root, depth)) {
+    const { path, stat, level } = entry;
+    if (format === 'json') {
+      yield JSON.stringify({ path, ...(typeof stat === 'string' ? { error: stat } : statFields(stat)) });
+    } else if (level === 0) yield label(path, entry, depth);
+    else {
+      const [branch, trunk] = entry.isLastSibling ? ['└── ', '    '] : ['├── ', '│   '];
+      const indent = indents[level - 1] ?? '';
+      indents[level] = indent + trunk;
+      yield indent + branch + label(posix.basename(path), entry, depth);
+    }
+  }
+}
+
+async function* childrenOf(zk: ZnodeReader, parent: TreeEntry): AsyncGenerator<TreeEntry> {
   const names = parent.children.toSorted();
   for (let start = 0; start < names.length; start += BATCH_SIZE) {
-    const paths = names.slice(start, start + BATCH_SIZE).map((name) => posix.join(parent.path, name));
-    const batch = await Promise.all(paths.map((path) => readEntry(zk, path)));
-    for (const [index, entry] of batch.entries()) yield { entry, isLast: start + index === names.length - 1 };
+    const paths = names.slice(start, start + BATCH_SIZE).map((name) => childPath(parent.path, name));
+    const batch = await Promise.all(paths.map((path) => readZnode(zk, path)));
+    for (const [index, znode] of batch.entries()) {
+      yield { ...znode, level: parent.level + 1, isLastSibling: start + index === names.length - 1 };
+    }
   }
 }
 
-async function readEntry(zk: ZooKeeper, path: string): Promise<Entry> {
+async function readZnode(zk: ZnodeReader, path: string): Promise<Znode> {
   try {
-    const { children, stat } = await zk.children(path);
-    return { path, children, notes: notesOf(stat) };
+    return { path, ...(await zk.children(path)) };
   } catch (error) {
-    if (isFailure(error, 'noAuth')) return { path, children: [], notes: ['no permission'] };
-    if (isFailure(error, 'noNode')) return { path, children: [], notes: ['deleted'] };
+    if (isFailure(error, 'noAuth')) return { path, children: [], stat: 'no permission' };
+    if (isFailure(error, 'noNode')) return { path, children: [], stat: 'deleted' };
     throw error;
   }
 }
@@ -56,7 +87,8 @@ function notesOf({ dataLength, ephemeralOwner }: Stat): string[] {
   return [...(dataLength === 0 ? [] : [`${dataLength} B`]), ...(ephemeralOwner === 0n ? [] : ['ephemeral'])];
 }
 
-function label(name: string, { children, notes }: Entry, depth: number): string {
-  const all = depth === 0 && children.length > 0 ? [...notes, `children: ${children.length}`] : notes;
+function label(name: string, { children, stat, level }: TreeEntry, depth: number): string {
+  const notes = typeof stat === 'string' ? [stat] : notesOf(stat);
+  const all = level === depth && children.length > 0 ? [...notes, `children: ${children.length}`] : notes;
   return all.length === 0 ? name : `${name} (${all.join(', ')})`;
 }

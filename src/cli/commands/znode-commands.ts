@@ -1,54 +1,16 @@
 import { Option, type Command } from 'commander';
-import { ZNODE_MODES, type Stat, type ZnodeMode } from '../../client/zookeeper.ts';
-import { formatZxid } from '../../common/zxid.ts';
-import { invalidArgument, parseCount, parseTtlMs, parseZnodeVersion } from '../command-line/arguments.ts';
+import { ZNODE_MODES, type ZnodeMode } from '../../client/zookeeper.ts';
+import { invalidArgument, parseTtlMs, parseZnodeVersion } from '../command-line/arguments.ts';
 import type { CommandContext } from './command-context.ts';
 import { examples } from '../command-line/help.ts';
-import { asLines, print } from '../command-line/output.ts';
-import { treeLines } from './tree.ts';
+import { printLines } from '../command-line/output.ts';
+import { addReadCommands } from './read-commands.ts';
 import { watchZnode } from './watch.ts';
-
-const NEWLINE = 0x0a;
+import { formatStat } from './znode-format.ts';
 
 /** Adds the commands that read and change znodes. */
 export function addZnodeCommands(program: Command, context: CommandContext): void {
-  program
-    .command('ls <path>')
-    .summary('list the children of a znode')
-    .description('List the names of the children of a znode, one on each line.')
-    .addHelpText('after', examples('zabctl ls /', 'zabctl --server zoo1:2181,zoo2:2181 ls /brokers/ids'))
-    .action((path: string) =>
-      context.run(async (zk) => {
-        const { children } = await zk.children(path);
-        return asLines(children.toSorted());
-      }),
-    );
-
-  program
-    .command('get <path>')
-    .summary('print the data of a znode')
-    .description(
-      'Print the data of a znode, unchanged. Only on a terminal and in the shell, a missing line break is added at the end. On a terminal, control characters are printed as escapes.',
-    )
-    .addHelpText('after', examples('zabctl get /config/app', 'zabctl get /config/app > app.json'))
-    .action((path: string) =>
-      context.run(async (zk) => {
-        const data = (await zk.get(path)).data ?? new Uint8Array();
-        const end = context.endsLines && data.at(-1) !== NEWLINE ? [NEWLINE] : [];
-        const bytes = Buffer.concat([data, Uint8Array.from(end)]);
-        return process.stdout.isTTY ? bytes.toString() : bytes;
-      }),
-    );
-
-  program
-    .command('tree [path]')
-    .summary('print a znode and its descendants')
-    .description('Print a znode and its descendants as a tree, with the size of their data. The default path is /.')
-    .option('-d, --depth <levels>', 'how many levels to print (default: all)', (text) => parseCount('--depth', text))
-    .addHelpText('after', examples('zabctl tree', 'zabctl tree /brokers --depth 2'))
-    .action((path: string | undefined, { depth = Infinity }: { depth?: number }) =>
-      context.run((zk, signal) => printLines(treeLines(zk, path ?? '/', depth), signal)),
-    );
+  addReadCommands(program, context);
 
   program
     .command('watch <path>')
@@ -58,12 +20,6 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     )
     .addHelpText('after', examples('zabctl watch /config', 'zabctl watch /brokers/ids'))
     .action((path: string) => context.run((zk, signal) => printLines(watchZnode(zk, path, signal), signal)));
-
-  program
-    .command('stat <path>')
-    .summary('print the metadata of a znode')
-    .description('Print the metadata of a znode: its zxids, times, versions, owner, size and number of children.')
-    .action((path: string) => context.run(async (zk) => formatStat((await zk.get(path)).stat)));
 
   program
     .command('create <path> [data]')
@@ -135,36 +91,9 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     );
 }
 
-/** Prints each line as soon as it is known, which leaves nothing to print at the end. */
-async function printLines(lines: AsyncIterable<string>, signal: AbortSignal): Promise<''> {
-  for await (const line of lines) {
-    await print(`${line}\n`);
-    if (signal.aborted) break;
-  }
-  return '';
-}
-
 function versionOption(): Option {
   return new Option(
     '-v, --version <number>',
     'fail if the znode has another version, as printed by stat; -1 accepts every version',
   ).default('-1');
-}
-
-/** The fields have the names that ZooKeeper's documentation uses. */
-function formatStat(stat: Stat): string {
-  return [
-    `czxid = ${formatZxid(stat.czxid)}`,
-    `ctime = ${new Date(stat.ctimeMs).toISOString()}`,
-    `mzxid = ${formatZxid(stat.mzxid)}`,
-    `mtime = ${new Date(stat.mtimeMs).toISOString()}`,
-    `pzxid = ${formatZxid(stat.pzxid)}`,
-    `version = ${stat.version}`,
-    `cversion = ${stat.cversion}`,
-    `aclVersion = ${stat.aversion}`,
-    `ephemeralOwner = 0x${BigInt.asUintN(64, stat.ephemeralOwner).toString(16)}`,
-    `dataLength = ${stat.dataLength}`,
-    `numChildren = ${stat.numChildren}`,
-    '',
-  ].join('\n');
 }

@@ -1,0 +1,77 @@
+import { Option } from 'commander';
+
+// The commands that `zabctl` and `kubectl zab` have in common. The plugin passes these options on as they are.
+
+/** A command without the options that name its source. */
+export interface LookBackCommand {
+  readonly summary: string;
+  readonly description: string;
+  options(): Option[];
+}
+
+/** The first line of stdin replaces `--auth`. Arguments of `kubectl exec` would be in the audit log of Kubernetes. */
+export const LOGIN_ON_STDIN = '--login-on-stdin';
+
+const POINT = '<time|zxid>';
+
+export function atOption(): Option {
+  return new Option(`--at ${POINT}`, 'read the past: a time with its zone, a zxid, or latest');
+}
+
+export function depthOption(): Option {
+  return new Option('-d, --depth <levels>', 'how many levels to print (default: all)');
+}
+
+/** How a plan of writes treats differences, and whether it is carried out. */
+export function planOptions(): Option[] {
+  return [
+    new Option('--overwrite', 'also replace data and ACLs that differ'),
+    new Option('--prune', 'also delete the znodes that are not in the source'),
+    new Option('--skip-counters', 'do not raise the counters of sequential names'),
+    new Option('--dry-run', 'only show the plan'),
+  ];
+}
+
+export function changesOptions(): Option[] {
+  return [
+    new Option(
+      '--from <cursor>',
+      'start after this cursor or zxid; with a location also a time (default: now, or the start of the newest range)',
+    ),
+    new Option('--no-follow', 'stop after what is committed now'),
+    new Option('--heartbeat', 'print a line of the type progress every second while there is no transaction'),
+  ];
+}
+
+export const DIFF: LookBackCommand = {
+  summary: 'compare a subtree at two points, or with now',
+  description:
+    'Print the znodes of a subtree that were created (+), deleted (-) or changed (~) between two points, or between a point and now.',
+  options: () => [
+    new Option(`--since ${POINT}`, 'the earlier point: a time with its zone, a zxid, or latest').makeOptionMandatory(),
+    new Option(`--until ${POINT}`, 'the later point (default: the running ensemble)'),
+  ],
+};
+
+export const HISTORY: LookBackCommand = {
+  summary: 'print who changed a znode, and when',
+  description:
+    'Print each change of a znode with its time, zxid and session, and with the user and the address if an archive has recorded them.',
+  options: () => [
+    new Option('-r, --recursive', 'also the changes of its descendants'),
+    new Option(`--since ${POINT}`, 'only changes after this point'),
+    new Option(`--until ${POINT}`, 'only changes up to this point'),
+  ],
+};
+
+export const UNDO: LookBackCommand = {
+  summary: 'bring a subtree back as it was',
+  description:
+    'Create the znodes of a subtree that existed at a point and are missing now, with their ACLs and sequence counters. Znodes that differ are reported and kept, unless an option says otherwise. The plan is shown first. After an interruption, run the same command again.',
+  options: () => [
+    new Option(`--to ${POINT}`, 'the last good point: a time with its zone, a zxid, or latest').makeOptionMandatory(),
+    new Option(`--until ${POINT}`, 'revert the changes up to this point, also of data and ACLs, and no later ones'),
+    ...planOptions(),
+    new Option('-y, --yes', 'do not ask'),
+  ],
+};

@@ -1,0 +1,98 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { digestIdentity } from '../../common/digest-hashes.ts';
+import { formatZxid } from '../../common/zxid.ts';
+import { Perm } from '../../server/protocol/opcodes.ts';
+import { serverForTests, SUPER_USER } from './testing.ts';
+
+// The source is the data directory of the running server. e2e/interop/look-back.test.ts has archives, kills and Apache ZooKeeper.
+
+const { directory, zk, zabctl } = await serverForTests();
+const ALICE = [{ perms: Perm.all, scheme: 'digest', id: digestIdentity('alice:a', 'SHA-1') }];
+
+const bytes = (text: string): Buffer => Buffer.from(text);
+const past = (line: string, input?: string) => zabctl([...line.split(' '), '--from', directory], input);
+const now = async (): Promise<string> => formatZxid((await zk.set('/', null)).mzxid);
+
+await zk.create('/app', bytes('top'));
+await zk.create('/app/config', bytes('old'));
+await zk.create('/app/queue', null, { acl: ALICE });
+await zk.create('/app/queue/item-', bytes('job'), { mode: 'persistentSequential', acl: ALICE });
+await zk.create('/app/lock', null, { mode: 'ephemeral' });
+const good = await now();
+await zk.multi([
+  { type: 'set', path: '/app/config', data: bytes('wrong') },
+  ...['/app/queue/item-0000000000', '/app/queue', '/app/lock'].map((path) => ({ type: 'delete', path }) as const),
+  { type: 'create', path: '/app/new' },
+]);
+const bad = await now();
+
+test('get, ls, tree and stat read the past, whatever its ACLs', async () => {
+  const [get, ls, tree, stat, missing] = await Promise.all([
+    past(`get /app/queue/item-0000000000 --at ${good}`),
+    past('ls /app -o json'),
+    past(`tree /app -d 1 --at ${good}`),
+    past(`stat /app/config -o json --at ${bad}`),
+    past(`get /app/new --at ${good}`),
+  ]);
+  assert.equal(get.stdout, 'job');
+  assert.match(get.stderr, new RegExp(`^Reading .* at ${good} \\(20.*Z\\)\n$`));
+  assert.deepEqual(JSON.parse(ls.stdout), { path: '/app', children: ['config', 'new'] });
+  assert.equal(tree.stdout, '/app (3 B)\n├── config (3 B)\n├── lock (ephemeral)\n└── queue (children: 1)\n');
+  assert.partialDeepStrictEqual(JSON.parse(stat.stdout), { version: 1, dataLength: 5 });
+  assert.match(missing.stderr, /^noNode: \/app\/new: at this point/m);
+});
+
+test('diff compares with a point or with now, and history names each change', async () => {
+  const [points, live, history] = await Promise.all([
+    past(`diff /app --since ${good} --until ${bad}`),
+    past(`diff /app --since ${good}`),
+    past('history /app/config'),
+  ]);
+  const lines = ['~ /app/config  data "old" -> "wrong"', '- /app/lock', '+ /app/new', '- /app/queue'];
+  assert.equal(points.stdout, `${lines.join('\n')}\n- /app/queue/item-0000000000\n`);
+  assert.equal(live.stdout, points.stdout);
+  const who = `session=0x${zk.sessionId.toString(16)} user=unknown address=unknown`;
+  assert.deepEqual(history.stdout.replaceAll(/^\S+Z {2}0x\w+ {2}/gm, '').split('\n'), [
+    `create  /app/config  ${who}  data "old"`,
+    `setData  /app/config  ${who}  data "old" -> "wrong"`,
+    '',
+  ]);
+});
+
+test('undo writes nothing without a confirmation, a login that it needs, or a valid point', async () => {
+  const results = await Promise.all([
+    past(`undo /app --to ${good} --auth ${SUPER_USER}`),
+    past(`undo /app --to ${good} --yes`),
+    past('undo /app --to 2026-01-01T00:00:00 --yes'),
+    past(`undo /typo --to ${good} --yes`),
+    past(`undo /app --to ${good} --login-on-stdin`, `${SUPER_USER}\nno\n`),
+  ]);
+  const errors = [
+    /ZK_NOT_CONFIRMED/,
+    /queue .* log in with --auth/,
+    /no time zone/,
+    /did not exist/,
+    /N\] ZK_NOT_CONF/,
+  ];
+  for (const [index, { exitCode, stderr }] of results.entries()) {
+    assert.equal(exitCode, 1);
+    assert.match(stderr, errors[index] ?? /^$/);
+  }
+  assert.equal(await zk.exists('/app/queue'), undefined);
+});
+
+test('undo creates what is missing, also below an ACL that locks the caller out, and overwrites only on request', async () => {
+  const first = await past(`undo /app --to ${good} --login-on-stdin`, 'digest:bob:b\nyes\n');
+  assert.match(
+    first.stdout,
+    /^Create: 2\n[^]*--overwrite: 1\n {2}\/app\/config \(written at [^]*Done; conflicts: 1\n$/,
+  );
+  assert.deepEqual((await zk.getAcl('/app/queue')).acl, ALICE);
+  assert.equal((await zk.get('/app/config')).stat.version, 1);
+
+  const second = await past(`undo /app --to ${good} --overwrite --prune --yes -o json --auth ${SUPER_USER}`);
+  assert.partialDeepStrictEqual(JSON.parse(second.stdout), { setData: ['/app/config'], delete: ['/app/new'] });
+  assert.equal(Buffer.from((await zk.get('/app/config')).data ?? []).toString(), 'old');
+  assert.deepEqual((await zk.children('/app')).children.toSorted(), ['config', 'queue']);
+});
