@@ -1,3 +1,5 @@
+import { existsSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { CodedError } from '../common/errors.ts';
 import { FIRST_EPOCH_MAX, nextTimelineEpoch } from '../history/new-timeline.ts';
 import type { HistorySource } from '../history/source.ts';
@@ -8,6 +10,15 @@ import { BackupHistory } from './backup-history.ts';
  * backup has the highest epoch that a restore has used. It is best effort: the store may be read-only, and the backup may be a copy.
  */
 
+/** The stored text is the epoch, followed by the ids, separated by spaces. */
+interface Mark {
+  readonly epoch: number;
+  /** The servers that have been given this epoch. */
+  readonly serverIds: readonly number[];
+}
+
+const NO_MARK: Mark = { epoch: 0, serverIds: [] };
+
 type Warn = (message: string) => void;
 
 /** Ten restores, such as one for each member, stay within the jump that members accept of each other (`EPOCH_JUMP_MAX`). */
@@ -15,27 +26,33 @@ const MARK_STEP = 100;
 
 /** A first epoch above every epoch of the source, and of earlier restores of it. */
 export async function nextEpochOf(source: HistorySource, warn: Warn): Promise<number> {
-  return nextTimelineEpoch(Math.max(await source.lastEpoch(), await readMark(source, warn)));
+  return nextTimelineEpoch(Math.max(await source.lastEpoch(), (await readMark(source, warn)).epoch));
 }
 
 /**
  * Marks a restore, and returns the member's accepted epoch.
  *
- * Members that restore without a common `--epoch` cannot tell a second restore from the second member of the first. So they all keep the
- * first epoch that follows from the backup, and raise only their accepted epoch above the mark. That may differ between members, and the
- * first leader takes an epoch above those of its quorum.
+ * Members that restore without a common `--epoch` all keep the first epoch that follows from the backup, and raise only their accepted
+ * epoch above the mark. The first leader takes an epoch above those of its quorum. A server of Apache ZooKeeper that comes later with a
+ * higher one stays out, so members that have a `myid` share the epoch: only an id that repeats begins another restore.
  */
 export async function markRestore(
   source: HistorySource,
-  firstEpoch: number,
-  isEpochGiven: boolean,
+  {
+    dataDir,
+    firstEpoch,
+    isEpochGiven,
+  }: { readonly dataDir: string; readonly firstEpoch: number; readonly isEpochGiven: boolean },
   warn: Warn,
 ): Promise<number> {
   if (!(source instanceof BackupHistory)) return firstEpoch;
   const mark = await readMark(source, warn);
-  const epoch = isEpochGiven ? firstEpoch : Math.max(firstEpoch, mark + MARK_STEP);
-  if (epoch <= mark) return epoch;
-  await source.store.writeRestoreMark(`${epoch}\n`).catch((error: unknown) => {
+  const ids = isEpochGiven ? [] : serverIdsIn(dataDir);
+  const isSameRestore = mark.serverIds.length > 0 && ids.some((id) => !mark.serverIds.includes(id));
+  const epoch = isEpochGiven ? firstEpoch : Math.max(firstEpoch, mark.epoch + (isSameRestore ? 0 : MARK_STEP));
+  if (isEpochGiven && epoch <= mark.epoch) return epoch;
+  const text = [epoch, ...(isSameRestore ? mark.serverIds : []), ...ids].join(' ');
+  await source.store.writeRestoreMark(`${text}\n`).catch((error: unknown) => {
     if (!(error instanceof CodedError)) throw error;
     warn(
       `this restore is not recorded, so restore this backup again only with --epoch ${nextTimelineEpoch(epoch)} or higher: ${error.message}`,
@@ -44,15 +61,20 @@ export async function markRestore(
   return epoch;
 }
 
-/** 0 if there is none. */
-async function readMark(source: HistorySource, warn: Warn): Promise<number> {
-  if (!(source instanceof BackupHistory)) return 0;
+/** The id in `myid`, if the directory has that file. */
+function serverIdsIn(dataDir: string): number[] {
+  const file = join(dataDir, 'myid');
+  return existsSync(file) ? [Number.parseInt(readFileSync(file, 'utf8'), 10)].filter(Number.isInteger) : [];
+}
+
+async function readMark(source: HistorySource, warn: Warn): Promise<Mark> {
+  if (!(source instanceof BackupHistory)) return NO_MARK;
   const text = await source.store.readRestoreMark().catch((error: unknown) => {
     if (!(error instanceof CodedError)) throw error;
     warn(`earlier restores of this backup are unknown: ${error.message}`);
   });
-  const epoch = Number(text ?? 0);
-  if (Number.isInteger(epoch) && epoch >= 0 && epoch <= FIRST_EPOCH_MAX) return epoch;
+  const [epoch = 0, ...serverIds] = (text ?? '0').trim().split(' ').map(Number);
+  if (Number.isInteger(epoch) && epoch >= 0 && epoch <= FIRST_EPOCH_MAX) return { epoch, serverIds };
   warn(`earlier restores of this backup are unknown: the mark beside ${source.location} contains no epoch`);
-  return 0;
+  return NO_MARK;
 }

@@ -197,3 +197,18 @@ test('a member that keeps its data does not open the source', async (t) => {
   assert.equal(await restore(unreachable, dataDir, { onlyIfEmpty: true }), undefined);
   assert.equal(await restore(unreachable, dataDir, { replace: true, epoch: 1100 }), undefined);
 });
+
+test('members with a myid get one accepted epoch, as Apache ZooKeeper needs, and the next restore a higher one', async (t) => {
+  const directory = await temporaryDirectory(t);
+  const backup = join(directory, 'backup');
+  await writeFile(backup, sampleSnapshot());
+  const epochs = [];
+  for (const [index, id] of [1, 2, 3, 3, 1, 2].entries()) {
+    const dataDir = join(directory, `data-${index}`);
+    await mkdir(dataDir);
+    await writeFile(join(dataDir, 'myid'), `${id}\n`);
+    await restore(backupAt(backup), dataDir, {});
+    epochs.push(Number(await readFile(join(dataDir, 'version-2', 'acceptedEpoch'), 'utf8')));
+  }
+  assert.deepEqual(epochs, [1100, 1100, 1100, 1200, 1200, 1200]);
+});

@@ -56,7 +56,8 @@ export async function restore(
   dataDir: string,
   options: RestoreOptions,
 ): Promise<RestoreResult | undefined> {
-  const write = async (directory: string): Promise<RestoreResult> => await writeData(await open(), directory, options);
+  const write = async (directory: string): Promise<RestoreResult> =>
+    await writeData(await open(), dataDir, directory, options);
   return await changeDataDirectory('restore into', dataDir, options.dataLogDir, async (directories) => {
     if (options.replace === true) {
       const { epoch } = options;
@@ -66,14 +67,23 @@ export async function restore(
   });
 }
 
-async function writeData(source: HistorySource, directory: string, options: RestoreOptions): Promise<RestoreResult> {
+async function writeData(
+  source: HistorySource,
+  dataDir: string,
+  directory: string,
+  options: RestoreOptions,
+): Promise<RestoreResult> {
   const { sha256, epoch, onWarning = () => undefined } = options;
   if (sha256 !== undefined) await checkSha256(source, sha256);
   const point = await source.resolve(options.target ?? LATEST, options.timeline);
   const timeline = branchAt(point, epoch ?? nextTimelineEpoch(await source.lastEpoch()), options.newTimeline);
   await source.hold?.(point);
   const started = await writeFirstSnapshot(directory, source, point, timeline, options);
-  const acceptedEpoch = await markRestore(source, timeline.firstEpoch, epoch !== undefined, onWarning);
+  const acceptedEpoch = await markRestore(
+    source,
+    { dataDir, firstEpoch: timeline.firstEpoch, isEpochGiven: epoch !== undefined },
+    onWarning,
+  );
   writeEpochs(directory, { acceptedEpoch, currentEpoch: timeline.firstEpoch });
   return { ...started, point };
 }

@@ -75,7 +75,7 @@ function addRestoreCommand(program: Command): void {
       'after',
       `
 A restore never overwrites data. It leaves out sessions and ephemeral znodes.
-Give all members the same --epoch if they are Apache ZooKeeper, or if the backup is read-only and was restored before.
+Give all members the same --epoch if they are Apache ZooKeeper without myid, or if the backup is read-only and was restored before.
 An archive grows: give every member the zxid and nextEpoch of one zabctl inspect.
 ${examples(
   'zabctl restore today.gz /data         # on every member',
