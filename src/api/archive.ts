@@ -78,5 +78,3 @@ export const archiveStatus = z.object({
 
 /** See {@link archiveSpec}. */
 export type ArchiveSpec = NonNullable<z.output<typeof archiveSpec>>;
-/** See {@link archiveStatus}. */
-export type ArchiveSummary = z.output<typeof archiveStatus>;

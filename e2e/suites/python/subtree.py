@@ -1,7 +1,7 @@
 """A large subtree with ACLs. Usage: subtree.py HOSTS PATH create COUNT | delete | describe.
 
-`describe` prints JSON: the number of znodes, a hash of their paths, data and ACLs, and the Stat of PATH. `delete` prints the zxid of the
-last transaction before it.
+`describe` prints JSON: the number of znodes, a hash of all paths and of the data and ACL of every 20th, and the czxid of PATH.
+`delete` prints the zxid of the last transaction before it.
 """
 import hashlib
 import json
@@ -11,6 +11,8 @@ from kazoo.client import KazooClient
 from kazoo.security import make_acl, make_digest_acl
 
 CHILDREN = 1000
+# kazoo needs minutes to read all of them.
+SAMPLE_STEP = 20
 
 hosts, root, command = sys.argv[1:4]
 client = KazooClient(hosts=hosts, timeout=40, auth_data=[('digest', 'app:secret')])
@@ -49,9 +51,11 @@ else:
     digest, count = hashlib.sha256(), 0
     for folder in folders():
         paths = [folder] + [f'{folder}/{name}' for name in sorted(client.get_children(folder))]
-        for path, data, acl in [(one, client.get_async(one), client.get_acls_async(one)) for one in paths]:
+        digest.update(repr(paths).encode())
+        count += len(paths)
+        sample = [(path, client.get_async(path), client.get_acls_async(path)) for path in paths[::SAMPLE_STEP]]
+        for path, data, acl in sample:
             entries = [(entry.perms, entry.id.scheme, entry.id.id) for entry in acl.get()[0]]
             digest.update(repr((path, data.get()[0], entries)).encode())
-            count += 1
     print(json.dumps({'count': count, 'hash': digest.hexdigest(), 'czxid': client.exists(root).czxid}))
 client.stop()

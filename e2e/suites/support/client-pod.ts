@@ -64,7 +64,7 @@ export class ClientPod {
   /** Runs a script until it exits, and returns its output. @throws KubectlError with its output if it fails */
   async run(script: string, ...args: string[]): Promise<string> {
     const python = ['python3', '-c', await readScript(script), ...args];
-    return kubectl(['-n', this.namespace, 'exec', this.name, '--', ...python], { timeoutMs: 150_000 });
+    return kubectl(['-n', this.namespace, 'exec', this.name, '--', ...python], { timeoutMs: 400_000 });
   }
 
   /** Starts a script that runs until its input ends. */

@@ -60,7 +60,7 @@ describe('the NetworkPolicy of an ensemble', () => {
     assert.deepEqual(open, {
       member: [2888, 3888, 8080, 2181],
       operator: [8080, 2182, 2181],
-      backup: [8080, 2181],
+      backup: [8080, 2182, 2181],
       impostor: [2181],
       namesake: [2181],
       prometheus: [7000, 2181],

@@ -41,7 +41,7 @@ export function networkPolicy(
   const ingress = [
     ...admit([{ podSelector }, ...members], PORTS.quorum, PORTS.election, PORTS.admin),
     ...admit([operator], PORTS.admin, PORTS.operator),
-    ...admit([component('backup')], PORTS.admin),
+    ...admit([component('backup')], PORTS.admin, PORTS.operator),
     ...admit(
       cluster.spec.archive ? [{ podSelector: { matchLabels: archiverLabels(cluster) } }] : [],
       PORTS.admin,

@@ -1,6 +1,6 @@
 import { SERVER_CONTAINER } from '../../resources/names.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
-import type { Observed, Report } from '../model.ts';
+import type { Observed, Report, Step } from '../model.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import { containerStatus, explainBriefly } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -94,18 +94,21 @@ function rebuild(
     return blocked('WaitingToRebuild', message);
   }
   const message = `Rebuilding ${podName} from the other members, on a new volume ${claimName}: ${loss}`;
-  const announce = { type: 'Warning', reason: 'RebuildingMember', message } as const;
   return {
-    // Kubernetes keeps a deleted claim until its pod is gone.
-    steps: [
-      ...deleteIfUnchanged('PersistentVolumeClaim', member.claim, announce),
-      // Snapshots and log are usable only together. If a crash leaves one of them, the server rejects it, and is rebuilt again.
-      ...deleteIfUnchanged('PersistentVolumeClaim', member.logClaim),
-      ...deleteIfUnchanged('Pod', member.pod),
-    ],
+    steps: replaceVolumes(member, message),
     report: { reason: 'RebuildingMember', message },
     occupiesMembers: true,
   };
+}
+
+/** Deletes the claims of a member, and its pod: Kubernetes keeps a deleted claim until the pod is gone. */
+export function replaceVolumes({ claim, logClaim, pod }: Member, message: string): readonly Step[] {
+  return [
+    ...deleteIfUnchanged('PersistentVolumeClaim', claim, { type: 'Warning', reason: 'RebuildingMember', message }),
+    // Snapshots and log are usable only together. If a crash leaves one of them, the server rejects it, and is rebuilt again.
+    ...deleteIfUnchanged('PersistentVolumeClaim', logClaim),
+    ...deleteIfUnchanged('Pod', pod),
+  ];
 }
 
 function blocked(reason: Report['reason'], message: string): DutyResult {

@@ -3,7 +3,6 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import type { PlanSettings } from '../model.ts';
-import { isBootstrapped } from '../shared/bootstrap-latch.ts';
 import { allows, matches } from './patterns.ts';
 import { certifiedHosts, clusterReferences, storeReferences, type Reference } from './references.ts';
 
@@ -22,7 +21,7 @@ export function clusterViolation(
   restores: readonly BackupDestination[],
   settings: PlanSettings,
 ): string | undefined {
-  const field = isBootstrapped(cluster) ? 'spec.restore' : 'spec.bootstrap.restore';
+  const field = cluster.status?.bootstrap?.phase === 'Completed' ? 'spec.restore' : 'spec.bootstrap.restore';
   const references = [...clusterReferences(cluster), ...restores.flatMap((source) => storeReferences(field, source))];
   // Its credentials are in a pod of their own, which runs a trusted image.
   const archive = storeReferences('spec.archive.destination', cluster.spec.archive?.destination ?? {});

@@ -36,12 +36,11 @@ export function archiver(ensemble: Ensemble, archive: ArchiveSpec, image: string
   const tls = adminTlsMount(cluster);
   const servers = memberSlots(cluster, sizes).map(({ podName }) => `${memberAddress(cluster, podName)}:${PORTS.admin}`);
   const labels = { ...objectLabels(cluster), ...archiverLabels(cluster) };
-  const args = [
-    ...['--server', servers.join(','), 'archive', 'run', snapshot.zabctlLocation],
-    ...['--retention', archive.retention, '--base-interval', archive.baseInterval],
-    ...['--status-port', String(ARCHIVER_PORT)],
-    ...(archive.kmsKeyId === undefined ? [] : [`--s3-kms-key-id=${archive.kmsKeyId}`]),
-  ];
+  const args = ['--server', servers.join(','), 'archive', 'run', snapshot.zabctlLocation].concat(
+    ['--retention', archive.retention, '--base-interval', archive.baseInterval],
+    ['--status-port', String(ARCHIVER_PORT)],
+    archive.kmsKeyId === undefined ? [] : [`--s3-kms-key-id=${archive.kmsKeyId}`],
+  );
   const { s3 } = archive.destination;
   const env = variables({
     ZABCTL_FROM: snapshot.zabctlLocation,

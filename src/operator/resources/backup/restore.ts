@@ -49,7 +49,10 @@ export function restoreCommand(
   const access = sourceAccess(source);
   const { sha256, archive, checked } = source;
   const args = [
-    ...['restore', access.zabctlLocation, DATA_DIRECTORY, mode],
+    'restore',
+    access.zabctlLocation,
+    DATA_DIRECTORY,
+    mode,
     ...(sha256 === undefined ? [] : ['--sha256', sha256]),
     ...(archive === undefined || checked === undefined ? [] : targetOptions({ ...checked, to: checked.zxid })),
     ...(checked === undefined ? [] : timelineOptions(cluster, checked.epoch)),

@@ -12,7 +12,7 @@ import { requestHash } from '../../shared/recovery-requests.ts';
 import { sessionTimeoutMaxMs } from '../../state/session-passwords.ts';
 import { isObservedByKubernetes } from '../../state/stateful-sets.ts';
 import type { DutyResult } from '../duty.ts';
-import { volumeLoss } from '../rebuild.ts';
+import { replaceVolumes, volumeLoss } from '../rebuild.ts';
 import { hasCurrentTemplate } from '../rollout.ts';
 
 type Recovering = StateIn<'Recovering'>;
@@ -107,18 +107,14 @@ function isPrepared({ pod, report }: Member): boolean {
 function repair(state: Recovering): readonly Step[] {
   const { members, observed, recovery } = state;
   return members.flatMap((member): readonly Step[] => {
-    const { slot, pod, claim, logClaim, isOutdated } = member;
+    const { slot, pod, isOutdated } = member;
     const loss = volumeLoss(member, observed);
     const isSurvivor = recovery.phase === 'Starting' && slot.podName === recovery.survivor?.name;
     if (loss === undefined || isSurvivor) {
       return isOutdated && hasCurrentTemplate(state, slot.role) ? deleteIfUnchanged('Pod', pod) : [];
     }
     const message = `${slot.podName} gets a new volume ${slot.claimName}: ${loss}`;
-    return [
-      ...deleteIfUnchanged('PersistentVolumeClaim', claim, { type: 'Warning', reason: 'RebuildingMember', message }),
-      ...deleteIfUnchanged('PersistentVolumeClaim', logClaim),
-      ...deleteIfUnchanged('Pod', pod),
-    ];
+    return replaceVolumes(member, message);
   });
 }
 
