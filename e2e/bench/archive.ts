@@ -91,10 +91,12 @@ async function measureWriters(directory: string): Promise<string[]> {
 async function writeArchive(directory: string, location: string, transactions: number): Promise<number> {
   const settings = { ...serverSettings, ...archivedSettings, forceSync: 'no', 'autopurge.snapRetainCount': 30 };
   const ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 1, settings, directory });
+  const spec = { ...writes, ports: [ensemble.member(1).clientPort], payloadBytes: 100, warmUpMs: 0 };
+  // The base is then of the same epoch as all later transactions, so that zxids count them.
+  await runLoad({ ...spec, measureMs: 100, root: '/first' });
   const archiver = await Archiver.start(ensemble.members, location);
   try {
     const base = Number((await archiver.untilComplete()).lastZxid);
-    const spec = { ...writes, ports: [ensemble.member(1).clientPort], payloadBytes: 100, warmUpMs: 0 };
     for (let written = 0, durationMs = 1000; written < transactions;) {
       const { operationsPerSecond } = await runLoad({ ...spec, measureMs: durationMs, root: `/load-${written}` });
       written = Number((await archiver.untilComplete()).lastZxid) - base;
