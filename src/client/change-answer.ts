@@ -1,4 +1,5 @@
 import type { IncomingMessage } from 'node:http';
+import { finished } from 'node:stream/promises';
 import { CHANGES_HEADERS, CHANGES_PARAMETERS, CHANGES_REJECTION_HEADER, TIMELINE_HEADER } from '../common/admin-api.ts';
 import { CHANGE_REJECTIONS, type ChangeAnswer, type ChangeRequest } from '../common/change-stream.ts';
 import { CodedError } from '../common/errors.ts';
@@ -56,6 +57,7 @@ async function readRecords(response: IncomingMessage, length: number, address: s
   // Node fails a response that is shorter than its Content-Length, so every byte is written.
   const records = Buffer.allocUnsafeSlow(length);
   let at = 0;
-  for await (const chunk of response) at += (chunk as Buffer).copy(records, at);
+  // Not an async iterator, which copies the chunks that have queued up into one.
+  await finished(response.on('data', (chunk: Buffer) => (at += chunk.copy(records, at))));
   return length === 0 ? [] : [records];
 }

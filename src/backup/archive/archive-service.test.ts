@@ -15,6 +15,9 @@ import { until } from '../../server/net/testing/until.ts';
 import { portOf } from '../../server/net/tcp/listen.ts';
 import { replayTo } from '../replay-history.ts';
 import { DirectoryObjects } from '../stores/directory-objects.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { openObjects } from '../stores/open-store.ts';
+import { FakeS3 } from '../testing/fake-s3.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { ArchiveService, type ArchiveSettings } from './archive-service.ts';
 import { ArchiveHistory } from './archive-source.ts';
@@ -70,9 +73,9 @@ ${config}`);
       for (const path of paths) await client.create(path, Buffer.from(path));
       await client.close();
     },
-    startArchiver(settings: Partial<ArchiveSettings> = {}) {
+    startArchiver(settings: Partial<ArchiveSettings> = {}, store: ObjectStore = objects) {
       const defaults = { servers, auth: AUTH, timeoutMs: 10_000, retentionMs: 1e9, baseIntervalMs: 1e9 };
-      const service = new ArchiveService(objects, { ...defaults, ensembleId: undefined, ...settings }, SILENT);
+      const service = new ArchiveService(store, { ...defaults, ensembleId: undefined, ...settings }, SILENT);
       const finish = new AbortController();
       const done = service.run(finish.signal, new AbortController().signal);
       const stop = async (): Promise<void> => {
@@ -88,8 +91,8 @@ ${config}`);
       return { service, stop, untilStatus, untilComplete };
     },
     /** The children of the root in the latest state, after the whole archive was verified. */
-    async archivedNames(timeline?: string): Promise<string[]> {
-      const archive = await ArchiveHistory.open(objects);
+    async archivedNames(timeline?: string, store: ObjectStore = objects): Promise<string[]> {
+      const archive = await ArchiveHistory.open(store);
       assert.deepEqual((await verifyArchive(archive)).problems, []);
       const { tree } = await replayTo(archive, await archive.resolve(LATEST, timeline));
       return [...(tree.znode('/')?.children ?? [])].filter((name) => name !== 'zookeeper').sort();
@@ -147,6 +150,25 @@ void describe('an archiver', { concurrency: true }, () => {
     world.objects.isFailing = false;
     await archiver.untilStatus('it has recovered', (status) => !status.failure && status.lagTransactions === 0);
     assert.deepEqual(await world.archivedNames(), ['during']);
+  });
+
+  void it('stores each transaction once in a bucket that loses the responses to writes', async (t) => {
+    const world = await setUp(t);
+    const s3 = await FakeS3.start(t);
+    s3.intercept = ({ method, key, body }, response) => {
+      if (method !== 'PUT' || s3.objects.has(key)) return false;
+      s3.objects.set(key, body);
+      response.destroy();
+      return true;
+    };
+    const options = { endpoint: s3.endpoint, region: undefined, pathStyle: true, caBundle: undefined };
+    const bucket = await openObjects('s3://bucket/archive/', options);
+    const archiver = world.startArchiver({}, bucket);
+    await archiver.untilComplete(0);
+    await world.create('/once');
+    await archiver.stop();
+    assert.deepEqual(await world.archivedNames(undefined, bucket), ['once']);
+    assert.equal([...s3.objects.keys()].filter((key) => key.includes('/segments/')).length, 2);
   });
 
   void it('starts with a full store, so that retention can free it', async (t) => {

@@ -1,9 +1,7 @@
-import { promisify } from 'node:util';
-import { constants, zstdCompress, zstdDecompressSync } from 'node:zlib';
+import { constants, createZstdCompress, zstdDecompressSync } from 'node:zlib';
 import type { ArchiveObjects, ListedObject } from '../../history/archive/segment-chain.ts';
+import { byteLengthOf } from '../../history/archive/segment.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
-
-const compress = promisify(zstdCompress);
 
 /** The archiver may share its processor with a member. The frame's checksum covers the whole content. */
 const COMPRESSION = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_checksumFlag]: 1 };
@@ -47,9 +45,16 @@ export class ArchiveStore implements ArchiveObjects {
     await this.objects.create(key, Buffer.from('\n'));
   }
 
-  compress(parts: readonly Uint8Array[]): Promise<Uint8Array> {
-    const content = Buffer.concat(parts);
-    return compress(content, { params: COMPRESSION, chunkSize: chunkBytesFor(content.length) });
+  /** As a stream, which saves a copy of the content. */
+  async compress(parts: readonly Uint8Array[]): Promise<Uint8Array> {
+    const pledgedSrcSize = byteLengthOf(parts);
+    const stream = createZstdCompress({
+      params: COMPRESSION,
+      pledgedSrcSize,
+      chunkSize: chunkBytesFor(pledgedSrcSize / 8),
+    });
+    for (const part of parts) stream.write(part);
+    return Buffer.concat(await stream.end().toArray());
   }
 
   decompress(bytes: Uint8Array): Uint8Array | undefined {
@@ -64,5 +69,5 @@ export class ArchiveStore implements ArchiveObjects {
 }
 
 function chunkBytesFor(bytes: number): number {
-  return Math.min(Math.max(bytes, constants.Z_DEFAULT_CHUNK), CHUNK_BYTES_MAX);
+  return Math.min(Math.max(Math.ceil(bytes), constants.Z_DEFAULT_CHUNK), CHUNK_BYTES_MAX);
 }

@@ -1,9 +1,12 @@
 import { once } from 'node:events';
-import { createServer, type Server } from 'node:http';
+import type { Server } from 'node:http';
 import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
 import { ARCHIVER_PATHS, type ArchiveStatus } from '../../common/archive-status.ts';
 import { CodedError } from '../../common/errors.ts';
 import type { ArchiveService } from './archive-service.ts';
+
+// Importing node:http would also load its WebSocket client.
+const { createServer } = process.getBuiltinModule('node:http');
 
 const PREFIX = 'zabkeeper_archive_';
 

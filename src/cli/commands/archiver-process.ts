@@ -1,3 +1,4 @@
+import { setFlagsFromString } from 'node:v8';
 import { ArchiveService, type ArchiveSettings } from '../../backup/archive/archive-service.ts';
 import { startStatusServer } from '../../backup/archive/status-server.ts';
 import { openObjects } from '../../backup/stores/open-store.ts';
@@ -25,6 +26,8 @@ export async function runArchiver(
   settings: ArchiveSettings,
   { port, address, output }: ProcessOptions,
 ): Promise<void> {
+  // Buffers count against the limit of the small heap. With V8's default growth, every second batch causes a full collection.
+  setFlagsFromString('--heap-growing-percent=400');
   const [finish, abort] = [new AbortController(), new AbortController()];
   const logger = createLogger(output);
   const service = new ArchiveService(await openObjects(location, s3Options, abort.signal), settings, logger);

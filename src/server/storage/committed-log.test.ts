@@ -154,6 +154,7 @@ test('damaged, cut or incomplete records are not intact', () => {
   const records = Buffer.concat(answer.records);
   assert.equal(areIntactRecords([records], 0, answer.last), true);
   assert.equal(areIntactRecords([records.with(50, 0)], 0, answer.last), false);
+  assert.equal(areIntactRecords([records.with(50, 0)], 0, answer.last, 0), true, 'recent records are trusted');
   assert.equal(areIntactRecords([records.subarray(0, -1)], 0, answer.last), false);
   assert.equal(areIntactRecords([records.subarray(records.length / 2)], 0, answer.last), false);
 });

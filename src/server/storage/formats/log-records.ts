@@ -83,13 +83,22 @@ export function entriesOf(records: readonly Uint8Array[], after: Zxid = 0, throu
   return entries;
 }
 
-/** Whether the buffers consist of undamaged records that lead from one position to the other without a hole. */
-export function areIntactRecords(records: readonly Uint8Array[], after: Zxid, last: ChangeCursor): boolean {
+/**
+ * Whether the buffers consist of undamaged records that lead from one position to the other without a hole.
+ * @param trustedSinceMs The checksums of transactions from this time on are not verified.
+ */
+export function areIntactRecords(
+  records: readonly Uint8Array[],
+  after: Zxid,
+  last: ChangeCursor,
+  trustedSinceMs = Infinity,
+): boolean {
   let previous = after;
   for (const part of records) {
     const record = new RecordWalker(part);
     for (; record.next(); previous = record.zxid) {
-      if (!followsInLog(previous, record.zxid) || !record.hasValidChecksum) return false;
+      if (!followsInLog(previous, record.zxid)) return false;
+      if (record.timeMs < trustedSinceMs && !record.hasValidChecksum) return false;
     }
     if (record.end !== part.length) return false;
   }
