@@ -47,7 +47,7 @@ async function sample(t: TestContext) {
     open,
     segment: (number: number) => `${objects.location}${segmentKey('initial', number)}`,
     /** The zxid of the tree that a replay to the target gives. */
-    async restored(target: Target, timeline?: string): Promise<Zxid> {
+    restored: async (target: Target, timeline?: string): Promise<Zxid> => {
       const archive = await open();
       return (await replayTo(archive, await archive.resolve(target, timeline))).tree.lastZxid;
     },
@@ -111,7 +111,7 @@ const DAMAGES: Readonly<Record<string, (file: string, other: string) => Promise<
   'is truncated': async (file) => await writeFile(file, (await readFile(file)).subarray(0, -1)),
   'is truncated or altered': async (file) => {
     const bytes = await readFile(file);
-    await writeFile(file, bytes.with(-20, (bytes.at(-20) ?? 0) ^ 1));
+    await writeFile(file, bytes.with(bytes.length - 20, (bytes.at(-20) ?? 0) ^ 1));
   },
   'belongs to another place': (file, other) => copyFile(other, file),
 };

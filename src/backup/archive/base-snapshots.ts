@@ -17,7 +17,7 @@ const CHECK_INTERVAL_MS = 100;
 const RETRY_MS_MAX = 10_000;
 
 /** After a snapshot could not be stored. Each attempt uses up a member's rate limit, which backups need too. */
-const FAILED_UPLOAD_PAUSES_MS = [0, 10_000, 60_000, 600_000];
+const FAILED_UPLOAD_PAUSES_MS = [0, 10_000, 60_000, 300_000];
 
 /** Stores a base snapshot whenever the current range has none, or only old ones. Segments are stored meanwhile. */
 export async function keepTakingBases(
@@ -37,10 +37,10 @@ export async function keepTakingBases(
       const download = await requestSnapshot(context, run, tail, signal);
       failedUploads++;
       await storeBase(context, download, tail, signal);
-      failedUploads = 0;
       await run.reload();
     };
     await context.health.retry('base', signal, attempt, RETRY_MS_MAX);
+    failedUploads = 0;
   }
 }
 

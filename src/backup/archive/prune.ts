@@ -43,7 +43,8 @@ export async function prune(
     const { holds = [], expired = [] } = Object.groupBy(listed, ({ untilMs }) =>
       untilMs > nowMs ? 'holds' : 'expired',
     );
-    await remover.removeAll(expired.map(({ key }) => key));
+    // A restore may have run as another user, whose files this one cannot remove.
+    await remover.removeAll(expired.map(({ key }) => key)).catch(() => signal.throwIfAborted());
     const expiry = expiryOf(timeline, { windowStartMs: nowMs - retentionMs, current: currentTimeline, holds });
     if (expiry.type === 'everything') await remover.removeTimeline(timeline.id);
     if (expiry.type === 'before') await remover.removeBefore(timeline, expiry.base, expiry.range);
