@@ -66,9 +66,8 @@ function awaitSessions(state: Recovering): DutyResult {
   const { cluster, recovery, now, currentSizes } = state;
   const { stoppedAt = now } = recovery;
   const timeoutMs = sessionTimeoutMaxMs(cluster);
-  const until = new Date(Date.parse(stoppedAt) + timeoutMs).toISOString();
   if (elapsedMs(stoppedAt, now) < timeoutMs) {
-    const message = `All members have ended. Waiting until ${until}, when the longest session has timed out and its client has given up its locks`;
+    const message = `All members have ended. Waiting ${timeoutMs / 1000} s, until the longest session has timed out and its client has given up its locks`;
     return enter(state, { stoppedAt }, { reason: 'WaitingForSessions', message });
   }
   const started = enter(state, { phase: 'Starting' }, { reason: 'StartingTimeline', message: 'The members start' });
