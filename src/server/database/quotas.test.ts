@@ -4,7 +4,7 @@ import { decodeUtf8, encodeUtf8 } from '../../common/utf8.ts';
 import { OpCode } from '../protocol/opcodes.ts';
 import type { Txn } from '../protocol/transactions.ts';
 import { createDatabase } from './database.ts';
-import { formatQuota, parseQuota } from './quotas.ts';
+import { formatQuota, parseQuota } from '../protocol/quota-format.ts';
 import { readRemaining } from './testing/snapshots.ts';
 import type { Database } from './types.ts';
 

@@ -1,13 +1,11 @@
-import { decodeUtf8, encodeUtf8 } from '../../common/utf8.ts';
+import { encodeUtf8 } from '../../common/utf8.ts';
+import { formatQuota, LIMITS_NAME, parseQuota, QUOTA_ROOT, STATS_NAME } from '../protocol/quota-format.ts';
 import type { DataTree } from './tree/data-tree.ts';
 import { IntField, NO_NODE, type NodeId, walkSubtree } from './tree/node-records.ts';
 import type { Quota, QuotaAmount } from './types.ts';
 import { hashByte, type PathKey, SLASH } from './tree/path-key.ts';
 
-const QUOTA_ROOT = '/zookeeper/quota';
 const SYSTEM_ROOT = '/zookeeper';
-const LIMITS_NAME = 'zookeeper_limits';
-const STATS_NAME = 'zookeeper_stats';
 
 /**
  * Quotas limit the number of znodes and the data below a path. The limits for `/a` are the data of
@@ -181,29 +179,6 @@ export class Quotas {
     change(stats);
     this.#tree.setDataOnly(id, this.#key, encodeUtf8(formatQuota(stats)));
   }
-}
-
-/**
- * Parses the data of a `zookeeper_limits` or `zookeeper_stats` znode (ZooKeeper's StatsTrack), for example
- * `count=5,bytes=10=;byteHardLimit=20`. An invalid value becomes -1, which means no limit.
- */
-export function parseQuota(data: Uint8Array | null): Map<string, number> {
-  const pairs = new Map<string, number>();
-  if (data === null) return pairs;
-  for (const pair of decodeUtf8(data).split(/[,;]+/)) {
-    const [key = '', value = ''] = pair.split('=');
-    if (key !== '') pairs.set(key, /^[+-]?\d+$/.test(value) ? Number(value) : -1);
-  }
-  return pairs;
-}
-
-/** The inverse of {@link parseQuota}. ZooKeeper 3.4 can only read it with the `=` before the third pair. */
-export function formatQuota(pairs: ReadonlyMap<string, number>): string {
-  let text = `count=${pairs.get('count') ?? -1},bytes=${pairs.get('bytes') ?? -1}`;
-  const others = [...pairs.keys()].filter((key) => key !== 'count' && key !== 'bytes').toSorted();
-  if (others.length > 0) text += '=';
-  for (const key of others) text += `;${key}=${pairs.get(key) ?? -1}`;
-  return text;
 }
 
 function amount(pairs: ReadonlyMap<string, number>, znodes: string, bytes: string): QuotaAmount {

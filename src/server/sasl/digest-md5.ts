@@ -12,6 +12,9 @@ interface Target {
   readonly host: string;
 }
 
+/** The names that all clients use (ZooKeeperSaslServer). */
+export const CLIENT_LOGIN_TARGET: Target = { service: 'zookeeper', host: 'zk-sasl-md5' };
+
 /** The options of a {@link DigestMd5Server}. */
 export interface DigestMd5ServerOptions extends Target {
   /** Returns undefined for an unknown user. */

@@ -5,15 +5,12 @@ import type { Logger } from '../../../common/types.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { ZooConfig } from '../../config/zoo-cfg.ts';
 import type { Users } from '../../pipeline/auth/login-settings.ts';
-import { DigestMd5Server } from '../../sasl/digest-md5.ts';
+import { CLIENT_LOGIN_TARGET, DigestMd5Server } from '../../sasl/digest-md5.ts';
 import { parseJaas, usersOf } from '../../sasl/jaas.ts';
 import type { SaslMechanism } from '../../sasl/mechanism.ts';
 import { SASL_CRYPTO } from './sasl-crypto.ts';
 
 type Passwords = ReadonlyMap<string, string>;
-
-/** The names that all clients use for DIGEST-MD5 (ZooKeeperSaslServer). */
-const SASL_TARGET = { service: 'zookeeper', host: 'zk-sasl-md5' };
 
 /** A login reads the files again if they were last read this long ago. */
 const RELOAD_AFTER_MS = 1000;
@@ -55,7 +52,7 @@ class FileUsers implements Users {
   }
 
   beginSasl(): SaslMechanism {
-    return new DigestMd5Server({ ...SASL_TARGET, passwordOf: (user) => this.passwordOf(user) }, SASL_CRYPTO);
+    return new DigestMd5Server({ ...CLIENT_LOGIN_TARGET, passwordOf: (user) => this.passwordOf(user) }, SASL_CRYPTO);
   }
 
   #reload(): void {
