@@ -37,7 +37,7 @@ const layers = {
     'src/server/pipeline',
     'src/server/storage',
   ],
-  'src/client': ['src/common', 'src/take-over', 'src/server/protocol'],
+  'src/client': ['src/common', 'src/take-over', 'src/server/protocol', 'src/server/sasl'],
   'src/operator/resources': ['src/api', 'src/common', 'src/take-over'],
   'src/operator/plan': ['src/api', 'src/common', 'src/take-over', 'src/operator/resources'],
   'src/operator/kube': ['src/api', 'src/common'],

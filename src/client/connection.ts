@@ -86,8 +86,12 @@ export class Connection {
     this.#checkHeartbeat();
   }
 
-  /** Sends a request. Exactly one of its callbacks is called later. */
+  /** Sends a request. Exactly one of its callbacks is called. */
   request(request: Request): void {
+    if (this.#closed) {
+      request.fail(new ZooKeeperError('connectionLoss', request.path));
+      return;
+    }
     const xid = this.#nextXid++;
     this.#pending.push({ xid, request });
     this.#send((writer) => {

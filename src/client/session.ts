@@ -2,12 +2,17 @@ import type { JuteReader } from '../server/protocol/jute-reader.ts';
 import type { JuteWriter } from '../server/protocol/jute-writer.ts';
 import type { ConnectResponse } from '../server/protocol/client/connect.ts';
 import { OpCode, SpecialXid } from '../server/protocol/opcodes.ts';
-import { writeAuthPacket, writeSetWatchesRequest } from '../server/protocol/client/requests.ts';
+import {
+  writeAuthPacket,
+  writeSetWatches2Request,
+  writeSetWatchesRequest,
+} from '../server/protocol/client/requests.ts';
 import type { AuthPacket } from '../server/protocol/client/requests.ts';
 import type { ServerAddress } from './connect-string.ts';
 import { Connection } from './connection.ts';
 import type { ConnectionEvents, Request } from './connection.ts';
-import { ZooKeeperError } from './errors.ts';
+import { isFailure, ZooKeeperError } from './errors.ts';
+import { logIn, type SaslLogin } from './sasl.ts';
 import { openSocket, type ClientTls } from './tls.ts';
 import type { WatchEvent, WatchKind, Watcher } from './watches.ts';
 import { Watches } from './watches.ts';
@@ -26,6 +31,8 @@ export interface SessionOptions {
   readonly tls: ClientTls | undefined;
   readonly replyBytesMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
+  readonly sasl?: SaslLogin | undefined;
+  readonly acceptsReadOnly?: boolean | undefined;
   onState(state: SessionState): void;
 }
 
@@ -72,6 +79,9 @@ export class Session {
   #sessionId = 0n;
   #password: Uint8Array = new Uint8Array(16);
   #lastZxid = 0;
+  #isReadOnly = false;
+  /** Why the SASL login failed, for error messages. */
+  #loginFailure = '';
 
   constructor(options: SessionOptions) {
     this.#options = options;
@@ -91,6 +101,11 @@ export class Session {
 
   get sessionId(): bigint {
     return this.#sessionId;
+  }
+
+  /** Whether the server of the last connection has no quorum. */
+  get isReadOnly(): boolean {
+    return this.#isReadOnly;
   }
 
   /**
@@ -128,6 +143,11 @@ export class Session {
     return promise;
   }
 
+  /** Forgets watches that the server has removed. */
+  removeWatches(kinds: readonly WatchKind[], path: string): void {
+    this.#watches.remove(kinds, path);
+  }
+
   /** Logs in at this server, and at every server that the session moves to. */
   addAuth(packet: AuthPacket): void {
     this.#auth.push(packet);
@@ -149,7 +169,7 @@ export class Session {
         new ZooKeeperError(
           this.#state === 'authFailed' ? 'authFailed' : 'sessionExpired',
           request.path,
-          `the session is ${this.#state}`,
+          this.#loginFailure || `the session is ${this.#state}`,
         ),
       );
     } else if (this.#state === 'connected') {
@@ -177,12 +197,12 @@ export class Session {
       timeoutMs: sessionTimeoutMs,
       sessionId: this.#sessionId,
       password: this.#password,
-      readOnly: false,
+      readOnly: this.#options.acceptsReadOnly ?? false,
     };
     // A server that does not answer must leave time to try the others before the session expires.
     const timeoutMs = Math.max(Math.floor(sessionTimeoutMs / servers.length), 1000);
     const events: ConnectionEvents = {
-      opened: (response) => this.#opened(response),
+      opened: (response) => this.#opened(response, server),
       watchFired: ({ type, path }) => this.#dispatchWatchEvent(type, path),
       zxidSeen: (zxid) => void (this.#lastZxid = Math.max(this.#lastZxid, zxid)),
       authFailed: () => this.#end('authFailed'),
@@ -191,20 +211,42 @@ export class Session {
     this.#connection = new Connection(openSocket(server, tls), handshake, timeoutMs, events, replyBytesMax);
   }
 
-  #opened({ sessionId, password, timeoutMs }: ConnectResponse): void {
+  #opened({ sessionId, password, timeoutMs, readOnly = false }: ConnectResponse, server: ServerAddress): void {
     if (timeoutMs <= 0) {
       this.#end('expired');
       return;
     }
-    this.#sessionId = sessionId;
-    this.#password = password.slice();
+    this.#isReadOnly = readOnly;
+    // No other server knows a session that a read-only server has created.
+    if (!readOnly) [this.#sessionId, this.#password] = [sessionId, password.slice()];
+    const { sasl } = this.#options;
+    if (sasl === undefined || this.#connection === undefined) this.#ready();
+    else void this.#logIn(this.#connection, sasl, server);
+  }
+
+  async #logIn(connection: Connection, sasl: SaslLogin, server: ServerAddress): Promise<void> {
+    const isCurrent = (): boolean => this.#connection === connection && !this.#isFinal();
+    try {
+      await logIn(connection, await sasl(server));
+      if (isCurrent()) this.#ready();
+    } catch (error) {
+      if (isFailure(error, 'connectionLoss') || this.#isFinal()) return;
+      this.#loginFailure = `SASL failed (${error instanceof Error ? error.message : String(error)})`;
+      this.#end('authFailed');
+    }
+  }
+
+  #ready(): void {
     this.#attempts = 0;
     this.#setState('connected');
     for (const packet of this.#auth) this.#sendAuth(packet);
     for (const request of this.#watches.setWatchesRequests(this.#lastZxid)) {
-      this.#connection?.sendUnanswered(SpecialXid.setWatches, OpCode.setWatches, (writer) =>
-        writeSetWatchesRequest(writer, request),
-      );
+      // Servers before 3.6 know only the first form.
+      const [type, write] =
+        request.persistentWatches.length + request.persistentRecursiveWatches.length === 0
+          ? [OpCode.setWatches, writeSetWatchesRequest]
+          : [OpCode.setWatches2, writeSetWatches2Request];
+      this.#connection?.sendUnanswered(SpecialXid.setWatches, type, (writer) => write(writer, request));
     }
     for (const { request, timer } of this.#queue.splice(0)) {
       clearTimeout(timer);

@@ -8,14 +8,14 @@ export interface WatchEvent {
   readonly path: string;
 }
 
-/** Called at most once: when the watched znode changes, or never if the session ends first. */
+/** Called when the watched znode changes: at most once, unless its watch is `persistent` or `recursive`. */
 export type Watcher = (event: WatchEvent) => void;
 
 /**
  * What a watch is set on. `data` and `exists` watches fire on the same events. They differ after a reconnect: the server fires a `data` watch if
  * the znode is missing, and an `exists` watch if it is there.
  */
-export type WatchKind = 'data' | 'exists' | 'children';
+export type WatchKind = 'data' | 'exists' | 'children' | 'persistent' | 'recursive';
 
 /** Limit for one setWatches request. With all watches in one request, it could exceed `jute.maxbuffer` (ZOOKEEPER-706). */
 const SET_WATCHES_BYTES_MAX = 128 * 1024;
@@ -26,6 +26,8 @@ export class Watches {
     data: new Map(),
     exists: new Map(),
     children: new Map(),
+    persistent: new Map(),
+    recursive: new Map(),
   };
 
   add(kind: WatchKind, path: string, watcher: Watcher): void {
@@ -35,24 +37,25 @@ export class Watches {
     table.set(path, watchers);
   }
 
+  remove(kinds: readonly WatchKind[], path: string): void {
+    for (const kind of kinds) this.#tables[kind].delete(path);
+  }
+
   /**
-   * Removes and returns the watchers that an event triggers.
+   * Returns the watchers that an event triggers, and removes those that fire once.
    *
    * @param type A value of `EventType`.
    */
   take(type: number, path: string): Set<Watcher> {
-    const { data, exists, children } = this.#tables;
-    switch (type) {
-      case EventType.nodeCreated:
-      case EventType.nodeDataChanged:
-        return takeWatchers(path, data, exists);
-      case EventType.nodeDeleted:
-        return takeWatchers(path, data, exists, children);
-      case EventType.nodeChildrenChanged:
-        return takeWatchers(path, children);
-      default:
-        return new Set();
+    const { data, exists, children, persistent, recursive } = this.#tables;
+    const isOfChildren = type === EventType.nodeChildrenChanged;
+    const ofChildren = isOfChildren || type === EventType.nodeDeleted ? [children] : [];
+    const watchers = takeWatchers(path, ...(isOfChildren ? [] : [data, exists]), ...ofChildren);
+    for (const watcher of persistent.get(path) ?? []) watchers.add(watcher);
+    for (const [root, own] of isOfChildren ? [] : recursive) {
+      if (root === '/' || `${path}/`.startsWith(`${root}/`)) for (const watcher of own) watchers.add(watcher);
     }
+    return watchers;
   }
 
   /**
@@ -64,7 +67,7 @@ export class Watches {
     const requests: SetWatchesRequest[] = [];
     let remainingBytes = 0;
     let batch = emptyBatch();
-    for (const kind of ['data', 'exists', 'children'] as const) {
+    for (const kind of ['data', 'exists', 'children', 'persistent', 'recursive'] as const) {
       for (const path of this.#tables[kind].keys()) {
         if (path.length > remainingBytes) {
           batch = emptyBatch();
@@ -74,8 +77,8 @@ export class Watches {
             dataWatches: batch.data,
             existWatches: batch.exists,
             childWatches: batch.children,
-            persistentWatches: [],
-            persistentRecursiveWatches: [],
+            persistentWatches: batch.persistent,
+            persistentRecursiveWatches: batch.recursive,
           });
         }
         batch[kind].push(path);
@@ -87,7 +90,7 @@ export class Watches {
 }
 
 function emptyBatch(): Record<WatchKind, string[]> {
-  return { data: [], exists: [], children: [] };
+  return { data: [], exists: [], children: [], persistent: [], recursive: [] };
 }
 
 function takeWatchers(path: string, ...tables: readonly Map<string, Set<Watcher>>[]): Set<Watcher> {

@@ -9,6 +9,7 @@ import * as requests from '../server/protocol/client/requests.ts';
 import * as responses from '../server/protocol/client/responses.ts';
 import { parseConnectString } from './connect-string.ts';
 import { ZooKeeperError, isFailure, replyError } from './errors.ts';
+import type { SaslLogin } from './sasl.ts';
 import { Session } from './session.ts';
 import type { RequestedWatch, SessionState } from './session.ts';
 import type { ClientTls } from './tls.ts';
@@ -21,6 +22,10 @@ export interface ZooKeeperOptions {
   readonly requestTimeoutMs?: number;
   /** Default: plaintext. */
   readonly tls?: ClientTls | undefined;
+  /** A login that precedes all requests on each connection. */
+  readonly sasl?: SaslLogin | undefined;
+  /** Also connect to a member without a quorum, if it has `readonlymode.enabled`. It rejects writes with `notReadOnly`. */
+  readonly acceptsReadOnly?: boolean | undefined;
   /** A longer reply ends the connection. Default 64 MiB. */
   readonly replyBytesMax?: number;
   /** Disconnects for good and fails all operations. Without it, a server that keeps the connection alive can delay them forever. */
@@ -75,6 +80,15 @@ export const OPEN_ACL: readonly Acl[] = [{ perms: Perm.all, scheme: 'world', id:
 /** Accepts every version of a znode or of the configuration. */
 const ANY_VERSION = -1;
 
+/** ZooKeeper's WatcherType, and the watches of this client that it stands for. */
+const WATCHER_TYPES = {
+  children: { code: 1, kinds: ['children'] },
+  data: { code: 2, kinds: ['data', 'exists'] },
+  any: { code: 3, kinds: ['children', 'data', 'exists', 'persistent', 'recursive'] },
+  persistent: { code: 4, kinds: ['persistent'] },
+  recursive: { code: 5, kinds: ['recursive'] },
+} as const;
+
 /** The znode with the members of the ensemble. */
 export const CONFIG_PATH = '/zookeeper/config';
 
@@ -86,7 +100,10 @@ export const CONFIG_PATH = '/zookeeper/config';
  */
 export class ZooKeeper {
   readonly #session: Session;
-  readonly #chroot: string;
+  /** '' if the connect string has none. */
+  readonly chroot: string;
+  /** One for each watcher of the caller, so that a repeated watch fires once. */
+  readonly #relativeWatchers = new WeakMap<Watcher, Watcher>();
 
   /**
    * @param connectString `host:port,host:port/chroot`
@@ -95,7 +112,7 @@ export class ZooKeeper {
   constructor(connectString: string, options: ZooKeeperOptions = {}) {
     const { servers, chroot } = parseConnectString(connectString);
     const { sessionTimeoutMs = 10_000, requestTimeoutMs = 30_000, onState = () => undefined } = options;
-    this.#chroot = chroot;
+    this.chroot = chroot;
     this.#session = new Session({ ...options, servers, sessionTimeoutMs, requestTimeoutMs, tls: options.tls, onState });
   }
 
@@ -106,6 +123,11 @@ export class ZooKeeper {
   /** 0 until the first connection is established. */
   get sessionId(): bigint {
     return this.#session.sessionId;
+  }
+
+  /** Whether the connected server has no quorum, and may have old data. */
+  get isReadOnly(): boolean {
+    return this.#session.isReadOnly;
   }
 
   /** Creates a znode and returns its path, which ends with the sequence number in the sequential modes. */
@@ -169,13 +191,7 @@ export class ZooKeeper {
   }
 
   async getAcl(path: string): Promise<{ acl: readonly Acl[]; stat: Stat }> {
-    const request = { path: this.#withChroot(path) };
-    return this.#session.request(
-      OpCode.getACL,
-      path,
-      (writer) => requests.writePathRequest(writer, request),
-      responses.readGetAclResponse,
-    );
+    return this.#readPath(OpCode.getACL, path, responses.readGetAclResponse);
   }
 
   async setAcl(path: string, acl: readonly Acl[], version = ANY_VERSION): Promise<Stat> {
@@ -190,8 +206,43 @@ export class ZooKeeper {
 
   /** Waits until the connected server has applied all earlier commits of the ensemble, so that the next read returns them. */
   async sync(path = '/'): Promise<void> {
-    const request = { path: this.#withChroot(path) };
-    await this.#session.request(OpCode.sync, path, (writer) => requests.writePathRequest(writer, request), ignoreReply);
+    await this.#readPath(OpCode.sync, path, ignoreReply);
+  }
+
+  /** The number of all znodes below this one. */
+  async descendantCount(path: string): Promise<number> {
+    return this.#readPath(OpCode.getAllChildrenNumber, path, responses.readIntResponse);
+  }
+
+  /** The paths of this session's ephemeral znodes that begin with a prefix. */
+  async ephemerals(prefix = '/'): Promise<string[]> {
+    const paths = await this.#readPath(OpCode.getEphemerals, prefix, responses.readStringsResponse);
+    return paths.map((path) => this.#withoutChroot(path));
+  }
+
+  /** Sets a watch that stays after it has fired. A `recursive` one reports all descendants, in place of lists of children. */
+  async addWatch(path: string, kind: 'persistent' | 'recursive', watcher: Watcher): Promise<void> {
+    const request = { path: this.#withChroot(path), kind: kind === 'persistent' ? 0 : 1 };
+    const watch = this.#requestedWatch(path, watcher, kind);
+    await this.#session.request(
+      OpCode.addWatch,
+      path,
+      (writer) => requests.writeWatchRequest(writer, request),
+      ignoreReply,
+      watch,
+    );
+  }
+
+  /** @throws ZooKeeperError `noWatcher` if the znode has no watch of this type. */
+  async removeWatches(path: string, type: keyof typeof WATCHER_TYPES): Promise<void> {
+    const { code, kinds } = WATCHER_TYPES[type];
+    const request = { path: this.#withChroot(path), kind: code };
+    await this.#session.request(
+      OpCode.removeWatches,
+      path,
+      (writer) => requests.writeWatchRequest(writer, request),
+      () => this.#session.removeWatches(kinds, request.path),
+    );
   }
 
   /** The identities of this connection: its address and its logins. */
@@ -265,6 +316,11 @@ export class ZooKeeper {
     return this.#session.request(type, path, (writer) => requests.writePathWatchRequest(writer, request), read, watch);
   }
 
+  #readPath<T>(type: number, path: string, read: (reader: JuteReader) => T): Promise<T> {
+    const request = { path: this.#withChroot(path) };
+    return this.#session.request(type, path, (writer) => requests.writePathRequest(writer, request), read);
+  }
+
   #requestedWatch(
     path: string,
     watcher: Watcher | undefined,
@@ -272,10 +328,14 @@ export class ZooKeeper {
     kindIfMissing?: WatchKind,
   ): RequestedWatch | undefined {
     if (watcher === undefined) return undefined;
+    const relative: Watcher =
+      this.#relativeWatchers.get(watcher) ??
+      ((event) => watcher({ type: event.type, path: this.#withoutChroot(event.path) }));
+    this.#relativeWatchers.set(watcher, relative);
     return {
       kind,
       path: this.#withChroot(path),
-      watcher: (event) => watcher({ type: event.type, path: this.#withoutChroot(event.path) }),
+      watcher: relative,
       ...(kindIfMissing === undefined ? {} : { kindIfMissing }),
     };
   }
@@ -310,12 +370,12 @@ export class ZooKeeper {
 
   #withChroot(path: string): string {
     if (!path.startsWith('/')) throw new ZooKeeperError('badArguments', path, 'a path begins with /');
-    if (this.#chroot === '') return path;
-    return path === '/' ? this.#chroot : `${this.#chroot}${path}`;
+    if (this.chroot === '') return path;
+    return path === '/' ? this.chroot : `${this.chroot}${path}`;
   }
 
   #withoutChroot(path: string): string {
-    return path === this.#chroot ? '/' : path.slice(this.#chroot.length);
+    return path === this.chroot ? '/' : path.slice(this.chroot.length);
   }
 }
 
