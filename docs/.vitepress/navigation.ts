@@ -23,7 +23,14 @@ const decisions = readdirSync(join(DOCS, 'decisions'))
   .toSorted();
 
 export const sidebar: DefaultTheme.Sidebar = [
-  group('Get started', 'guide/quick-start', 'guide/without-kubernetes', 'guide/connect', 'guide/client-libraries'),
+  group(
+    'Get started',
+    'guide/quick-start',
+    'guide/without-kubernetes',
+    'guide/connect',
+    'guide/zabctl',
+    'guide/client-libraries',
+  ),
   group('Applications', 'guide/kafka', 'guide/solr', 'guide/hbase', 'guide/clickhouse'),
   group(
     'Migrate',

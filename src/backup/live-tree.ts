@@ -33,7 +33,9 @@ export async function readLiveTree(
   root: string,
   { expected, signal, onProgress }: LiveTreeOptions,
 ): Promise<TreeView<LiveZnode>> {
-  await repeatRead(() => zk.sync());
+  await repeatRead(() => zk.sync()).catch((error: unknown) => {
+    if (!isFailure(error, 'notReadOnly')) throw error;
+  });
   const znodes = new Map<string, LiveZnode>();
   const pending = [...ancestorsOf(root), root];
   while (pending.length > 0) {

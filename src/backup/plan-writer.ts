@@ -8,6 +8,8 @@ import { counterOf, readLiveZnode, repeatRead } from './live-tree.ts';
 
 export interface WriterOptions {
   readonly signal: AbortSignal;
+  /** The most steps in one request. */
+  readonly batchSteps?: number | undefined;
   /** @param counting A counter that is raised in single steps, because the leader cannot set it. */
   onProgress(steps: number, counting?: { readonly path: string; readonly remaining: number }): void;
 }
@@ -57,7 +59,7 @@ class PlanWriter {
   async write(steps: readonly WriteStep[]): Promise<Conflict[]> {
     while (this.#done < steps.length) {
       this.#options.signal.throwIfAborted();
-      const batch = steps.slice(this.#done, batchEnd(steps, this.#done, this.#batchBytes));
+      const batch = steps.slice(this.#done, batchEnd(steps, this.#done, this.#batchBytes, this.#options.batchSteps));
       const current = await this.#withoutOutdated(batch);
       if (!(await this.#writeTogether(current))) await this.#writeSingly(current);
       await this.#completeCounters(current);
@@ -162,9 +164,9 @@ class PlanWriter {
 }
 
 /** The index after the last step that goes into one request. A `multi` cannot set ACLs, so those steps have batches of their own. */
-function batchEnd(steps: readonly WriteStep[], start: number, bytesMax: number): number {
+function batchEnd(steps: readonly WriteStep[], start: number, bytesMax: number, stepsMax = BATCH_STEPS): number {
   let [end, bytes] = [start, 0];
-  for (const step of steps.slice(start, start + BATCH_STEPS)) {
+  for (const step of steps.slice(start, start + stepsMax)) {
     bytes += stepBytes(step);
     if (end > start && (bytes > bytesMax || (step.type === 'setAcl') !== (steps[start]?.type === 'setAcl'))) break;
     end++;
@@ -190,7 +192,7 @@ function operationsOf(step: WriteStep): TransactionOperation[] {
     case 'setData':
       return [{ type: 'set', path, data: step.data, version: step.seen?.version ?? 0 }];
     case 'delete':
-      return [{ type: 'delete', path, version: step.seen.version }];
+      return [{ type: 'delete', path, version: step.seen?.version ?? -1 }];
     case 'raiseCounter': {
       const marker = childPath(path, sequenceMarker(step.counter));
       return [

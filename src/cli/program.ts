@@ -1,5 +1,6 @@
 import { Command } from 'commander';
 import { addAccessCommands } from './commands/access-commands.ts';
+import { addAclCommands } from './commands/acl-commands.ts';
 import { addArchiveCommands } from './commands/archive-commands.ts';
 import { addAssessCommand } from './assess/assess-command.ts';
 import { addBackupCommands } from './commands/backup-commands.ts';
@@ -8,10 +9,11 @@ import { singleCommandContext } from './commands/command-context.ts';
 import { addCompletionCommand } from './command-line/completion-scripts.ts';
 import { addEnsembleCommands } from './commands/ensemble-commands.ts';
 import { formatUsageError } from './command-line/format-error.ts';
-import { addGlobalOptions, readGlobalOptions } from './command-line/global-options.ts';
+import { addGlobalOptions, readGlobalOptions, type GlobalOptions } from './command-line/global-options.ts';
 import { examples } from './command-line/help.ts';
 import { addLookBackCommands } from './commands/look-back-commands.ts';
 import { pastReader } from './commands/past.ts';
+import { addQuotaCommands } from './commands/quota-commands.ts';
 import { runShell } from './commands/shell.ts';
 import { addZnodeCommands } from './commands/znode-commands.ts';
 
@@ -40,16 +42,20 @@ export function createProgram(): Command {
 ${EXIT_STATUS}`,
     );
   addGlobalOptions(program);
-  const context = singleCommandContext(() => readGlobalOptions(program));
+  const readOptions = (): GlobalOptions => readGlobalOptions(program);
+  const context = { ...singleCommandContext(readOptions), past: pastReader(readOptions) };
   program.commandsGroup('Znodes:');
-  addZnodeCommands(program, { ...context, past: pastReader(() => readGlobalOptions(program)) });
+  addZnodeCommands(program, context);
   program.commandsGroup('The past:');
   addLookBackCommands(program);
   program.commandsGroup('Members of the ensemble:');
   addEnsembleCommands(program, context);
   addAssessCommand(program);
   program.commandsGroup('Access:');
+  addAclCommands(program, context);
   addAccessCommands(program);
+  program.commandsGroup('Quotas:');
+  addQuotaCommands(program, context);
   program.commandsGroup('Backups:');
   addBackupCommands(program);
   addArchiveCommands(program);
@@ -59,7 +65,7 @@ ${EXIT_STATUS}`,
     .command('shell')
     .summary('run commands interactively')
     .description(
-      'Run the commands for znodes and members in one session. Tab completes commands and paths; exit or Ctrl-D ends the shell. If stdin is not a terminal, its lines are run until one fails.',
+      'Run the commands for znodes, ACLs, quotas and members in one session, also under the names and with the options of zkCli; help lists them. Tab completes commands and paths; exit or Ctrl-D ends the shell. If stdin is not a terminal, its lines are run until one fails.',
     )
     .addHelpText('after', examples('zabctl --server zoo1:2181 shell', 'zabctl shell < commands.txt'))
     .action(() => runShell('zabctl', readGlobalOptions(program)));

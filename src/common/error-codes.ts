@@ -39,7 +39,7 @@ export const ERROR_CODES = {
   ZK_QUOTA_EXCEEDED: {
     meaning:
       'A write exceeds a limit of a quota. It is rejected if the limit is a hard one and `enforceQuota` is `true`. There is one log line every 10 seconds at most.',
-    remedy: 'Delete znodes below the path of the quota, or raise the limit with the command `setquota` of `zkCli.sh`.',
+    remedy: 'Delete znodes below the path of the quota, or raise the limit with `zabctl set-quota`.',
   },
   ZK_PEER_NOT_AUTHENTICATED: {
     meaning: 'TLS or the SASL login between two members failed. The connection is closed, and the members try again.',
@@ -207,6 +207,10 @@ export const ERROR_CODES = {
     meaning: 'A command that writes a subtree stopped before its end. What it wrote stays.',
     remedy:
       'Remove the cause that the message names, and run the same command with the same login. It writes the rest.',
+  },
+  ZK_EXPORT_INVALID: {
+    meaning: 'The file of `zabctl import` is incomplete, damaged, or of a later version. The command did nothing.',
+    remedy: 'Correct the line that the message names, or export the subtree again.',
   },
   ZK_INTERRUPTED: {
     meaning: 'A signal stopped `zabctl`. It removed its incomplete files and uploads before it exited.',

@@ -1,5 +1,12 @@
 import type { SessionId } from '../common/types.ts';
-import { ownerHigh, ownerKind, ownerLow, ttlMsOf } from '../server/database/tree/ephemeral-owner.ts';
+import {
+  CONTAINER_OWNER,
+  ownerHigh,
+  ownerKind,
+  ownerLow,
+  ttlMsOf,
+  ttlOwner,
+} from '../server/database/tree/ephemeral-owner.ts';
 import type { Database } from '../server/database/types.ts';
 import type { Acl, Stat } from '../server/protocol/records.ts';
 
@@ -37,6 +44,12 @@ export function lifetimeOf({ storedEphemeralOwner: owner }: ZnodeContent): Lifet
   const kind = ownerKind(ownerHigh(owner), ownerLow(owner));
   if (kind === 'ttl') return { mode: 'persistentTtl', ttlMs: ttlMsOf(owner) };
   return { mode: ({ none: 'persistent', session: 'ephemeral', container: 'container' } as const)[kind] };
+}
+
+/** The counterpart of {@link lifetimeOf}, for a znode without a session. */
+export function ownerOf(lifetime: Lifetime): SessionId {
+  if (lifetime.mode === 'persistentTtl') return ttlOwner(lifetime.ttlMs);
+  return lifetime.mode === 'container' ? CONTAINER_OWNER : 0n;
 }
 
 /** The parent of `/` is `/`. */

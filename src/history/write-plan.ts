@@ -10,12 +10,12 @@ export interface LiveZnode extends ZnodeView {
   readonly isHidden?: true;
 }
 
-/** `seen` is the state that the step may replace. It is undefined if an earlier step of the plan creates the znode. */
+/** `seen` is the state that the step may replace. Without it, a write completes an earlier `create`, and a deletion is unconditional. */
 export type WriteStep = { readonly path: string } & (
   | { readonly type: 'create'; readonly data: Data; readonly acl: readonly Acl[]; readonly lifetime: Lifetime }
   | { readonly type: 'setData'; readonly data: Data; readonly seen: Stat | undefined }
   | { readonly type: 'setAcl'; readonly acl: readonly Acl[]; readonly seen: Stat | undefined }
-  | { readonly type: 'delete'; readonly seen: Stat }
+  | { readonly type: 'delete'; readonly seen: Stat | undefined }
   | { readonly type: 'raiseCounter'; readonly counter: number }
 );
 

@@ -49,7 +49,7 @@ export const LIBRARIES: Readonly<Record<string, Library>> = {
     hasTls: () => false,
     program: withEnvironment(process.execPath, join(sources, 'node', 'secure-client.mjs')),
   },
-  zabctl: { hasSasl: false, hasTls: () => true, program: zabctlGet },
+  zabctl: { hasSasl: true, hasTls: () => true, program: zabctlGet },
 };
 
 /** Starts a TLS tunnel for the duration of a test, and returns the same read in plaintext through it. */
@@ -67,10 +67,20 @@ function withEnvironment(program: string, ...args: string[]): Library['program']
   return (read) => ({ program, args, environment: { ...read } });
 }
 
-function zabctlGet({ SERVER, ZNODE, TLS_CA, TLS_KEY_STORE = '', DIGEST }: Read): ProgramRun {
+function zabctlGet({
+  SERVER,
+  ZNODE,
+  TLS_CA,
+  TLS_KEY_STORE = '',
+  DIGEST,
+  SASL_USER,
+  SASL_PASSWORD_FILE,
+}: Read): ProgramRun {
   const tls = TLS_CA === undefined ? [] : ['--tls-ca', TLS_CA, '--tls-cert', TLS_KEY_STORE];
   const auth = DIGEST === undefined ? [] : ['--auth', `digest:${DIGEST}`];
-  return nodeCommand('zabctl', ['get', ZNODE, '--server', SERVER, ...tls, ...auth]);
+  const sasl =
+    SASL_PASSWORD_FILE === undefined ? [] : ['--auth', `sasl:${SASL_USER}:${readFileSync(SASL_PASSWORD_FILE, 'utf8')}`];
+  return nodeCommand('zabctl', ['get', ZNODE, '--server', SERVER, ...tls, ...auth, ...sasl]);
 }
 
 function zkCli(read: Read, socket: 'Netty' | 'NIO'): ProgramRun {

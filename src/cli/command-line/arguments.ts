@@ -1,3 +1,4 @@
+import { Option } from 'commander';
 import { CodedError } from '../../common/errors.ts';
 import { isValidPath } from '../../server/protocol/valid-path.ts';
 
@@ -45,6 +46,14 @@ export function parseDigestCredentials(text: string): string {
   // The message does not repeat the value, because it may be a password.
   if (/^[^:\n]+:[^\n]+$/.test(credentials)) return credentials;
   throw invalidArgument('the credentials must be one line with a colon; write for example super:secret');
+}
+
+/** The option for {@link parseZnodeVersion}. @param field Its name in the output of `stat`. */
+export function versionOption(field = 'version'): Option {
+  return new Option(
+    '-v, --version <number>',
+    `fail if the znode has another ${field}, as printed by stat; -1 accepts every version`,
+  ).default('-1');
 }
 
 /** Parses `--version` of a znode. -1 means any version. */

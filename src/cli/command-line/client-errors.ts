@@ -48,12 +48,20 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
   },
   notEmpty: {
     meaning: 'The znode has children.',
-    remedy: 'Delete the children first.',
+    remedy: 'Delete the children first, or all with zabctl delete --recursive.',
+  },
+  notReadOnly: {
+    meaning: 'The member has no quorum, and only answers reads.',
+    remedy: 'Run the command without --read-only when the ensemble has a quorum again.',
+  },
+  noWatcher: {
+    meaning: 'This session has no such watch on the znode.',
+    remedy: 'Check the path and the kind. A watch of -w ends when it fires.',
   },
   operationTimeout: {
     meaning: 'No member accepted a connection in time.',
     remedy:
-      'Check --server and the --tls options, and that a quorum of the members is running. Members without a quorum accept no clients.',
+      'Check --server and the --tls options, and that a quorum of the members is running. Members without a quorum accept no clients, or only those with --read-only.',
   },
   quotaExceeded: {
     meaning: 'The write exceeds a quota, or the limit for all data of the ensemble.',
@@ -69,7 +77,7 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
   },
   sessionClosedRequireSaslAuth: {
     meaning: 'This port requires a login, and the client has no valid one.',
-    remedy: 'Check --auth digest:user:password, or present a certificate with --tls-cert.',
+    remedy: 'Check --auth sasl:user:password or digest:user:password, or present a certificate with --tls-cert.',
   },
   sessionExpired: {
     meaning: 'The ensemble ended the session, because it received nothing from this client for too long.',
@@ -81,6 +89,7 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
   },
   unimplemented: {
     meaning: 'This server does not support the operation.',
-    remedy: 'Read the list of limits in the documentation.',
+    remedy:
+      'For a TTL, set extendedTypesEnabled on the servers. Otherwise read the list of limits in the documentation.',
   },
 };

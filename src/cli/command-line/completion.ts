@@ -40,7 +40,7 @@ function parseIncomplete(program: Command, words: readonly string[]) {
   let position = 0;
   let pendingOption: Option | undefined;
   for (const word of words.flatMap((one) => /^(--[^=]+)=(.*)$/.exec(one)?.slice(1) ?? one)) {
-    const subcommand = command.commands.find((one) => one.name() === word);
+    const subcommand = command.commands.find((one) => [one.name(), ...one.aliases()].includes(word));
     if (pendingOption !== undefined) {
       options[pendingOption.name()] = word;
       pendingOption = undefined;

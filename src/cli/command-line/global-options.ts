@@ -10,6 +10,7 @@ export interface GlobalOptions {
   /** `scheme:credentials` */
   readonly auth: string | undefined;
   readonly timeoutMs: number;
+  readonly readOnly?: boolean | undefined;
   /** Undefined for plaintext. */
   readonly tls?: ClientTls | undefined;
 }
@@ -18,7 +19,8 @@ export function addGlobalOptions(program: Command): void {
   program
     .option('-s, --server <addresses>', 'members to connect to, as host:port,host:port/chroot (default: this host)')
     .option('-t, --timeout <seconds>', 'how long to wait for an answer of a member', '10')
-    .addOption(authOption());
+    .addOption(authOption())
+    .option('--read-only', 'also read from a member without a quorum, if it has readonlymode.enabled');
   addTlsOptions(program);
 }
 
@@ -26,13 +28,18 @@ export function addGlobalOptions(program: Command): void {
 export function authOption(): Option {
   return new Option(
     '-a, --auth <scheme:credentials>',
-    'log in, for example as digest:user:password; use the environment variable to hide the password from other users',
+    'log in, for example as digest:user:password or sasl:user:password; use the environment variable to hide the password from other users',
   ).env('ZABCTL_AUTH');
 }
 
 /** @throws CodedError ZK_CLI_ARGUMENTS */
 export function readGlobalOptions(program: Command): GlobalOptions {
-  const { server, auth, timeout } = program.opts<{ server?: string; auth?: string; timeout: string }>();
+  const { server, auth, timeout, readOnly } = program.opts<{
+    readOnly?: boolean;
+    server?: string;
+    auth?: string;
+    timeout: string;
+  }>();
   if (auth !== undefined) parseIdentity(auth);
-  return { server, auth, timeoutMs: parseTimeoutMs(timeout), tls: readTlsOptions(program) };
+  return { server, auth, readOnly, timeoutMs: parseTimeoutMs(timeout), tls: readTlsOptions(program) };
 }

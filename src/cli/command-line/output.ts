@@ -20,6 +20,10 @@ export function printProgress(line: string): void {
   process.stderr.write(`${printable(line)}\n`);
 }
 
+export function printWarning(message: string): void {
+  printProgress(`warning: ${message}`);
+}
+
 /**
  * Writes the result of a command to stdout and waits until it is written. A script that redirects stdout to a file on a full disk gets an
  * error instead of an incomplete file.

@@ -9,9 +9,9 @@ import { contentsOf } from '../../history/archive/ranges.ts';
 import { invalidArgument, parseDurationMs, parsePort } from '../command-line/arguments.ts';
 import { readGlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
-import { asLines, print, printProgress } from '../command-line/output.ts';
+import { asLines, print, printProgress, type OutputArguments } from '../command-line/output.ts';
 import { render } from './backup-report.ts';
-import { s3Options, storeCommand, type OutputArguments, type S3Arguments } from './store-options.ts';
+import { s3Options, storeCommand, type S3Arguments } from './store-options.ts';
 
 interface RunArguments extends OutputArguments, S3Arguments {
   readonly retention: string;

@@ -14,20 +14,18 @@ import { LATEST } from '../../history/target.ts';
 import { invalidArgument, parseWaitMs } from '../command-line/arguments.ts';
 import { readGlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
-import { print, printProgress } from '../command-line/output.ts';
+import { print, printProgress, printWarning, type OutputArguments } from '../command-line/output.ts';
 import { backupFields, fileFields, inspectFields, pointFields, render, type Fields } from './backup-report.ts';
 import { addRestoreCommands } from './restore-commands.ts';
 import { abortOnSignal } from './signals.ts';
 import {
   dataLogDirOption,
-  printWarning,
   resultFileOption,
   s3Options,
   storeCommand,
   targetOption,
   timelineOption,
   writeResultFile,
-  type OutputArguments,
   type ResultFileArguments,
   type S3Arguments,
   type TargetArguments,

@@ -1,11 +1,13 @@
 import type { Command } from 'commander';
 import { ZooKeeperError } from '../../client/errors.ts';
+import { digestMd5Login, type SaslLogin } from '../../client/sasl.ts';
+import type { Watcher } from '../../client/watches.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import type { TreeView } from '../../history/tree.ts';
-import { parseIdentity } from '../command-line/arguments.ts';
+import { parseDigestCredentials, parseIdentity } from '../command-line/arguments.ts';
 import type { GlobalOptions } from '../command-line/global-options.ts';
 import { readInput } from '../command-line/input.ts';
-import { print } from '../command-line/output.ts';
+import { print, printWarning } from '../command-line/output.ts';
 import { CLIENT_PORT_VARIABLE } from '../../common/environment-variables.ts';
 
 const LOCAL_SERVER = `127.0.0.1:${process.env[CLIENT_PORT_VARIABLE] ?? 2181}`;
@@ -14,7 +16,7 @@ const LOCAL_SERVER = `127.0.0.1:${process.env[CLIENT_PORT_VARIABLE] ?? 2181}`;
 export type Operation<Client = ZooKeeper> = (zk: Client, signal: AbortSignal) => Promise<string | Uint8Array>;
 
 /** What the running ensemble and its past can both answer. */
-export type ZnodeReader = Pick<ZooKeeper, 'get' | 'children' | 'getAcl'>;
+export type ZnodeReader = Pick<ZooKeeper, 'get' | 'exists' | 'children' | 'getAcl'>;
 
 /** Lets a command read the past in place of the running ensemble. */
 export interface PastReader {
@@ -33,6 +35,8 @@ export interface CommandContext {
   readonly endsLines: boolean;
   /** Not in the shell, which is also a part of `kubectl zab`. */
   readonly past?: PastReader;
+  /** Only in the shell: prints the events of watches. */
+  readonly watcher?: Watcher;
 }
 
 /** A session with the ensemble. */
@@ -43,18 +47,26 @@ export interface Client {
 }
 
 /** Connects in the background and logs in. */
-export function openClient({ server = LOCAL_SERVER, auth, timeoutMs, tls }: GlobalOptions): Client {
+export function openClient({ server = LOCAL_SERVER, auth, timeoutMs, tls, readOnly }: GlobalOptions): Client {
   const identity = auth === undefined ? undefined : parseIdentity(auth);
   const expiry = new AbortController();
-  const zk = new ZooKeeper(server, {
+  const zk: ZooKeeper = new ZooKeeper(server, {
     requestTimeoutMs: timeoutMs,
     tls,
+    sasl: identity?.scheme === 'sasl' ? saslLogin(identity.credentials) : undefined,
+    acceptsReadOnly: readOnly,
     onState: (state) => {
       if (state === 'expired') expiry.abort(new ZooKeeperError('sessionExpired', ''));
+      if (state === 'connected' && zk.isReadOnly) printWarning('the member has no quorum; its data may be old');
     },
   });
-  if (identity !== undefined) zk.addAuth(identity.scheme, identity.credentials);
+  if (identity !== undefined && identity.scheme !== 'sasl') zk.addAuth(identity.scheme, identity.credentials);
   return { zk, expired: expiry.signal };
+}
+
+function saslLogin(credentials: string): SaslLogin {
+  const { scheme: user, credentials: password } = parseIdentity(parseDigestCredentials(credentials));
+  return digestMd5Login(user, password);
 }
 
 /** Runs an operation until it ends, is interrupted or loses its session, and prints its result. */

@@ -1,9 +1,13 @@
-import type { Command } from 'commander';
-import { parseConfigVersion, parseServerId } from '../command-line/arguments.ts';
+import { readFileSync } from 'node:fs';
+import { Option, type Command } from 'commander';
+import { CONFIG_PATH, type ZooKeeper } from '../../client/zookeeper.ts';
+import { invalidArgument, parseConfigVersion, parseServerId } from '../command-line/arguments.ts';
 import type { CommandContext } from './command-context.ts';
 import { examples } from '../command-line/help.ts';
+import { addStatOption, addWatchOption, statIfAsked, type ZkCliArguments } from './zkcli-options.ts';
 
-interface ReconfigOptions {
+interface ReconfigOptions extends ZkCliArguments {
+  readonly file?: string;
   readonly joining?: readonly string[];
   readonly leaving?: readonly string[];
   readonly members?: readonly string[];
@@ -20,19 +24,31 @@ or with :observer for a member without a vote. Start it before you add it.
 
 /** Adds the commands that read and change the members of the ensemble. */
 export function addEnsembleCommands(program: Command, context: CommandContext): void {
-  program
-    .command('config')
+  const metadata = async (zk: ZooKeeper, options: ZkCliArguments): Promise<string> => {
+    if (options.stat !== true && options.watch !== true) return '';
+    return statIfAsked(options, (await zk.get(CONFIG_PATH, options.watch === true ? context.watcher : undefined)).stat);
+  };
+
+  addWatchOption(addStatOption(program.command('config'), context), context)
     .summary('print the members of the ensemble')
     .description('Print a line for each member of the ensemble, and the version of this configuration.')
-    .action(() => context.run(async (zk) => `${await zk.getConfig()}\n`));
+    .option('-c, --clients', 'print only the version and the connect string for clients')
+    .action((options: ZkCliArguments & { clients?: boolean }) =>
+      context.run(async (zk) => {
+        // The watch is set first, so that no change after the printed one is missed.
+        const stat = await metadata(zk, options);
+        const config = await zk.getConfig();
+        return `${options.clients === true ? clientConfig(config) : config}\n${stat}`;
+      }),
+    );
 
-  program
-    .command('reconfig')
+  addStatOption(program.command('reconfig'), context)
     .summary('add, change or remove members')
     .description('Add, change or remove members of the ensemble, and print the new configuration.')
     .option('-j, --joining <server...>', 'members to add, or to change if the id exists')
     .option('-l, --leaving <id...>', 'ids of members to remove')
     .option('-m, --members <server...>', 'the complete new list of members, instead of --joining and --leaving')
+    .addOption(new Option('--file <file>', 'a file with the server lines for --members').conflicts('members'))
     .option(
       '-v, --version <version>',
       'fail if the configuration has another version, as printed by config after version=',
@@ -50,7 +66,28 @@ export function addEnsembleCommands(program: Command, context: CommandContext): 
       context.run(async (zk) => {
         const leaving = options.leaving?.map(parseServerId) ?? [];
         const version = options.version === undefined ? {} : { version: parseConfigVersion(options.version) };
-        return `${await zk.reconfig({ ...options, leaving, ...version })}\n`;
+        const members = options.file === undefined ? {} : { members: readServerLines(options.file) };
+        return `${await zk.reconfig({ ...options, leaving, ...members, ...version })}\n${await metadata(zk, options)}`;
       }),
     );
+}
+
+/** As zkCli prints it: `VERSION HOST:PORT,HOST:PORT`. A member that listens on all addresses is named by its host. */
+function clientConfig(config: string): string {
+  const servers = config.matchAll(/^server\.\d+=(\[.*?\]|[^:]*).*;(?:(.*):)?(\d+)$/gm);
+  const addresses = servers.map(([, host, own = '0.0.0.0', port]) => `${own === '0.0.0.0' ? host : own}:${port}`);
+  return `${/^version=(.*)$/m.exec(config)?.[1] ?? ''} ${[...addresses].join(',')}`;
+}
+
+function readServerLines(file: string): string[] {
+  let text;
+  try {
+    text = readFileSync(file, 'utf8');
+  } catch (error) {
+    throw invalidArgument(`cannot read ${file} (${String(error)}); correct --file`);
+  }
+  const lines = text.split('\n').map((line) => line.replaceAll(/\s/g, ''));
+  const members = lines.filter((line) => /^(server|group|weight)\./.test(line));
+  if (members.length > 0) return members;
+  throw invalidArgument(`${file} has no line server.N=...; write one for each member`);
 }

@@ -12,13 +12,12 @@ import { invalidArgument, parsePath } from '../command-line/arguments.ts';
 import { readGlobalOptions, type GlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
 import { DIFF, HISTORY, LOGIN_ON_STDIN, UNDO, type LookBackCommand } from '../command-line/look-back-options.ts';
-import { asLines, outputOption, print, printLines, printProgress } from '../command-line/output.ts';
+import { asLines, outputOption, print, printLines, printProgress, printWarning } from '../command-line/output.ts';
 import type { OutputArguments } from '../command-line/output.ts';
 import { formatCount, withProgress } from '../command-line/progress.ts';
 import { changeLine, differenceLine } from './change-report.ts';
 import { singleCommandContext } from './command-context.ts';
 import { addSourceOptions, Past, type SourceArguments } from './past.ts';
-import { printWarning } from './store-options.ts';
 import { parseWritablePath, readSubtree, writeSubtree, type PlanArguments } from './subtree-writes.ts';
 
 interface Arguments extends SourceArguments, OutputArguments {

@@ -8,10 +8,10 @@ import { rebase, type TreeView } from '../../history/tree.ts';
 import { invalidArgument } from '../command-line/arguments.ts';
 import type { GlobalOptions } from '../command-line/global-options.ts';
 import { atOption } from '../command-line/look-back-options.ts';
-import { printProgress } from '../command-line/output.ts';
+import { printProgress, printWarning } from '../command-line/output.ts';
 import { formatCount, withProgress } from '../command-line/progress.ts';
 import type { PastReader } from './command-context.ts';
-import { addS3Options, dataLogDirOption, printWarning, s3Options, timelineOption } from './store-options.ts';
+import { addS3Options, dataLogDirOption, s3Options, timelineOption } from './store-options.ts';
 import type { S3Arguments } from './store-options.ts';
 
 /** The options that name a source of history. */

@@ -8,20 +8,18 @@ import { EPOCH_MAX } from '../../common/zxid.ts';
 import { parseZxid } from '../../history/target.ts';
 import { invalidArgument, parseSha256 } from '../command-line/arguments.ts';
 import { examples } from '../command-line/help.ts';
-import { print, printProgress } from '../command-line/output.ts';
+import { print, printProgress, printWarning, type OutputArguments } from '../command-line/output.ts';
 import { memberDataFields, render, restoreFields, type Fields } from './backup-report.ts';
 import { abortOnSignal } from './signals.ts';
 import {
   dataLogDirOption,
   localCommand,
-  printWarning,
   resultFileOption,
   s3Options,
   storeCommand,
   targetOption,
   timelineOption,
   writeResultFile,
-  type OutputArguments,
   type ResultFileArguments,
   type S3Arguments,
   type TargetArguments,

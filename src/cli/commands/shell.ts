@@ -1,14 +1,25 @@
 import { createInterface } from 'node:readline/promises';
 import { Command, CommanderError } from 'commander';
 import { split } from 'shlex';
+import { parseConnectString } from '../../client/connect-string.ts';
+import type { Watcher } from '../../client/watches.ts';
+import { CodedError } from '../../common/errors.ts';
+import { printableLine } from '../../common/text.ts';
 import { invalidArgument } from '../command-line/arguments.ts';
 import { readInput } from '../command-line/input.ts';
-import { openClient, runOperation, type Client, type CommandContext, type Operation } from './command-context.ts';
+import { openClient, runOperation, type Client, type Operation } from './command-context.ts';
 import { complete } from '../command-line/completion.ts';
 import { addEnsembleCommands } from './ensemble-commands.ts';
 import { formatError, formatUsageError } from '../command-line/format-error.ts';
 import type { GlobalOptions } from '../command-line/global-options.ts';
+import { addAclCommands } from './acl-commands.ts';
+import { addQuotaCommands } from './quota-commands.ts';
+import { addSessionCommands, type ShellSession } from './session-commands.ts';
 import { addZnodeCommands } from './znode-commands.ts';
+
+const RECONFIG_OPTIONS = new Map(
+  Object.entries({ '-add': '--joining', '-remove': '--leaving', '-members': '--members', '-file': '--file' }),
+);
 
 /**
  * Runs the lines of stdin as commands. If stdin is not a terminal, the first error ends the shell with exit status 1.
@@ -57,11 +68,16 @@ export async function runShell(name: string, options: GlobalOptions, signal?: Ab
 }
 
 /** The commands of the shell, which share a session. */
-export class Shell implements CommandContext {
+export class Shell implements ShellSession {
   readonly endsLines = true;
   hasExited = false;
-  readonly #options: GlobalOptions;
-  #client: Client;
+  printsWatches = true;
+  readonly history: string[] = [];
+  readonly watcher: Watcher = ({ type, path }) => {
+    if (this.printsWatches) process.stdout.write(`${printableLine(`watch: ${type} ${path}`)}\n`);
+  };
+  #options: GlobalOptions;
+  #client: Client | undefined;
   #running = new AbortController();
 
   constructor(options: GlobalOptions) {
@@ -73,14 +89,27 @@ export class Shell implements CommandContext {
   async execute(line: string): Promise<boolean> {
     if (/^\s*(#|$)/.test(line)) return true;
     try {
-      await this.#createProgram().parseAsync(splitWords(line), { from: 'user' });
+      await this.runLine(line);
       return true;
     } catch (error) {
       // The argument parser has printed its error, or the help.
       if (error instanceof CommanderError) return error.exitCode === 0;
       process.stderr.write(`${formatError(error)}\n`);
       return false;
+    } finally {
+      if (!/^\s*(addauth|redo|history)\b/.test(line)) this.history.push(line);
     }
+  }
+
+  async runLine(line: string): Promise<void> {
+    await this.#createProgram().parseAsync(fromZkCli(splitWords(line)), { from: 'user' });
+  }
+
+  async reconnect(server = this.#options.server): Promise<void> {
+    if (server !== undefined) parseConnectString(server);
+    await this.close();
+    this.#client = undefined;
+    this.#options = { ...this.#options, server };
   }
 
   /** The completions of the last word of a line, and that word. */
@@ -97,7 +126,7 @@ export class Shell implements CommandContext {
 
   /** Ends a command that is running, such as `watch`. */
   interrupt(): void {
-    this.#running.abort();
+    this.#running.abort(new CodedError('ZK_INTERRUPTED', 'stopped before the end; run the command again'));
   }
 
   async run(operation: Operation): Promise<void> {
@@ -111,12 +140,14 @@ export class Shell implements CommandContext {
   }
 
   async close(): Promise<void> {
-    await this.#client.zk.close();
+    await this.#client?.zk.close();
   }
 
-  /** A new session replaces one that has expired. The ephemeral znodes of the old one are gone. */
+  /** A new session replaces one that has expired, or whose login was rejected. The ephemeral znodes of the old one are gone. */
   #liveClient(): Client {
-    if (this.#client.expired.aborted) this.#client = openClient(this.#options);
+    if (this.#client === undefined || this.#client.expired.aborted || this.#client.zk.state === 'authFailed') {
+      this.#client = openClient(this.#options);
+    }
     return this.#client;
   }
 
@@ -125,7 +156,10 @@ export class Shell implements CommandContext {
       .exitOverride()
       .configureOutput({ outputError: (message, write) => write(formatUsageError(message)) });
     addZnodeCommands(program, this);
+    addAclCommands(program, this);
+    addQuotaCommands(program, this);
     addEnsembleCommands(program, this);
+    addSessionCommands(program, this);
     program
       .command('exit')
       .alias('quit')
@@ -133,6 +167,15 @@ export class Shell implements CommandContext {
       .action(() => void (this.hasExited = true));
     return program;
   }
+}
+
+/** The options of zkCli's `reconfig` have one dash, and its lists have commas. */
+function fromZkCli(words: readonly string[]): readonly string[] {
+  if (words[0] !== 'reconfig') return words;
+  return words.flatMap((word, index) => {
+    const isList = ['-add', '-remove', '-members'].includes(words[index - 1] ?? '');
+    return isList ? word.split(',') : (RECONFIG_OPTIONS.get(word) ?? word);
+  });
 }
 
 function splitWords(line: string): string[] {

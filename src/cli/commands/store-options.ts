@@ -3,12 +3,8 @@ import { Option, type Command } from 'commander';
 import type { S3Options } from '../../backup/stores/snapshot-store.ts';
 import { CodedError } from '../../common/errors.ts';
 import { parseTarget, type Target } from '../../history/target.ts';
-import { printProgress } from '../command-line/output.ts';
-import { render, type Fields, type OutputFormat } from './backup-report.ts';
-
-export interface OutputArguments {
-  readonly output: OutputFormat;
-}
+import { outputOption } from '../command-line/output.ts';
+import { render, type Fields } from './backup-report.ts';
 
 export interface S3Arguments {
   readonly s3Endpoint?: string;
@@ -40,7 +36,7 @@ export function localCommand(parent: Command, name: string, summary: string, des
     .summary(summary)
     .description(description)
     .configureHelp({ showGlobalOptions: false })
-    .addOption(new Option('-o, --output <format>', 'format of the result').choices(['text', 'json']).default('text'));
+    .addOption(outputOption());
 }
 
 /** A command with the options that all commands on backups and archives share. */
@@ -79,10 +75,6 @@ export function timelineOption(): Option {
 
 export function dataLogDirOption(): Option {
   return new Option('--data-log-dir <directory>', 'dataLogDir of zoo.cfg, if it is set');
-}
-
-export function printWarning(message: string): void {
-  printProgress(`warning: ${message}`);
 }
 
 /** For Jobs: the operator reads the result from the termination message of the pod, which Kubernetes limits to 4,096 bytes. */

@@ -3,7 +3,7 @@ import { writeSteps } from '../../backup/plan-writer.ts';
 import { ZooKeeperError } from '../../client/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { CodedError } from '../../common/errors.ts';
-import { isAtOrBelow, type TreeView, type ZnodeContent } from '../../history/tree.ts';
+import { isAtOrBelow, parentOf, type TreeView, type ZnodeContent } from '../../history/tree.ts';
 import { OWN_ACCESS, planWrites, SYSTEM_PATH } from '../../history/write-plan.ts';
 import type { LiveZnode, PlanOptions, WritePlan } from '../../history/write-plan.ts';
 import { invalidArgument, parsePath } from '../command-line/arguments.ts';
@@ -60,6 +60,10 @@ export async function writeSubtree(
 ): Promise<string> {
   const { output, dryRun = false } = options;
   const live = await readSubtree(zk, root, signal, wanted);
+  const parent = parentOf(root);
+  if ((wanted.znode(parent) ?? live.znode(parent)) === undefined && wanted.znode(root) !== undefined) {
+    throw new ZooKeeperError('noNode', parent);
+  }
   // Apache ZooKeeper has this request since 3.7.
   const schemes = await zk.whoAmI().then(
     (identities) => identities.map(({ scheme }) => scheme),

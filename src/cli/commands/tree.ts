@@ -9,6 +9,8 @@ import { statFields } from './znode-format.ts';
 /** How many siblings are read at once: a round trip for each znode would be slow, and all at once would burden the member. */
 const BATCH_SIZE = 100;
 
+type Lister = Pick<ZnodeReader, 'children'>;
+
 interface Znode {
   readonly path: string;
   readonly children: readonly string[];
@@ -17,14 +19,14 @@ interface Znode {
 }
 
 /** A znode, and its place in a walk. */
-interface TreeEntry extends Znode {
+export interface TreeEntry extends Znode {
   /** 0 for the root of the walk. */
   readonly level: number;
   readonly isLastSibling: boolean;
 }
 
 /** A znode and `depth` levels of its descendants, parents first. It is not a snapshot: the tree can change while it is read. */
-async function* treeEntries(zk: ZnodeReader, path: string, depth: number): AsyncGenerator<TreeEntry> {
+export async function* treeEntries(zk: Lister, path: string, depth: number): AsyncGenerator<TreeEntry> {
   const root = { path, ...(await zk.children(path)), level: 0, isLastSibling: true };
   yield root;
   // No recursion: a chain of znodes can be deeper than the call stack.
@@ -42,7 +44,7 @@ async function* treeEntries(zk: ZnodeReader, path: string, depth: number): Async
 
 /** Draws {@link treeEntries}. */
 export async function* treeLines(
-  zk: ZnodeReader,
+  zk: Lister,
   root: string,
   depth: number,
   format: OutputArguments['output'] = 'text',
@@ -62,7 +64,7 @@ export async function* treeLines(
   }
 }
 
-async function* childrenOf(zk: ZnodeReader, parent: TreeEntry): AsyncGenerator<TreeEntry> {
+async function* childrenOf(zk: Lister, parent: TreeEntry): AsyncGenerator<TreeEntry> {
   const names = parent.children.toSorted();
   for (let start = 0; start < names.length; start += BATCH_SIZE) {
     const paths = names.slice(start, start + BATCH_SIZE).map((name) => childPath(parent.path, name));
@@ -73,7 +75,7 @@ async function* childrenOf(zk: ZnodeReader, parent: TreeEntry): AsyncGenerator<T
   }
 }
 
-async function readZnode(zk: ZnodeReader, path: string): Promise<Znode> {
+async function readZnode(zk: Lister, path: string): Promise<Znode> {
   try {
     return { path, ...(await zk.children(path)) };
   } catch (error) {

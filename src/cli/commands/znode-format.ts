@@ -46,6 +46,16 @@ export function previewData(data: Uint8Array | null): string {
     : `${data.length} B`;
 }
 
+/** Lines of 16 bytes, with their offset and as ASCII. */
+export function hexDump(data: Uint8Array): string {
+  return Array.from({ length: Math.ceil(data.length / 16) }, (_, line) => {
+    const bytes = data.subarray(16 * line, 16 * line + 16);
+    const hex = bytes.toHex().replaceAll(/../g, '$& ').padEnd(48);
+    const text = String.fromCharCode(...bytes).replaceAll(/[^ -~]/g, '.');
+    return `${(16 * line).toString(16).padStart(8, '0')}  ${hex} |${text}|\n`;
+  }).join('');
+}
+
 export function jsonLine(value: unknown): string {
   return `${JSON.stringify(value)}\n`;
 }

@@ -49,7 +49,7 @@ export class QuotaReporter {
 }
 
 function messageFor({ isHardLimit, isRejected }: QuotaExcess): string {
-  const remedy = 'Delete znodes below its path, or raise the limit with setquota.';
+  const remedy = 'Delete znodes below its path, or raise the limit with zabctl set-quota.';
   if (isRejected) return `rejected a write that exceeds the hard limit of a quota. ${remedy}`;
   if (!isHardLimit) return `a write exceeds the soft limit of a quota. ${remedy}`;
   return `a write exceeds the hard limit of a quota, which is not enforced. Set enforceQuota=true in zoo.cfg to reject such writes.`;

@@ -1,0 +1,109 @@
+import assert from 'node:assert/strict';
+import { stat, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { digestIdentity } from '../../common/digest-hashes.ts';
+import { serverForTests, SUPER_USER } from './testing.ts';
+
+// e2e/interop/zkcli.test.ts compares the effects with those of Apache ZooKeeper's zkCli, and has SASL and read-only members.
+
+const { directory, zk, zabctl } = await serverForTests();
+const ALICE = `digest:${digestIdentity('alice:a', 'SHA-1')}:cdrwa`;
+
+async function shell(...lines: readonly string[]): Promise<string[]> {
+  const { stdout, stderr } = await zabctl(['shell'], lines.join('\n'));
+  return (stdout + stderr).trimEnd().split('\n');
+}
+
+test('ACLs are set at create and recursively, also if they lock the caller out', async () => {
+  const script = ['create /acl', "create /acl/a '' world:anyone:cra", 'create /acl/a/b', 'getAcl -R /acl'];
+  assert.deepEqual(
+    (
+      await shell(
+        ...script,
+        `setAcl -R /acl ${ALICE}`,
+        'addauth digest alice:a',
+        'getAcl /acl/a/b',
+        'whoami',
+        'history',
+      )
+    ).slice(3),
+    [
+      '/acl  world:anyone:cdrwa',
+      '/acl/a  world:anyone:cra',
+      '/acl/a/b  world:anyone:cdrwa',
+      ALICE,
+      'ip:127.0.0.1',
+      'digest:alice',
+      ...[...script, `setAcl -R /acl ${ALICE}`, 'getAcl /acl/a/b', 'whoami'].map(
+        (line, number) => `${number} - ${line}`,
+      ),
+    ],
+  );
+});
+
+test('watches of the shell fire once, or until they are removed', async () => {
+  const lines = await shell(
+    ...['create /w', 'get -w /w', 'stat -w /w', 'set /w 1', 'set /w 2', 'addWatch /w', 'create /w/a', 'create /w/b'],
+    ...['removewatches /w', 'create /w/c', 'removewatches /w'],
+  );
+  assert.deepEqual(
+    lines.filter((line) => line.startsWith('watch')),
+    ['watch: dataChanged /w', 'watch: created /w/a', 'watch: created /w/b'],
+  );
+  assert.match(lines.at(-1) ?? '', /^noWatcher/);
+});
+
+test('a subtree is exported, imported and copied with ACLs and counters, and without ephemeral znodes', async () => {
+  const file = join(directory, 'export.jsonl');
+  const lines = await shell(
+    ...['addauth digest alice:a', `create /src top ${ALICE}`, 'create -s /src/item- x', 'create -s -e /src/lock-'],
+    ...['set -b /src /wA=', `export /src ${file}`, 'copy /src /copy', 'addauth digest super:secret'],
+    ...[`import ${file} /imported`, 'deleteall /src', `import ${file}`, `export /src ${file}`],
+  );
+  assert.match(lines.at(-1) ?? '', /^ZK_OUTPUT_FAILED: .*EEXIST/);
+  assert.equal((await stat(file)).mode & 0o777, 0o600);
+  for (const root of ['/src', '/copy', '/imported']) {
+    assert.deepEqual([...((await zk.get(root)).data ?? [])], [0xff, 0]);
+    assert.equal((await zk.getAcl(root)).acl.length, 1);
+    assert.deepEqual((await zk.children(root)).children, ['item-0000000000']);
+    assert.ok(
+      (await zk.create(`${root}/item-`, null, { mode: 'persistentSequential' })).path > `${root}/item-0000000001`,
+    );
+  }
+});
+
+test('what cannot be done completely is rejected before the first write', async () => {
+  await zk.create('/masked', null, {
+    acl: [
+      { perms: 1, scheme: 'world', id: 'anyone' },
+      { perms: 31, scheme: 'auth', id: '' },
+    ],
+  });
+  const file = join(directory, 'cut.jsonl');
+  await writeFile(file, '{"format":"zabkeeper-export","version":1,"root":"/cut"}\n');
+  const errors = {
+    'export /masked': /^noAuth: \/masked: .*admin/,
+    [`copy /masked /missing/parent --auth ${SUPER_USER}`]: /^noNode: \/missing\./,
+    [`import ${file}`]: /^ZK_EXPORT_INVALID: .*incomplete/,
+    'delete -R /': /cannot be deleted/,
+  };
+  const checks = Object.entries(errors).map(async ([line, error]) => {
+    const { exitCode, stdout, stderr } = await zabctl(line.split(' '));
+    assert.deepEqual([exitCode, stdout], [1, '']);
+    assert.match(stderr, error);
+  });
+  await Promise.all(checks);
+});
+
+test('a quota is set, listed and removed, and not nested', async () => {
+  const lines = await shell(
+    ...['create /q abc', 'create /q/a', 'setquota -n 5 /q', 'setquota -B 100 /q', 'listquota', 'delquota -n /q'],
+    ...['listquota /q -o json', 'delquota /q', 'ls /zookeeper/quota', 'setquota -b 9 /q/a', 'setquota -b 9 /q'],
+  );
+  assert.deepEqual(lines.slice(2, -1), [
+    '/q  usage: znodes=2 bytes=3  limits: znodes=5 hardBytes=100',
+    '{"path":"/q","usage":{"znodes":2,"bytes":3},"limits":{"hardBytes":100}}',
+  ]);
+  assert.match(lines.at(-1) ?? '', /\/q\/a has a quota, and quotas cannot be nested/);
+});
