@@ -11,6 +11,7 @@ import { readGlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
 import { asLines, print, printProgress, type OutputArguments } from '../command-line/output.ts';
 import { render } from './backup-report.ts';
+import { FROM_VARIABLE } from './past.ts';
 import { s3Options, storeCommand, type S3Arguments } from './store-options.ts';
 
 interface RunArguments extends OutputArguments, S3Arguments {
@@ -80,9 +81,15 @@ ${examples(
 
 function addStatusCommand(archive: Command): void {
   const description = 'Print the ranges that an archive can restore, and its gaps. It needs no running archiver.';
-  storeCommand(archive, 'status <location>', 'print what an archive can restore', description)
-    .addHelpText('after', examples('zabctl archive status s3://backups/archive/'))
-    .action(async (location: string, options: OutputArguments & S3Arguments) => {
+  storeCommand(archive, 'status [location]', 'print what an archive can restore', description)
+    .addHelpText(
+      'after',
+      examples(
+        'zabctl archive status s3://backups/archive/',
+        `${FROM_VARIABLE}=s3://backups/archive/ zabctl archive status`,
+      ),
+    )
+    .action(async (location: string | undefined, options: OutputArguments & S3Arguments) => {
       const contents = contentsOf((await openExisting(location, options)).timelines);
       await print(options.output === 'json' ? render({ ...contents }, 'json') : describeContents(contents));
     });
@@ -91,9 +98,9 @@ function addStatusCommand(archive: Command): void {
 function addVerifyCommand(archive: Command): void {
   const description =
     'Read all of an archive. Replay from each base snapshot to the next one, and compare the digests of the trees.';
-  storeCommand(archive, 'verify <location>', 'check that everything in an archive can be restored', description)
+  storeCommand(archive, 'verify [location]', 'check that everything in an archive can be restored', description)
     .addHelpText('after', examples('zabctl archive verify s3://backups/archive/'))
-    .action(async (location: string, options: OutputArguments & S3Arguments) => {
+    .action(async (location: string | undefined, options: OutputArguments & S3Arguments) => {
       const history = await openExisting(location, options);
       let shownAtMs = performance.now();
       const { problems, ...counts } = await verifyArchive(history, (_, transactions) => {
@@ -111,7 +118,9 @@ function addVerifyCommand(archive: Command): void {
     });
 }
 
-async function openExisting(location: string, options: S3Arguments): Promise<ArchiveHistory> {
+async function openExisting(named: string | undefined, options: S3Arguments): Promise<ArchiveHistory> {
+  const location = named ?? process.env[FROM_VARIABLE];
+  if (location === undefined) throw invalidArgument(`name the location of the archive, or set ${FROM_VARIABLE}`);
   const objects = await openObjects(location, s3Options(options));
   const history = await ArchiveHistory.open(objects, { onWarning: printProgress });
   if (history.timelines.length > 0) return history;

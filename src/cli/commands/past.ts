@@ -21,7 +21,7 @@ export interface SourceArguments extends S3Arguments {
   readonly dataLogDir?: string;
 }
 
-const FROM_VARIABLE = 'ZABCTL_FROM';
+export const FROM_VARIABLE = 'ZABCTL_FROM';
 
 export function addSourceOptions(command: Command): Command {
   const from = `an archive, a backup or a data directory (default: ${FROM_VARIABLE})`;

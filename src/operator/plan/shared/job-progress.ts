@@ -30,6 +30,8 @@ const JOB_NAME_LABEL = 'batch.kubernetes.io/job-name';
 
 /** The progress of a Job, by its conditions. If a sidecar keeps it from ending, by the exit code of zabctl: there is no second attempt. */
 export function jobProgress(job: Job, pods: readonly Pod[]): JobProgress {
+  // A kubelet may report the end of the container, and not that of its pod.
+  if (jobOutputs(job, pods).length > 0) return 'complete';
   const ended = endBesideSidecar(job, pods);
   if (ended !== undefined) return ended.exitCode === 0 ? 'complete' : 'failed';
   const { status } = job;
