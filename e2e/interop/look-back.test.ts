@@ -56,7 +56,7 @@ describe('undo', () => {
       const parents = Array.from({ length: 100 }, (_, index) => `/app/${String(index).padStart(2, '0')}`);
       const paths = [
         '/app',
-        ...parents.flatMap((path) => [path, ...Array.from({ length: 999 }, (_, n) => `${path}/${n}`)]),
+        ...parents.flatMap((path) => Array.from({ length: 1000 }, (_, n) => (n === 0 ? path : `${path}/${n}`))),
       ];
       const options = { acl: ALICE };
       await inBatches(

@@ -9,7 +9,7 @@ export interface LiveTreeOptions {
   /** What the subtree is compared with. It supplies what ACLs hide: the names of children to ask for, and the hashes of digests. */
   readonly expected?: TreeView<ZnodeContent> | undefined;
   readonly signal: AbortSignal;
-  onProgress(znodes: number): void;
+  readonly onProgress: (znodes: number) => void;
 }
 
 /** Znodes that are read at once. Their requests stay below the default of `globalOutstandingLimit`. */
@@ -20,8 +20,17 @@ const READ_ATTEMPTS = 5;
 const MASKED_HASH = ':x';
 
 const HIDDEN_STAT: Stat = {
-  ...{ czxid: 0, mzxid: 0, pzxid: 0, ctimeMs: 0, mtimeMs: 0, version: 0, cversion: 0, aversion: 0 },
-  ...{ ephemeralOwner: 0n, dataLength: 0, numChildren: 0 },
+  czxid: 0,
+  mzxid: 0,
+  pzxid: 0,
+  ctimeMs: 0,
+  mtimeMs: 0,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
+  ephemeralOwner: 0n,
+  dataLength: 0,
+  numChildren: 0,
 };
 
 /**

@@ -6,7 +6,7 @@ import type { LogEntry } from '../server/protocol/transactions.ts';
 import type { Tree } from './tree.ts';
 
 /**
- * Called for each transaction. The tree and the znodes in it are valid only during the call; `copyZnode` keeps one. A `multi` is one
+ * Called for each transaction. The tree and the znodes in it are valid only during the call. A `multi` is one
  * transaction, and so is a failed request, which changes nothing.
  */
 export interface ReplayObserver {

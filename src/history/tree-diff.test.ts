@@ -5,7 +5,7 @@ import { encodeLogEntry } from '../server/protocol/transaction-codec.ts';
 import type { Txn } from '../server/protocol/transactions.ts';
 import { Replay } from './replay.ts';
 import { diffTrees } from './tree-diff.ts';
-import { copySubtree, walkTree } from './tree.ts';
+import { walkTree } from './tree.ts';
 
 const OPEN = [{ perms: 31, scheme: 'world', id: 'anyone' }];
 
@@ -24,11 +24,11 @@ function apply(replay: Replay, txns: readonly Txn[]): void {
   }
 }
 
-test('a copy of a subtree keeps its state, and differs from the later tree in data, ACLs and existence', () => {
-  const replay = new Replay();
+test('a subtree differs from the later tree in data, ACLs and existence', () => {
+  const [earlier, replay] = [new Replay(), new Replay()];
   const paths = ['/a', '/a/acl', '/a/again', '/a/data', '/a/gone', '/a/gone/child', '/a/null', '/a/same'];
-  apply(replay, ['/a', '/a/same', ...paths.slice(1, -1), '/outside'].map(create));
-  const before = copySubtree(replay.tree, '/a');
+  for (const each of [earlier, replay]) apply(each, ['/a', '/a/same', ...paths.slice(1, -1), '/outside'].map(create));
+  const before = earlier.tree;
   assert.deepEqual(
     [...walkTree(before, '/a')].map(([path]) => path),
     paths,

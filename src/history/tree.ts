@@ -99,23 +99,3 @@ export function* walkTree<Znode extends ZnodeContent>(
 export function pushChildren(stack: string[], parent: string, names: Iterable<string>): void {
   for (const name of [...names].sort().reverse()) stack.push(childPath(parent, name));
 }
-
-/** A copy that stays valid when further transactions are applied. */
-export function copyZnode(znode: ZnodeView): ZnodeView {
-  const { data, acl, stat, storedCversion, storedEphemeralOwner, children } = znode;
-  return {
-    data: data && Uint8Array.from(data),
-    acl,
-    stat,
-    storedCversion,
-    storedEphemeralOwner,
-    children: [...children],
-  };
-}
-
-/** A copy of the znodes at and below `root`, to compare with a later state of the same replay. */
-export function copySubtree(tree: TreeView, root: string): TreeView {
-  const znodes = new Map<string, ZnodeView>();
-  for (const [path, znode] of walkTree(tree, root)) znodes.set(path, copyZnode(znode));
-  return { znode: (path) => znodes.get(path) };
-}

@@ -140,6 +140,7 @@ class Planner {
   }
 
   #create(path: string, wanted: ZnodeContent): void {
+    if (this.#isAncestor(path) && this.#wanted.znode(this.#root) === undefined) return;
     const isDeletedLater = this.#options.mistake?.znode(path) !== undefined;
     if (isDeletedLater || this.#barren.has(parentOf(path))) {
       if (!isDeletedLater) this.#conflicts.push({ path, reason: 'noParent' });

@@ -30,8 +30,13 @@ const POD_LIFETIME_SECONDS = 24 * 3600;
 const POD_START_TIMEOUT = '120s';
 
 const NO_STORE: SnapshotAccess = {
-  ...{ zabctlLocation: '', url: '', zabctlOptions: [] },
-  ...{ env: [], volumes: [], volumeMounts: [], serviceAccount: {} },
+  zabctlLocation: '',
+  url: '',
+  zabctlOptions: [],
+  env: [],
+  volumes: [],
+  volumeMounts: [],
+  serviceAccount: {},
 };
 
 /** The archiver has the credentials of the store and of the super user. */
@@ -92,7 +97,7 @@ async function accessToBackup({ kubectl }: Target, name: string): Promise<Snapsh
 
 async function temporaryPod(target: Target, snapshot: SnapshotAccess): Promise<object> {
   const { cluster } = target;
-  const member = (await listPods(target))[0]?.spec as (Pod['spec'] & { securityContext?: object }) | undefined;
+  const member: (Pod['spec'] & { securityContext?: object }) | undefined = (await listPods(target))[0]?.spec;
   const image = member?.containers?.find(({ name }) => name === SERVER_CONTAINER)?.image;
   if (image === undefined) throw rejected(`${nameOf(cluster)} has no pod whose image could be used; start its members`);
   const { imagePullPolicy, jobs } = cluster.spec;
@@ -106,12 +111,17 @@ async function temporaryPod(target: Target, snapshot: SnapshotAccess): Promise<o
     { snapshot, tls, args: [], env: [...superUserVariables(cluster), ...tlsVariables] },
   );
   const command = ['node', '--eval', `setTimeout(() => {}, ${POD_LIFETIME_SECONDS * 1000})`];
-  const containers = (spec['containers'] as readonly object[]).map((container) => ({ ...container, command }));
+  const [container] = spec['containers'] as readonly object[];
   return {
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { ...metadata, generateName: `${nameOf(cluster)}-zabctl-` },
     // The ids of a member are valid in this namespace, also where OpenShift assigns them.
-    spec: { ...spec, containers, securityContext: member?.securityContext, terminationGracePeriodSeconds: 1 },
+    spec: {
+      ...spec,
+      containers: [{ ...container, command }],
+      securityContext: member?.securityContext,
+      terminationGracePeriodSeconds: 1,
+    },
   };
 }

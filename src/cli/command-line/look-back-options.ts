@@ -6,7 +6,7 @@ import { Option } from 'commander';
 export interface LookBackCommand {
   readonly summary: string;
   readonly description: string;
-  options(): Option[];
+  readonly options: () => Option[];
 }
 
 /** The first line of stdin replaces `--auth`. Arguments of `kubectl exec` would be in the audit log of Kubernetes. */

@@ -26,8 +26,9 @@ export function differenceLine(difference: ZnodeDifference, format: Format): str
   return printableLine(`~ ${path}  ${aspects.map((aspect) => describe(aspect, before, after)).join('  ')}`);
 }
 
-export function changeLine(change: AttributedChange, format: Format): string {
-  const { header, type, path, cause, before, after, origin } = change;
+/** @param path That of the change, without the chroot. */
+export function changeLine(change: AttributedChange, path: string, format: Format): string {
+  const { header, type, cause, before, after, origin } = change;
   const [time, zxid, session] = [formatTime(header.timeMs), formatZxid(header.zxid), formatSessionId(header.sessionId)];
   if (format === 'json') {
     const [users, address] = [origin?.users ?? null, origin?.address ?? null];

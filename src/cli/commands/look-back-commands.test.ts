@@ -7,7 +7,7 @@ import { serverForTests, SUPER_USER } from './testing.ts';
 
 // The source is the data directory of the running server. e2e/interop/look-back.test.ts has archives, kills and Apache ZooKeeper.
 
-const { directory, zk, zabctl } = await serverForTests();
+const { directory, address, zk, zabctl } = await serverForTests();
 const ALICE = [{ perms: Perm.all, scheme: 'digest', id: digestIdentity('alice:a', 'SHA-1') }];
 
 const bytes = (text: string): Buffer => Buffer.from(text);
@@ -95,4 +95,13 @@ test('undo creates what is missing, also below an ACL that locks the caller out,
   assert.partialDeepStrictEqual(JSON.parse(second.stdout), { setData: ['/app/config'], delete: ['/app/new'] });
   assert.equal(Buffer.from((await zk.get('/app/config')).data ?? []).toString(), 'old');
   assert.deepEqual((await zk.children('/app')).children.toSorted(), ['config', 'queue']);
+});
+
+test('paths of the past are relative to the chroot of the client', async () => {
+  await zk.delete('/app/config');
+  const inChroot = (line: string) => past(`${line} --server ${address}/app`);
+  const [undo, history] = await Promise.all([inChroot(`undo /config --to ${good} --yes`), inChroot('history /config')]);
+  assert.equal(undo.stdout, 'Create: 1\n  /config\nDone\n');
+  assert.match(history.stdout, / delete {2}\/config /);
+  assert.equal((await zk.get('/app/config')).stat.dataLength, 3);
 });

@@ -147,8 +147,9 @@ async function history(
     });
     for await (const changes of batches) {
       clear();
-      const relative = changes.map((change) => ({ ...change, path: rebasePath(change.path, chroot, '/') }));
-      await print(asLines(relative.map((change) => changeLine(change, options.output))));
+      await print(
+        asLines(changes.map((change) => changeLine(change, rebasePath(change.path, chroot, '/'), options.output))),
+      );
     }
   });
 }

@@ -52,7 +52,8 @@ export function planFields(plan: WritePlan, concurrent: readonly Conflict[]): ob
     conflicts: [...plan.conflicts, ...concurrent].map(({ path, reason, write }) => ({
       path,
       reason,
-      ...(write && { zxid: formatZxid(write.zxid), time: formatTime(write.timeMs) }),
+      zxid: write && formatZxid(write.zxid),
+      time: write && formatTime(write.timeMs),
     })),
     ephemerals: plan.ephemerals,
     extras: plan.extras,

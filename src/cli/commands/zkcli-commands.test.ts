@@ -44,8 +44,17 @@ test('ACLs are set at create and recursively, also if they lock the caller out',
 
 test('watches of the shell fire once, or until they are removed', async () => {
   const lines = await shell(
-    ...['create /w', 'get -w /w', 'stat -w /w', 'set /w 1', 'set /w 2', 'addWatch /w', 'create /w/a', 'create /w/b'],
-    ...['removewatches /w', 'create /w/c', 'removewatches /w'],
+    'create /w',
+    'get -w /w',
+    'stat -w /w',
+    'set /w 1',
+    'set /w 2',
+    'addWatch /w',
+    'create /w/a',
+    'create /w/b',
+    'removewatches /w',
+    'create /w/c',
+    'removewatches /w',
   );
   assert.deepEqual(
     lines.filter((line) => line.startsWith('watch')),
@@ -57,9 +66,18 @@ test('watches of the shell fire once, or until they are removed', async () => {
 test('a subtree is exported, imported and copied with ACLs and counters, and without ephemeral znodes', async () => {
   const file = join(directory, 'export.jsonl');
   const lines = await shell(
-    ...['addauth digest alice:a', `create /src top ${ALICE}`, 'create -s /src/item- x', 'create -s -e /src/lock-'],
-    ...['set -b /src /wA=', `export /src ${file}`, 'copy /src /copy', 'addauth digest super:secret'],
-    ...[`import ${file} /imported`, 'deleteall /src', `import ${file}`, `export /src ${file}`],
+    'addauth digest alice:a',
+    `create /src top ${ALICE}`,
+    'create -s /src/item- x',
+    'create -s -e /src/lock-',
+    'set -b /src /wA=',
+    `export /src ${file}`,
+    'copy /src /copy',
+    'addauth digest super:secret',
+    `import ${file} /imported`,
+    'deleteall /src',
+    `import ${file}`,
+    `export /src ${file}`,
   );
   assert.match(lines.at(-1) ?? '', /^ZK_OUTPUT_FAILED: .*EEXIST/);
   assert.equal((await stat(file)).mode & 0o777, 0o600);
@@ -98,8 +116,17 @@ test('what cannot be done completely is rejected before the first write', async 
 
 test('a quota is set, listed and removed, and not nested', async () => {
   const lines = await shell(
-    ...['create /q abc', 'create /q/a', 'setquota -n 5 /q', 'setquota -B 100 /q', 'listquota', 'delquota -n /q'],
-    ...['listquota /q -o json', 'delquota /q', 'ls /zookeeper/quota', 'setquota -b 9 /q/a', 'setquota -b 9 /q'],
+    'create /q abc',
+    'create /q/a',
+    'setquota -n 5 /q',
+    'setquota -B 100 /q',
+    'listquota',
+    'delquota -n /q',
+    'listquota /q -o json',
+    'delquota /q',
+    'ls /zookeeper/quota',
+    'setquota -b 9 /q/a',
+    'setquota -b 9 /q',
   );
   assert.deepEqual(lines.slice(2, -1), [
     '/q  usage: znodes=2 bytes=3  limits: znodes=5 hardBytes=100',
