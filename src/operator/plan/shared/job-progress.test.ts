@@ -9,10 +9,7 @@ test('a Job is complete once zabctl has succeeded, even if its kubelet never end
     apiVersion: 'v1',
     kind: 'Pod',
     metadata: { name: 'backup-1', labels: { 'batch.kubernetes.io/job-name': 'backup' } },
-    status: {
-      phase: 'Running',
-      containerStatuses: [{ name: 'zabctl', state: { terminated: { exitCode, message: '{}' } } }],
-    },
+    status: { phase: 'Running', containerStatuses: [{ name: 'zabctl', state: { terminated: { exitCode, message: '{}' } } }] },
   });
   assert.deepEqual([jobProgress(job, [pod(0)]), jobProgress(job, [pod(1)])], ['complete', 'running']);
 });
