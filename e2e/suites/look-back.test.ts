@@ -34,7 +34,13 @@ before(async () => {
   await recreateNamespace(namespace);
   const s3 = await S3Server.start(namespace, { tls: true });
   await S3Server.createCredentials(namespace, 'backup-credentials');
-  await apply(cluster.manifest({ replicas: 1, archive: { destination: s3.destination() } }));
+  await apply(
+    cluster.manifest({
+      replicas: 1,
+      config: { 'admin.rateLimiterIntervalInMS': 100 },
+      archive: { destination: s3.destination() },
+    }),
+  );
   await cluster.waitUntilReady();
   await zabctl(
     'create /app',
