@@ -41,7 +41,7 @@ export function readPeerSecurity(settings: Settings): PeerSecurityConfig {
 
 function readPeerTls(settings: Settings, neededBy: 'sslQuorum' | 'portUnification'): TlsConfig {
   const tls = readTls(settings, 'ssl.quorum', settings.where(neededBy));
-  if (tls.trustStoreLocation === undefined) {
+  if (tls.trustStore === undefined) {
     throwInvalidConfig(
       settings.where(neededBy),
       'needs the CA of the members: write ssl.quorum.trustStore.location=FILE',

@@ -104,7 +104,7 @@ function readClientTls(
 ): PortTls {
   const stores = readTls(settings, 'ssl', where);
   const clientAuth = ownClientAuth ?? stores.clientAuth;
-  if (clientAuth !== 'none' && stores.trustStoreLocation === undefined) {
+  if (clientAuth !== 'none' && stores.trustStore === undefined) {
     throwInvalidConfig(
       where,
       'cannot verify client certificates: add ssl.trustStore.location, or set clientAuth to none',

@@ -2,6 +2,7 @@ import { integer, text } from './key-info.ts';
 
 /** The keys that exist once for clients and once for members, without their prefix. */
 function storeKeys(remote: string) {
+  const type = text(undefined, '`JKS`, `PKCS12` or `PEM`. The content of the file decides, whatever this key says.');
   return {
     'keyStore.location': text(
       undefined,
@@ -11,14 +12,16 @@ function storeKeys(remote: string) {
       undefined,
       'The PEM file with the private key, if it is separate, as in a Secret of type `kubernetes.io/tls`. Only in zabkeeper.',
     ),
-    'keyStore.type': text(undefined, '`PEM` or `PKCS12`.', { defaultText: 'by the extension, else `PEM`' }),
+    'keyStore.type': type,
     'keyStore.password': text(undefined, 'The password of the key store or of its private key.'),
     'keyStore.passwordPath': text(undefined, 'A file with this password. It takes precedence.'),
     'trustStore.location': text(
       undefined,
       `The file with the root CAs of the certificates of ${remote}. Removing a CA closes the connections that it authenticated.`,
     ),
-    'trustStore.type': text(undefined, 'Only `PEM`.', { defaultText: 'by the extension, else `PEM`' }),
+    'trustStore.type': type,
+    'trustStore.password': text(undefined, 'The password of the trust store.'),
+    'trustStore.passwordPath': text(undefined, 'A file with this password. It takes precedence.'),
     clientAuth: text('need', `Whether ${remote} that connect present a certificate: \`need\`, \`want\` or \`none\`.`),
     protocol: text('TLSv1.3', 'The newest version of TLS, unless `enabledProtocols` is set.'),
     enabledProtocols: text(undefined, '`TLSv1.2`, `TLSv1.3`, or both with a comma.', { defaultText: 'both' }),

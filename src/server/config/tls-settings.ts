@@ -8,17 +8,18 @@ const VERSIONS = ['TLSv1.2', 'TLSv1.3'] as const;
 
 type Prefix = 'ssl' | 'ssl.quorum';
 
+/** A key store or a trust store. Its content tells its format. */
+export interface StoreConfig {
+  readonly location: string;
+  readonly password: string | undefined;
+  readonly passwordPath: string | undefined;
+}
+
 /** The keys `ssl.*` or `ssl.quorum.*`. Locations may contain `{hostname}`. */
 export interface TlsConfig {
-  readonly keyStore: {
-    readonly type: 'PEM' | 'PKCS12';
-    readonly location: string;
-    readonly keyLocation: string | undefined;
-    readonly password: string | undefined;
-    readonly passwordPath: string | undefined;
-  };
+  readonly keyStore: StoreConfig & { readonly keyLocation: string | undefined };
   /** Without it no certificate is trusted: the CAs of the system never are. */
-  readonly trustStoreLocation: string | undefined;
+  readonly trustStore: StoreConfig | undefined;
   readonly clientAuth: ClientAuth;
   /** In ascending order, and not empty. */
   readonly versions: readonly (typeof VERSIONS)[number][];
@@ -42,19 +43,12 @@ const DEFAULT_CIPHERS = [
  * @throws CodedError ZK_CONFIG_INVALID
  */
 export function readTls(settings: Settings, prefix: Prefix, neededBy: string): TlsConfig {
-  const location =
-    settings.text(`${prefix}.keyStore.location`) ??
+  const keyStore =
+    readStore(settings, `${prefix}.keyStore`) ??
     throwInvalidConfig(neededBy, `needs a TLS certificate: write ${prefix}.keyStore.location=FILE`);
-  storeType(settings, `${prefix}.trustStore`, ['PEM']);
   return {
-    keyStore: {
-      type: storeType(settings, `${prefix}.keyStore`, ['PEM', 'PKCS12']),
-      location,
-      keyLocation: settings.text(`${prefix}.keyStore.keyLocation`),
-      password: settings.text(`${prefix}.keyStore.password`),
-      passwordPath: settings.text(`${prefix}.keyStore.passwordPath`),
-    },
-    trustStoreLocation: settings.text(`${prefix}.trustStore.location`),
+    keyStore: { ...keyStore, keyLocation: settings.text(`${prefix}.keyStore.keyLocation`) },
+    trustStore: readStore(settings, `${prefix}.trustStore`),
     clientAuth: parseClientAuth(settings.text(`${prefix}.clientAuth`), settings.where(`${prefix}.clientAuth`)),
     versions: versions(settings, prefix),
     ciphers: settings.list(`${prefix}.ciphersuites`)?.map(openSslName) ?? DEFAULT_CIPHERS,
@@ -69,28 +63,21 @@ export function parseClientAuth(text: string, where: string): ClientAuth {
   return throwInvalidConfig(where, `is '${text}': write need, want or none`);
 }
 
-const TYPES_BY_EXTENSION: ReadonlyMap<string, string> = new Map([
-  ['jks', 'JKS'],
-  ['bcfks', 'BCFKS'],
-  ['p12', 'PKCS12'],
-  ['pfx', 'PKCS12'],
-]);
-
-function storeType<const Type extends string>(
-  settings: Settings,
-  store: `${Prefix}.${'keyStore' | 'trustStore'}`,
-  supported: readonly Type[],
-): Type {
-  const extension = settings.text(`${store}.location`)?.split('.').at(-1)?.toLowerCase() ?? '';
-  const type = settings.text(`${store}.type`)?.toUpperCase() ?? TYPES_BY_EXTENSION.get(extension) ?? 'PEM';
-  const command = store.endsWith('keyStore') ? '-importkeystore -deststoretype PKCS12' : '-list -rfc';
-  return (
-    supported.find((candidate) => candidate === type) ??
+function readStore(settings: Settings, store: `${Prefix}.${'keyStore' | 'trustStore'}`): StoreConfig | undefined {
+  const location = settings.text(`${store}.location`);
+  if (location === undefined) return undefined;
+  const type = settings.text(`${store}.type`) ?? (/\.bcfks$/i.test(location) ? 'BCFKS' : undefined);
+  if (type !== undefined && !/^(JKS|PKCS12|PEM)$/i.test(type)) {
     throwInvalidConfig(
       settings.where(`${store}.location`),
-      `has the type ${type}, which this server cannot read: convert it to ${supported.join(' or ')}, for example with keytool ${command}`,
-    )
-  );
+      `has the type ${type}, which this server cannot read: convert it with keytool -importkeystore -deststoretype PKCS12`,
+    );
+  }
+  return {
+    location,
+    password: settings.text(`${store}.password`),
+    passwordPath: settings.text(`${store}.passwordPath`),
+  };
 }
 
 function versions(settings: Settings, prefix: Prefix): TlsConfig['versions'] {

@@ -97,7 +97,3 @@ test('a PKCS12 key store needs its password, and the CA in it is not trusted', a
   assert.ok(await echoes(port.connect(await issue(nextCa))));
   assert.ok(!(await echoes(port.connect(own))));
 });
-
-test('the error for a JKS store says how to convert it', async (t) => {
-  await assert.rejects(startEchoPort(t, 'ssl.keyStore.location=/a.jks'), /line 1.*JKS.*keytool -importkeystore/);
-});

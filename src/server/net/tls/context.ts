@@ -89,7 +89,7 @@ export class TlsContext {
       const outdated = chain.map(validityProblem).find((problem) => problem !== undefined);
       return { problem: outdated ?? untrusted(certificate, String(socket.authorizationError)) };
     }
-    // OpenSSL used the trust store from the start of the handshake, and Node adds the CAs of a PKCS12 key store to it.
+    // OpenSSL used the trust store from the start of the handshake.
     const anchor = anchorOf(chain, this.#stores.trusted);
     if (anchor === undefined) return { problem: untrusted(certificate, 'its CA is not in the trust store') };
     this.#authenticated.set(socket, { remote, certificate, anchor });
@@ -155,6 +155,7 @@ export class TlsContext {
     const { subject, serialNumber, notAfter } = certificateInfo(this.#stores.certificate);
     const trustedCas = this.#stores.trusted.length;
     this.#logger.info('loaded TLS certificates', { store: this.#name, subject, serialNumber, notAfter, trustedCas });
+    for (const warning of this.#stores.warnings) this.#logger.warn(warning);
   }
 }
 

@@ -1,13 +1,13 @@
 import { createPrivateKey, type X509Certificate, constants } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
-import { Socket } from 'node:net';
 import { hostname } from 'node:os';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
-import type { TlsConfig } from '../../config/tls-settings.ts';
-import { parseCertificates } from './certificates.ts';
+import type { StoreConfig, TlsConfig } from '../../config/tls-settings.ts';
+import { certificateLabel } from './certificates.ts';
 import { nodeTls } from './node-tls.ts';
+import { formatOf, parseStore, type StoreContent } from './store-formats.ts';
 
 /** The content of a key store and its trust store. */
 export interface Stores {
@@ -15,6 +15,8 @@ export interface Stores {
   readonly trusted: readonly X509Certificate[];
   readonly options: SecureContextOptions;
   readonly secureContext: SecureContext;
+  /** Where Java may read the same files differently. */
+  readonly warnings: readonly string[];
 }
 
 /**
@@ -22,9 +24,11 @@ export interface Stores {
  * @throws CodedError ZK_CONFIG_INVALID that names the file.
  */
 export function loadStores(config: TlsConfig): Stores {
-  const trusted = config.trustStoreLocation === undefined ? [] : readCertificates(config.trustStoreLocation);
+  const warnings: string[] = [];
+  const trusted = config.trustStore === undefined ? [] : readTrustStore(config.trustStore, warnings);
+  const { certificate, ...own } = readKeyStore(config.keyStore, warnings);
   const options: SecureContextOptions = {
-    ...readKeyStore(config.keyStore),
+    ...own,
     ca: trusted.map(String),
     // As in Java, every entry is an anchor: also an intermediate CA, and a single certificate of a peer.
     allowPartialTrustChain: true,
@@ -34,17 +38,16 @@ export function loadStores(config: TlsConfig): Stores {
     // A resumed session would skip the check of a certificate that has expired since.
     secureOptions: constants.SSL_OP_NO_TICKET,
   };
-  const remedy = 'check its password, that key and certificate belong together, and the cipher suites';
-  return explained(config.keyStore.location, remedy, () => {
-    const secureContext = nodeTls().createSecureContext(options);
-    return { certificate: certificateOf(secureContext), trusted, options, secureContext };
-  });
+  const secureContext = explained(config.keyStore.location, 'check the size of its key, and the cipher suites', () =>
+    nodeTls().createSecureContext(options),
+  );
+  return { certificate, trusted, options, secureContext, warnings };
 }
 
 /** A value that changes with any of the files. It follows symbolic links, which the kubelet swaps to update a Secret. */
-export async function storesVersion({ keyStore, trustStoreLocation }: TlsConfig): Promise<string> {
-  const locations = [keyStore.location, keyStore.keyLocation, keyStore.passwordPath, trustStoreLocation];
-  const versions = locations
+export async function storesVersion({ keyStore, trustStore }: TlsConfig): Promise<string> {
+  const locations = [keyStore, trustStore].flatMap((store) => [store?.location, store?.passwordPath]);
+  const versions = [...locations, keyStore.keyLocation]
     .filter((location) => location !== undefined)
     .map((location) =>
       stat(pathOf(location)).then(
@@ -55,36 +58,59 @@ export async function storesVersion({ keyStore, trustStoreLocation }: TlsConfig)
   return (await Promise.all(versions)).join();
 }
 
-function readKeyStore(store: TlsConfig['keyStore']): SecureContextOptions {
-  const { location, keyLocation = location, passwordPath, password = '' } = store;
-  const passphrase = passwordPath === undefined ? password : String(read(passwordPath)).replace(/\r?\n$/, '');
-  if (store.type === 'PKCS12') return { pfx: read(location), passphrase };
-  const chain = readCertificates(location);
-  const key = read(keyLocation);
-  explained(keyLocation, `store the private key of ${pathOf(location)} in it as PEM, and check the password`, () => {
+function readKeyStore(
+  store: TlsConfig['keyStore'],
+  warnings: string[],
+): { readonly certificate: X509Certificate; readonly cert: string; readonly key: string } {
+  const { location, keyLocation = location } = store;
+  const { key: stored, certificates, isPem, passphrase } = readStore(store, 'keyStore');
+  const pem = stored === undefined && (isPem || keyLocation !== location) ? read(keyLocation) : undefined;
+  return explained(keyLocation, `store the private key of ${pathOf(location)} in it, and check the password`, () => {
+    const key = pem === undefined ? stored : createPrivateKey({ key: pem, passphrase });
+    if (key === undefined) throw new Error('it contains no private key');
     // OpenSSL only notices this by itself if both keys have the same algorithm.
-    const matches = chain[0]?.checkPrivateKey(createPrivateKey({ key, passphrase }));
-    if (matches !== true) throw new Error('the key does not belong to the certificate');
-  });
-  return { cert: chain.join(''), key, passphrase };
-}
-
-function readCertificates(location: string): X509Certificate[] {
-  const pem = String(read(location));
-  return explained(location, 'store certificates in it as PEM', () => {
-    const certificates = parseCertificates(pem);
-    if (certificates.length === 0) throw new Error('it contains no certificate');
-    return certificates;
+    const [certificate] = certificates;
+    if (certificate?.checkPrivateKey(key) !== true) throw new Error('the key does not belong to the certificate');
+    const chain = isPem ? certificates : chainOf(certificate, certificates);
+    if (certificates.some((other) => !other.ca && !chain.includes(other))) {
+      warnings.push(
+        `${pathOf(location)} may have several keys: using the first, with ${certificateLabel(certificate)}`,
+      );
+    }
+    return { certificate, cert: chain.join(''), key: key.export({ type: 'pkcs8', format: 'pem' }) };
   });
 }
 
-/** Node has no other way to get the certificate of a PKCS12 file. */
-function certificateOf(secureContext: SecureContext): X509Certificate {
-  const socket = new (nodeTls().TLSSocket)(new Socket(), { secureContext });
-  const certificate = socket.getX509Certificate();
-  socket.destroy();
-  if (certificate === undefined) throw new Error('it contains no certificate');
-  return certificate;
+/** A certificate and its issuers. A binary store has them in any order, and among others. */
+function chainOf(certificate: X509Certificate, all: readonly X509Certificate[]): X509Certificate[] {
+  const others = all.filter(({ raw }) => !raw.equals(certificate.raw));
+  const issuer = others.find((other) => certificate.checkIssued(other));
+  return [certificate, ...(issuer === undefined ? [] : chainOf(issuer, others))];
+}
+
+function readTrustStore(store: StoreConfig, warnings: string[]): readonly X509Certificate[] {
+  const { key, certificates } = readStore(store, 'trustStore');
+  if (key !== undefined && certificates.length > 1) {
+    warnings.push(
+      `the trust store ${pathOf(store.location)} has a private key: unlike Java, this server also trusts the CAs in its chain`,
+    );
+  }
+  return certificates;
+}
+
+function readStore(
+  { location, password = '', passwordPath }: StoreConfig,
+  use: 'keyStore' | 'trustStore',
+): StoreContent & { readonly isPem: boolean; readonly passphrase: string } {
+  const passphrase = passwordPath === undefined ? password : String(read(passwordPath)).replace(/\r?\n$/, '');
+  const bytes = read(location);
+  return explained(location, `check ${use}.password, and that the file is JKS, PKCS12 or PEM`, () => {
+    const content = parseStore(bytes, passphrase, use);
+    if (content.certificates.length === 0) {
+      throw new Error(`it contains no certificate${use === 'keyStore' ? ' with a private key' : ''}`);
+    }
+    return { ...content, isPem: formatOf(bytes) === 'PEM', passphrase };
+  });
 }
 
 function read(location: string): Buffer {
