@@ -26,6 +26,7 @@ const layers = {
   'src/server/backup': ['src/common', 'src/server/protocol', 'src/server/database', 'src/server/storage/formats'],
   'src/server/config': ['src/common', 'src/server/zab'],
   'src/server/net': ['src/common', 'src/server'],
+  'src/server/image': ['src/common', 'src/client', 'src/take-over', 'src/server'],
   'src/simulation': [
     'src/common',
     'src/history',

@@ -3,7 +3,11 @@
 # Debian's libraries. It has no shell, so only COPY is used here.
 ARG BASE
 FROM ${BASE}
-ENV NODE_ENV=production PATH=/app/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
+ENV NODE_ENV=production ZOO_CONF_DIR=/conf PATH=/app/bin:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 COPY dist/ /app/
 USER 65532:65532
+# As in ZooKeeper's official image. Compose keeps the anonymous volumes of a service only if its new image declares them too.
+VOLUME ["/data", "/datalog"]
+EXPOSE 2181 2888 3888 8080
+HEALTHCHECK --interval=10s --timeout=10s --start-period=5m CMD ["node", "/app/zabkeeper.mjs", "health"]
 ENTRYPOINT ["node", "/app/zabkeeper.mjs"]

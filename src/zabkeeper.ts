@@ -1,3 +1,4 @@
+import { hasImageVariables } from './common/environment-variables.ts';
 import { VERSION } from './common/version.ts';
 
 // Entry point of the container image. `zabkeeper server ...` starts src/server, `zabkeeper operator ...` starts src/operator.
@@ -5,7 +6,19 @@ import { VERSION } from './common/version.ts';
 const programs: Readonly<Record<string, () => Promise<unknown>>> = {
   server: () => import('./server/main.ts'),
   operator: () => import('./operator/main.ts'),
+  health: () => import('./server/image/health.ts'),
 };
+
+/** The commands of ZooKeeper's official image, which compose files and charts repeat. */
+const ALIASES: Readonly<Record<string, string>> = {
+  'zkServer.sh start-foreground': 'server',
+  'zkServer.sh status': 'health',
+};
+
+if (process.argv[1]?.endsWith('/zkServer.sh') === true) process.argv.splice(2, 0, 'zkServer.sh');
+const alias = ALIASES[process.argv.slice(2, 4).join(' ')];
+if (typeof alias === 'string') process.argv.splice(2, 2, alias);
+if (process.argv.length === 2 && hasImageVariables(process.env)) process.argv.push('server');
 
 const name = process.argv[2] ?? '';
 const start = Object.hasOwn(programs, name) ? programs[name] : undefined;

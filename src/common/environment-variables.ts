@@ -27,3 +27,8 @@ export const CLIENT_PORT_VARIABLE = 'ZABCTL_CLIENT_PORT';
 
 /** The first epoch of the ensemble's timeline. A server does not start with older data, and ignores peers that have it. */
 export const TIMELINE_EPOCH_VARIABLE = 'ZABKEEPER_TIMELINE_EPOCH';
+
+/** Whether a server can take its configuration from variables, as in the images of ZooKeeper. The image sets `ZOO_CONF_DIR`. */
+export function hasImageVariables(environment: object): boolean {
+  return Object.keys(environment).some((name) => name.startsWith('ZOO_'));
+}

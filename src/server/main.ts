@@ -1,6 +1,7 @@
-import { readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { parseArgs } from 'node:util';
 import {
+  hasImageVariables,
   isMarkedBootstrapped,
   REJECT_LINKS_VARIABLE,
   STOP_DELAY_VARIABLE,
@@ -11,10 +12,15 @@ import { CodedError } from '../common/errors.ts';
 import type { ErrorCode } from '../common/error-codes.ts';
 import type { Logger } from '../common/types.ts';
 import { VERSION } from '../common/version.ts';
+import { JVM_FLAG_VARIABLES, NO_JVM_FLAGS, parseJvmFlags } from './config/jvm-flags.ts';
+import { formatHostPort, localAddress } from './config/servers.ts';
 import { parseStopDelayMs } from './config/stop-delay.ts';
 import { parseTimelineEpoch } from './config/timeline-epoch.ts';
-import { parseZooCfg } from './config/zoo-cfg.ts';
+import { parseZooCfg, type ParsedZooCfg } from './config/zoo-cfg.ts';
+import { readImageConfiguration } from './image/configuration.ts';
+import { initializeVolume, rejectForeignVolumes, rootAclMarker } from './image/volumes.ts';
 import { permitBootstrap } from './net/bootstrap.ts';
+import { readConfigFile } from './net/config-file.ts';
 import { prepareDirectories, readServerId, rejectLinks } from './net/data-directory.ts';
 import { applyDynamicConfiguration } from './net/dynamic-configuration.ts';
 import { AuditLog } from './net/audit/audit-log.ts';
@@ -46,14 +52,13 @@ function fail(error: unknown): never {
   process.exit((isCoded ? EXIT_CODES[error.code] : undefined) ?? SERVER_EXIT_CODES.failed);
 }
 
-function readText(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    throw new CodedError('ZK_CONFIG_INVALID', `cannot read ${file} (${String(error)}): pass the path of a zoo.cfg`, {
-      cause: error,
-    });
-  }
+/** @param isOperatorPod The operator checks and compares the settings of its members, so flags must not change them. */
+function readZooCfg(file: string, isOperatorPod: boolean): ParsedZooCfg & { readonly file: string } {
+  const ignored = JVM_FLAG_VARIABLES.filter((name) => isOperatorPod && name in process.env);
+  const warnings = ignored.map((name) => `${name} has no effect in a pod of the operator: use spec.config`);
+  const jvmFlags = isOperatorPod ? NO_JVM_FLAGS : parseJvmFlags(process.env, JVM_FLAG_VARIABLES, warnings);
+  const parsed = parseZooCfg(readConfigFile(file), file, readConfigFile, { jvmFlags });
+  return { file, config: parsed.config, warnings: [...warnings, ...parsed.warnings] };
 }
 
 function parseArguments() {
@@ -73,7 +78,8 @@ function parseArguments() {
       process.exit(0);
     }
     const [file, ...more] = positionals;
-    if (!values.help && file !== undefined && more.length === 0) return { ...values, file };
+    const isConfigured = file !== undefined || hasImageVariables(process.env);
+    if (!values.help && isConfigured && more.length === 0) return { ...values, file };
     process.stderr.write(USAGE);
     process.exit(values.help ? 0 : 2);
   } catch (error) {
@@ -83,23 +89,28 @@ function parseArguments() {
 }
 
 async function main(): Promise<void> {
-  const { file, initialize, ...flags } = parseArguments();
+  const { file: argument, initialize, ...flags } = parseArguments();
   const stopDelayMs = parseStopDelayMs(process.env[STOP_DELAY_VARIABLE]);
-  const { config: configured, warnings } = parseZooCfg(readText(file), file, readText);
+  const podUid = process.env['POD_UID'];
+  const image = argument === undefined ? readImageConfiguration(process.env) : undefined;
+  const isOperatorPod = podUid !== undefined && flags['my-id-from-hostname'];
+  const { config: configured, warnings, file } = image ?? readZooCfg(argument ?? '', isOperatorPod);
+  if (image !== undefined) rejectForeignVolumes(configured);
   if (process.env[REJECT_LINKS_VARIABLE] === 'true') rejectLinks(configured);
   const timelineEpoch = await prepareTimeline(configured, parseTimelineEpoch(process.env[TIMELINE_EPOCH_VARIABLE]));
   await prepareSeparateLog(configured, flags['move-log']);
   prepareDirectories(configured);
+  const idConflict = image && initializeVolume(image);
   const id = readServerId(configured.dataDir, flags['my-id-from-hostname']);
   const { config, own } = applyDynamicConfiguration(configured, id, file);
-  const { logger, writeAudit } = createLogs(process.env['LOG_LEVEL'] ?? 'info', own.id);
+  const { logger, writeAudit } = createLogs(process.env['LOG_LEVEL'] ?? image?.logLevel ?? 'info', own.id);
   if (config.auditEnabled) auditLog = new AuditLog(writeAudit);
   for (const warning of warnings) logger.warn(warning);
+  if (idConflict !== undefined) logger.warn(idConflict);
   const isBootstrapped = isMarkedBootstrapped(process.env);
   const denial = initialize ? permitBootstrap(config, isBootstrapped) : undefined;
   if (denial !== undefined) logger.warn(denial);
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
-  const podUid = process.env['POD_UID'];
   const server = await ZooServer.start({ config, own, logger, auditLog, podUid, timelineEpoch, failed: fail });
   if (config.sessionPasswords?.apache !== 'reject') {
     logger.warn(
@@ -109,6 +120,10 @@ async function main(): Promise<void> {
   logger.info('listening', server.ports);
   auditLog?.serverStarted('success');
   running = { server, logger, stopDelayMs };
+  if (image !== undefined && image.rootUsers.length > 0 && existsSync(rootAclMarker(config))) {
+    const { restrictRoot } = await import('./image/root-acl.ts');
+    await restrictRoot(formatHostPort(localAddress(own.client)), image.rootUsers, rootAclMarker(config), logger);
+  }
 }
 
 let running: { readonly server: ZooServer; readonly logger: Logger; readonly stopDelayMs: number } | undefined;

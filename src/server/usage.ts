@@ -12,6 +12,9 @@ const VARIABLES: Readonly<Record<string, string>> = {
   [TIMELINE_EPOCH_VARIABLE]: 'first epoch of the timeline: older data is rejected',
   [STOP_DELAY_VARIABLE]: 'how long to serve after SIGTERM (default 0)',
   [REJECT_LINKS_VARIABLE]: 'true: no symbolic links in the data directories',
+  JVMFLAGS: 'settings as -Dzookeeper.KEY=VALUE, as for Java',
+  SERVER_JVMFLAGS: 'the same',
+  'ZOO_*': "without <zoo.cfg>: as in ZooKeeper's images",
   LOG_LEVEL: 'debug, info (default), warn or error',
 };
 

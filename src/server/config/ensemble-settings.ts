@@ -1,7 +1,7 @@
 import { findDuplicateAddress, isEnsembleKey, parseEnsemble, votersOf } from './ensemble.ts';
 import type { Ensemble } from './ensemble.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
-import { parseProperties, withoutDuplicates } from './properties.ts';
+import { parseProperties, whereOf, withoutDuplicates } from './properties.ts';
 import type { Property } from './properties.ts';
 import type { Settings } from './settings.ts';
 import { USED_KEYS } from './used-keys.ts';
@@ -48,7 +48,7 @@ function loadEnsemble(
   const misplaced = properties.find(({ key }) => isEnsembleKey(key));
   if (misplaced !== undefined) {
     throwInvalidConfig(
-      `${file} line ${misplaced.line}: ${misplaced.key}`,
+      whereOf(misplaced, file),
       `cannot be combined with dynamicConfigFile: move it to ${dynamicFile}`,
     );
   }
@@ -60,7 +60,7 @@ function loadEnsemble(
   const unexpected = dynamic.find(({ key }) => !isEnsembleKey(key));
   if (unexpected !== undefined) {
     throwInvalidConfig(
-      `${dynamicFile} line ${unexpected.line}: ${unexpected.key}`,
+      whereOf(unexpected, dynamicFile),
       `does not belong in a dynamic configuration file: move it to ${file}, or remove it`,
     );
   }

@@ -1,7 +1,7 @@
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
-import type { Property } from './properties.ts';
+import { whereOf, type Property } from './properties.ts';
 import { formatHostPort, parseServer, parseServerId } from './servers.ts';
 import type { ServerEntry } from './servers.ts';
 
@@ -81,9 +81,10 @@ function parseGroups(
 ): ServerId[][] {
   const groupOf = new Map<ServerId, string>();
   const groups: ServerId[][] = [];
-  for (const { key, value, line } of properties) {
+  for (const property of properties) {
+    const { key, value } = property;
     if (!key.startsWith('group.')) continue;
-    const where = `${file} line ${line}: ${key}`;
+    const where = whereOf(property, file);
     const group: ServerId[] = [];
     for (const text of value.split(':').map((part) => part.trim())) {
       const id = Number(text);
@@ -114,9 +115,9 @@ function parseWeights(
 ): Map<ServerId, number> {
   const weights = new Map<ServerId, number>();
   for (const property of properties) {
-    const { key, value, line } = property;
+    const { key, value } = property;
     if (!key.startsWith('weight.')) continue;
-    const where = `${file} line ${line}: ${key}`;
+    const where = whereOf(property, file);
     if (!hasGroups) throwInvalidConfig(where, 'is set without groups: add group.N lines, or remove it');
     const id = parseServerId(property, 'weight.', file);
     if (!servers.some((server) => server.id === id)) {

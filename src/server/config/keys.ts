@@ -13,6 +13,7 @@ export type KeyRule =
   | { readonly effect: 'unsupported'; readonly reason: string; readonly harmlessValues: readonly string[] };
 
 const JAVA_ONLY = 'it tunes threads and caches that only the Java server has';
+const JAVA_TLS = 'only the TLS implementation of Java has this setting';
 const PLAIN_METRICS = 'this server exports metrics only in plaintext';
 const NO_KERBEROS = 'it only matters with Kerberos, which this server does not support';
 const EVENT_LOOP_BATCHES = 'this server batches all requests of one event loop turn';
@@ -91,7 +92,13 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'observerMaster.sizeLimit',
     'request.timeout',
   ],
+  'this server does not look up the host names of clients': ['ssl.hostnameVerification'],
   'this server has no FIPS mode': ['fips-mode'],
+  [JAVA_TLS]: ['ssl.sslProvider', 'ssl.quorum.sslProvider'],
+  'this server never looks up the names of addresses': [
+    'ssl.allowReverseDnsLookup',
+    'ssl.quorum.allowReverseDnsLookup',
+  ],
   [NO_KERBEROS]: [
     'quorum.auth.kerberos.servicePrincipal',
     'jaasLoginRenew',
@@ -167,7 +174,7 @@ export const KEY_FAMILIES: readonly (readonly [string, KeyRule])[] = [
   ['listener.', { effect: 'used' }],
   ['superUser.', { effect: 'used' }],
   ['ssl.authProvider', { effect: 'unsupported', reason: NO_AUTH_PLUGIN, harmlessValues: ['x509'] }],
-  ['ssl.', { effect: 'ignored', reason: 'only the TLS implementation of Java has this setting' }],
+  ['ssl.', { effect: 'ignored', reason: JAVA_TLS }],
   ['metricsProvider.ssl', { effect: 'ignored', reason: PLAIN_METRICS }],
   ['metricsProvider.keyStore', { effect: 'ignored', reason: PLAIN_METRICS }],
   ['metricsProvider.trustStore', { effect: 'ignored', reason: PLAIN_METRICS }],
@@ -194,6 +201,16 @@ function rulesOf(table: Readonly<Record<string, readonly string[]>>, rule: (reas
 /** The rule for a key without its prefix `zookeeper.`; undefined for a key that ZooKeeper does not have either. */
 export function ruleOf(key: string): KeyRule | undefined {
   return RULES.get(key) ?? KEY_FAMILIES.find(([prefix]) => key.startsWith(prefix))?.[1];
+}
+
+/** Whether a key, even a misspelled one, seems to be about who may do what. */
+export function isSecurityKey(key: string): boolean {
+  return /auth|sasl|ssl|tls|x509|kerberos|krb5|jaas|secur|super|acl|enforce\.|https|portUnification/i.test(key);
+}
+
+/** Whether a key is known by its whole name, and not only by its prefix. */
+export function isKnownKey(key: string): boolean {
+  return RULES.has(key);
 }
 
 /** All keys with a fixed name: not `server.N`, `group.N` and `weight.N`, nor those known only by their prefix. */

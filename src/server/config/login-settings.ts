@@ -17,6 +17,15 @@ export interface LoginConfig {
   readonly requiredLogins: readonly (typeof ENFORCEABLE_SCHEMES)[number][];
 }
 
+/** Java's login configuration (java.security.auth.login.config). */
+export interface JaasConfig {
+  readonly file: string;
+  /** The content, if it is not in a file. `file` then says where it comes from. */
+  readonly text?: string;
+  /** What `${name}` in the file stands for. */
+  readonly systemProperties: ReadonlyMap<string, string>;
+}
+
 /** The keys `sessionPassword.*`. */
 export interface SessionPasswordConfig {
   readonly secretFile: string;

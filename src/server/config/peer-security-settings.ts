@@ -1,4 +1,5 @@
 import { throwInvalidConfig } from './invalid-config.ts';
+import type { JaasConfig } from './login-settings.ts';
 import type { Settings } from './settings.ts';
 import { readTls, type TlsConfig } from './tls-settings.ts';
 
@@ -16,7 +17,7 @@ export interface PeerSecurityConfig {
 
 /** The keys `quorum.auth.*`. */
 export interface PeerSaslConfig {
-  readonly jaasFile: string;
+  readonly jaas: JaasConfig;
   readonly serverSection: string;
   /** Undefined if this server does not log in to others. */
   readonly learnerSection: string | undefined;
@@ -25,7 +26,7 @@ export interface PeerSaslConfig {
 }
 
 /** @throws CodedError ZK_CONFIG_INVALID */
-export function readPeerSecurity(settings: Settings): PeerSecurityConfig {
+export function readPeerSecurity(settings: Settings, jaas: JaasConfig | undefined): PeerSecurityConfig {
   const sslQuorum = settings.boolean('sslQuorum');
   const portUnification = settings.boolean('portUnification');
   const out = settings.boolean('ssl.quorum.hostnameVerification');
@@ -35,7 +36,7 @@ export function readPeerSecurity(settings: Settings): PeerSecurityConfig {
     tls: sslQuorum || portUnification ? readPeerTls(settings, sslQuorum ? 'sslQuorum' : 'portUnification') : undefined,
     verifiesNames: { out, in: out && settings.boolean('ssl.quorum.clientHostnameVerification') },
     joiningHosts: settings.list('ssl.quorum.joiningHosts'),
-    sasl: readSasl(settings),
+    sasl: readSasl(settings, jaas),
   };
 }
 
@@ -61,7 +62,7 @@ const SASL_DEPENDENCIES = [
   ['quorum.auth.serverRequireSasl', 'quorum.auth.learnerRequireSasl'],
 ] as const;
 
-function readSasl(settings: Settings): PeerSaslConfig | undefined {
+function readSasl(settings: Settings, jaas: JaasConfig | undefined): PeerSaslConfig | undefined {
   for (const [key, needed] of SASL_DEPENDENCIES) {
     if (settings.boolean(key) && !settings.boolean(needed)) {
       throwInvalidConfig(settings.where(key), `depends on another key: write ${needed}=true`);
@@ -71,8 +72,8 @@ function readSasl(settings: Settings): PeerSaslConfig | undefined {
   const jaasKey = 'java.security.auth.login.config';
   const logsIn = settings.boolean('quorum.auth.learnerRequireSasl');
   return {
-    jaasFile:
-      settings.text(jaasKey) ??
+    jaas:
+      jaas ??
       throwInvalidConfig(settings.where('quorum.auth.enableSasl'), `needs passwords for SASL: write ${jaasKey}=FILE`),
     serverSection: settings.text('quorum.auth.server.saslLoginContext'),
     learnerSection: logsIn ? settings.text('quorum.auth.learner.saslLoginContext') : undefined,

@@ -1,12 +1,24 @@
 import { throwInvalidConfig } from './invalid-config.ts';
 import { KEYS_BY_JAVA_NAME } from './used-keys.ts';
 
-/** One `key=value` of a properties file. */
-export interface Property {
+/** One `key=value` of a properties file, or of the environment. */
+export type Property = FileProperty | { readonly key: string; readonly value: string; readonly variable: string };
+
+interface FileProperty {
   readonly key: string;
   readonly value: string;
   /** Line number, from 1. If the value continues over several lines, the first of them. */
   readonly line: number;
+}
+
+/** Where a property was written, for messages. */
+export function originOf(property: Property, file: string): string {
+  return 'variable' in property ? property.variable : `${file} line ${property.line}`;
+}
+
+/** The same, with its key. */
+export function whereOf(property: Property, file: string): string {
+  return `${originOf(property, file)}: ${property.key}`;
 }
 
 /**
@@ -14,10 +26,11 @@ export interface Property {
  * end of a line that continues on the next one; and the escapes `\t \n \r \f \\ \uXXXX` (a backslash before any other
  * character is dropped). Like ZooKeeper, it trims keys and values.
  * @see https://docs.oracle.com/javase/8/docs/api/java/util/Properties.html#load-java.io.Reader-
+ * @param warnings Gets a line for each property that Java would read differently.
  * @throws CodedError ZK_CONFIG_INVALID for an incomplete `\u` escape.
  */
-export function parseProperties(text: string, file: string): Property[] {
-  const properties: Property[] = [];
+export function parseProperties(text: string, file: string, warnings: string[] = []): FileProperty[] {
+  const properties: FileProperty[] = [];
   const lines = text.split(/\r\n|\n|\r/);
   for (let index = 0; index < lines.length; index++) {
     const line = index + 1;
@@ -30,6 +43,11 @@ export function parseProperties(text: string, file: string): Property[] {
     const keyEnd = endOfKey(logical);
     const rest = logical.slice(keyEnd).replace(/^\s*[=:]?\s*/, '');
     const key = unescape(logical.slice(0, keyEnd), where).trim();
+    if (/\P{ASCII}/u.test(logical)) {
+      warnings.push(
+        `${where}: ${key} has characters outside ASCII. Apache ZooKeeper reads them as ISO 8859-1, this server as UTF-8 if it can: write them as \\uXXXX`,
+      );
+    }
     properties.push({ key, value: unescape(rest, where).trim(), line });
   }
   return properties;
@@ -45,9 +63,8 @@ export function withoutDuplicates(properties: readonly Property[], file: string,
     const name = canonicalName(property.key);
     const earlier = last.get(name);
     if (earlier !== undefined && earlier.value !== property.value) {
-      warnings.push(
-        `${file} line ${property.line}: ${property.key} replaces the value '${redactedValue(earlier)}' of line ${earlier.line}`,
-      );
+      const origin = 'line' in earlier && 'line' in property ? `line ${earlier.line}` : originOf(earlier, file);
+      warnings.push(`${whereOf(property, file)} replaces the value '${redactedValue(earlier)}' of ${origin}`);
     }
     last.delete(name);
     last.set(name, property);
@@ -64,7 +81,11 @@ export function redactedValue({ key, value }: Property): string {
 }
 
 /** ZooKeeper's documentation also gives keys as Java system properties, with this prefix. zoo.cfg accepts both forms. */
-const JAVA_PREFIX = 'zookeeper.';
+export const JAVA_PREFIX = 'zookeeper.';
+
+/** The system properties without the prefix. Apache ZooKeeper does not read them from zoo.cfg. */
+export const UNPREFIXED_KEYS =
+  /^(jute\.|znode\.container\.|readonlymode\.enabled$|fsync\.warningthresholdms$|java\.security\.(auth\.login\.config|krb5\.(conf|realm|kdc))$)/;
 
 /**
  * The name under which a key is known: that of zoo.cfg instead of the Java system property, and `server.1` for

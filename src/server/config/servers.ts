@@ -1,7 +1,7 @@
 import { UnsupportedConfigError } from '../../common/errors.ts';
 import type { ServerId } from '../../common/types.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
-import type { Property } from './properties.ts';
+import { whereOf, type Property } from './properties.ts';
 
 /** A host name or IP address and a port. */
 export interface HostPort {
@@ -37,7 +37,7 @@ const SYNTAX = 'write server.N=host:2888:3888[:participant|observer][;[host:]218
  * @throws CodedError ZK_CONFIG_INVALID
  */
 export function parseServer(property: Property, file: string): ServerEntry {
-  const where = `${file} line ${property.line}: ${property.key}`;
+  const where = whereOf(property, file);
   // Java's split, which ZooKeeper uses, drops empty parts at the end.
   const [quorumPart = '', clientPart, ...more] = property.value.replace(/;+$/, '').split(';');
   if (more.length > 0) throwInvalidConfig(where, `has more than one ';': ${SYNTAX}`);
@@ -64,7 +64,7 @@ export function parseServer(property: Property, file: string): ServerEntry {
  */
 export function parseServerId(property: Property, prefix: string, file: string): ServerId {
   const id = Number(property.key.slice(prefix.length));
-  const where = `${file} line ${property.line}: ${property.key}`;
+  const where = whereOf(property, file);
   const problem = `has no valid server id: write ${prefix}N with N from 0 to ${SERVER_ID_MAX}`;
   if (!Number.isInteger(id) || id < 0 || !/\d$/.test(property.key)) throwInvalidConfig(where, problem);
   if (id > SERVER_ID_MAX) throw new UnsupportedConfigError(`${where} ${problem}`);
@@ -122,6 +122,11 @@ export function parsePort(text: string, where: string, purpose: string): number 
 /** True if a server that listens on this host accepts connections on all addresses of its machine. */
 export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
+}
+
+/** The address at which a process on the same machine reaches a port that listens on this address. */
+export function localAddress({ host, port }: HostPort): HostPort {
+  return { host: isWildcard(host) ? '127.0.0.1' : host, port };
 }
 
 /** `host:port`, with brackets around an IPv6 address. */

@@ -1,8 +1,9 @@
 import { isEnsembleKey } from './ensemble.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
-import { authProviderClass, knownKeys, ruleOf } from './keys.ts';
+import { parseJavaDecimal, parseJavaInteger } from './java-numbers.ts';
+import { authProviderClass, isKnownKey, isSecurityKey, knownKeys, ruleOf } from './keys.ts';
 import { nearestSpelling } from './nearest-spelling.ts';
-import { canonicalName, type Property } from './properties.ts';
+import { canonicalName, originOf, whereOf, type Property } from './properties.ts';
 import { parsePort } from './servers.ts';
 import type { KeyInfo } from './key-info.ts';
 import { USED_KEYS, type KeyOfType, type NoDefault, type UsedKey } from './used-keys.ts';
@@ -40,6 +41,9 @@ const STRICT_KEYS: ReadonlySet<UsedKey> = new Set<UsedKey>([
  * still protected, so it must be here too.
  */
 const EXACT_WORDS: Readonly<Partial<Record<UsedKey, string>>> = { skipACL: 'yes', forceSync: 'no' };
+
+/** Apache ZooKeeper reads `yes` as false. For these keys, the difference decides which clients are served. */
+const ADMISSION_SWITCHES = /sasl|enforce\.auth|portUnification|forceHttps|needClientAuth/i;
 
 /** A key whose name is not fixed, with its value. */
 export interface Setting {
@@ -82,7 +86,7 @@ export class Settings {
   withPrefix(prefix: string): Setting[] {
     return [...this.#properties]
       .filter(([key, { value }]) => key.startsWith(prefix) && value !== '')
-      .map(([key, { value, line }]) => ({ key, value, where: `${this.#file} line ${line}: ${key}` }));
+      .map(([key, property]) => ({ key, value: property.value, where: `${originOf(property, this.#file)}: ${key}` }));
   }
 
   isZero(key: KeyOfType<'integer'>): boolean {
@@ -92,7 +96,7 @@ export class Settings {
   /** The file, line and name of a key, for messages about it. */
   where(key: UsedKey): string {
     const property = this.#properties.get(key);
-    return property === undefined ? `${this.#file}: ${key}` : `${this.#file} line ${property.line}: ${key}`;
+    return property === undefined ? `${this.#file}: ${key}` : `${originOf(property, this.#file)}: ${key}`;
   }
 
   /** The value as it was written. The default for a missing key and for an empty value. */
@@ -118,8 +122,11 @@ export class Settings {
     if (text === undefined) return defaultValue;
     const { min, max, isLowValueInvalid }: KeyInfo & { min: number; max: number } = USED_KEYS[key];
     const expected = `a whole number from ${min} to ${max}`;
-    const value = Number(text);
-    if (!/^[+-]?\d{1,15}$/.test(text)) return this.#invalid(key, text, expected, defaultValue);
+    const value = parseJavaInteger(key, text);
+    if (value === undefined) return this.#invalid(key, text, expected, defaultValue);
+    if (/^[+-]?0\d/.test(text) && value !== Number(text)) {
+      this.warnings.push(`${this.where(key)} is ${text}, which is octal as in Apache ZooKeeper: using ${value}`);
+    }
     if (value < min && isLowValueInvalid === true) this.#reject(key, text, expected);
     const nearest = Math.min(Math.max(value, min), max);
     if (nearest !== value) {
@@ -135,7 +142,7 @@ export class Settings {
     const text = this.#properties.get(key)?.value;
     const { default: defaultValue, min, max } = USED_KEYS[key];
     if (text === undefined) return defaultValue;
-    const value = text === '' ? Number.NaN : Number(text);
+    const value = parseJavaDecimal(text);
     return value >= min && value <= max
       ? value
       : this.#invalid(key, text, `a number from ${min} to ${max}`, defaultValue);
@@ -145,7 +152,8 @@ export class Settings {
   port<Key extends KeyOfType<'port'>>(key: Key): number | NoDefault<Key> {
     const text = this.#properties.get(key)?.value;
     if (text === undefined || text === '') return USED_KEYS[key].default as number | NoDefault<Key>;
-    return /^0+$/.test(text) ? 0 : parsePort(text, this.where(key), 'its value');
+    const value = parseJavaInteger(key, text);
+    return value === 0 ? 0 : parsePort(String(value ?? text), this.where(key), 'its value');
   }
 
   /** @throws CodedError ZK_CONFIG_INVALID where ZooKeeper does not start either. */
@@ -159,15 +167,23 @@ export class Settings {
       if (text === exactWord) return !defaultValue;
       return value === defaultValue ? defaultValue : this.#invalid(key, text, exactWord, defaultValue);
     }
+    if (text.toLowerCase() === 'yes' && ADMISSION_SWITCHES.test(key)) {
+      this.warnings.push(`${this.where(key)} is '${text}', which only this server reads as true: write true`);
+    }
     return value ?? this.#invalid(key, text, 'true or false', defaultValue);
   }
 
   /** Replaces an invalid value by the default. @throws CodedError ZK_CONFIG_INVALID for {@link STRICT_KEYS}. */
   #invalid<Value>(key: UsedKey, text: string, expected: string, defaultValue: Value): Value {
-    if (STRICT_KEYS.has(key)) this.#reject(key, text, expected);
+    if (STRICT_KEYS.has(key) || (isSecurityKey(key) && this.#isFromEnvironment(key))) this.#reject(key, text, expected);
     const effect = defaultValue === undefined ? 'ignoring it' : `using ${String(defaultValue)}`;
     this.warnings.push(`${this.where(key)} is '${text}': ${effect}; write ${expected}`);
     return defaultValue;
+  }
+
+  /** The log of a container is seldom read, so a doubtful security setting in its variables is an error. */
+  #isFromEnvironment(key: string): boolean {
+    return 'variable' in (this.#properties.get(key) ?? {});
   }
 
   #reject(key: UsedKey, value: string, expected: string): never {
@@ -177,13 +193,16 @@ export class Settings {
   }
 
   #add(property: Property): void {
-    const { value, line } = property;
+    const { value } = property;
     const key = canonicalName(property.key);
-    const where = `${this.#file} line ${line}: ${property.key}`;
+    const where = whereOf(property, this.#file);
     this.#properties.set(key, property);
     if (isEnsembleKey(key)) return;
     const rule = ruleOf(key);
-    if (rule === undefined) {
+    const isUnknown = rule === undefined || (rule.effect === 'ignored' && !isKnownKey(key));
+    if (isUnknown && this.#isFromEnvironment(key) && isSecurityKey(key)) {
+      throwInvalidConfig(where, `looks like a security setting, but this server does not know it: ${remedyFor(key)}`);
+    } else if (rule === undefined) {
       this.warnings.push(`${where} is not a key of zoo.cfg, and has no effect: ${remedyFor(key)}`);
     } else if (rule.effect === 'ignored') {
       this.warnings.push(`${where} has no effect: ${rule.reason}`);

@@ -2,10 +2,24 @@ import { DIGEST_ALGORITHMS, digestAlgorithmOf, type DigestAlgorithm } from '../.
 import { readEnsembleSettings } from './ensemble-settings.ts';
 import type { Ensemble } from './ensemble.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
-import { readLogins, readSessionPasswords, type LoginConfig, type SessionPasswordConfig } from './login-settings.ts';
+import { NO_JVM_FLAGS, type JvmFlags } from './jvm-flags.ts';
+import {
+  readLogins,
+  readSessionPasswords,
+  type JaasConfig,
+  type LoginConfig,
+  type SessionPasswordConfig,
+} from './login-settings.ts';
 import { readPeerSecurity, type PeerSecurityConfig } from './peer-security-settings.ts';
 import { readAdminTls, readClientPorts, type AdminTls, type ClientPortsConfig } from './port-settings.ts';
-import { parseProperties, redactedValue, withoutDuplicates } from './properties.ts';
+import {
+  JAVA_PREFIX,
+  parseProperties,
+  redactedValue,
+  UNPREFIXED_KEYS,
+  withoutDuplicates,
+  type Property,
+} from './properties.ts';
 import type { MembershipRules } from './reconfiguration.ts';
 import { parseRole } from './servers.ts';
 import type { HostPort } from './servers.ts';
@@ -86,8 +100,7 @@ export interface ZooConfig {
   readonly membershipRules: MembershipRules;
   readonly skipAcl: boolean;
   readonly logins: LoginConfig;
-  /** java.security.auth.login.config */
-  readonly jaasFile: string | undefined;
+  readonly jaas: JaasConfig | undefined;
   /** Undefined without a secret. */
   readonly sessionPasswords: SessionPasswordConfig | undefined;
   /** The settings of the `digest` scheme (DigestAuthenticationProvider.*); undefined if it is disabled. */
@@ -165,6 +178,15 @@ export interface ParsedZooCfg {
   readonly warnings: readonly string[];
 }
 
+/** What the environment adds to a zoo.cfg. */
+export interface Additions {
+  /** Count as further lines. */
+  readonly properties?: readonly Property[];
+  readonly jvmFlags?: JvmFlags;
+  /** Applies unless a key names a JAAS file. */
+  readonly jaas?: Omit<JaasConfig, 'systemProperties'> | undefined;
+}
+
 const KIB = 1024;
 
 /**
@@ -173,10 +195,30 @@ const KIB = 1024;
  * @param readDynamicFile Reads the file that `dynamicConfigFile` names.
  * @throws CodedError ZK_CONFIG_INVALID that names the file, line and key, and says what to write instead.
  */
-export function parseZooCfg(text: string, file: string, readDynamicFile: (file: string) => string): ParsedZooCfg {
+export function parseZooCfg(
+  text: string,
+  file: string,
+  readDynamicFile: (file: string) => string,
+  additions: Additions = {},
+): ParsedZooCfg {
   const warnings: string[] = [];
-  const properties = withoutDuplicates(parseProperties(text, file), file, warnings);
+  const lines = [...parseProperties(text, file, warnings), ...(additions.properties ?? [])];
+  const { properties: flags, systemProperties } = additions.jvmFlags ?? NO_JVM_FLAGS;
+  // ZooKeeper turns the lines of zoo.cfg into system properties with its prefix, which replace the flags of the same name.
+  const strongFlags = flags.filter(({ key }) => UNPREFIXED_KEYS.test(key));
+  const weakFlags = flags.filter((flag) => !strongFlags.includes(flag));
+  const properties = withoutDuplicates([...weakFlags, ...lines, ...strongFlags], file, warnings);
   const settings = new Settings(properties, file, warnings);
+  // A leading = tells Java to read no other JAAS file.
+  const jaasFile = settings.text('java.security.auth.login.config')?.replace(/^=/, '');
+  const jaasSource = jaasFile === undefined ? additions.jaas : { file: jaasFile };
+  const jaas = jaasSource && {
+    ...jaasSource,
+    systemProperties: new Map([
+      ...systemProperties,
+      ...lines.map(({ key, value }) => [JAVA_PREFIX + key, value] as const),
+    ]),
+  };
   const { ensemble, standalone } = readEnsembleSettings(properties, file, settings, readDynamicFile);
   checkObsoleteKeys(settings);
   const tickTimeMs = settings.integer('tickTime');
@@ -216,7 +258,7 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     listenOnAllAddresses: settings.boolean('quorumListenOnAllIPs'),
     observerMasterPort: observerMasterPort > 0 ? observerMasterPort : undefined,
     peerConnectTimeoutMs: settings.integer('cnxTimeout'),
-    peerSecurity: readPeerSecurity(settings),
+    peerSecurity: readPeerSecurity(settings, jaas),
     snapshotEveryTransactions: settings.integer('snapCount'),
     snapshotEveryBytes: snapSizeLimitKib > 0 ? snapSizeLimitKib * KIB : Infinity,
     snapshotCompression: snapshotCompression(settings),
@@ -240,7 +282,7 @@ export function parseZooCfg(text: string, file: string, readDynamicFile: (file: 
     reconfigEnabled: settings.boolean('reconfigEnabled'),
     skipAcl: settings.boolean('skipACL'),
     logins: readLogins(settings),
-    jaasFile: settings.text('java.security.auth.login.config'),
+    jaas,
     sessionPasswords: readSessionPasswords(settings),
     digestAuth: digestAuth(settings),
     ensembleNames: ensembleNames(settings),
@@ -362,7 +404,7 @@ function commandUrl(settings: Settings): string {
   return url.replace(/\/+$/, '');
 }
 
-const PROMETHEUS_PROVIDER = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider';
+export const PROMETHEUS_PROVIDER = 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider';
 
 /** As in ZooKeeper, no port for metrics is open unless zoo.cfg names the provider. */
 function metricsEnabled(settings: Settings): boolean {

@@ -26,3 +26,23 @@ test('an error names the line and never a password', () => {
     });
   }
 });
+
+function passwordOf(written: string): string | undefined {
+  const properties = new Map(Object.entries({ 'zk.password': 's3$&', empty: '' }));
+  const text = `Server {\nModule required user_bob="${written}"; };`;
+  return parseJaas(text, 'jaas.conf', (name) => properties.get(name))
+    .get('Server')
+    ?.get('user_bob');
+}
+
+test('values are expanded and unescaped as in Java', () => {
+  assert.equal(passwordOf('a${zk.password}${empty}b'), 'as3$&b');
+  assert.equal(passwordOf('${{zk.password}} ${open $x'), '${{zk.password}} ${open $x');
+  assert.equal(passwordOf(String.raw`\101\477\f\q`), "A'7\fq");
+});
+
+test('what stops Java is an error', () => {
+  assert.throws(() => passwordOf('${hunter2}'), /line 2 has an option user_bob that refers to an unknown(?!.*hunter2)/);
+  assert.throws(() => passwordOf('${empty}'), /line 2 .* expands to nothing/);
+  assert.throws(() => parseJaas('Server {};\rServer {};', 'jaas.conf'), /line 2 repeats the section Server/);
+});

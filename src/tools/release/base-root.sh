@@ -31,3 +31,6 @@ printf 'root:x:0:0:root:/:/sbin/nologin\nzabkeeper:x:65532:65532:zabkeeper:/data
 printf 'root:x:0:\nzabkeeper:x:65532:\n' >"$root/etc/group"
 echo 'hosts: files dns' >"$root/etc/nsswitch.conf"
 chmod 1777 "$root/tmp"
+# A new volume gets the mode of its mount point, and the container may run as any user.
+mkdir -p "$root"/{conf,bitnami}
+mkdir -m 777 "$root"/{data,datalog,bitnami/zookeeper}

@@ -42,6 +42,8 @@ export const IMAGE_PROGRAMS = {
   'snapshot-worker': 'server/storage/node/snapshot-worker.ts',
   // Apart, so that a server without TLS does not read its library.
   subject: 'server/net/auth/subject.ts',
+  'root-acl': 'server/image/root-acl.ts',
+  health: 'server/image/health.ts',
 };
 
 /** Writes what becomes /app in the image: NAME.mjs for each program, and a link bin/NAME for those that users start. */
@@ -53,6 +55,7 @@ export async function bundleImagePrograms(folder: string): Promise<void> {
     chmodSync(join(folder, `${program}.mjs`), 0o755);
     symlinkSync(`../${program}.mjs`, join(folder, 'bin', program));
   }
+  symlinkSync('../zabkeeper.mjs', join(folder, 'bin', 'zkServer.sh'));
 }
 
 /**

@@ -14,10 +14,20 @@ export interface PlatformImage {
   readonly sbom: string;
 }
 
+const SECOND_NS = 1e9;
+
 /** The same settings as in the Dockerfile, which builds the image for development. */
 const CONTAINER = {
-  Env: ['NODE_ENV=production', 'PATH=/app/bin:/usr/local/bin'],
+  Env: ['NODE_ENV=production', 'ZOO_CONF_DIR=/conf', 'PATH=/app/bin:/usr/local/bin'],
   User: '65532:65532',
+  Volumes: { '/data': {}, '/datalog': {} },
+  ExposedPorts: { '2181/tcp': {}, '2888/tcp': {}, '3888/tcp': {}, '8080/tcp': {} },
+  Healthcheck: {
+    Test: ['CMD', 'node', '/app/zabkeeper.mjs', 'health'],
+    Interval: 10 * SECOND_NS,
+    Timeout: 10 * SECOND_NS,
+    StartPeriod: 300 * SECOND_NS,
+  },
   Entrypoint: ['node', '/app/zabkeeper.mjs'],
 };
 

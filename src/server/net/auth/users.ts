@@ -3,11 +3,13 @@ import { join } from 'node:path';
 import { CodedError } from '../../../common/errors.ts';
 import type { Logger } from '../../../common/types.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
+import type { JaasConfig } from '../../config/login-settings.ts';
 import type { ZooConfig } from '../../config/zoo-cfg.ts';
 import type { Users } from '../../pipeline/auth/login-settings.ts';
 import { CLIENT_LOGIN_TARGET, DigestMd5Server } from '../../sasl/digest-md5.ts';
-import { parseJaas, usersOf } from '../../sasl/jaas.ts';
+import { usersOf } from '../../sasl/jaas.ts';
 import type { SaslMechanism } from '../../sasl/mechanism.ts';
+import { readJaas } from './jaas-file.ts';
 import { SASL_CRYPTO } from './sasl-crypto.ts';
 
 type Passwords = ReadonlyMap<string, string>;
@@ -68,10 +70,10 @@ class FileUsers implements Users {
   }
 }
 
-function readPasswords({ jaasFile, logins: { jaasSection, usersDirectory } }: ZooConfig): Passwords | undefined {
+function readPasswords({ jaas, logins: { jaasSection, usersDirectory } }: ZooConfig): Passwords | undefined {
   try {
     const sources = [
-      jaasFile === undefined ? undefined : readJaasUsers(jaasFile, jaasSection),
+      jaas && readJaasUsers(jaas, jaasSection),
       usersDirectory === undefined ? undefined : readDirectory(usersDirectory),
     ].filter((source) => source !== undefined);
     if (sources.length === 0) return undefined;
@@ -79,19 +81,16 @@ function readPasswords({ jaasFile, logins: { jaasSection, usersDirectory } }: Zo
     return new Map(sources.flatMap((source) => Array.from(source)).filter(([, password]) => password !== ''));
   } catch (error) {
     if (error instanceof CodedError) throw error;
-    return throwInvalidConfig(
-      'the SASL users',
-      `cannot be read (${String(error)}): correct sasl.usersDirectory or java.security.auth.login.config`,
-    );
+    return throwInvalidConfig('the SASL users', `cannot be read (${String(error)}): correct sasl.usersDirectory`);
   }
 }
 
 /** Undefined without the section: the file may be for the quorum port only. */
-function readJaasUsers(file: string, name: string): Passwords | undefined {
-  const section = parseJaas(readFileSync(file, 'utf8'), file).get(name);
+function readJaasUsers(jaas: JaasConfig, name: string): Passwords | undefined {
+  const section = readJaas(jaas).get(name);
   if (section?.has('principal') === true) {
     throwInvalidConfig(
-      `${file}: section ${name}`,
+      `${jaas.file}: section ${name}`,
       'uses Kerberos, which this server does not support yet: use DigestLoginModule or client certificates',
     );
   }

@@ -1,11 +1,11 @@
-import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { CodedError } from '../../../common/errors.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { PeerSaslConfig } from '../../config/peer-security-settings.ts';
 import { AuthStatus, decodeAuthPacket, encodeAuthPacket } from '../../protocol/quorum/auth-codec.ts';
 import { DigestMd5Client, DigestMd5Server } from '../../sasl/digest-md5.ts';
-import { parseJaas, usersOf, type JaasSection } from '../../sasl/jaas.ts';
+import { usersOf, type JaasSection } from '../../sasl/jaas.ts';
+import { readJaas } from '../auth/jaas-file.ts';
 import { SASL_CRYPTO } from '../auth/sasl-crypto.ts';
 import { readMessage } from './read-message.ts';
 
@@ -22,11 +22,14 @@ export class PeerSasl {
   readonly #own: { readonly user: string; readonly password: string } | undefined;
 
   /** @throws CodedError ZK_CONFIG_INVALID */
-  constructor({ jaasFile, serverSection, learnerSection, isRequired }: PeerSaslConfig) {
-    const sections = parseJaas(readJaasFile(jaasFile), jaasFile);
+  constructor({ jaas, serverSection, learnerSection, isRequired }: PeerSaslConfig) {
+    const sections = readJaas(jaas);
     const section = (name: string): JaasSection => sections.get(name) ?? new Map();
     const missing = (name: string, option: string): never =>
-      throwInvalidConfig(jaasFile, `has no section ${name} with ${option}="...": add it; only DIGEST-MD5 is supported`);
+      throwInvalidConfig(
+        jaas.file,
+        `has no section ${name} with ${option}="...": add it; only DIGEST-MD5 is supported`,
+      );
     this.#isRequired = isRequired;
     this.#users = usersOf(section(serverSection));
     if (this.#users.size === 0) missing(serverSection, 'user_NAME');
@@ -77,14 +80,6 @@ export class PeerSasl {
       request = await readMessage(socket, decodeAuthPacket);
     }
     fail('it did not log in with SASL: set quorum.auth.learnerRequireSasl there');
-  }
-}
-
-function readJaasFile(file: string): string {
-  try {
-    return readFileSync(file, 'utf8');
-  } catch (error) {
-    return throwInvalidConfig(file, `cannot be read (${String(error)}): correct java.security.auth.login.config`);
   }
 }
 

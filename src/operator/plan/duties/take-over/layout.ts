@@ -1,5 +1,6 @@
 import { DEFAULT_CLIENT_PORT } from '../../../../api/ports.ts';
 import type { SourceLayout, TakeOver } from '../../../../api/take-over.ts';
+import { BITNAMI_VOLUME, keyOfVariable } from '../../../../take-over/image-variables.ts';
 import { parseSettings } from '../../../../take-over/source-ensemble.ts';
 import { JAAS_KEY } from '../../../../take-over/source-settings.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
@@ -13,19 +14,10 @@ import type { ObservedSource } from '../../model.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
-const BITNAMI_VOLUME = '/bitnami/zookeeper';
 const BITNAMI_USER = 1001;
 
-/** The variables from which Bitnami's image and the official one write zoo.cfg. */
-const KEYS_BY_VARIABLE: Settings = {
-  ZOO_4LW_COMMANDS_WHITELIST: '4lw.commands.whitelist',
-  ZOO_DATA_DIR: 'dataDir',
-  ZOO_DATA_LOG_DIR: 'dataLogDir',
-  ZOO_TICK_TIME: 'tickTime',
-  ZOO_INIT_LIMIT: 'initLimit',
-  ZOO_SYNC_LIMIT: 'syncLimit',
-  ZOO_MAX_CLIENT_CNXNS: 'maxClientCnxns',
-  ZOO_MAX_SESSION_TIMEOUT: 'maxSessionTimeout',
+/** The switches of Bitnami's image, by a key of zoo.cfg that they cause it to write. */
+const KEYS_BY_SWITCH: Settings = {
   ZOO_ENABLE_AUTH: JAAS_KEY,
   ZOO_ENABLE_QUORUM_AUTH: 'quorum.auth.enableSasl',
   ZOO_TLS_CLIENT_ENABLE: 'secureClientPort',
@@ -49,7 +41,7 @@ export function declaredSettings(container: SourceContainer, files: ObservedSour
   const settings: Record<string, string> = isBitnami(container) ? { dataDir: `${BITNAMI_VOLUME}/data` } : {};
   const variables = (container.env ?? []).map(({ name, value = '' }) => [name, value] as const);
   for (const [name, value] of [...Object.entries(files), ...variables]) {
-    const key = KEYS_BY_VARIABLE[name] ?? /^ZOO_CFG_(.+)/.exec(name)?.[1]?.replaceAll('_', '.');
+    const key = KEYS_BY_SWITCH[name] ?? keyOfVariable(name);
     if (key !== undefined && value !== '') settings[key] = value;
     if (name === 'ZOO_CFG_EXTRA') Object.assign(settings, parseSettings(value.replaceAll(/\s+/g, '\n')));
     if (/^[A-Z_\d]+$|^(java\.env|zookeeper-env\.sh)$/.test(name)) Object.assign(settings, systemProperties(value));

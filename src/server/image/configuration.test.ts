@@ -1,0 +1,108 @@
+import assert from 'node:assert/strict';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { readJaas } from '../net/auth/jaas-file.ts';
+import { readImageConfiguration } from './configuration.ts';
+
+function folderWith(t: TestContext, files: Readonly<Record<string, string>>): string {
+  const folder = mkdtempSync(join(tmpdir(), 'image-'));
+  t.after(() => rmSync(folder, { recursive: true }));
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  return folder;
+}
+
+test('without variables, a single server has the defaults of the official image', () => {
+  const { config, warnings } = readImageConfiguration({
+    ZOO_SERVICE_HOST: '10.0.0.1',
+    ZOO_PORT: 'tcp://10.0.0.1:2181',
+  });
+  const { dataDir, dataLogDir, standalone, clientAddress, tickTimeMs, purge } = config;
+  assert.deepEqual(
+    [dataDir, dataLogDir, standalone, clientAddress?.port, tickTimeMs, purge, warnings],
+    ['/data', '/datalog', true, 2181, 2000, false, []],
+  );
+  assert.equal(readImageConfiguration({ ZOO_STANDALONE_ENABLED: 'false' }).config.ensemble.servers.length, 1);
+});
+
+test('the variables of the official image', () => {
+  const { config, myId } = readImageConfiguration({
+    ZOO_MY_ID: '2',
+    ZOO_SERVERS: 'server.1=a:2888:3888;2181 server.2=0.0.0.0:2888:3888;2182\nserver.3=c:2888:3888;2181',
+    ZOO_TICK_TIME: '500',
+    ZOO_CFG_EXTRA: 'tickTime=700 jute.maxbuffer=0x100',
+    ZOO_4LW_COMMANDS_WHITELIST: 'ruok, mntr',
+    ALLOW_ANONYMOUS_LOGIN: 'yes',
+  });
+  assert.deepEqual([myId, config.tickTimeMs, config.frameBytesMax, config.syncLimitTicks], [2, 700, 256, 2]);
+  assert.equal(config.ensemble.servers[1]?.client?.port, 2182);
+  assert.deepEqual(config.fourLetterWords, new Set(['ruok', 'mntr']));
+});
+
+test("the variables of Bitnami's image", (t) => {
+  const { config, rootUsers, warnings } = readImageConfiguration({
+    ZOO_SERVERS: 'a:2888:3888::1,b:2888:3888::5,c:2888:3888::6,d:2888:3888:observer::7',
+    ZOO_PORT_NUMBER: '2200',
+    ZOO_ENABLE_AUTH: 'yes',
+    ZOO_SERVER_USERS: 'ann,bob',
+    ZOO_SERVER_PASSWORDS_FILE: join(folderWith(t, { passwords: 'a"\\1,b\n' }), 'passwords'),
+    ZOO_TLS_CLIENT_ENABLE: 'true',
+    ZOO_TLS_CLIENT_KEYSTORE_FILE: '/key.jks',
+    ZOO_TLS_CLIENT_AUTH: 'none',
+    ZOO_CFG_admin_commandURL: '/c',
+    ZOO_HEAP_SIZE: '1024',
+  });
+  const servers = config.ensemble.servers.map(({ id, role, client }) => `${id} ${role} ${client?.port}`);
+  assert.deepEqual(servers.slice(2), ['6 participant 2200', '7 observer 2200']);
+  assert.deepEqual(
+    [rootUsers, warnings, config.admin.enabled, config.admin.commandUrl],
+    [['ann', 'bob'], [], false, '/c'],
+  );
+  assert.equal(config.jaas && readJaas(config.jaas).get('Server')?.get('user_ann'), 'a"\\1');
+  const [secure] = config.clientPorts.listeners;
+  assert.deepEqual([secure?.port, secure?.tls?.stores.keyStore.location], [3181, '/key.jks']);
+});
+
+test('a mounted zoo.cfg replaces the variables, and java.env has flags', (t) => {
+  const ZOO_CONF_DIR = folderWith(t, {
+    'zoo.cfg': 'dataDir=/mine\nclientPort=1',
+    'java.env': '#!/bin/sh\nA=300\nexport JVMFLAGS="${JVMFLAGS} \\\n -Djute.maxbuffer=$A" # limit\n',
+  });
+  const { config, warnings } = readImageConfiguration({
+    ZOO_CONF_DIR,
+    ZOO_TICK_TIME: '1',
+    JVMFLAGS: '-Dzookeeper.maxCnxns=4',
+  });
+  assert.deepEqual(
+    [config.dataDir, config.tickTimeMs, config.frameBytesMax, config.connectionsMax],
+    ['/mine', 3000, 300, 4],
+  );
+  assert.match(warnings.join(), /ZOO_TICK_TIME has no effect beside/);
+  assert.throws(
+    () => readImageConfiguration({ ZOO_CONF_DIR, ZOO_ENABLE_AUTH: 'yes' }),
+    /ZOO_ENABLE_AUTH has no effect/,
+  );
+});
+
+test('an error names the variable', (t) => {
+  const ZOO_CONF_DIR = folderWith(t, { 'java.env': 'if true; then\nJVMFLAGS=-Dzookeeper.skipACL=yes\nfi' });
+  assert.throws(() => readImageConfiguration({ ZOO_CONF_DIR }), /java\.env needs a shell/);
+  for (const [name, value] of Object.entries({
+    ZOO_TICK_TIME: 'fast',
+    ZOO_MY_ID: 'one',
+    ZOO_SERVERS: 'server.1=a',
+    ZOO_CFG_EXTRA: '"maxCnxns=1 snapCount=5"',
+    ZOO_CFG_sessionRequireClientSaslAuth: 'true',
+    ZOO_ENABLE_AUTH: 'on',
+    ZOO_ENABLE_SASL: 'yes',
+    ZOO_ENABLE_QUORUM_AUTH: 'yes',
+    ZOO_LOG_LEVEL: 'loud',
+    ALLOW_ANONYMOUS_LOGIN: 'no',
+  })) {
+    assert.throws(() => readImageConfiguration({ [name]: value }), {
+      code: 'ZK_CONFIG_INVALID',
+      message: new RegExp(name),
+    });
+  }
+});

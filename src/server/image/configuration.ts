@@ -1,0 +1,104 @@
+import { existsSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import { BITNAMI_VOLUME } from '../../take-over/image-variables.ts';
+import { throwInvalidConfig } from '../config/invalid-config.ts';
+import { JVM_FLAG_VARIABLES, parseJvmFlags, type Environment } from '../config/jvm-flags.ts';
+import { isSecurityKey } from '../config/keys.ts';
+import { parseMyId } from '../config/own-server.ts';
+import { parseChoice } from '../config/settings.ts';
+import { parseZooCfg, type ParsedZooCfg } from '../config/zoo-cfg.ts';
+import { readConfigFile } from '../net/config-file.ts';
+import { applyJavaEnv } from './java-env.ts';
+import { VariableReader } from './variable-reader.ts';
+import { readImageSettings } from './variables.ts';
+
+/** The configuration of a server that was started without a zoo.cfg as its argument. */
+export interface ImageConfiguration extends ParsedZooCfg {
+  /** The name of the configuration in messages. */
+  readonly file: string;
+  /** Undefined unless a variable sets it. */
+  readonly myId: number | undefined;
+  /** The SASL users that get the ACL of `/` in a new ensemble. */
+  readonly rootUsers: readonly string[];
+  readonly logLevel: string | undefined;
+}
+
+const BITNAMI_CONF = '/opt/bitnami/zookeeper/conf';
+const JAVA_VARIABLES = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', ...JVM_FLAG_VARIABLES];
+const ID_VARIABLES = ['ZOO_MY_ID', 'ZOO_SERVER_ID'];
+const BITNAMI_VARIABLES = ['ALLOW_ANONYMOUS_LOGIN', 'ZOO_ENABLE_AUTH', 'ZOO_SERVER_ID', 'ZOO_PORT_NUMBER'];
+/** For Java, its log files, and the client in Bitnami's image. */
+const WITHOUT_MEANING = /^ZOO_(HEAP_SIZE|LOG_DIR|LOG4J_PROP|HC_TIMEOUT|FIPS_MODE|CLIENT_USER|CLIENT_PASSWORD)(_FILE)?$/;
+const LOG_LEVELS: Readonly<Record<string, string>> = { all: 'trace', off: 'silent' };
+
+/**
+ * Reads a mounted zoo.cfg, or else the variables.
+ * @throws CodedError ZK_CONFIG_INVALID
+ */
+export function readImageConfiguration(environment: Environment): ImageConfiguration {
+  const warnings: string[] = [];
+  const variables = new VariableReader(environment, readConfigFile);
+  const folders = [variables.text('ZOO_CONF_DIR') ?? '/conf', BITNAMI_CONF];
+  const existing = (...names: string[]): string[] =>
+    folders.flatMap((folder) => names.map((name) => join(folder, name))).filter((path) => existsSync(path));
+  const withScripts = existing('zookeeper-env.sh', 'java.env').reduce(
+    (before, script) => applyJavaEnv(readConfigFile(script), script, before),
+    environment,
+  );
+  const jvmFlags = parseJvmFlags(withScripts, JAVA_VARIABLES, warnings);
+  const [myId] = ID_VARIABLES.flatMap((name) => variables.property(name, name)).map(({ key, value }) =>
+    parseMyId(value, key),
+  );
+  const logLevel = readLogLevel(variables);
+
+  const [mounted] = existing('zoo.cfg');
+  const flavor = isForBitnami(environment) ? 'bitnami' : 'official';
+  const settings =
+    mounted === undefined ? readImageSettings(variables, flavor, defaultDirectories(environment)) : undefined;
+  for (const name of variables.unread.filter((each) => !WITHOUT_MEANING.test(each))) {
+    const problem = `has no effect${mounted === undefined ? ': correct its name' : ` beside ${mounted}: set it there`}, or remove it`;
+    if (isSecurityKey(name) && !/^(no|false|0)$/i.test(environment[name] ?? '')) throwInvalidConfig(name, problem);
+    warnings.push(`${name} ${problem}`);
+  }
+
+  const file = mounted ?? 'the environment';
+  const parsed = parseZooCfg(mounted === undefined ? '' : readConfigFile(mounted), file, readConfigFile, {
+    jvmFlags,
+    properties: settings?.properties ?? [],
+    jaas: settings === undefined || settings.jaas === '' ? undefined : { file, text: settings.jaas },
+  });
+  return {
+    config: parsed.config,
+    warnings: [...warnings, ...parsed.warnings],
+    file,
+    myId,
+    rootUsers: settings?.users ?? [],
+    logLevel,
+  };
+}
+
+function readLogLevel(variables: VariableReader): string | undefined {
+  const value = variables.text('ZOO_LOG_LEVEL')?.toLowerCase();
+  if (value === undefined) return undefined;
+  return (
+    LOG_LEVELS[value] ??
+    parseChoice({ value, where: 'ZOO_LOG_LEVEL' }, ['trace', 'debug', 'info', 'warn', 'error', 'fatal'])
+  );
+}
+
+/** Compose files often carry variables of the other image, so those of the official one decide first. */
+function isForBitnami(environment: Environment): boolean {
+  const servers = environment['ZOO_SERVERS'] ?? '';
+  if (servers !== '') return !servers.includes('=');
+  return environment['ZOO_MY_ID'] === undefined && BITNAMI_VARIABLES.some((name) => name in environment);
+}
+
+/** The data go where the volume is, whichever variables are set. */
+function defaultDirectories(environment: Environment): Record<string, string> {
+  const dataDir = join(BITNAMI_VOLUME, 'data');
+  const deviceOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.dev;
+  const isMounted = existsSync(dataDir) || (existsSync(BITNAMI_VOLUME) && deviceOf(BITNAMI_VOLUME) !== deviceOf('/'));
+  if (isMounted) return { dataDir };
+  const isLogSeparate = !isForBitnami(environment) || existsSync('/datalog/version-2');
+  return { dataDir: '/data', ...(isLogSeparate && { dataLogDir: '/datalog' }) };
+}
