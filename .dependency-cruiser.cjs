@@ -25,7 +25,8 @@ const layers = {
   'src/server/storage': ['src/common', 'src/server/protocol'],
   'src/server/backup': ['src/common', 'src/server/protocol', 'src/server/database', 'src/server/storage/formats'],
   'src/server/config': ['src/common', 'src/server/zab'],
-  'src/server/net': ['src/common', 'src/server'],
+  'src/kerberos': ['src/common', 'src/server/sasl'],
+  'src/server/net': ['src/common', 'src/kerberos', 'src/server'],
   'src/server/image': ['src/common', 'src/client', 'src/take-over', 'src/server'],
   'src/simulation': [
     'src/common',
@@ -38,7 +39,7 @@ const layers = {
     'src/server/pipeline',
     'src/server/storage',
   ],
-  'src/client': ['src/common', 'src/take-over', 'src/server/protocol', 'src/server/sasl'],
+  'src/client': ['src/common', 'src/kerberos', 'src/take-over', 'src/server/protocol', 'src/server/sasl'],
   'src/operator/resources': ['src/api', 'src/common', 'src/take-over'],
   'src/operator/plan': ['src/api', 'src/common', 'src/take-over', 'src/operator/resources'],
   'src/operator/kube': ['src/api', 'src/common'],

@@ -8,7 +8,8 @@ debs=$cache/image/debs
 need_packages readelf=binutils
 rm -rf "$root" "$debs"
 mkdir -p "$debs"
-download() { (cd "$debs" && apt-get download -qq libc6 libstdc++6 libgcc-s1 libatomic1) 2>"$cache/apt.log"; }
+packages=(libc6 libstdc++6 libgcc-s1 libatomic1 libgssapi-krb5-2 libkrb5-3 libk5crypto3 libkrb5support0 libcom-err2 libkeyutils1)
+download() { (cd "$debs" && apt-get download -qq "${packages[@]}") 2>"$cache/apt.log"; }
 # Downloads usually fail because the package list is missing or outdated.
 download || { may_install && apt_get update && download; } ||
   die "cannot download the Debian packages for the base image." "$(tail -3 "$cache/apt.log")" \

@@ -16,6 +16,8 @@ export const interopPaths = {
   javaLibraries: join(cacheRoot, 'interop', 'java', 'lib'),
   javaClasses: join(cacheRoot, 'interop', 'java-classes'),
   python: join(cacheRoot, 'interop', 'python', 'bin', 'python'),
+  /** A folder for PYTHONPATH, with which kazoo has GSSAPI. */
+  pythonKerberos: join(cacheRoot, 'interop', 'python-kerberos'),
   goPrograms: join(cacheRoot, 'interop', 'go'),
   cClient: join(cacheRoot, 'interop', 'c', 'secure_client'),
   promtool: join(cacheRoot, 'bin', 'promtool'),

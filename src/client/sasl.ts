@@ -1,7 +1,9 @@
 import { hash, randomUUID } from 'node:crypto';
+import { Initiator } from '../kerberos/contexts.ts';
 import { readSaslToken, writeSaslToken } from '../server/protocol/client/requests.ts';
 import { OpCode } from '../server/protocol/opcodes.ts';
 import { CLIENT_LOGIN_TARGET, DigestMd5Client } from '../server/sasl/digest-md5.ts';
+import { GssapiClient } from '../server/sasl/gssapi.ts';
 import type { SaslStep } from '../server/sasl/mechanism.ts';
 import type { ServerAddress } from './connect-string.ts';
 import type { Connection } from './connection.ts';
@@ -28,6 +30,19 @@ export function digestMd5Login(user: string, password: string): SaslLogin {
 }
 
 /**
+ * Logs in with the Kerberos ticket of the user.
+ * @param service The first part of the principal of each server, or the whole principal that all servers share.
+ */
+export function kerberosLogin(service: string): SaslLogin {
+  return ({ host }) => {
+    const mechanism = new GssapiClient(new Initiator(service.includes('/') ? service : `${service}@${host}`));
+    const first = mechanism.step(new Uint8Array(0));
+    if (first.state === 'failed') throw new ZooKeeperError('authFailed', '', first.reason);
+    return { firstToken: first.token ?? new Uint8Array(0), step: (token) => mechanism.step(token) };
+  };
+}
+
+/**
  * Logs in on a connection that has no other request yet.
  * @throws ZooKeeperError `connectionLoss`, or why the login failed
  */
@@ -37,7 +52,7 @@ export async function logIn(connection: Connection, exchange: SaslExchange): Pro
     if (reply === null) throw new ZooKeeperError('authFailed', '', 'the server has no SASL, or rejected the login');
     const step = await exchange.step(reply);
     if (step.state === 'failed') throw new ZooKeeperError('authFailed', '', step.reason);
-    token = step.token;
+    token = step.token ?? new Uint8Array(0);
     if (step.state === 'continue') continue;
     if (token.length > 0) await send(connection, token);
     return;

@@ -20,6 +20,11 @@ export const ERROR_CODES = {
       'A configuration key is unknown, contradicts another key or has an invalid value. The server does not start.',
     remedy: 'Correct the key that the message names, in zoo.cfg or in `spec.config` of the CoordinationCluster.',
   },
+  ZK_KERBEROS_UNAVAILABLE: {
+    meaning: "Kerberos is configured, but MIT's library `libgssapi_krb5.so.2` cannot be loaded.",
+    remedy:
+      'Use the image, which has it, or install it: `libgssapi-krb5-2` on Debian, `krb5-libs` on Red Hat. It needs Linux.',
+  },
   ZK_LISTEN_FAILED: {
     meaning: 'A server or operator cannot listen on a port. The process stops.',
     remedy: 'Stop the process that uses the port, or configure another port.',

@@ -32,6 +32,7 @@ import { USAGE } from './usage.ts';
 
 const EXIT_CODES: Readonly<Partial<Record<ErrorCode, number>>> = {
   ZK_CONFIG_INVALID: SERVER_EXIT_CODES.configInvalid,
+  ZK_KERBEROS_UNAVAILABLE: SERVER_EXIT_CODES.configInvalid,
   ZK_DISK_FULL: SERVER_EXIT_CODES.diskFull,
   ZK_STORAGE_FAILED: SERVER_EXIT_CODES.storageFailed,
   ZK_STORAGE_MISSING: SERVER_EXIT_CODES.dataCorrupt,

@@ -185,6 +185,7 @@ export class Generator {
       case 'ping':
       case 'whoAmI':
         return { op };
+      case 'sasl':
       case 'setWatches':
       case 'closeSession':
       case 'reconfig':

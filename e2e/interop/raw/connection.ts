@@ -8,7 +8,7 @@ export interface Reply {
   readonly xid: number;
   readonly zxid: bigint;
   readonly error: number;
-  /** Absent when the reply carries an error. */
+  /** Absent when the reply carries an error, except for `sasl`. */
   readonly result?: Result;
 }
 
@@ -196,7 +196,7 @@ export class RawConnection {
     try {
       if (xid !== pending.xid) throw new Error(`expected the reply to xid ${pending.xid}, got ${xid}`);
       // The header of a failed multi has no error. Its parts contain the errors.
-      const result = error === 0 ? readResult(reader, pending.op) : undefined;
+      const result = error === 0 || pending.op === 'sasl' ? readResult(reader, pending.op) : undefined;
       if (reader.remaining > 0)
         throw new Error(`${reader.remaining} unexpected bytes after the reply to ${pending.op}`);
       const reply: Reply = { xid, zxid, error, ...(result === undefined ? {} : { result }) };

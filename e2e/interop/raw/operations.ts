@@ -21,6 +21,7 @@ export const OpCode = {
   createContainer: 19,
   createTTL: 21,
   auth: 100,
+  sasl: 102,
   setWatches: 101,
   getEphemerals: 103,
   getAllChildrenNumber: 104,
@@ -56,6 +57,7 @@ export type Operation =
   | { op: 'addWatch'; path: string; mode: number }
   | { op: 'reconfig'; joining: string | null; leaving: string | null; newMembers: string | null; configVersion: bigint }
   | { op: 'multi'; parts: readonly MultiPart[] }
+  | { op: 'sasl'; token: Uint8Array }
   | { op: 'auth'; scheme: string; auth: Uint8Array }
   | {
       op: 'setWatches';
@@ -147,6 +149,9 @@ export function writeOperation(writer: JuteWriter, operation: Operation): void {
       }
       writer.int(-1).bool(true).int(-1);
       return;
+    case 'sasl':
+      writer.buffer(operation.token);
+      return;
     case 'auth':
       writer.int(0).string(operation.scheme).buffer(operation.auth);
       return;
@@ -186,6 +191,8 @@ export function readResult(reader: JuteReader, op: Operation['op']): Result {
     case 'filteredList':
     case 'getChildren2':
       return { children: reader.vector((r) => r.string()), stat: readStat(reader) };
+    case 'sasl':
+      return { data: reader.buffer() };
     case 'getAllChildrenNumber':
     case 'addWatch':
       return { number: reader.int() };

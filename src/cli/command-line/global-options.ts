@@ -28,7 +28,7 @@ export function addGlobalOptions(program: Command): void {
 export function authOption(): Option {
   return new Option(
     '-a, --auth <scheme:credentials>',
-    'log in, for example as digest:user:password or sasl:user:password; use the environment variable to hide the password from other users',
+    'log in, for example as digest:user:password, sasl:user:password, or kerberos:zookeeper after kinit; use the environment variable to hide the password from other users',
   ).env('ZABCTL_AUTH');
 }
 

@@ -1,6 +1,6 @@
 import type { Command } from 'commander';
 import { ZooKeeperError } from '../../client/errors.ts';
-import { digestMd5Login, type SaslLogin } from '../../client/sasl.ts';
+import { digestMd5Login, kerberosLogin, type SaslLogin } from '../../client/sasl.ts';
 import type { Watcher } from '../../client/watches.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import type { TreeView } from '../../history/tree.ts';
@@ -50,21 +50,25 @@ export interface Client {
 export function openClient({ server = LOCAL_SERVER, auth, timeoutMs, tls, readOnly }: GlobalOptions): Client {
   const identity = auth === undefined ? undefined : parseIdentity(auth);
   const expiry = new AbortController();
+  const sasl = identity && saslLogin(identity);
   const zk: ZooKeeper = new ZooKeeper(server, {
     requestTimeoutMs: timeoutMs,
     tls,
-    sasl: identity?.scheme === 'sasl' ? saslLogin(identity.credentials) : undefined,
+    sasl,
     acceptsReadOnly: readOnly,
     onState: (state) => {
       if (state === 'expired') expiry.abort(new ZooKeeperError('sessionExpired', ''));
       if (state === 'connected' && zk.isReadOnly) printWarning('the member has no quorum; its data may be old');
     },
   });
-  if (identity !== undefined && identity.scheme !== 'sasl') zk.addAuth(identity.scheme, identity.credentials);
+  if (identity !== undefined && sasl === undefined) zk.addAuth(identity.scheme, identity.credentials);
   return { zk, expired: expiry.signal };
 }
 
-function saslLogin(credentials: string): SaslLogin {
+/** Undefined for the schemes of auth packets. */
+function saslLogin({ scheme, credentials }: ReturnType<typeof parseIdentity>): SaslLogin | undefined {
+  if (scheme === 'kerberos') return kerberosLogin(credentials === '' ? 'zookeeper' : credentials);
+  if (scheme !== 'sasl') return undefined;
   const { scheme: user, credentials: password } = parseIdentity(parseDigestCredentials(credentials));
   return digestMd5Login(user, password);
 }

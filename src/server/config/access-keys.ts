@@ -17,13 +17,37 @@ export const ACCESS_KEYS = {
   ),
   'java.security.auth.login.config': text(
     undefined,
-    'A JAAS file with the users and passwords for SASL (DIGEST-MD5). Changes of the users of clients need no restart.',
+    'A JAAS file with the users and passwords for SASL (DIGEST-MD5), or the keytab for Kerberos. Changes of the users of clients need no restart.',
   ),
   'sasl.serverconfig': text('Server', 'The section of the JAAS file with the users of clients.'),
   'sasl.usersDirectory': text(
     undefined,
     'A directory with a file for each SASL user, which is named like the user and contains the password. Changes need no restart. Apache ZooKeeper does not have this key.',
   ),
+  'kerberos.keytab': text(
+    undefined,
+    'The keytab for Kerberos logins, instead of `keyTab` in a JAAS file. Changes need no restart. Apache ZooKeeper does not have this key.',
+  ),
+  'kerberos.service': text(
+    'zookeeper',
+    'The first part of the principals in the keytab that clients log in to, unless a JAAS file has a `principal`. Apache ZooKeeper does not have this key.',
+  ),
+  'kerberos.libdefaultsFile': text(
+    undefined,
+    'Instead of the next key: a krb5.conf of which only the default realm, the clock skew and the encryption types apply, so that it cannot load other files or modules. Apache ZooKeeper does not have this key.',
+  ),
+  'java.security.krb5.conf': text(undefined, 'The configuration of Kerberos. Changes need no restart.', {
+    defaultText: '`KRB5_CONFIG`, else `/etc/krb5.conf`',
+  }),
+  'java.security.krb5.realm': text(undefined, 'The realm whose principals the rule `DEFAULT` admits.', {
+    defaultText: '`default_realm` of krb5.conf',
+  }),
+  'security.auth_to_local': text(
+    'DEFAULT',
+    'The rules that give Kerberos principals their short names. A principal to which none applies cannot log in.',
+  ),
+  'kerberos.removeHostFromPrincipal': boolean(false, 'Leave `/host` out of the name of a Kerberos user.'),
+  'kerberos.removeRealmFromPrincipal': boolean(false, 'Leave `@REALM` out of the name of a Kerberos user.'),
   superUser: text(undefined, 'A SASL user that has all permissions. `superUser.1` and so on name further ones.'),
   allowSaslFailedClients: boolean(false, 'Keep serving a client whose SASL login has failed, without that identity.'),
   sessionRequireClientSASLAuth: boolean(false, 'Serve only clients that have logged in with SASL, and super users.'),

@@ -15,7 +15,6 @@ export type KeyRule =
 const JAVA_ONLY = 'it tunes threads and caches that only the Java server has';
 const JAVA_TLS = 'only the TLS implementation of Java has this setting';
 const PLAIN_METRICS = 'this server exports metrics only in plaintext';
-const NO_KERBEROS = 'it only matters with Kerberos, which this server does not support';
 const EVENT_LOOP_BATCHES = 'this server batches all requests of one event loop turn';
 
 /** The ignored keys by the reason that the warning gives. */
@@ -99,12 +98,16 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'ssl.allowReverseDnsLookup',
     'ssl.quorum.allowReverseDnsLookup',
   ],
-  [NO_KERBEROS]: [
+  'members do not log in to each other with Kerberos': [
     'quorum.auth.kerberos.servicePrincipal',
-    'jaasLoginRenew',
-    'kerberos.removeHostFromPrincipal',
-    'kerberos.removeRealmFromPrincipal',
     'kerberos.canonicalizeHostNames',
+  ],
+  'this server needs only its keytab, and never contacts the KDC': [
+    'jaasLoginRenew',
+    'java.security.krb5.kdc',
+    'kinit',
+    'kerberos.minReLoginTimeMs',
+    'requireKerberosConfig',
   ],
   'no name of a SASL user has a special meaning here, use superUser instead': [
     'SASLAuthenticationProvider.superPassword',

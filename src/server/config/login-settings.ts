@@ -1,3 +1,4 @@
+import { parseRules, type NameMapping } from './auth-to-local.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
 import { parseChoice, parseChoices, type Settings } from './settings.ts';
 
@@ -7,6 +8,7 @@ export interface LoginConfig {
   readonly jaasSection: string;
   /** sasl.usersDirectory */
   readonly usersDirectory: string | undefined;
+  readonly kerberos: KerberosConfig;
   /** superUser, superUser.* */
   readonly saslSuperUsers: readonly string[];
   /** X509AuthenticationProvider.superUser */
@@ -15,6 +17,15 @@ export interface LoginConfig {
   readonly allowsFailedSasl: boolean;
   /** Clients need one of these; empty if they need none (enforce.auth.*, sessionRequireClientSASLAuth). */
   readonly requiredLogins: readonly (typeof ENFORCEABLE_SCHEMES)[number][];
+}
+
+/** Applies if there is a keytab, here or in the JAAS file. */
+export interface KerberosConfig extends NameMapping {
+  readonly keytab: string | undefined;
+  readonly service: string;
+  readonly krb5Conf: string | undefined;
+  readonly libdefaultsFile: string | undefined;
+  readonly defaultRealm: string | undefined;
 }
 
 /** Java's login configuration (java.security.auth.login.config). */
@@ -40,6 +51,16 @@ export function readLogins(settings: Settings): LoginConfig {
   return {
     jaasSection: settings.text('sasl.serverconfig'),
     usersDirectory: settings.text('sasl.usersDirectory'),
+    kerberos: {
+      keytab: settings.text('kerberos.keytab'),
+      service: settings.text('kerberos.service'),
+      krb5Conf: settings.text('java.security.krb5.conf'),
+      libdefaultsFile: settings.text('kerberos.libdefaultsFile'),
+      defaultRealm: settings.text('java.security.krb5.realm'),
+      rules: parseRules(settings.text('security.auth_to_local'), settings.where('security.auth_to_local')),
+      removesHost: settings.boolean('kerberos.removeHostFromPrincipal'),
+      removesRealm: settings.boolean('kerberos.removeRealmFromPrincipal'),
+    },
     saslSuperUsers: superUsers.filter((user) => user !== undefined),
     x509SuperUser: settings.text('X509AuthenticationProvider.superUser'),
     allowsFailedSasl: settings.boolean('allowSaslFailedClients'),

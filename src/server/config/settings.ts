@@ -37,10 +37,15 @@ const STRICT_KEYS: ReadonlySet<UsedKey> = new Set<UsedKey>([
 ]);
 
 /**
- * Two dangerous switches that ZooKeeper only operates with one exact word. With any other word, such as `skipACL=true`, its data is
+ * Dangerous switches that ZooKeeper only operates with one exact word. With any other word, such as `skipACL=true`, its data is
  * still protected, so it must be here too.
  */
-const EXACT_WORDS: Readonly<Partial<Record<UsedKey, string>>> = { skipACL: 'yes', forceSync: 'no' };
+const EXACT_WORDS: Readonly<Partial<Record<UsedKey, string>>> = {
+  skipACL: 'yes',
+  forceSync: 'no',
+  'kerberos.removeHostFromPrincipal': 'true',
+  'kerberos.removeRealmFromPrincipal': 'true',
+};
 
 /** Apache ZooKeeper reads `yes` as false. For these keys, the difference decides which clients are served. */
 const ADMISSION_SWITCHES = /sasl|enforce\.auth|portUnification|forceHttps|needClientAuth/i;

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { freePorts } from './testing/free-ports.ts';
 
-test('a server without TLS does not load the parser of certificates', async (t) => {
+test('a server without TLS and Kerberos does not load their libraries', async (t) => {
   const imported = new Set<string>();
   registerHooks({
     resolve: (specifier, context, next) => {
@@ -22,4 +22,5 @@ test('a server without TLS does not load the parser of certificates', async (t) 
   await server.stop();
   assert.ok(imported.has('./admin/admin-server.ts'));
   assert.ok(!imported.has('asn1js'));
+  assert.doesNotMatch(JSON.stringify(process.report.getReport()), /libgssapi/);
 });

@@ -1,3 +1,5 @@
+import type { KerberosFailure } from '../sasl/mechanism.ts';
+
 /** Identifies a client connection. Never reused. */
 export type ClientId = number;
 
@@ -24,6 +26,7 @@ export type CloseCode =
   | 'sessionMoved'
   | 'clientSilent'
   | 'authenticationFailed'
+  | KerberosFailure
   | 'authenticationRequired'
   | 'tooManyWatches'
   | 'tooManyConnect'

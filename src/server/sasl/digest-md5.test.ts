@@ -12,7 +12,7 @@ const USERS = new Map([
 ]);
 
 function tokenOf(step: SaslStep): Uint8Array {
-  assert.ok(step.state !== 'failed');
+  assert.ok(step.state !== 'failed' && step.token !== null);
   return step.token;
 }
 

@@ -1,6 +1,6 @@
 #!/bin/bash
-# Fills the folder ROOT with everything that the image has besides /app: Node and the libraries that it links, and nothing else. It runs
-# none of these files, so it works for any architecture.
+# Fills the folder ROOT with everything that the image has besides /app: Node, the libraries that it links, and those of Kerberos. It
+# runs none of these files, so it works for any architecture.
 # Usage: base-root.sh ROOT NODE_FOLDER DEBIAN_PACKAGE...
 set -euo pipefail
 umask 022
@@ -20,7 +20,8 @@ done
 install -m 755 "$node/bin/node" "$root/usr/local/bin/node"
 cp "$node/LICENSE" "$root/usr/share/doc/node/"
 wanted=(-name 'ld-linux*' -o -name copyright -o -name os-release)
-for library in $(readelf --dynamic "$node/bin/node" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p'); do wanted+=(-o -name "$library*"); done
+kerberos=(libgssapi_krb5.so libkrb5.so libk5crypto.so libkrb5support.so libcom_err.so libkeyutils.so libresolv.so)
+for library in "${kerberos[@]}" $(readelf --dynamic "$node/bin/node" | sed -n 's/.*(NEEDED).*\[\(.*\)\]/\1/p'); do wanted+=(-o -name "$library*"); done
 (cd "$unpacked" && find . \( "${wanted[@]}" \) ! -name '*.py' -exec cp --no-dereference --parents -t "$root" {} +)
 # Newer distributions have the loader below /usr, but Node expects it at the old place.
 for folder in lib lib64; do

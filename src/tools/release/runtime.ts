@@ -20,8 +20,24 @@ export type System = (typeof SYSTEMS)[number];
 export type Architecture = keyof typeof ARCHITECTURES;
 export const ARCHITECTURE_NAMES = Object.keys(ARCHITECTURES) as readonly Architecture[];
 
+const KERBEROS_PACKAGES = [
+  'libgssapi-krb5-2',
+  'libkrb5-3',
+  'libk5crypto3',
+  'libkrb5support0',
+  'libcom-err2',
+  'libkeyutils1',
+];
 /** Of base-files only os-release is used, and of gcc-12-base the license of the three libraries before it. */
-const DEBIAN_PACKAGES = ['base-files', 'libc6', 'libatomic1', 'libgcc-s1', 'libstdc++6', 'gcc-12-base'];
+const DEBIAN_PACKAGES = [
+  'base-files',
+  'libc6',
+  'libatomic1',
+  'libgcc-s1',
+  'libstdc++6',
+  'gcc-12-base',
+  ...KERBEROS_PACKAGES,
+];
 const PINS = join(import.meta.dirname, 'pins.json');
 const UPDATE_PINS = 'Run `make release-pins` on Debian 12 and commit the result.';
 

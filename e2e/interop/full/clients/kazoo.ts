@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import { freePorts } from '../../../support/free-ports.ts';
+import { Kdc } from '../../../support/kdc.ts';
 import { interopPaths } from '../../../support/server-programs.ts';
 import { buildIfChanged, runInstaller } from '../install.ts';
 import type { Suite, TestResult } from '../suite.ts';
@@ -23,6 +24,10 @@ export async function runKazooTests(
   const [firstPort] = await freePorts(1);
   const pytest = ['-m', 'pytest', '-p', 'no:cacheprovider', '-W', 'ignore', '--timeout=120'];
   const lineForEachTest = ['-q', '-rpfEs', '--no-fold-skipped'];
+  // The names are those that the tests expect.
+  const kdc = await Kdc.start('KAZOOTEST.ORG');
+  kdc.newKey('zookeeper/127.0.0.1', 'server.keytab');
+  const ticket = kdc.logIn('client', kdc.newKey('client', 'client.keytab'));
   return runWithShim(scratch, {
     program: interopPaths.python,
     args: [...pytest, ...lineForEachTest, '-k', selection.keywords, '--pyargs', selection.module],
@@ -30,7 +35,9 @@ export async function runKazooTests(
     environment: {
       // Without it, the test of the server's version skips itself.
       CI: 'true',
-      PYTHONPATH: selection.packages ?? '',
+      PYTHONPATH: [interopPaths.pythonKerberos, selection.packages ?? []].flat().join(':'),
+      ...ticket,
+      KRB5_TEST_ENV: kdc.directory,
       ZOOKEEPER_VERSION,
       ZOOKEEPER_PORT_OFFSET: String(firstPort),
     },
@@ -38,7 +45,7 @@ export async function runKazooTests(
     resultLine: /^(?<outcome>PASSED|FAILED|ERROR|SKIPPED) (?<name>\S*::\S+)/gm,
     outcomes: { PASSED: 'passed', SKIPPED: 'skipped' },
     aborted: /^(?:!{3,} |INTERNALERROR)/m,
-  });
+  }).finally(() => kdc.stop());
 }
 
 /** The version is that of `e2e/interop/python/requirements.txt`. */
@@ -47,16 +54,10 @@ export const kazoo: Suite = {
   title: 'kazoo',
   version: '2.11.0',
   description:
-    'The tests of the Python client and its recipes, with threads, gevent and eventlet, including reconfiguration and the read-only mode. ' +
+    'The tests of the Python client and its recipes, with threads, gevent and eventlet, including TLS, SASL, Kerberos, reconfiguration and the read-only mode. ' +
     'The count includes unit tests that need no server.',
   knownFailures: [],
-  exclusions: [
-    {
-      tests: ['test_client.py::TestSSLClient::*'],
-      reason: 'They give the server JKS stores. `make interop` tests kazoo with TLS.',
-    },
-    { tests: ['test_sasl.py::TestSASLGSSAPIAuthentication::*'], reason: 'The server does not support Kerberos.' },
-  ],
+  exclusions: [],
   async install({ cache }) {
     const requirements = join(import.meta.dirname, 'kazoo-requirements.txt');
     await buildIfChanged(cache, [requirements], () =>
@@ -67,9 +68,5 @@ export const kazoo: Suite = {
     );
   },
   run: ({ cache, scratch }) =>
-    runKazooTests(
-      scratch,
-      { module: 'kazoo.tests', keywords: 'not TestSSLClient and not GSSAPI', packages: cache },
-      2_400_000,
-    ),
+    runKazooTests(scratch, { module: 'kazoo.tests', keywords: '', packages: cache }, 2_400_000),
 };

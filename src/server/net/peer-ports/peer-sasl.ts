@@ -74,7 +74,10 @@ export class PeerSasl {
       }
       const isDone = step.state === 'done';
       socket.write(
-        encodeAuthPacket({ status: isDone ? AuthStatus.success : AuthStatus.inProgress, token: step.token }),
+        encodeAuthPacket({
+          status: isDone ? AuthStatus.success : AuthStatus.inProgress,
+          token: step.token ?? NO_TOKEN,
+        }),
       );
       if (isDone) return;
       request = await readMessage(socket, decodeAuthPacket);

@@ -6,11 +6,12 @@ import type { SaslMechanism } from '../../sasl/mechanism.ts';
  */
 export type LoginMethod = 'ip' | 'digest' | 'password' | 'sasl' | 'x509' | 'super';
 
-/** The users that can log in with a password. */
+/** The users that can log in with a password or with Kerberos. */
 export interface Users {
   /** Returns undefined for an unknown user. */
   passwordOf(user: string): string | undefined;
-  beginSasl(): SaslMechanism;
+  /** ZooKeeper's protocol does not name the mechanism, so the first token decides. */
+  beginSasl(token: Uint8Array): SaslMechanism;
 }
 
 /** How clients log in, at all ports. */

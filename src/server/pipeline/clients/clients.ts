@@ -367,6 +367,7 @@ export class Clients {
   #remove(client: Client): void {
     client.phase = 'closed';
     client.replySegments.length = 0;
+    client.sasl?.release?.();
     this.#backpressure.remove(client);
     this.#clients.delete(client.id);
     this.#opener.remove(client);

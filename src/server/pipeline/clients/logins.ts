@@ -4,6 +4,7 @@ import { readAuthPacket, readSaslToken, writeSaslToken, type AuthPacket } from '
 import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import type { Identity } from '../../protocol/records.ts';
+import type { SaslStep } from '../../sasl/mechanism.ts';
 import { authenticate, certificateIdentities, isUserPassword, saslIdentities } from '../auth/authenticate.ts';
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
 import type { MemberConfig } from '../member-config.ts';
@@ -106,10 +107,10 @@ export class Logins {
   }
 
   #handleSaslToken(client: Client, xid: number, token: Uint8Array): void {
-    client.sasl ??= this.#config.logins?.users?.beginSasl();
+    client.sasl ??= this.#config.logins?.users?.beginSasl(token);
     const step = client.sasl?.step(token);
     if (step?.state === 'failed') {
-      this.#failSasl(client, xid, step.reason);
+      this.#failSasl(client, xid, step);
       return;
     }
     if (step?.state === 'done') addIdentities(client, saslIdentities(step.user, this.#config));
@@ -118,7 +119,12 @@ export class Logins {
     this.#replySasl(client, xid, ReplyCode.ok, step?.token);
   }
 
-  #failSasl(client: Client, xid: number, reason: string): void {
+  #failSasl(client: Client, xid: number, { reason, code }: Extract<SaslStep, { state: 'failed' }>): void {
+    if (code === 'kerberosBusy') {
+      // No reply: after AuthFailed a client gives up, but this one should try again.
+      this.#close(client, { code, text: reason });
+      return;
+    }
     this.#counts.authFailures++;
     const isRequired = client.missingLogins.some((methods) => methods.includes('sasl'));
     if (!isRequired && this.#config.logins?.allowsFailedSasl === true) {
@@ -126,7 +132,7 @@ export class Logins {
       return;
     }
     this.#replySasl(client, xid, isRequired ? ReplyCode.sessionClosedRequireSaslAuth : ReplyCode.authFailed);
-    this.#close(client, { code: 'authenticationFailed', text: `the SASL login failed: ${reason}` });
+    this.#close(client, { code: code ?? 'authenticationFailed', text: `the SASL login failed: ${reason}` });
   }
 
   #replySasl(client: Client, xid: number, code: number, token: Uint8Array | null = null): void {
