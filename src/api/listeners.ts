@@ -59,7 +59,7 @@ const listener = z
       .max(3)
       .default([])
       .describe(
-        'A client must authenticate with one of these schemes. x509: a certificate of clientAuthentication.caSecret. sasl (DIGEST-MD5) and digest: a user of clientAuthentication.usersSecret.',
+        'A client must authenticate with one of these schemes. x509: a certificate of clientAuthentication.caSecret. sasl (DIGEST-MD5) and digest: a user of clientAuthentication.usersSecret. sasl (GSSAPI): a principal of clientAuthentication.kerberos.',
       ),
     allowFrom: networkPeers
       .optional()
@@ -147,20 +147,63 @@ export const listeners = z
   );
 
 function secretReference(field: string) {
-  return z
-    .object({ name: objectName(`clientAuthentication.${field}.name`).describe('The name of the Secret.') })
-    .optional();
+  return z.object({ name: objectName(`clientAuthentication.${field}.name`).describe('The name of the Secret.') });
 }
+
+const AUTH_TO_LOCAL_RULE = String.raw`^(DEFAULT|RULE:\[[12]:([^]$]|\$[0-2])*\](\([^)]*\))?(s/[^/]*/[^/]*/g?)?)$`;
+
+const kerberos = z
+  .object({
+    secret: secretReference('kerberos.secret').describe(
+      'A Secret with the keys keytab and krb5.conf. The keytab has SERVICE/HOST for each host name that clients connect to.',
+    ),
+    service: z
+      .string()
+      .max(64)
+      .default('zookeeper')
+      .describe('The first part of the principals in the keytab.')
+      .meta(
+        validated(
+          rule("self.matches('^[-._a-zA-Z0-9]+$')", 'service must be a name without host and realm, such as zookeeper'),
+        ),
+      ),
+    authToLocal: z
+      .array(
+        z
+          .string()
+          .max(256)
+          .meta(
+            validated(
+              rule(
+                `self.matches(r'${AUTH_TO_LOCAL_RULE}') && self.matches('^[ -~]*$')`,
+                'a rule of authToLocal must be DEFAULT or RULE:[n:format](filter)s/from/to/, in ASCII on one line',
+              ),
+            ),
+          ),
+      )
+      .max(32)
+      .default(['DEFAULT'])
+      .describe(
+        "ZooKeeper's rules for the short name of a principal. A principal to which none applies cannot log in. DEFAULT applies to the default realm of krb5.conf.",
+      ),
+    removeHost: z.boolean().default(false).describe('Leaves /host out of the name that ACLs refer to.'),
+    removeRealm: z.boolean().default(false).describe('Leaves @REALM out of the name that ACLs refer to.'),
+  })
+  .optional()
+  .describe(
+    'Lets clients log in with Kerberos, as the scheme sasl. A change of these fields restarts the members one at a time.',
+  );
 
 /** `spec.clientAuthentication`. */
 export const clientAuthentication = z
   .object({
-    usersSecret: secretReference('usersSecret').describe(
-      'A Secret in which each key is a user and its value the password.',
-    ),
-    caSecret: secretReference('caSecret').describe(
-      'A Secret whose key ca.crt has the CAs that issue the certificates of clients, in PEM.',
-    ),
+    usersSecret: secretReference('usersSecret')
+      .optional()
+      .describe('A Secret in which each key is a user and its value the password.'),
+    caSecret: secretReference('caSecret')
+      .optional()
+      .describe('A Secret whose key ca.crt has the CAs that issue the certificates of clients, in PEM.'),
+    kerberos,
   })
   .prefault({})
   .describe('The credentials that listeners accept. Members load changes of these Secrets without a restart.');
@@ -173,8 +216,8 @@ export const LISTENER_RULES: readonly ValidationRule[] = [
     '.spec.listeners',
   ),
   rule(
-    "has(self.spec.clientAuthentication.usersSecret) || self.spec.listeners.all(one, one.authentication.all(scheme, scheme == 'x509'))",
-    'authentication sasl and digest need clientAuthentication.usersSecret: a Secret with a password for each user',
+    "has(self.spec.clientAuthentication.usersSecret) || self.spec.listeners.all(one, one.authentication.all(scheme, scheme == 'x509' || scheme == 'sasl' && has(self.spec.clientAuthentication.kerberos)))",
+    'authentication sasl and digest need clientAuthentication.usersSecret: a Secret with a password for each user. For sasl, clientAuthentication.kerberos is enough',
     '.spec.listeners',
   ),
   rule(

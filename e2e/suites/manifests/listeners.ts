@@ -18,6 +18,15 @@ export const LISTENERS: InvalidManifests = {
   'x509 without TLS': listener({ authentication: ['x509'] }, /x509 needs TLS/),
   'x509 without a CA': listener({ tls: 'Required', authentication: ['x509'] }, /needs clientAuthentication\.caSecret/),
   'SASL without users': listener({ authentication: ['sasl'] }, /need clientAuthentication\.usersSecret/),
+  'digest with only Kerberos': listener({ authentication: ['digest'] }, /need clientAuthentication\.usersSecret/, {
+    clientAuthentication: { kerberos: { secret: { name: 'keys' } } },
+  }),
+  'a Kerberos rule with a second line': {
+    spec: {
+      clientAuthentication: { kerberos: { secret: { name: 'keys' }, authToLocal: ['RULE:[1:a\nskipACL=yes]'] } },
+    },
+    message: /a rule of authToLocal must be/,
+  },
   'parts with separate CAs': {
     spec: { multiCluster: { domain: 'east', peerDomains: ['west'], sessionSecret: { name: 'sessions' } } },
     message: /multiCluster needs tls\.issuerRef/,

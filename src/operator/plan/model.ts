@@ -135,7 +135,8 @@ export interface Observed {
   /** The ids of voters in other clusters that failed a readiness probe. */
   readonly unreadyForeignVoters?: ReadonlySet<number> | undefined;
   /** Whether the Secrets of `spec.clientAuthentication` exist and have what they are named for. */
-  readonly clientSecrets?: { readonly hasUsers: boolean; readonly hasCa: boolean } | undefined;
+  readonly clientSecrets?:
+    { readonly hasUsers: boolean; readonly hasCa: boolean; readonly hasKeytab?: boolean } | undefined;
   readonly pods: readonly Pod[];
   readonly claims: readonly PersistentVolumeClaim[];
   /**

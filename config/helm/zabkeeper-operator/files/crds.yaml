@@ -355,7 +355,7 @@
                             - Required
                         authentication:
                           default: []
-                          description: "A client must authenticate with one of these schemes. x509: a certificate of clientAuthentication.caSecret. sasl (DIGEST-MD5) and digest: a user of clientAuthentication.usersSecret."
+                          description: "A client must authenticate with one of these schemes. x509: a certificate of clientAuthentication.caSecret. sasl (DIGEST-MD5) and digest: a user of clientAuthentication.usersSecret. sasl (GSSAPI): a principal of clientAuthentication.kerberos."
                           maxItems: 3
                           type: array
                           items:
@@ -589,6 +589,53 @@
                             description: The name of the Secret.
                         required:
                           - name
+                      kerberos:
+                        description: Lets clients log in with Kerberos, as the scheme sasl. A change of these fields restarts the members one at a time.
+                        type: object
+                        properties:
+                          secret:
+                            type: object
+                            properties:
+                              name:
+                                type: string
+                                maxLength: 253
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                    message: clientAuthentication.kerberos.secret.name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                                description: The name of the Secret.
+                            required:
+                              - name
+                            description: A Secret with the keys keytab and krb5.conf. The keytab has SERVICE/HOST for each host name that clients connect to.
+                          service:
+                            default: zookeeper
+                            description: "The first part of the principals in the keytab. Default: zookeeper."
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[-._a-zA-Z0-9]+$')
+                                message: service must be a name without host and realm, such as zookeeper
+                            type: string
+                            maxLength: 64
+                          authToLocal:
+                            default:
+                              - DEFAULT
+                            description: ZooKeeper's rules for the short name of a principal. A principal to which none applies cannot log in. DEFAULT applies to the default realm of krb5.conf.
+                            maxItems: 32
+                            type: array
+                            items:
+                              type: string
+                              maxLength: 256
+                              x-kubernetes-validations:
+                                - rule: self.matches(r'^(DEFAULT|RULE:\[[12]:([^]$]|\$[0-2])*\](\([^)]*\))?(s/[^/]*/[^/]*/g?)?)$') && self.matches('^[ -~]*$')
+                                  message: a rule of authToLocal must be DEFAULT or RULE:[n:format](filter)s/from/to/, in ASCII on one line
+                          removeHost:
+                            default: false
+                            description: "Leaves /host out of the name that ACLs refer to. Default: false."
+                            type: boolean
+                          removeRealm:
+                            default: false
+                            description: "Leaves @REALM out of the name that ACLs refer to. Default: false."
+                            type: boolean
+                        required:
+                          - secret
                   networkPolicy:
                     default:
                       enabled: true
@@ -5267,8 +5314,8 @@
               - rule: has(self.spec.clientAuthentication.caSecret) || self.spec.listeners.all(one, !('x509' in one.authentication))
                 message: "authentication x509 needs clientAuthentication.caSecret: a Secret with the CA of the clients in ca.crt"
                 fieldPath: .spec.listeners
-              - rule: has(self.spec.clientAuthentication.usersSecret) || self.spec.listeners.all(one, one.authentication.all(scheme, scheme == 'x509'))
-                message: "authentication sasl and digest need clientAuthentication.usersSecret: a Secret with a password for each user"
+              - rule: has(self.spec.clientAuthentication.usersSecret) || self.spec.listeners.all(one, one.authentication.all(scheme, scheme == 'x509' || scheme == 'sasl' && has(self.spec.clientAuthentication.kerberos)))
+                message: "authentication sasl and digest need clientAuthentication.usersSecret: a Secret with a password for each user. For sasl, clientAuthentication.kerberos is enough"
                 fieldPath: .spec.listeners
               - rule: self.spec.networkPolicy.enabled || self.spec.listeners.all(one, !has(one.allowFrom))
                 message: "allowFrom has no effect without the NetworkPolicy: remove it, or set networkPolicy.enabled to true"

@@ -11,16 +11,22 @@ export async function observeClientSecrets(
   cluster: CoordinationCluster,
   client: Pick<KubeClient, 'get'>,
 ): Promise<Observed['clientSecrets']> {
-  const { usersSecret, caSecret } = cluster.spec.clientAuthentication;
-  const [users, ca] = await Promise.all(
-    [usersSecret, caSecret].map(
+  const { usersSecret, caSecret, kerberos } = cluster.spec.clientAuthentication;
+  const [users, ca, keys] = await Promise.all(
+    [usersSecret, caSecret, kerberos?.secret].map(
       async (secret) => secret && (await client.get<Secret>(KINDS.Secret, namespaceOf(cluster), secret.name)),
     ),
   );
   return {
     hasUsers: Object.keys(users?.data ?? {}).length > 0,
     hasCa: ca !== undefined && isCertificate(Buffer.from(ca.data?.[CLIENT_CA_KEY] ?? '', 'base64').toString()),
+    ...(keys && { hasKeytab: keys.data?.['krb5.conf'] !== undefined && isKeytab(keys.data['keytab']) }),
   };
+}
+
+/** A keytab begins with the byte 5 and its version. */
+function isKeytab(base64 = ''): boolean {
+  return /^050[12]../.test(Buffer.from(base64, 'base64').toString('hex', 0, 3));
 }
 
 function isCertificate(pem: string): boolean {

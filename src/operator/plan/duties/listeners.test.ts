@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { listeners } from '../../../api/listeners.ts';
+import { clientAuthentication, listeners } from '../../../api/listeners.ts';
 import type { ConfigMap, Service } from '../../resources/kubernetes.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
@@ -42,6 +42,20 @@ describe('listeners', () => {
     cluster.run();
     assert.deepEqual([cluster.restarted.length, services(cluster).length], [3, 3]);
     assert.equal(cluster.condition('Ready').reason, 'WaitingForAddress');
+  });
+
+  test('members get Kerberos only when its Secret has a keytab', () => {
+    const cluster = readyCluster();
+    cluster.edit({ clientAuthentication: clientAuthentication.parse({ kerberos: { secret: { name: 'keys' } } }) });
+    cluster.run();
+    assert.match(cluster.condition('Accepted').message, /Secret keys .* keytab and krb5\.conf/);
+    assert.equal(cluster.restarted.length, 0);
+    cluster.overrideObserved((observed) => ({
+      ...observed,
+      clientSecrets: { hasUsers: false, hasCa: false, hasKeytab: true },
+    }));
+    cluster.run();
+    assert.deepEqual([cluster.restarted.length, cluster.status.phase], [3, 'Ready']);
   });
 
   test('existing Services of members are not exposed before the port needs a password', () => {

@@ -1,5 +1,5 @@
 import { externalAddress, externalEndpoints } from '../../resources/listeners/external-services.ts';
-import { CLIENT_CA_KEY } from '../../resources/listeners/member-ports.ts';
+import { CLIENT_CA_KEY, KERBEROS_KEYS } from '../../resources/listeners/member-ports.ts';
 import { memberSlots } from '../../resources/names.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -14,12 +14,15 @@ export function checkClientSecrets(state: ClusterState): DutyResult {
 }
 
 function secretProblem({ cluster, observed: { clientSecrets } }: ClusterState): string | undefined {
-  const { usersSecret, caSecret } = cluster.spec.clientAuthentication;
+  const { usersSecret, caSecret, kerberos } = cluster.spec.clientAuthentication;
   if (usersSecret !== undefined && clientSecrets?.hasUsers !== true) {
     return `Secret ${usersSecret.name} of spec.clientAuthentication.usersSecret is missing or empty. Create it with a key for each user and the password as its value`;
   }
   if (caSecret !== undefined && clientSecrets?.hasCa !== true) {
     return `Secret ${caSecret.name} of spec.clientAuthentication.caSecret is missing or has no PEM certificate in ${CLIENT_CA_KEY}. Create it with the CA of the clients`;
+  }
+  if (kerberos !== undefined && clientSecrets?.hasKeytab !== true) {
+    return `Secret ${kerberos.secret.name} of spec.clientAuthentication.kerberos is missing or has no keytab. Create it with the keys ${KERBEROS_KEYS.join(' and ')}`;
   }
   return undefined;
 }

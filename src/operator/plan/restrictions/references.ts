@@ -97,9 +97,10 @@ function extensionReferences(spec: CoordinationClusterSpec): Reference[] {
 }
 
 function listenerReferences(spec: CoordinationClusterSpec): Reference[] {
-  const { usersSecret, caSecret } = spec.clientAuthentication;
+  const { usersSecret, caSecret, kerberos } = spec.clientAuthentication;
   return [
     ...credential('secrets', 'spec.clientAuthentication.usersSecret', usersSecret?.name),
+    ...credential('secrets', 'spec.clientAuthentication.kerberos', kerberos?.secret.name),
     // Only its public certificates are mounted.
     ...named('secrets', 'spec.clientAuthentication.caSecret', caSecret?.name),
     ...entries('annotations', 'spec.serviceAnnotations', spec.serviceAnnotations),

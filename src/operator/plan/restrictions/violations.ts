@@ -9,8 +9,8 @@ import { certifiedHosts, clusterReferences, storeReferences, type Reference } fr
 // The operator creates pods for users who may have no right to create pods or to read Secrets. These checks keep them from borrowing its
 // rights. They run in every reconcile, so they also cover resources that are older than a restriction.
 
-/** Variables with which Node, the C library or OpenSSL load further code or files. */
-const LOADER_VARIABLE = /^(NODE_|LD_|OPENSSL_|SSL_|GLIBC_|GCONV_|PATH$|HOME$)/;
+/** Variables with which Node, the C library, OpenSSL or Kerberos load further code or files. */
+const LOADER_VARIABLE = /^(NODE_|LD_|OPENSSL_|SSL_|GLIBC_|GCONV_|KRB5|GSS_|PATH$|HOME$)/;
 
 /** A mount elsewhere could replace a program or a library. */
 const DATA_MOUNTS = '/mnt/';

@@ -10,6 +10,10 @@ import { TLS_DIRECTORY } from '../tls/mounts.ts';
 /** The key of `spec.clientAuthentication.caSecret` with the certificates. */
 export const CLIENT_CA_KEY = 'ca.crt';
 
+/** The keys of `spec.clientAuthentication.kerberos.secret`. */
+export const KERBEROS_KEYS = ['keytab', 'krb5.conf'] as const;
+
+const KERBEROS = { name: 'zabkeeper-kerberos', mountPath: '/etc/zabkeeper-kerberos', readOnly: true } as const;
 const USERS = { name: 'zabkeeper-client-users', mountPath: '/etc/zabkeeper-client-users', readOnly: true } as const;
 const CLIENT_CA = { name: 'zabkeeper-client-ca', mountPath: '/etc/zabkeeper-client-ca', readOnly: true } as const;
 
@@ -21,7 +25,7 @@ type Keys = Record<string, string | number | undefined>;
 export function listenerKeys({ cluster, tlsMode }: Ensemble): Keys {
   const {
     listeners,
-    clientAuthentication: { usersSecret, caSecret },
+    clientAuthentication: { usersSecret, caSecret, kerberos },
   } = cluster.spec;
   const ports: Record<string, Keys> = {
     local: { port: LOCAL_CLIENT_PORT, address: '127.0.0.1' },
@@ -42,6 +46,14 @@ export function listenerKeys({ cluster, tlsMode }: Ensemble): Keys {
       ),
     ),
     'sasl.usersDirectory': usersSecret && USERS.mountPath,
+    ...(kerberos && {
+      'kerberos.keytab': `${KERBEROS.mountPath}/keytab`,
+      'kerberos.libdefaultsFile': `${KERBEROS.mountPath}/krb5.conf`,
+      'kerberos.service': kerberos.service,
+      'kerberos.removeHostFromPrincipal': String(kerberos.removeHost),
+      'kerberos.removeRealmFromPrincipal': String(kerberos.removeRealm),
+      'security.auth_to_local': kerberos.authToLocal.join(' ').replaceAll('\\', '\\\\'),
+    }),
     ...(mountsCertificates(cluster, tlsMode) && {
       'ssl.keyStore.location': `${TLS_DIRECTORY}/server.crt`,
       'ssl.keyStore.keyLocation': `${TLS_DIRECTORY}/server.key`,
@@ -70,17 +82,21 @@ export function containerPorts({ spec }: CoordinationCluster): Container['ports'
 
 /** The volumes with the Secrets of `spec.clientAuthentication`. */
 export function credentialVolumes({ spec }: CoordinationCluster): PodTemplate['spec']['volumes'] {
-  const { usersSecret, caSecret } = spec.clientAuthentication;
+  const { usersSecret, caSecret, kerberos } = spec.clientAuthentication;
   // The Secret may hold the private key of the CA too, which members must not have.
   const items = [{ key: CLIENT_CA_KEY, path: CLIENT_CA_KEY }];
   return [
     usersSecret && { name: USERS.name, secret: { secretName: usersSecret.name } },
     caSecret && { name: CLIENT_CA.name, secret: { secretName: caSecret.name, items } },
+    kerberos && {
+      name: KERBEROS.name,
+      secret: { secretName: kerberos.secret.name, items: KERBEROS_KEYS.map((key) => ({ key, path: key })) },
+    },
   ].filter((volume) => volume !== undefined);
 }
 
 /** The mounts of {@link credentialVolumes}. */
 export function credentialMounts({ spec }: CoordinationCluster): Container['volumeMounts'] {
-  const { usersSecret, caSecret } = spec.clientAuthentication;
-  return [usersSecret && USERS, caSecret && CLIENT_CA].filter((mount) => mount !== undefined);
+  const { usersSecret, caSecret, kerberos } = spec.clientAuthentication;
+  return [usersSecret && USERS, caSecret && CLIENT_CA, kerberos && KERBEROS].filter((mount) => mount !== undefined);
 }
