@@ -3,6 +3,7 @@ import { RESTORE_CONTAINER } from '../../../resources/backup/restore.ts';
 import { memberSlots } from '../../../resources/names.ts';
 import type { Report, Step } from '../../model.ts';
 import { deleteIfUnchanged } from '../../shared/deletions.ts';
+import { isTerminating } from '../../shared/objects.ts';
 import { elapsedMs, explain } from '../../shared/pod-diagnosis.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
 import { listAbsent, listRemaining } from '../../state/member-health.ts';
@@ -82,10 +83,16 @@ function awaitSessions(state: Recovering): DutyResult {
 function awaitQuorum(state: Recovering): DutyResult {
   const { recovery, members, hasQuorum, leader } = state;
   if (hasQuorum && (leader?.report?.epoch ?? 0) >= recovery.epoch) return end(state, 'Completed');
+  const wayBack = 'The old data is kept: to return to it, remove the request';
+  const survivor = members.find(({ slot }) => slot.podName === recovery.survivor?.name);
+  const loss = survivor && volumeLoss(survivor, state.observed);
+  if (loss !== undefined) {
+    const message = `${recovery.survivor?.name} cannot start: ${loss}. Remove the request, and restore a backup or the archive`;
+    return { report: { reason: 'RecoveryBlocked', message } };
+  }
   const absent = members.filter(({ isServing }) => !isServing);
   const message = `The members start on a new timeline. Waiting for ${absent.length === 0 ? 'a leader' : listAbsent(absent)}`;
-  const wayBack = 'The old data is kept: to return to it, remove the request';
-  return { steps: repair(state), report: failure(absent, wayBack) ?? { reason: 'StartingTimeline', message } };
+  return { steps: repair(state), report: failure(absent, state, wayBack) ?? { reason: 'StartingTimeline', message } };
 }
 
 /** Every member must be back on the old timeline: one that kept the new one would win every election. */
@@ -94,7 +101,7 @@ function awaitOldData(state: Recovering): DutyResult {
   if (pending.length === 0) return end(state, 'Cancelled');
   const message = `${CANCELLING.message}. Waiting for ${listAbsent(pending)}`;
   const wayOut = 'Every member must start once, or its volume claim must be deleted';
-  return { steps: repair(state), report: failure(pending, wayOut) ?? { ...CANCELLING, message } };
+  return { steps: repair(state), report: failure(pending, state, wayOut) ?? { ...CANCELLING, message } };
 }
 
 function isPrepared({ pod, report }: Member): boolean {
@@ -104,12 +111,11 @@ function isPrepared({ pod, report }: Member): boolean {
 
 /** Replaces claims whose volumes no longer exist, and pods that a corrected manifest may help. No member serves clients now. */
 function repair(state: Recovering): readonly Step[] {
-  const { members, observed, recovery } = state;
+  const { members, observed } = state;
   return members.flatMap((member): readonly Step[] => {
     const { slot, pod, isOutdated } = member;
     const loss = volumeLoss(member, observed);
-    const isSurvivor = recovery.phase === 'Starting' && slot.podName === recovery.survivor?.name;
-    if (loss === undefined || isSurvivor) {
+    if (loss === undefined) {
       return isOutdated && hasCurrentTemplate(state, slot.role) ? deleteIfUnchanged('Pod', pod) : [];
     }
     const message = `${slot.podName} gets a new volume ${slot.claimName}: ${loss}`;
@@ -117,9 +123,14 @@ function repair(state: Recovering): readonly Step[] {
   });
 }
 
-/** A long replay also keeps a pod from being ready, so that alone is no failure. */
-function failure(members: readonly Member[], remedy: string): Report | undefined {
-  const failed = members.find(({ diagnosis }) => diagnosis !== undefined && diagnosis.problem !== 'NotReady');
+/** A long replay also keeps a pod from being ready, and a pod waits for a volume that is being replaced: neither is a failure. */
+function failure(members: readonly Member[], { observed }: Recovering, remedy: string): Report | undefined {
+  const isReplaced = (member: Member): boolean =>
+    volumeLoss(member, observed) !== undefined ||
+    [member.claim, member.logClaim].some((claim) => claim && isTerminating(claim));
+  const failed = members.find(
+    (member) => ![undefined, 'NotReady'].includes(member.diagnosis?.problem) && !isReplaced(member),
+  );
   if (failed?.diagnosis === undefined) return undefined;
   const { podName } = failed.slot;
   return {

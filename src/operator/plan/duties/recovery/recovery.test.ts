@@ -180,6 +180,19 @@ test('a survivor whose volume would end with its pod is not stopped', () => {
   assert.equal(cluster.disks.get('data-test-1')?.lastWrite, 20);
 });
 
+test('a survivor whose volume is lost during the recovery is named, and no empty ensemble is formed', () => {
+  const cluster = withLostQuorum();
+  recover(cluster);
+  runUntil(cluster, 'Starting');
+  cluster.losePersistentVolume('data-test-1');
+  cluster.run(30);
+  assert.match(
+    cluster.status.message ?? '',
+    /^test-1 cannot start: the PersistentVolume .* is gone\. Remove the request/,
+  );
+  assert.equal(cluster.leader, undefined);
+});
+
 test('a member on a lost node holds the recovery until it is confirmed to be off', () => {
   const cluster = clusterWithWrites();
   cluster.loseNode(0);
