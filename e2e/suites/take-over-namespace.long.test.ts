@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { waitFor } from '../support/wait-for.ts';
+import { createBackupVolume } from './support/backups.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
+import { runCommands } from './support/guide.ts';
 import { apply, kubectl } from './support/kubectl.ts';
 import { recreateNamespace } from './support/namespaces.ts';
 import { enforceNetworkPolicies } from './support/network.ts';
@@ -25,6 +28,27 @@ before(async () => {
 after(async () => {
   await kubectl(['delete', 'namespace', namespace, SOURCE, '--timeout=180s'], { timeoutMs: 190_000 });
   await enforceNetworkPolicies('off');
+});
+
+test('an attached observer archives the source to a volume', async () => {
+  const attached = new ClusterUnderTest(namespace, 'attached');
+  const servers = sourceHosts(SOURCE).map((host) => `${host}:2181`);
+  await createBackupVolume(namespace, 'archive', '64Mi');
+  await apply(
+    attached.manifest({
+      replicas: 1,
+      serverIdOffset: 40,
+      bootstrap: { takeOver: { servers, goal: 'Attach' } },
+      archive: { destination: { volume: { claimName: 'archive' } } },
+    }),
+  );
+  await attached.waitUntilReady(GOAL_TIMEOUT_MS);
+  assert.equal((await attached.condition('ArchiveHealthy'))?.reason, 'ArchiveCurrent');
+  await client.run('populate', servers.join(), '/archived', '2', '10');
+  const isArchived = async (): Promise<boolean> =>
+    /0000\s+0001/.test(await runCommands(namespace, 'kubectl zab ls /archived --at latest'));
+  await waitFor('the archive has the writes to the source', isArchived, { timeoutMs: 60_000, intervalMs: 1000 });
+  await kubectl(['-n', namespace, 'delete', 'cc', attached.name], { timeoutMs: 180_000 });
 });
 
 test('the ensemble moves to this namespace', async () => {
