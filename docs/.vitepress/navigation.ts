@@ -26,6 +26,7 @@ export const sidebar: DefaultTheme.Sidebar = [
   group(
     'Get started',
     'guide/quick-start',
+    'guide/containers',
     'guide/without-kubernetes',
     'guide/connect',
     'guide/zabctl',
@@ -53,6 +54,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/tls',
     'guide/scale',
     'guide/secure-clients',
+    'guide/kerberos',
     'guide/external-access',
     'guide/multi-cluster',
     'guide/upgrade',

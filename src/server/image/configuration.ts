@@ -1,5 +1,5 @@
 import { existsSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { BITNAMI_VOLUME } from '../../take-over/image-variables.ts';
 import { throwInvalidConfig } from '../config/invalid-config.ts';
 import { JVM_FLAG_VARIABLES, parseJvmFlags, type Environment } from '../config/jvm-flags.ts';
@@ -96,9 +96,8 @@ function isForBitnami(environment: Environment): boolean {
 /** The data go where the volume is, whichever variables are set. */
 function defaultDirectories(environment: Environment): Record<string, string> {
   const dataDir = join(BITNAMI_VOLUME, 'data');
-  const deviceOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.dev;
-  const isMounted = existsSync(dataDir) || (existsSync(BITNAMI_VOLUME) && deviceOf(BITNAMI_VOLUME) !== deviceOf('/'));
-  if (isMounted) return { dataDir };
+  const isMounted = (path: string): boolean => existsSync(path) && statSync(path).dev !== statSync('/').dev;
+  if (existsSync(dataDir) || isMounted(BITNAMI_VOLUME) || isMounted(dirname(BITNAMI_VOLUME))) return { dataDir };
   const isLogSeparate = !isForBitnami(environment) || existsSync('/datalog/version-2');
   return { dataDir: '/data', ...(isLogSeparate && { dataLogDir: '/datalog' }) };
 }

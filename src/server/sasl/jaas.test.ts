@@ -44,5 +44,6 @@ test('values are expanded and unescaped as in Java', () => {
 test('what stops Java is an error', () => {
   assert.throws(() => passwordOf('${hunter2}'), /line 2 has an option user_bob that refers to an unknown(?!.*hunter2)/);
   assert.throws(() => passwordOf('${empty}'), /line 2 .* expands to nothing/);
+  assert.throws(() => parseJaas('Server { Module required\n#user_old="a"; };', 'jaas.conf'), /line 2 has a #/);
   assert.throws(() => parseJaas('Server {};\rServer {};', 'jaas.conf'), /line 2 repeats the section Server/);
 });

@@ -43,6 +43,8 @@ export function parseJaas(
     );
     return value === '' && written !== '' ? failValue('expands to nothing: give its ${property} a value') : value;
   };
+  const comment = tokens.findIndex(([token], index) => token.startsWith('#') && tokens[index - 1]?.[0] !== '=');
+  if (comment !== -1) fail('has a #, which starts no comment in a JAAS file: write //', comment);
 
   const sections = new Map<string, JaasSection>();
   while (position < tokens.length) {
