@@ -78,7 +78,8 @@ export function readServerId(dataDir: string, fromHostName: boolean): ServerId |
   if (fromHostName) return idFromHostName(hostname());
   const file = join(dataDir, 'myid');
   const text = readIfExists(file);
-  return text === undefined ? undefined : parseMyId(text, file);
+  // For ZooKeeper, -1 is no id.
+  return text === undefined || text.trim() === '-1' ? undefined : parseMyId(text, file);
 }
 
 /** How many bytes of log to write before the next snapshot. Old logs are only purged after a snapshot, and must not fill the volume. */

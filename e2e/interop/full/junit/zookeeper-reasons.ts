@@ -36,10 +36,11 @@ export const knownFailures: readonly KnownFailure[] = [
       'ChrootClientTest.testPathValidation',
       'ClientSkipACLTest.testPathValidation',
       'ClientTest.testPathValidation',
+      'SaslSuperUserTest.testOtherSuperIsSuper',
       'SessionTest.testMaximumCnxnPerIP',
       'SessionTest.testMinMaxSessionTimeout',
     ],
-    error: thrownAt({ ClientTest: [665], SessionTest: [353, 386] }),
+    error: thrownAt({ ClientTest: [665], SaslSuperUserTest: [154], SessionTest: [353, 386] }),
     reason: 'The test calls Java methods of the running server, to change a setting or to inject a fault.',
   },
   {
@@ -60,10 +61,21 @@ export const knownFailures: readonly KnownFailure[] = [
       "The test expires znodes with a `ContainerManager` of its own, on the Java server's tree. Curator's tests cover the expiry.",
   },
   {
-    tests: ['ReadOnlyModeTest.testSeekForRwServer'],
+    tests: ['ReadOnlyModeTest.testSeekForRwServer', 'ReadOnlyModeWithSSLTest.testSeekForRwServerWithSSL'],
     error: thrownAt({ LoggerTestTool: [83] }),
     reason:
       "The test needs the log configuration of ZooKeeper's build, and then suspends a member through a Java method.",
+  },
+  {
+    tests: ['SaslAuthDesignatedClientTest.testReadAccessUser'],
+    error: thrownAt({ SaslAuthDesignatedClientTest: [143] }),
+    reason: 'The test needs `letAnySaslUserDoX`, which this server ignores.',
+  },
+  {
+    tests: ['SaslAuthRequiredFailNoSASLTest.testClientOpWithoutSASLConfigured'],
+    error: /the server exited with code 2/,
+    reason:
+      'The test requires SASL of a server that has no users. This server does not start then, because no client could log in.',
   },
   {
     tests: ['BufferSizeTest.testStartupFailure*'],
@@ -94,13 +106,18 @@ export const races: readonly ExplainedTests[] = [
 /** Why tests of Apache ZooKeeper do not run. */
 export const exclusions: readonly ExplainedTests[] = [
   {
-    tests: ['*Sasl*', '*SSL*', '*X509*'],
+    tests: ['QuorumSSLTest.*', 'Quorum*Auth*', 'ClientSSLRe*', 'SSLHostnameVerificationTest.*', 'X509*'],
     reason:
-      'They configure the embedded server through Java objects and JKS key stores. `make interop` tests TLS and SASL with the same client.',
+      'They configure or read the embedded server through Java objects, or need revocation lists and reverse DNS, which this server does not use. `make interop` tests TLS and SASL between members.',
   },
   {
-    tests: ['KeyAuthClientTest.*'],
-    reason: 'It loads a Java class into the server: the example for authors of authentication plugins.',
+    tests: ['KeyAuthClientTest.*', 'ClientSSLTest.testSecureStandaloneServerAuthFail'],
+    reason: 'They load a Java class into the server, as an authentication plugin.',
+  },
+  {
+    tests: ['ClientSSLTest.testClientServerSSL_positive', 'ClientSSLTest.testClientServerSSL_negative'],
+    reason:
+      "They vary the TLS provider and the host name check of the client, and connect to the machine's own name instead of loopback.",
   },
   {
     tests: ['DataTreeTest.*', 'FLETest.*', 'QuorumPeerMainTest.*', 'ThrottledOp*'],

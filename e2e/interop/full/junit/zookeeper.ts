@@ -1,3 +1,7 @@
+import { mkdir } from 'node:fs/promises';
+import { join } from 'node:path';
+import { interopPaths } from '../../../support/server-programs.ts';
+import { buildIfChanged, runInstaller } from '../install.ts';
 import type { Suite } from '../suite.ts';
 import { installJunitTests } from './junit.ts';
 import { runClasses } from './run-classes.ts';
@@ -15,9 +19,13 @@ const CLASSES_BY_PACKAGE = {
     MultiOperationTest NullDataTest PersistentRecursiveWatcherTest PersistentWatcherACLTest PersistentWatcherTest
     QuorumQuotaTest QuorumRestartTest ReconfigExceptionTest ReconfigMisconfigTest RecoveryTest ServerCnxnTest
     SessionInvalidationTest SessionTest SessionTimeoutTest SessionUpgradeTest StatTest SyncCallTest
-    WatchEventWhenAutoResetTest WatcherFuncTest WatcherTest ZooKeeperQuotaTest`,
+    WatchEventWhenAutoResetTest WatcherFuncTest WatcherTest ZooKeeperQuotaTest
+    ReadOnlyModeWithSSLTest SSLAuthTest SaslAuthDesignatedClientTest SaslAuthDesignatedServerTest
+    SaslAuthFailDesignatedClientTest SaslAuthFailTest SaslAuthMissingClientConfigTest SaslAuthRequiredFailNoSASLTest
+    SaslAuthRequiredFailWrongSASLTest SaslAuthRequiredMultiClientTest SaslAuthRequiredTest SaslDigestAuthOverSSLTest
+    SaslKerberosAuthOverSSLTest SaslSuperUserTest`,
   'org.apache.zookeeper': `
-    GetAllChildrenNumberTest GetEphemeralsTest RemoveWatchesCmdTest RemoveWatchesTest ZKUtilTest ZooKeeperTest`,
+    GetAllChildrenNumberTest GetEphemeralsTest RemoveWatchesCmdTest RemoveWatchesTest SaslAuthTest ZKUtilTest ZooKeeperTest`,
   'org.apache.zookeeper.server': 'CreateContainerTest CreateTTLTest',
 };
 
@@ -28,10 +36,36 @@ const classes = Object.entries(CLASSES_BY_PACKAGE).flatMap(([javaPackage, names]
     .map((name) => `${javaPackage}.${name}`),
 );
 
+/** The other tests of this class are excluded. */
+const CLIENT_SSL_TESTS = [
+  'testClientServerSSLWithCnxnClassName',
+  'testClientServerSSL_withPasswordFromFile',
+  'testClientServerUnifiedPort',
+  'testClientServerUnifiedPortWithCnxnClassName',
+  'testSecureStandaloneServer',
+].map((method) => `org.apache.zookeeper.test.ClientSSLTest#${method}`);
+
+const TEST_DATA = join(interopPaths.fullSuites, 'zookeeper-data');
+
+/** The stores that the tests of TLS expect. They are in ZooKeeper's source tree, but not in its jar. */
+async function createStores(): Promise<void> {
+  const directory = join(TEST_DATA, 'ssl');
+  await mkdir(directory, { recursive: true });
+  for (const command of [
+    '-genkeypair -keystore testKeyStore.jks -keyalg RSA -validity 3650 -dname CN=localhost -ext san=dns:localhost,ip:127.0.0.1',
+    '-exportcert -keystore testKeyStore.jks -file test.cer',
+    '-importcert -keystore testTrustStore.jks -file test.cer -noprompt',
+  ]) {
+    const args = `${command} -alias test -storetype JKS -storepass testpass -keypass testpass`.split(' ');
+    await runInstaller({ program: 'keytool', args, directory });
+  }
+}
+
 function jvmFlagsOf(name: string): string[] {
   return [
     // The digest of `super:test`, as in ZooKeeper's build.
     '-Dzookeeper.DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=',
+    `-Dtest.data.dir=${TEST_DATA}`,
     // The class sets this itself, but only after its first server has started.
     ...(name === 'BufferSizeTest' ? ['-Djute.maxbuffer=100'] : []),
   ];
@@ -43,11 +77,14 @@ export const zookeeper: Suite = {
   title: 'Apache ZooKeeper',
   version: '3.9.5',
   description:
-    `${classes.length} JUnit classes that use a server through its ports. They expect it in their own JVM. Here, each standalone ` +
+    `${classes.length + 1} JUnit classes that use a server through its ports. They expect it in their own JVM. Here, each standalone ` +
     'server and each member of an ensemble is a process of this server, and the checks of JMX beans in the base classes are disabled.',
   knownFailures,
   races,
   exclusions,
-  install: installJunitTests,
-  run: ({ cache }) => runClasses(classes, cache, races, jvmFlagsOf),
+  async install() {
+    await installJunitTests();
+    await buildIfChanged(TEST_DATA, [import.meta.filename], createStores);
+  },
+  run: ({ cache }) => runClasses([...classes, ...CLIENT_SSL_TESTS], cache, races, jvmFlagsOf),
 };

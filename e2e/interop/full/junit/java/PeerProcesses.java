@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.zookeeper.PortAssignment;
 import org.apache.zookeeper.server.quorum.Leader;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeer.ServerState;
@@ -21,7 +22,7 @@ public final class PeerProcesses {
     String dataDir = peer.getTxnFactory().getSnapDir().getAbsoluteFile().getParent();
     Files.writeString(Path.of(dataDir, "myid"), Long.toString(peer.getMyId()));
     Map<String, Object> settings = new HashMap<>(Map.of(
-        "clientPort", peer.getClientPort(),
+        "clientPort", peer.getClientPort() > 0 ? peer.getClientPort() : PortAssignment.unique(),
         "maxClientCnxns", Math.max(0, peer.getMaxClientCnxnsPerHost()),
         "dataDir", dataDir,
         "tickTime", peer.getTickTime(),
@@ -29,6 +30,7 @@ public final class PeerProcesses {
         "syncLimit", peer.getSyncLimit(),
         "localSessionsEnabled", peer.areLocalSessionsEnabled(),
         "localSessionsUpgradingEnabled", peer.isLocalSessionsUpgradingEnabled()));
+    if (peer.getSecureClientPort() > 0) settings.put("secureClientPort", peer.getSecureClientPort());
     peer.getView().forEach((id, member) -> settings.put("server." + id, member));
     RUNNING.put(peer, new ServerProcess(settings));
   }

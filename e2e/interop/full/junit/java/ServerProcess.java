@@ -8,6 +8,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import javax.security.auth.login.Configuration;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 
 /** A server in a child process, configured like the server that a test would have started in this JVM. */
@@ -15,7 +16,9 @@ public final class ServerProcess {
   /** One argument per line. The command reads zoo.cfg in its working directory. */
   private static final List<String> COMMAND = System.getenv("SERVER_COMMAND").lines().toList();
 
-  private static final String SERVER_PROPERTY = "(zookeeper|znode|readonlymode|jute)\\..*";
+  private static final String SERVER_PROPERTY = "(zookeeper|znode|readonlymode|jute)\\..*|java\\.security\\.(auth\\.login\\.config|krb5\\.conf)";
+  private static final String JAAS_PROPERTY = "java.security.auth.login.config";
+  private static final String SECTION_PROPERTY = "zookeeper.sasl.serverconfig";
   private static final int POLL_INTERVAL_MS = 50;
 
   static {
@@ -36,6 +39,11 @@ public final class ServerProcess {
     config.put("reconfigEnabled", QuorumPeerConfig.isReconfigEnabled());
     config.putAll(settings);
     Path file = Files.createTempDirectory("server").resolve("zoo.cfg");
+    if (System.getProperty(SECTION_PROPERTY) != null && !properties.containsKey(JAAS_PROPERTY)) {
+      Path jaasFile = Files.writeString(file.resolveSibling("jaas.conf"), serverSection());
+      properties.put(JAAS_PROPERTY, jaasFile.toString());
+      config.put(JAAS_PROPERTY, jaasFile);
+    }
     Files.write(file, config.entrySet().stream().map(Object::toString).toList());
 
     ProcessBuilder builder = new ProcessBuilder(COMMAND).directory(file.getParent().toFile()).inheritIO();
@@ -69,12 +77,26 @@ public final class ServerProcess {
     process.destroyForcibly().onExit().join();
   }
 
+  /** As a file, the section that a test has defined through Java's API. */
+  private static String serverSection() {
+    String name = System.getProperty(SECTION_PROPERTY);
+    var module = Configuration.getConfiguration().getAppConfigurationEntry(name)[0];
+    String options = module.getOptions().entrySet().stream()
+        .map(option -> option.getKey() + "=\"" + option.getValue() + "\"")
+        .collect(Collectors.joining(" "));
+    return name + " { " + module.getLoginModuleName() + " required " + options + "; };";
+  }
+
   /** Tests configure an embedded server through system properties. */
   private static Map<String, String> serverProperties() {
     return System.getProperties().stringPropertyNames().stream()
         .filter(key -> key.matches(SERVER_PROPERTY))
         // AuthTest registers a plugin of its own, which only this JVM can load.
         .filter(key -> !System.getProperty(key).startsWith("org.apache.zookeeper.test."))
+        // These are for clients. In zoo.cfg they would be members.
+        .filter(key -> !key.startsWith("zookeeper.server."))
+        // Some tests name a file that does not exist, to leave their client without a login.
+        .filter(key -> !key.startsWith("java.") || Files.exists(Path.of(System.getProperty(key))))
         .collect(Collectors.toMap(key -> key, System::getProperty));
   }
 }

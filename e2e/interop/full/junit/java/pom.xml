@@ -120,5 +120,16 @@
       <artifactId>javassist</artifactId>
       <version>3.30.2-GA</version>
     </dependency>
+    <!-- For ZooKeeper's tests of TLS and Kerberos. -->
+    <dependency>
+      <groupId>org.bouncycastle</groupId>
+      <artifactId>bcpkix-jdk18on</artifactId>
+      <version>1.75</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.kerby</groupId>
+      <artifactId>kerb-simplekdc</artifactId>
+      <version>2.0.0</version>
+    </dependency>
   </dependencies>
 </project>
