@@ -13,6 +13,8 @@ export const DISCONNECT_CLIENTS = 'disconnect_clients';
 export const SNAPSHOT = 'snapshot';
 export const CHANGES = 'changes';
 export const SESSION_ORIGINS = 'session_origins';
+export const SESSIONS = 'sessions';
+export const SUBTREE = 'subtree';
 
 /** The query parameter of `transfer_leadership` with the id of the new leader. */
 export const SUCCESSOR_PARAMETER = 'to';
@@ -151,3 +153,39 @@ export interface OriginFields {
   readonly users: readonly string[];
   readonly address: string;
 }
+
+/**
+ * The sessions that are connected to this member. With the query parameter `watching`, only those that get the events of this path. With
+ * `id`, only that session, and the first of its watched paths.
+ */
+export interface SessionsResponse extends CommandResponse {
+  readonly sessions: readonly ConnectedSession[];
+}
+
+export interface ConnectedSession {
+  /** As `0x1000a2b3c4d0000`. */
+  readonly id: string;
+  readonly address: string;
+  readonly port: number;
+  /** As `digest:alice`. */
+  readonly users?: readonly string[] | undefined;
+  /** The packets of this connection, with pings. */
+  readonly received: number;
+  readonly connectedAtMs: number;
+  readonly timeoutMs: number;
+  /** The number of watched paths. */
+  readonly watches?: number | undefined;
+  readonly watchedPaths?: readonly string[] | undefined;
+}
+
+/**
+ * One page of the znodes below the query parameter `path`: parents first, and siblings in the order of their creation. `after` is the last
+ * path of the previous page. With `children`, it has only the first level. It omits what is below a path of 1,024 characters.
+ */
+export interface SubtreeResponse extends CommandResponse {
+  /** Absent if `path` or `after` does not exist. Empty after the last page. */
+  readonly znodes?: readonly SubtreeEntry[];
+}
+
+/** `owner` is the session of an ephemeral znode. */
+export type SubtreeEntry = readonly [path: string, dataLength: number, numChildren: number, owner?: string];

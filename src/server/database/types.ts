@@ -107,6 +107,8 @@ export interface Znode {
 export interface ZnodeChildren extends Iterable<string> {
   readonly size: number;
   has(name: string): boolean;
+  /** Those that follow a child; none if it does not exist. Takes no time for those before it. */
+  after(name: string): Generator<string>;
   /** Container and TTL znodes count as persistent. */
   ofKind(kind: 'persistent' | 'ephemeral'): string[];
 }
@@ -192,6 +194,8 @@ export interface Watches {
   readonly bytes: number;
   /** An estimate of the memory that a watcher's watches take, including paths that other watchers watch too. */
   bytesOf(watcher: Watcher): number;
+  /** The number of paths on which a watcher has watches. */
+  pathCountOf(watcher: Watcher): number;
   /** By how much `bytesOf` would grow with a watch on this path; 0 if the watcher already has one. */
   bytesIfAdded(path: string, watcher: Watcher): number;
   add(kind: WatchKind, path: string, watcher: Watcher): void;

@@ -3,7 +3,8 @@ import type { SessionOrigin } from '../../common/change-stream.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import type { Quota } from '../database/types.ts';
+import type { Quota, WatcherType, Znode } from '../database/types.ts';
+import type { Identity } from '../protocol/records.ts';
 import type { ZabRole } from '../zab/types.ts';
 import type { ClientId } from './client-connection.ts';
 
@@ -51,6 +52,7 @@ export interface ClientInfo {
   readonly client: ClientId;
   readonly address: string;
   readonly sessionId: bigint;
+  readonly identities: readonly Identity[];
   readonly timeoutMs: number;
   readonly received: number;
   readonly sent: number;
@@ -106,6 +108,11 @@ export interface Inspection {
   readonly ephemerals: (session: SessionId) => Generator<string>;
   /** The paths that a client watches. */
   readonly watchedPaths: (client: ClientId) => Generator<string>;
+  readonly watchedPathCountOf: (client: ClientId) => number;
+  /** Whether a client has a watch of this type on exactly this path. */
+  readonly hasWatch: (type: WatcherType, path: string, client: ClientId) => boolean;
+  /** Valid only in this step. */
+  readonly znode: (path: string) => Znode | undefined;
   /** Each watched path with the sessions that watch it. */
   readonly watchesByPath: () => Generator<readonly [string, readonly SessionId[]]>;
   /** Number of watched paths, and of clients with watches. */

@@ -197,6 +197,9 @@ class ZabMember implements Member {
       sessions: database.sessions,
       ephemerals: (session) => database.ephemerals(session),
       watchedPaths: (client) => database.watches.pathsOf(client),
+      watchedPathCountOf: (client) => database.watches.pathCountOf(client),
+      hasWatch: (type, path, client) => database.watches.has(type, path, client),
+      znode: (path) => database.znode(path),
       *watchesByPath() {
         for (const [path, clients] of database.watches.byPath()) yield [path, clients.map(sessionOf)];
       },

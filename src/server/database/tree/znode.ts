@@ -74,10 +74,12 @@ export class TreeZnode implements Znode, ZnodeChildren {
   }
 
   has(name: string): boolean {
-    const { path } = this;
-    const key = this.#tree.paths.newKey();
-    key.set(path === '/' ? `/${name}` : `${path}/${name}`);
-    return name !== '' && !name.includes('/') && this.#tree.paths.find(key) !== NO_NODE;
+    return this.#child(name) !== NO_NODE;
+  }
+
+  after(name: string): Generator<string> {
+    const child = this.#child(name);
+    return this.#namesFrom(child === NO_NODE ? NO_NODE : this.#tree.records.int(child, IntField.nextSibling));
   }
 
   ofKind(kind: 'persistent' | 'ephemeral'): string[] {
@@ -90,11 +92,8 @@ export class TreeZnode implements Znode, ZnodeChildren {
     return names;
   }
 
-  *[Symbol.iterator](): Generator<string> {
-    const { records, paths } = this.#tree;
-    for (let id = this.#int(IntField.firstChild); id !== NO_NODE; id = records.int(id, IntField.nextSibling)) {
-      yield paths.nameOf(id);
-    }
+  [Symbol.iterator](): Generator<string> {
+    return this.#namesFrom(this.#int(IntField.firstChild));
   }
 
   writeData(writer: JuteWriter): void {
@@ -129,6 +128,19 @@ export class TreeZnode implements Znode, ZnodeChildren {
       const start = blocks.offset(block);
       writer.writeBuffer(blocks.memory(block).subarray(start, start + records.int(id, IntField.nameLength)));
     }
+  }
+
+  #child(name: string): NodeId {
+    if (name === '' || name.includes('/')) return NO_NODE;
+    const { path } = this;
+    const key = this.#tree.paths.newKey();
+    key.set(path === '/' ? `/${name}` : `${path}/${name}`);
+    return this.#tree.paths.find(key);
+  }
+
+  *#namesFrom(first: NodeId): Generator<string> {
+    const { records, paths } = this.#tree;
+    for (let id = first; id !== NO_NODE; id = records.int(id, IntField.nextSibling)) yield paths.nameOf(id);
   }
 
   #int(field: IntField): number {

@@ -40,6 +40,10 @@ export class ClientWatches implements Watches {
     return this.#table.bytesOf(watcher);
   }
 
+  pathCountOf(watcher: Watcher): number {
+    return this.#table.pathCountOf(watcher);
+  }
+
   bytesIfAdded(path: string, watcher: Watcher): number {
     this.#key.set(path);
     return this.#table.bytesIfAdded(this.#key, watcher);

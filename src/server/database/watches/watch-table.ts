@@ -52,6 +52,7 @@ interface WatcherEntry {
   firstWatch: number;
   /** See `Watches.bytesOf`. */
   bytes: number;
+  pathCount: number;
 }
 
 /**
@@ -95,6 +96,12 @@ export class WatchTable {
   bytesOf(watcher: Watcher): number {
     const index = this.#watcherIndexes.get(watcher);
     return index === undefined ? 0 : this.#watcherAt(index).bytes;
+  }
+
+  /** See `Watches.pathCountOf`. */
+  pathCountOf(watcher: Watcher): number {
+    const index = this.#watcherIndexes.get(watcher);
+    return index === undefined ? 0 : this.#watcherAt(index).pathCount;
   }
 
   /** See `Watches.bytesIfAdded`. */
@@ -264,7 +271,7 @@ export class WatchTable {
 
   #addWatcher(watcher: Watcher): number {
     const index = this.#freeWatcherIndexes.pop() ?? this.#watchers.length;
-    this.#watchers[index] = { watcher, firstWatch: 0, bytes: 0 };
+    this.#watchers[index] = { watcher, firstWatch: 0, bytes: 0, pathCount: 0 };
     this.#watcherIndexes.set(watcher, index);
     return index;
   }
@@ -295,6 +302,7 @@ export class WatchTable {
     this.#paths.setInt(path, PathField.firstWatch, watch);
     entry.firstWatch = watch;
     entry.bytes += watchBytes(this.#paths.int(path, PathField.length));
+    entry.pathCount++;
     this.#watchIndex.add(watch, watchHash(path, watcherIndex));
     return watch;
   }
@@ -323,6 +331,7 @@ export class WatchTable {
     const entry = this.#watcherAt(watcherIndex);
     this.#watchIndex.remove(watch);
     entry.bytes -= watchBytes(this.#paths.int(path, PathField.length));
+    entry.pathCount--;
 
     const nextOfPath = watches.int(watch, WatchField.nextOfPath);
     const previousOfPath = watches.int(watch, WatchField.previousOfPath);

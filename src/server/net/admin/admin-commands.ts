@@ -1,4 +1,4 @@
-import type { CommandResponse } from '../../../common/admin-api.ts';
+import { SESSIONS, SUBTREE, type CommandResponse } from '../../../common/admin-api.ts';
 import { FULL_VERSION } from '../../version.ts';
 import { directoryBytes, newestSnapshot } from '../data-directory.ts';
 import { monitorValues } from '../monitoring/monitor-values.ts';
@@ -7,6 +7,7 @@ import type { Summary } from '../monitoring/summary.ts';
 import { isServingReads, serverState } from '../server-view.ts';
 import type { ServerView, StatsKind } from '../server-view.ts';
 import { jsonInteger, NOT_SERVING } from './admin-response.ts';
+import { sessionsFields, subtreeFields } from './browse-commands.ts';
 import { connectionFields } from './connection-report.ts';
 import { leader, observers, votingView, zabState } from './ensemble-report.ts';
 import { formerDumpFields } from './former-names.ts';
@@ -65,9 +66,11 @@ const COMMANDS: readonly AdminCommand[] = [
   { names: ['observers', 'obsr'], needsServing: true, run: observers },
   { names: ['ruok'], needsServing: true, run: () => ({}) },
   { names: ['server_stats', 'srvr'], needsServing: true, run: serverStats },
+  { names: [SESSIONS], needsServing: true, run: sessionsFields },
   { names: ['set_trace_mask', 'stmk'], needsServing: false, run: setTraceMaskFromQuery },
   { names: ['stat_reset', 'srst'], needsServing: true, run: (view) => resetStats(view, 'server') },
   { names: ['stats', 'stat'], needsServing: true, run: statsWithConnections },
+  { names: [SUBTREE], needsServing: true, run: subtreeFields },
   { names: ['system_properties', 'sysp'], needsServing: false, run: systemProperties },
   { names: ['voting_view'], needsServing: true, run: votingView },
   {

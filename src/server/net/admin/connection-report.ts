@@ -108,7 +108,7 @@ function sessionFields(client: ClientInfo, connection: ConnectionInfo): Record<s
   };
 }
 
-function* openConnections(view: ServerView): Generator<readonly [ClientInfo, ConnectionInfo]> {
+export function* openConnections(view: ServerView): Generator<readonly [ClientInfo, ConnectionInfo]> {
   for (const client of view.clients()) {
     const connection = view.connections.get(client.client);
     if (connection !== undefined) yield [client, connection];

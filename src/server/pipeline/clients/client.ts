@@ -105,6 +105,7 @@ export function describeClient(client: Client): ClientInfo {
     client: client.id,
     address: client.address,
     sessionId: client.sessionId,
+    identities: client.identities,
     timeoutMs: client.timeoutMs,
     received: client.framesReceived,
     sent: client.framesSent,

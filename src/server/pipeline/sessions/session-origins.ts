@@ -64,7 +64,7 @@ export class SessionOrigins {
 }
 
 /** A digest identity is `name:hash`, and the hash allows guessing the password. */
-function usersOf(identities: readonly Identity[]): string[] {
+export function usersOf(identities: readonly Identity[]): string[] {
   return identities
     .filter(({ scheme, id }) => scheme !== 'ip' && id !== '' && id.length <= USER_LENGTH_MAX)
     .slice(0, USERS_MAX)
