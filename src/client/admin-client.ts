@@ -31,6 +31,8 @@ const REASON_LENGTH_MAX = 200;
 export interface AdminClientOptions {
   /** Undefined for plaintext HTTP. */
   readonly tls?: ClientTls | undefined;
+  /** A Unix socket that leads to the server, in place of its address. */
+  readonly socketPath?: string | undefined;
   /** `scheme:credentials` of an administrator, for example `digest:user:password`. */
   readonly auth?: string | undefined;
   /** Aborts all requests, and the download of a snapshot. */
@@ -158,10 +160,10 @@ export class AdminClient {
   }
 
   #send(method: string, path: string, headers: OutgoingHttpHeaders = {}): Promise<IncomingMessage> {
-    const { tls, auth, signal } = this.#options;
+    const { tls, socketPath, auth, signal } = this.#options;
     // ZooKeeper's admin server expects `scheme credentials`, with a blank.
     const login = auth === undefined ? {} : { authorization: auth.replace(':', ' ') };
-    return adminRequest(this.#address, path, { tls, method, headers: { ...headers, ...login }, signal });
+    return adminRequest(this.#address, path, { tls, socketPath, method, headers: { ...headers, ...login }, signal });
   }
 }
 

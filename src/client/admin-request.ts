@@ -10,6 +10,8 @@ const RESPONSE_BYTES_MAX = 1024 * 1024;
 export interface AdminRequestOptions {
   /** Undefined for plaintext HTTP. */
   readonly tls?: ClientTls | undefined;
+  /** A Unix socket that leads to the server, in place of its address. */
+  readonly socketPath?: string | undefined;
   /** Default `GET`. */
   readonly method?: string | undefined;
   readonly headers?: OutgoingHttpHeaders | undefined;
@@ -26,9 +28,9 @@ export interface AdminRequestOptions {
 export async function adminRequest(
   address: string,
   path: string,
-  { tls, method, headers, signal }: AdminRequestOptions = {},
+  { tls, socketPath, method, headers, signal }: AdminRequestOptions = {},
 ): Promise<IncomingMessage> {
-  const options = { ...(tls && tlsOptions(tls)), method, headers, signal };
+  const options = { ...(tls && tlsOptions(tls)), socketPath, method, headers, signal };
   const outgoing =
     tls === undefined
       ? process.getBuiltinModule('node:http').request(`http://${address}${path}`, options)

@@ -29,6 +29,7 @@ export interface SessionOptions {
   /** How long a request may wait for a connection. */
   readonly requestTimeoutMs: number;
   readonly tls: ClientTls | undefined;
+  readonly socketPath?: string | undefined;
   readonly replyBytesMax?: number | undefined;
   readonly signal?: AbortSignal | undefined;
   readonly sasl?: SaslLogin | undefined;
@@ -208,7 +209,8 @@ export class Session {
       authFailed: () => this.#end('authFailed'),
       closed: (reason) => this.#disconnected(reason),
     };
-    this.#connection = new Connection(openSocket(server, tls), handshake, timeoutMs, events, replyBytesMax);
+    const socket = openSocket(server, tls, this.#options.socketPath);
+    this.#connection = new Connection(socket, handshake, timeoutMs, events, replyBytesMax);
   }
 
   #opened({ sessionId, password, timeoutMs, readOnly = false }: ConnectResponse, server: ServerAddress): void {

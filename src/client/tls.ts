@@ -18,11 +18,12 @@ export function tlsOptions(tls: ClientTls): ClientTls & { readonly allowPartialT
 }
 
 /** Starts to connect. With TLS, the event `secureConnect` follows when the server's certificate is verified. */
-export function openSocket({ host, port }: ServerAddress, tls: ClientTls | undefined): Socket {
-  if (tls === undefined) return connect({ host, port });
+export function openSocket({ host, port }: ServerAddress, tls: ClientTls | undefined, socketPath?: string): Socket {
+  const target = socketPath === undefined ? { host, port } : { path: socketPath };
+  if (tls === undefined) return connect(target);
   // Gateways route by the server name (SNI), which must not be an IP address (RFC 6066, section 3).
   const servername = tls.servername ?? (isIP(host) === 0 ? host : undefined);
-  return process.getBuiltinModule('node:tls').connect({ ...tlsOptions(tls), host, port, servername });
+  return process.getBuiltinModule('node:tls').connect({ ...tlsOptions(tls), ...target, servername });
 }
 
 /** Why a connection failed, without the file names and line numbers that OpenSSL adds to its messages. */

@@ -26,6 +26,8 @@ export interface ZooKeeperOptions {
   readonly sasl?: SaslLogin | undefined;
   /** Also connect to a member without a quorum, if it has `readonlymode.enabled`. It rejects writes with `notReadOnly`. */
   readonly acceptsReadOnly?: boolean | undefined;
+  /** A Unix socket that leads to the server, in place of its address. */
+  readonly socketPath?: string | undefined;
   /** A longer reply ends the connection. Default 64 MiB. */
   readonly replyBytesMax?: number;
   /** Disconnects for good and fails all operations. Without it, a server that keeps the connection alive can delay them forever. */
