@@ -26,7 +26,7 @@ const layers = {
   'src/server/backup': ['src/common', 'src/server/protocol', 'src/server/database', 'src/server/storage/formats'],
   'src/server/config': ['src/common', 'src/server/zab'],
   'src/kerberos': ['src/common', 'src/server/sasl'],
-  'src/server/net': ['src/common', 'src/kerberos', 'src/server'],
+  'src/server/net': ['src/common', 'src/history', 'src/kerberos', 'src/server'],
   'src/server/image': ['src/common', 'src/client', 'src/take-over', 'src/server'],
   'src/simulation': [
     'src/common',
@@ -47,7 +47,8 @@ const layers = {
   'src/operator/controllers': ['src/api', 'src/common', 'src/take-over', 'src/client', 'src/operator'],
   'src/local': ['src/common', 'src/client', 'src/cli', 'src/server'],
   'src/tools': ['src'],
-  'src/kubectl-zab': ['src/api', 'src/common', 'src/client', 'src/cli', 'src/operator/resources'],
+  'src/kubectl-zab': ['src/api', 'src/common', 'src/client', 'src/cli', 'src/console', 'src/operator/resources'],
+  'src/console': ['src/common', 'src/client', 'src/cli', 'src/history', 'src/server/protocol'],
   'src/backup': [
     'src/common',
     'src/client',
@@ -63,6 +64,7 @@ const layers = {
     'src/take-over',
     'src/client',
     'src/backup',
+    'src/console',
     'src/history',
     'src/server/protocol',
     'src/server/backup',

@@ -73,6 +73,7 @@ $([ -n "$in_path" ] || echo "  export PATH=$cache/bin:\$PATH        # adds kubec
   kubectl config use-context $context
   kubectl get pods,pvc,svc                      # the objects that the operator created
   kubectl describe cc example                   # its conditions and Events
+  bin/kubectl-zab console                       # members, znodes, locks and sessions in a browser
   kubectl exec example-0 -- zabctl ls /         # list znodes; see also zabctl --help
   kubectl port-forward svc/example-client 2181  # then connect any ZooKeeper client to localhost:2181
   kubectl delete pod example-0                  # the ensemble keeps serving while it restarts

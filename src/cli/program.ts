@@ -7,6 +7,7 @@ import { addBackupCommands } from './commands/backup-commands.ts';
 import { addChangesCommand } from './commands/changes-command.ts';
 import { singleCommandContext } from './commands/command-context.ts';
 import { addCompletionCommand } from './command-line/completion-scripts.ts';
+import { addConsoleCommand } from './commands/console-command.ts';
 import { addEnsembleCommands } from './commands/ensemble-commands.ts';
 import { formatUsageError } from './command-line/format-error.ts';
 import { addGlobalOptions, readGlobalOptions, type GlobalOptions } from './command-line/global-options.ts';
@@ -50,6 +51,7 @@ ${EXIT_STATUS}`,
   addLookBackCommands(program);
   program.commandsGroup('Members of the ensemble:');
   addEnsembleCommands(program, context);
+  addConsoleCommand(program);
   addAssessCommand(program);
   program.commandsGroup('Access:');
   addAclCommands(program, context);

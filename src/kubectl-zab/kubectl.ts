@@ -105,6 +105,11 @@ export class Kubectl {
     process.exitCode = code ?? 1;
   }
 
+  /** The program and the arguments of a command, for a caller that runs it itself. */
+  argv(args: readonly string[]): string[] {
+    return ['kubectl', ...this.#flags, ...args];
+  }
+
   /** Cleans up when this process exits, also after Ctrl-C. */
   runAtExit(args: readonly string[]): void {
     process.once('exit', () => spawnSync('kubectl', [...this.#flags, ...args], { timeout: CLEAN_UP_TIMEOUT_MS }));

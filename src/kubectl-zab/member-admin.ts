@@ -51,7 +51,7 @@ export async function readSuperUser({ kubectl, cluster }: Target): Promise<strin
 /** Each run of a command reads the Secret once. */
 const adminSecrets = new WeakMap<Target, Promise<Secret>>();
 
-async function readAdminTls(target: Target, podName: string): Promise<ClientTls | undefined> {
+export async function readAdminTls(target: Target, podName: string): Promise<ClientTls | undefined> {
   const { kubectl, cluster } = target;
   if (!usesAdminTls(cluster)) return undefined;
   const { data = {} } = await adminSecrets.getOrInsertComputed(target, () =>

@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { parseCount, parseTimeoutMs } from '../cli/command-line/arguments.ts';
+import { consoleCommand } from '../cli/command-line/console-options.ts';
 import { formatUsageError } from '../cli/command-line/format-error.ts';
 import { authOption } from '../cli/command-line/global-options.ts';
 import { examples } from '../cli/command-line/help.ts';
@@ -67,6 +68,14 @@ function addInspectionCommands(program: Command): void {
     )
     .addOption(outputOption())
     .action(action(findCluster, status));
+
+  consoleCommand(program, 'console [cluster]')
+    .addHelpText('after', examples('kubectl zab console', 'kubectl zab -n kafka console --port 8181 --no-open'))
+    .action(
+      action(findCluster, async (target, options) =>
+        (await import('./console/deployment.ts')).runConsole(target, options),
+      ),
+    );
 
   program
     .command('logs [cluster]')

@@ -59,6 +59,7 @@ async function announce({ members, directory }: Settings): Promise<void> {
   await Promise.all(members.map((member) => untilServing(member, stop)));
   if (stop.aborted) return;
   const connectString = members.map(clientAddress).join(',');
+  const zabctl = `${quote(join(CHECKOUT, 'bin/zabctl'))} --server ${connectString}`;
   report(`
 The ensemble is ready. Ctrl-C stops it.
 
@@ -67,7 +68,8 @@ The ensemble is ready. Ctrl-C stops it.
 
 Try this in another terminal:
 
-  ${quote(join(CHECKOUT, 'bin/zabctl'))} --server ${connectString} ls /
+  ${zabctl} ls /
+  ${zabctl} console --admin ${members.map(({ ports }) => ports.admin).join(',')}
 `);
 }
 

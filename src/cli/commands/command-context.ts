@@ -10,7 +10,7 @@ import { readInput } from '../command-line/input.ts';
 import { print, printWarning } from '../command-line/output.ts';
 import { CLIENT_PORT_VARIABLE } from '../../common/environment-variables.ts';
 
-const LOCAL_SERVER = `127.0.0.1:${process.env[CLIENT_PORT_VARIABLE] ?? 2181}`;
+export const LOCAL_SERVER = `127.0.0.1:${process.env[CLIENT_PORT_VARIABLE] ?? 2181}`;
 
 /** Works on the ensemble and returns what to print. If it can take long, it returns early when `signal` is aborted. */
 export type Operation<Client = ZooKeeper> = (zk: Client, signal: AbortSignal) => Promise<string | Uint8Array>;
@@ -47,13 +47,17 @@ export interface Client {
 }
 
 /** Connects in the background and logs in. */
-export function openClient({ server = LOCAL_SERVER, auth, timeoutMs, tls, readOnly }: GlobalOptions): Client {
+export function openClient(
+  { server = LOCAL_SERVER, auth, timeoutMs, tls, readOnly }: GlobalOptions,
+  socketPath?: string,
+): Client {
   const identity = auth === undefined ? undefined : parseIdentity(auth);
   const expiry = new AbortController();
   const sasl = identity && saslLogin(identity);
   const zk: ZooKeeper = new ZooKeeper(server, {
     requestTimeoutMs: timeoutMs,
     tls,
+    socketPath,
     sasl,
     acceptsReadOnly: readOnly,
     onState: (state) => {

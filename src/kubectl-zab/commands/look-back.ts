@@ -52,7 +52,7 @@ export async function changes(
   await target.kubectl.exec(place.container, ['zabctl', 'changes', ...source, ...options]);
 }
 
-function serverOption({ cluster }: Target, port: number): string {
+export function serverOption({ cluster }: Target, port: number): string {
   const addresses = membersOf(cluster).map(({ name }) => `${memberAddress(cluster, name)}:${port}`);
   return `--server=${addresses.join(',')}`;
 }

@@ -10,6 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Metafile, type Plugin } from 'esbuild';
+import { buildPage } from '../../console/build-page.ts';
 
 const SOURCES = join(import.meta.dirname, '../..');
 
@@ -31,6 +32,23 @@ function keepSeparate(programs: Record<string, string>): Plugin {
   };
 }
 
+/** Replaces the module that builds the console's page by that page, and collects what the page contains. */
+function embedPage(metafiles: Metafile[]): Plugin {
+  return {
+    name: 'embed-page',
+    setup(bundling) {
+      bundling.onLoad({ filter: /\/console\/page-assets\.ts$/ }, async () => {
+        const { assets, metafile } = await buildPage();
+        metafiles.push(metafile);
+        return { contents: `export const PAGE_ASSETS = ${JSON.stringify(assets)};` };
+      });
+    },
+  };
+}
+
+/** Apart, so that only `zabctl console` reads it. */
+export const CONSOLE_PAGE = { 'console-page': 'console/page-assets.ts' };
+
 /** The entry points below `src` of what the image contains, by the name of the bundle. */
 export const IMAGE_PROGRAMS = {
   zabkeeper: 'zabkeeper.ts',
@@ -44,6 +62,7 @@ export const IMAGE_PROGRAMS = {
   subject: 'server/net/auth/subject.ts',
   'root-acl': 'server/image/root-acl.ts',
   health: 'server/image/health.ts',
+  ...CONSOLE_PAGE,
 };
 
 /** Writes what becomes /app in the image: NAME.mjs for each program, and a link bin/NAME for those that users start. */
@@ -64,6 +83,7 @@ export async function bundleImagePrograms(folder: string): Promise<void> {
  */
 export async function bundle(folder: string, interpreter: string, programs: Record<string, string>): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
+  const pages: Metafile[] = [];
   const { metafile } = await build({
     absWorkingDir: SOURCES,
     entryPoints: programs,
@@ -81,14 +101,16 @@ export async function bundle(folder: string, interpreter: string, programs: Reco
     logLevel: 'warning',
     metafile: true,
     banner: { js: `#!${interpreter}\n${REQUIRE_FOR_COMMON_JS}` },
-    plugins: [keepSeparate(programs)],
+    plugins: [keepSeparate(programs), embedPage(pages)],
   });
   copyFileSync(join(SOURCES, '../LICENSE'), join(folder, 'LICENSE'));
-  for (const source of bundledPackages(metafile)) describePackage(source, join(folder, 'third-party'));
+  for (const source of bundledPackages([metafile, ...pages])) describePackage(source, join(folder, 'third-party'));
 }
 
-function bundledPackages({ outputs }: Metafile): Set<string> {
-  const inputs = Object.values(outputs).flatMap((output) => Object.entries(output.inputs));
+function bundledPackages(metafiles: readonly Metafile[]): Set<string> {
+  const inputs = metafiles
+    .flatMap(({ outputs }) => Object.values(outputs))
+    .flatMap((output) => Object.entries(output.inputs));
   const folders = inputs
     .filter(([, { bytesInOutput }]) => bytesInOutput > 0)
     .flatMap(([path]) => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);

@@ -2,7 +2,7 @@ import { copyFileSync, readdirSync, renameSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { gzipSync } from 'node:zlib';
 import { readProjectFile } from '../generated-files.ts';
-import { bundle } from './bundle.ts';
+import { bundle, CONSOLE_PAGE } from './bundle.ts';
 import type { Release } from './release.ts';
 import { ARCHITECTURES, unpackNode, type Architecture, type System } from './runtime.ts';
 import { run, tar, writeFile } from './tools.ts';
@@ -14,7 +14,7 @@ const INTERPRETER = '/usr/bin/env node';
 /** An npm package without dependencies, as a .tgz file. */
 export async function buildNpmPackage({ version }: Release, work: string): Promise<Buffer> {
   const folder = join(work, 'package');
-  await bundle(folder, INTERPRETER, { zabctl: 'cli/main.ts', 'kubectl-zab': 'kubectl-zab/main.ts' });
+  await bundle(folder, INTERPRETER, { zabctl: 'cli/main.ts', 'kubectl-zab': 'kubectl-zab/main.ts', ...CONSOLE_PAGE });
   const { license } = JSON.parse(readProjectFile('package.json')) as Record<string, unknown>;
   const manifest = {
     name: 'zabctl',

@@ -1,0 +1,268 @@
+// What the page reads from the local server, at `/api/ROUTE`. The page imports this file, so it imports nothing.
+
+/** The answer of each route. Its parameters are in the query. */
+export interface Routes {
+  readonly ensemble: EnsembleView;
+  readonly znode: ZnodeView;
+  readonly children: ChildrenPage;
+  readonly watchers: SessionList;
+  readonly search: SearchResult;
+  readonly sizes: Sizes;
+  readonly recipes: RecipeList;
+  readonly sessions: SessionList;
+  readonly session: SessionView;
+  readonly pastZnode: PastZnode;
+  readonly changes: ChangeList;
+  readonly diff: Diff;
+}
+
+/** The body of every answer with another status than 200. */
+export interface Failure {
+  readonly error: string;
+  /** The ensemble did not answer, so what the page has shown so far may still be true. */
+  readonly isOutage: boolean;
+}
+
+export interface Usage {
+  readonly bytes: number;
+  readonly bytesMax?: number | undefined;
+}
+
+export interface MemberView {
+  readonly name: string;
+  readonly role: 'leader' | 'follower' | 'observer' | 'standalone' | 'looking' | 'unreachable';
+  /** Why it is unreachable. */
+  readonly problem?: string | undefined;
+  readonly version?: string | undefined;
+  readonly zxid?: string | undefined;
+  /** In transactions. */
+  readonly lag?: number | undefined;
+  readonly clients?: number | undefined;
+  readonly znodes?: number | undefined;
+  readonly uptimeMs?: number | undefined;
+  readonly data?: Usage | undefined;
+  readonly memory?: Usage | undefined;
+  readonly disk?: Usage | undefined;
+  readonly certificates?: readonly { readonly store: string; readonly notAfter: string }[] | undefined;
+}
+
+/** What an installation knows beyond its members. */
+export interface Installation {
+  readonly name: string;
+  /** Where the tree opens. */
+  readonly home: string;
+  /** Undefined without Kubernetes, like `backups`. */
+  readonly conditions?: readonly Condition[] | undefined;
+  readonly backups?: readonly Backup[] | undefined;
+  readonly ranges: readonly RestorableRange[];
+  readonly sources: readonly { readonly id: string; readonly label: string; readonly hasTransactions: boolean }[];
+  /** Sentences about what cannot be shown, and why. */
+  readonly notes: readonly string[];
+}
+
+export interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface Backup {
+  readonly name: string;
+  readonly phase?: string | undefined;
+  readonly completedAt?: string | undefined;
+  readonly sizeBytes?: number | undefined;
+}
+
+export interface RestorableRange {
+  readonly fromZxid: string;
+  readonly toZxid: string;
+  readonly fromTime?: string | undefined;
+  readonly toTime?: string | undefined;
+}
+
+export interface EnsembleView extends Installation {
+  readonly health: 'serving' | 'degraded' | 'noQuorum' | 'unreachable';
+  readonly members: readonly MemberView[];
+  /** What this console has observed, newest first. */
+  readonly roleChanges: readonly RoleChange[];
+}
+
+export interface RoleChange {
+  readonly atMs: number;
+  readonly member: string;
+  readonly from: MemberView['role'];
+  readonly to: MemberView['role'];
+}
+
+/** Which member has answered, and a zxid that it had reached before. */
+export interface Origin {
+  readonly member: string;
+  readonly zxid: string | undefined;
+}
+
+export type StatFields = Readonly<Record<string, string | number>>;
+
+export interface ZnodeView {
+  readonly origin: Origin;
+  readonly stat: StatFields;
+  /** Undefined if the login may not read it, like `acl`. */
+  readonly dataBase64: string | null | undefined;
+  readonly acl: readonly string[] | undefined;
+  readonly owner: Session | undefined;
+}
+
+export interface Child {
+  readonly path: string;
+  readonly dataLength: number;
+  readonly numChildren: number;
+  readonly isEphemeral: boolean;
+}
+
+export interface ChildrenPage {
+  readonly children: readonly Child[];
+  readonly total: number;
+  readonly order: 'name' | 'creation';
+  readonly hasMore: boolean;
+}
+
+/** How far the one walk of the tree is that serves searches and sizes. */
+export interface ScanProgress {
+  readonly state: 'running' | 'complete' | 'partial';
+  readonly znodes: number;
+  readonly startedAtMs: number;
+  /** Why it is partial, or waits. */
+  readonly note: string | undefined;
+}
+
+export interface SearchResult {
+  readonly scan: ScanProgress;
+  readonly paths: readonly string[];
+  readonly hasMore: boolean;
+}
+
+export interface SubtreeSize {
+  readonly path: string;
+  /** Of paths and data, like `approximate_data_size`. */
+  readonly bytes: number;
+  readonly znodes: number;
+}
+
+export interface Sizes {
+  readonly scan: ScanProgress;
+  readonly total: SubtreeSize | undefined;
+  /** The largest children, in descending order. */
+  readonly parts: readonly SubtreeSize[];
+}
+
+export interface Pod {
+  readonly namespace: string;
+  readonly name: string;
+}
+
+export interface Session {
+  readonly id: string;
+  /** Undefined if no member that lists its clients has a connection of it, like the fields below. */
+  readonly member?: string | undefined;
+  readonly address?: string | undefined;
+  readonly pod?: Pod | undefined;
+  readonly users?: readonly string[] | undefined;
+  readonly requestsPerSecond?: number | undefined;
+  readonly connectedAtMs?: number | undefined;
+  readonly timeoutMs?: number | undefined;
+  readonly watches?: number | undefined;
+  readonly ephemerals?: number | undefined;
+  readonly isConsole?: boolean | undefined;
+}
+
+/** One page of a list that is filtered with `q`, and begins at `offset`. */
+export interface Paged {
+  readonly total: number;
+  readonly offset: number;
+  readonly pageSize: number;
+  readonly notes: readonly string[];
+}
+
+export interface SessionList extends Paged {
+  readonly sessions: readonly Session[];
+}
+
+export interface SessionView {
+  readonly session: Session;
+  /** The first ones of each. Undefined if they are unknown. */
+  readonly ephemerals: readonly string[] | undefined;
+  readonly watchedPaths: readonly string[] | undefined;
+  readonly notes: readonly string[];
+}
+
+export type RecipeKind = 'lock' | 'election' | 'service';
+
+export interface Participant {
+  readonly path: string;
+  /** It holds the lock, leads, or is registered. */
+  readonly isActive: boolean;
+  readonly mode?: 'read' | 'write' | undefined;
+  readonly label: string;
+  readonly sinceMs: number | undefined;
+  readonly session: Session;
+}
+
+export interface Recipe {
+  readonly kind: RecipeKind;
+  readonly path: string;
+  /** Whose layout it looks like. */
+  readonly layout: string;
+  readonly total: number;
+  /** The first ones, in the order of the queue. */
+  readonly participants: readonly Participant[];
+}
+
+export interface RecipeList extends Paged {
+  readonly recipes: readonly Recipe[];
+}
+
+/** Data as `zabctl -o json` prints it. */
+export interface PastValue {
+  readonly data?: string | null;
+  readonly dataBase64?: string;
+  readonly acl?: readonly string[];
+  /** It is only the beginning. */
+  readonly isCut?: boolean;
+}
+
+export interface PastZnode extends PastValue {
+  readonly stat: StatFields;
+  /** The first ones. */
+  readonly children: readonly Child[];
+}
+
+export interface Difference {
+  readonly type: string;
+  readonly path: string;
+  readonly before?: PastValue | undefined;
+  readonly after?: PastValue | undefined;
+}
+
+export interface Change extends Difference {
+  readonly time: string;
+  readonly zxid: string;
+  readonly session: string;
+  readonly users: readonly string[] | null;
+  readonly address: string | null;
+  /** The point before this transaction, unless it is the first of its epoch. */
+  readonly previous: string | undefined;
+}
+
+export interface ChangeList {
+  /** The newest ones, newest first. */
+  readonly changes: readonly Change[];
+  readonly total: number;
+  readonly notes: readonly string[];
+}
+
+export interface Diff {
+  readonly differences: readonly Difference[];
+  readonly hasMore: boolean;
+  readonly undoCommand: string;
+  readonly notes: readonly string[];
+}
