@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help linux install local up down clean test test-long package-test interop-core e2e-core-together e2e-core-alone \
-  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-archive build \
+  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-archive bench-console screenshot build \
   e2e-long interop-full generate docs docs-dev format engine cluster image load deploy release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
@@ -127,6 +127,14 @@ bench: install build ## compare the performance with Apache ZooKeeper [ONLY=part
 bench-archive: export NODE_COMPILE_CACHE =
 bench-archive: install build ## measure what an archiver costs writers, and the replay of an archive
 	@BUNDLE=1 node e2e/bench/archive.ts
+
+bench-console: export NODE_COMPILE_CACHE =
+bench-console: install build ## measure the console's first view of a million znodes, and what it costs clients
+	@BUNDLE=1 node e2e/bench/console.ts
+
+screenshot: install ## take the picture of the console in the README
+	@e2e/interop/install.sh core
+	@node e2e/console/screenshot.ts
 
 build: install ## bundle each program into one file in dist/
 	@node src/tools/build.ts

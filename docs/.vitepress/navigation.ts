@@ -29,6 +29,8 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/containers',
     'guide/without-kubernetes',
     'guide/connect',
+    'guide/recipes',
+    'guide/console',
     'guide/zabctl',
     'guide/client-libraries',
   ),

@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { runProgram } from '../../support/run-program.ts';
 import { kubectlCommand } from './kubectl.ts';
 
-const PLUGIN = join(import.meta.dirname, '../../../src/kubectl-zab/main.ts');
+export const PLUGIN = join(import.meta.dirname, '../../../src/kubectl-zab/main.ts');
 
 /** The example values of a guide, with what a user replaces them by. */
 type Placeholders = Readonly<Record<string, string>>;
@@ -23,6 +23,11 @@ async function blocksOf(language: string, page: string, heading: string, placeho
 /** The commands below a heading of a page in docs/guide. */
 export function commandsOf(page: string, heading: string, placeholders: Placeholders = {}): Promise<string> {
   return blocksOf('sh', page, heading, placeholders);
+}
+
+/** The Python program below such a heading. */
+export function programOf(page: string, heading: string): Promise<string> {
+  return blocksOf('python', page, heading, {});
 }
 
 /** The part of a manifest below such a heading. */
