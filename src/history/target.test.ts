@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { formatTarget, parseTarget } from './target.ts';
+import { formatTarget, parseTarget, parseZxid } from './target.ts';
 
 test('a target is latest, a zxid, or a time with its zone', () => {
   for (const [text, expected] of [
@@ -30,4 +30,17 @@ test('anything else is rejected with the reason', () => {
   ] as const) {
     assert.throws(() => parseTarget(text), { code: 'ZK_CLI_ARGUMENTS', message }, text);
   }
+});
+
+test('a bare number is not guessed at, and the error spells out what it can mean', () => {
+  for (const [text, message] of [
+    ['12884901893', /; write 0x300000005 for the decimal zxid, or 0x12884901893 for the hexadecimal zxid$/],
+    ['30000000a', /; write 0x30000000a for the hexadecimal zxid$/],
+    ['1772373720', /, or 2026-03-01T14:02:00.000Z for the Unix time$/],
+    ['1772373720123', /, or 2026-03-01T14:02:00.123Z for the Unix time$/],
+    ['9'.repeat(30), /; write a time such as/],
+  ] as const) {
+    assert.throws(() => parseTarget(text), { code: 'ZK_CLI_ARGUMENTS', message }, text);
+  }
+  assert.throws(() => parseZxid('12884901893'), { message: /is not a zxid; write 0x300000005 for the decimal zxid/ });
 });
