@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { copyFile, readFile, rm, writeFile } from 'node:fs/promises';
+import { copyFile, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { test, type TestContext } from 'node:test';
 import { makeZxid as z, type Zxid } from '../../common/zxid.ts';
 import { loadCatalog } from '../../history/archive/catalog.ts';
@@ -169,6 +169,23 @@ test('verify finds a base that is damaged, or that differs from the replay', asy
   assert.equal((await verifyArchive(await open())).problems.length, 1);
 });
 
+test('a damaged base is reported with the way around it', async (t) => {
+  const { open, restored } = await sample(t);
+  const archive = await open();
+  const [first, second, afterGap] = archive.restorable.flatMap((range) =>
+    range.bases.map((base) => archive.baseSnapshot(range, base).name),
+  );
+  assert.ok(first !== undefined && second !== undefined && afterGap !== undefined);
+  const intact = await readFile(first);
+  for (const file of [first, second, afterGap]) await truncate(file, 100);
+  await assert.rejects(restored(at(2000)), { message: /without it, the nearest valid target is 0x100000003 / });
+  await assert.rejects(restored(LATEST), { message: /its range has no other base$/ });
+  await assert.rejects(restored(at(6000)), { message: /delete it, so that an earlier base is used$/ });
+  await writeFile(first, intact);
+  await rm(second);
+  assert.equal(await restored(at(6000)), z(2, 1));
+});
+
 test('the default timeline is the newest one that has the target', async (t) => {
   const { objects, restored, open } = await sample(t);
   const builder = new ArchiveBuilder(objects, 'a-restored', 1100);
@@ -178,6 +195,10 @@ test('the default timeline is the newest one that has the target', async (t) => 
   assert.deepEqual([await restored(at(2000)), await (await open()).lastEpoch()], [z(1, 1), 1100]);
   await assert.rejects(restored(at(25_000)), {
     message: /between two timelines; .* of timeline initial and .* a-restored$/,
+  });
+  await assert.rejects(restored(at(30_000), 'initial'), {
+    code: 'ZK_TARGET_UNAVAILABLE',
+    message: /that point is in timeline a-restored, and timeline initial has 0x0 .* to 0x200000003 /,
   });
 });
 

@@ -4,7 +4,15 @@ import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import { loadCatalog, type StoredBase, type TimelineCatalog } from '../../history/archive/catalog.ts';
 import { baseKey, holdKey } from '../../history/archive/layout.ts';
 import { rangesOf, type RestorableRange } from '../../history/archive/ranges.ts';
-import { baseBefore, findPoint, findRange, lastPoint, withNearestTargets } from '../../history/archive/resolve.ts';
+import {
+  baseBefore,
+  choiceWithoutBase,
+  findPoint,
+  findRange,
+  hasTarget,
+  lastPoint,
+  withNearestTargets,
+} from '../../history/archive/resolve.ts';
 import { SegmentChain } from '../../history/archive/segment-chain.ts';
 import {
   formatPoint,
@@ -77,6 +85,14 @@ export class ArchiveHistory implements HistorySource {
     const newest = ranges.at(-1);
     if (newest === undefined) throw await this.#nothingIn(target, timeline);
     if (target.type === 'latest') return this.#latest(newest, timeline);
+    const other = ranges.some((range) => hasTarget(range, target))
+      ? undefined
+      : this.restorable.findLast((range) => hasTarget(range, target));
+    if (other !== undefined) {
+      const own = `timeline ${timeline} has ${formatPoint((ranges[0] ?? newest).from)} to ${formatPoint(newest.to)}`;
+      const reason = `that point is in timeline ${other.timeline}, and ${own}`;
+      throw targetUnavailable(this.location, `${formatTarget(target)} in timeline ${timeline}`, reason);
+    }
     const range = findRange(this.location, ranges, target);
     return await findPoint(this.location, this.#chainOf(range), range, target);
   }
@@ -86,15 +102,23 @@ export class ArchiveHistory implements HistorySource {
     return this.baseSnapshot(range, baseBefore(range, point.zxid));
   }
 
-  baseSnapshot({ timeline }: RestorableRange, base: StoredBase): BaseSnapshot {
-    const stored = this.#store.objects.snapshot(baseKey(timeline, base));
+  baseSnapshot(range: RestorableRange, base: StoredBase): BaseSnapshot {
+    const stored = this.#store.objects.snapshot(baseKey(range.timeline, base));
     const name = stored.location;
-    const read = (): AsyncIterable<Uint8Array> =>
+    const verified = (): AsyncIterable<Uint8Array> =>
       verifyInTransit(abortable(stored.read(), this.#options.signal), name, ({ summary }) => {
         if (summary.zxid === base.zxid) return;
         const reason = `contains the state at ${formatZxid(summary.zxid)}, and not that of its name`;
         throw new CodedError('ZK_ARCHIVE_CORRUPT', `${name} ${reason}; delete it, so that an earlier base is used`);
       });
+    async function* read(): AsyncGenerator<Uint8Array> {
+      try {
+        yield* verified();
+      } catch (error) {
+        if (!(error instanceof CodedError) || error.code !== 'ZK_SNAPSHOT_CORRUPT') throw error;
+        throw new CodedError(error.code, `${error.message}; ${choiceWithoutBase(range, base)}`, { cause: error });
+      }
+    }
     return { name, zxid: base.zxid, mayBeFuzzy: false, read };
   }
 

@@ -4,6 +4,7 @@ import type { ChangeAnswer, ChangeRequest } from '../../common/change-stream.ts'
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { areIntactRecords } from '../../server/storage/formats/log-records.ts';
+import { errorCodeOf } from '../disk-errors.ts';
 import { parseAdminAddresses } from '../snapshot-sources.ts';
 import { withTimeout } from './timers.ts';
 
@@ -101,7 +102,13 @@ function checkAnswer(request: ChangeRequest, answer: ChangeAnswer): void {
 
 function describeProblem(error: unknown): { readonly text: string; readonly isLasting: boolean } {
   if (!(error instanceof AdminRejection)) {
-    return { text: `failed (${error instanceof Error ? error.message.trim() : String(error)})`, isLasting: false };
+    const reason = error instanceof Error ? error.message.trim() : String(error);
+    // A port for clients, and one with TLS, close the connection without an answer.
+    const hint =
+      errorCodeOf(error) === 'ECONNRESET'
+        ? ': if this lasts, check that it is the admin port, and the --tls options'
+        : '';
+    return { text: `failed (${reason})${hint}`, isLasting: false };
   }
   const remedy = REMEDIES[error.statusCode];
   const text = `answered ${error.statusCode} (${error.reason})${remedy === undefined ? '' : `: ${remedy}`}`;

@@ -57,7 +57,9 @@ function createLogger(output: OutputFormat): Logger {
     (level: string): Logger['info'] =>
     (msg, fields = {}) => {
       const time = new Date().toISOString();
-      const details = Object.entries(fields).map(([name, value]) => `${name}=${String(value)}`);
+      const details = Object.entries(fields)
+        .filter(([, value]) => value !== undefined)
+        .map(([name, value]) => `${name}=${String(value)}`);
       const line =
         output === 'json' ? JSON.stringify({ level, time, ...fields, msg }) : [time, level, msg, ...details].join(' ');
       process.stdout.write(`${printableLine(line)}\n`);

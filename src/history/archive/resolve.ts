@@ -16,10 +16,9 @@ type PastTarget = Exclude<Target, { type: 'latest' }>;
  * @throws CodedError ZK_TARGET_UNAVAILABLE with the nearest valid targets.
  */
 export function findRange(location: string, ranges: readonly RestorableRange[], target: PastTarget): RestorableRange {
-  const wanted = target.type === 'zxid' ? target.zxid : target.timeMs;
-  const valueOf = ({ zxid, timeMs }: RangeEnd): number => (target.type === 'zxid' ? zxid : timeMs);
-  const found = ranges.findLast(({ from, to }) => valueOf(from) <= wanted && wanted <= valueOf(to));
+  const found = ranges.findLast((range) => hasTarget(range, target));
   if (found !== undefined) return found;
+  const { wanted, valueOf } = scaleOf(target);
   const ends = ranges.flatMap(({ from, to }) => [from, to]).sort((a, b) => valueOf(a) - valueOf(b));
   const before = ends.findLast((end) => valueOf(end) < wanted);
   const after = ends.find((end) => valueOf(end) > wanted);
@@ -33,6 +32,18 @@ export function findRange(location: string, ranges: readonly RestorableRange[], 
     formatTarget(target),
     `${causeOf(before, after)}; ${choice} ${nearest.join(' and ')}`,
   );
+}
+
+/** Whether a target is between the ends of a range. */
+export function hasTarget({ from, to }: RestorableRange, target: PastTarget): boolean {
+  const { wanted, valueOf } = scaleOf(target);
+  return valueOf(from) <= wanted && wanted <= valueOf(to);
+}
+
+/** A target and the ends of ranges as numbers of one kind. */
+function scaleOf(target: PastTarget): { readonly wanted: number; readonly valueOf: (end: RangeEnd) => number } {
+  if (target.type === 'zxid') return { wanted: target.zxid, valueOf: ({ zxid }) => zxid };
+  return { wanted: target.timeMs, valueOf: ({ timeMs }) => timeMs };
 }
 
 function causeOf(before: RangeEnd | undefined, after: RangeEnd | undefined): string {
@@ -112,4 +123,12 @@ export function withNearestTargets(error: unknown, range: RestorableRange): unkn
       ? `the nearest valid target is ${formatZxid(error.reached)}`
       : `the nearest valid targets are ${formatZxid(error.reached)} and ${formatPoint({ ...later, timeline: range.timeline })}`;
   return new CodedError(error.code, `${error.message}; ${choice}`, { cause: error });
+}
+
+/** What to do about a base snapshot that is damaged. */
+export function choiceWithoutBase({ bases, timeline }: RestorableRange, damaged: StoredBase): string {
+  if (bases[0].zxid < damaged.zxid) return 'delete it, so that an earlier base is used';
+  const later = bases.find(({ zxid }) => zxid > damaged.zxid);
+  if (later === undefined) return 'put it back, because its range has no other base';
+  return `put it back; without it, the nearest valid target is ${formatPoint({ ...later, timeline })}`;
 }
