@@ -201,3 +201,9 @@ test('reinstate never separates the snapshots from their log', async (t) => {
   await goBack(member, 2100);
   assert.deepEqual(liveFiles(member), original);
 });
+
+test('reinstate rejects a directory that does not exist, and does not create it', async (t) => {
+  const typo = join(await temporaryDirectory(t), 'typo');
+  await assert.rejects(reinstate(typo, undefined, 1100), { code: 'ZK_STORAGE_MISSING' });
+  assert.equal(fs.existsSync(typo), false);
+});

@@ -50,8 +50,7 @@ export interface RecoverOptions extends DirectoryOptions {
 /** Reads a member's directories, also while its server runs. */
 export async function readMemberData(dataDir: string, options: DirectoryOptions): Promise<MemberData> {
   const directories = resolveDirectories(dataDir, options.logDirectory);
-  const absent = [dataDir, directories.dataLogDir].find((path) => !existsSync(path));
-  if (absent !== undefined) throw new CodedError('ZK_STORAGE_MISSING', `${absent} does not exist; check the path`);
+  for (const path of [dataDir, directories.dataLogDir]) requireDirectory(path);
   const last = await historyOf(directories, options)?.resolve(LATEST);
   const currentEpoch = readEpochOrZero(dataDir, 'currentEpoch') || epochOfData(directories);
   const acceptedEpoch = Math.max(readEpochOrZero(dataDir, 'acceptedEpoch'), epochOfData(directories));
@@ -109,12 +108,14 @@ export async function recoverEmpty(dataDir: string, options: RecoverOptions): Pr
  * Undoes the restores and recoveries up to an epoch after which the member has not served: puts back the data from before the first one.
  *
  * @returns the directory that the data came from; undefined if there is none.
+ * @throws CodedError ZK_STORAGE_MISSING, so that a mistyped path is not taken for a member with nothing to put back.
  */
 export async function reinstate(
   dataDir: string,
   dataLogDir: string | undefined,
   epoch: number,
 ): Promise<string | undefined> {
+  requireDirectory(dataDir);
   return await changeDataDirectory('reinstate the data of', dataDir, dataLogDir, (directories) => {
     const [first, ...later] = unfinishedAttempts(dataDir);
     const newest = later.at(-1) ?? first;
@@ -175,4 +176,8 @@ function historyOf(directories: DataDirectories, options: DirectoryOptions): Dir
 
 function unfinishedAttempts(dataDir: string): SetAside[] {
   return listSetAside(dataDir).filter(({ isSuperseded }) => !isSuperseded);
+}
+
+function requireDirectory(path: string): void {
+  if (!existsSync(path)) throw new CodedError('ZK_STORAGE_MISSING', `${path} does not exist; check the path`);
 }

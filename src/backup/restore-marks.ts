@@ -29,6 +29,18 @@ export async function nextEpochOf(source: HistorySource, warn: Warn): Promise<nu
   return nextTimelineEpoch(Math.max(await source.lastEpoch(), (await readMark(source, warn)).epoch));
 }
 
+/** Only a warning: a member that is restored late finds the epochs that the others of its own restore have used. */
+export async function warnOfUsedEpoch(source: HistorySource, epoch: number, warn: Warn): Promise<void> {
+  // markRestore() reports a mark that cannot be read.
+  const [lastEpoch, mark] = [await source.lastEpoch(), await readMark(source, () => undefined)];
+  if (epoch > lastEpoch && epoch >= mark.epoch) return;
+  const used = Math.max(lastEpoch, mark.epoch);
+  warn(
+    `${source.location} already knows of epoch ${used}, so zxids from epoch ${epoch} on can repeat or go back; ` +
+      `unless this member joins that earlier restore, restore all members with --epoch ${nextTimelineEpoch(used)}`,
+  );
+}
+
 /**
  * Marks a restore, and returns the member's accepted epoch.
  *

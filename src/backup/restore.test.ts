@@ -133,8 +133,8 @@ test('each restore of a backup accepts a higher epoch than those before, and the
   const directory = await temporaryDirectory(t);
   const backup = join(directory, 'backup');
   await writeFile(backup, sampleSnapshot());
-  const restoreInto = async (name: string, epoch?: number) => {
-    await restore(backupAt(backup), join(directory, name), { epoch, onWarning: assert.fail });
+  const restoreInto = async (name: string, epoch?: number, onWarning: (message: string) => void = assert.fail) => {
+    await restore(backupAt(backup), join(directory, name), { epoch, onWarning });
     return await epochsOf(join(directory, name));
   };
   const nextEpoch = async () => await nextEpochOf(await backupAt(backup)(), assert.fail);
@@ -143,7 +143,9 @@ test('each restore of a backup accepts a higher epoch than those before, and the
   assert.deepEqual(await restoreInto('b'), [1100, 1200]);
   assert.equal(await nextEpoch(), 2200);
   for (const name of ['c', 'd']) assert.deepEqual(await restoreInto(name, 2200), [2200, 2200]);
-  assert.deepEqual(await restoreInto('e', 8), [8, 8]);
+  const warnings: string[] = [];
+  assert.deepEqual(await restoreInto('e', 8, (message) => warnings.push(message)), [8, 8]);
+  assert.match(warnings.join('\n'), /^.* already knows of epoch 2200, .* --epoch 3200$/);
   assert.equal(await nextEpoch(), 3200, 'a lower epoch does not lower the mark');
   await new FileStore(backup).remove();
   assert.deepEqual(await readdir(directory), ['a', 'b', 'c', 'd', 'e']);

@@ -5,7 +5,7 @@ import { LATEST, type Target } from '../history/target.ts';
 import { BackupHistory } from './backup-history.ts';
 import { changeDataDirectory, fillEmpty, hasHadData, hasReachedEpoch, replaceWith } from './data-directory.ts';
 import type { ReplayOptions } from './replay-history.ts';
-import { markRestore } from './restore-marks.ts';
+import { markRestore, warnOfUsedEpoch } from './restore-marks.ts';
 import { branchAt, writeEpochs, writeFirstSnapshot, type StartedTimeline } from './timeline-files.ts';
 
 export interface RestoreResult extends StartedTimeline {
@@ -77,6 +77,7 @@ async function writeData(
   if (sha256 !== undefined) await checkSha256(source, sha256);
   const point = await source.resolve(options.target ?? LATEST, options.timeline);
   const timeline = branchAt(point, epoch ?? nextTimelineEpoch(await source.lastEpoch()), options.newTimeline);
+  if (epoch !== undefined) await warnOfUsedEpoch(source, epoch, onWarning);
   await source.hold?.(point);
   const started = await writeFirstSnapshot(directory, source, point, timeline, options);
   const acceptedEpoch = await markRestore(
