@@ -1,7 +1,12 @@
 import { ZooKeeperError } from '../../client/errors.ts';
+import { CONFIG_PATH } from '../../client/zookeeper.ts';
 import { CodedError } from '../../common/errors.ts';
 import { printableLine } from '../../common/text.ts';
 import { CLIENT_ERRORS } from './client-errors.ts';
+
+const BAD_CONFIGURATION =
+  'The server rejected the new configuration. Change it with zabctl reconfig, write each member as ' +
+  'server.4=HOST:2888:3888:participant;2181 with ports of its own, keep enough voters, and do not combine --members with other changes.';
 
 /** An error as one line that begins with its stable code and ends with the remedy. */
 export function formatError(error: unknown): string {
@@ -11,6 +16,7 @@ export function formatError(error: unknown): string {
 function describeError(error: unknown): string {
   if (error instanceof CodedError) return String(error);
   if (error instanceof ZooKeeperError) {
+    if (error.failure === 'badArguments' && error.path === CONFIG_PATH) return `${error.message}. ${BAD_CONFIGURATION}`;
     const { meaning = 'The operation failed.', remedy = 'Read the log of the member.' } =
       CLIENT_ERRORS[error.failure] ?? {};
     return `${error.message}. ${meaning} ${remedy}`;

@@ -4,6 +4,7 @@ import { CONFIG_PATH, type ZooKeeper } from '../../client/zookeeper.ts';
 import { invalidArgument, parseConfigVersion, parseServerId } from '../command-line/arguments.ts';
 import type { CommandContext } from './command-context.ts';
 import { examples } from '../command-line/help.ts';
+import { printWarning } from '../command-line/output.ts';
 import { addStatOption, addWatchOption, statIfAsked, type ZkCliArguments } from './zkcli-options.ts';
 
 interface ReconfigOptions extends ZkCliArguments {
@@ -64,12 +65,26 @@ export function addEnsembleCommands(program: Command, context: CommandContext): 
     )
     .action((options: ReconfigOptions) =>
       context.run(async (zk) => {
+        if ((options.joining ?? options.leaving ?? options.members ?? options.file) === undefined) {
+          throw invalidArgument(
+            'name a change with --joining, --leaving, --members or --file; config prints the members',
+          );
+        }
         const leaving = options.leaving?.map(parseServerId) ?? [];
         const version = options.version === undefined ? {} : { version: parseConfigVersion(options.version) };
         const members = options.file === undefined ? {} : { members: readServerLines(options.file) };
+        if (leaving.length > 0) warnOfUnknownMembers(leaving, await zk.getConfig());
         return `${await zk.reconfig({ ...options, leaving, ...members, ...version })}\n${await metadata(zk, options)}`;
       }),
     );
+}
+
+/** The servers ignore such an id, so that a removal can be repeated. */
+function warnOfUnknownMembers(ids: readonly number[], config: string): void {
+  const members = Array.from(config.matchAll(/^server\.(\d+)=/gm), ([, id]) => id);
+  for (const id of ids.filter((each) => !members.includes(String(each)))) {
+    printWarning(`${id} is not a member; the members are ${members.join(', ')}`);
+  }
 }
 
 /** As zkCli prints it: `VERSION HOST:PORT,HOST:PORT`. A member that listens on all addresses is named by its host. */

@@ -7,7 +7,7 @@ import { serverForTests, SUPER_USER } from './testing.ts';
 
 // e2e/interop/zkcli.test.ts compares the effects with those of Apache ZooKeeper's zkCli, and has SASL and read-only members.
 
-const { directory, zk, zabctl } = await serverForTests();
+const { directory, address, zk, zabctl } = await serverForTests();
 const ALICE = `digest:${digestIdentity('alice:a', 'SHA-1')}:cdrwa`;
 
 async function shell(...lines: readonly string[]): Promise<string[]> {
@@ -133,4 +133,50 @@ test('a quota is set, listed and removed, and not nested', async () => {
     '{"path":"/q","usage":{"znodes":2,"bytes":3},"limits":{"hardBytes":100}}',
   ]);
   assert.match(lines.at(-1) ?? '', /\/q\/a has a quota, and quotas cannot be nested/);
+});
+
+test('get prints data as a hex dump or in Base64', async () => {
+  await zk.create('/binary', Buffer.from('0123456789abcdef\xff\x00z', 'latin1'));
+  const [first, second, base64] = await shell('get -x /binary', 'get -b /binary');
+  assert.match(first ?? '', /^00000000 {2}30 31 .* 65 66 +\|0123456789abcdef\|$/);
+  assert.match(second ?? '', /^00000010 {2}ff 00 7a +\|\.\.z\|$/);
+  assert.equal(base64, 'MDEyMzQ1Njc4OWFiY2RlZv8Aeg==');
+});
+
+test('close and connect end the session, and connect can change the servers', async () => {
+  const lines = await shell(
+    'create /session',
+    'create -e /session/closed',
+    'close',
+    'create -e /session/left',
+    'ls /session',
+    `connect ${address}/session`,
+    'create /kept',
+    'ls /',
+    'connect host:port',
+  );
+  assert.deepEqual(lines.slice(3, -1), ['left', '/kept', 'kept']);
+  assert.match(lines.at(-1) ?? '', /^ZK_\w+: .*host:port/);
+});
+
+test('redo repeats a line, and printwatches silences watches', async () => {
+  const lines = await shell(
+    'create /r',
+    'create -s /r/',
+    'addWatch /r',
+    'printwatches off',
+    'redo 1',
+    'printwatches',
+    'printwatches on',
+    'redo 1',
+    'redo 99',
+  );
+  assert.deepEqual(lines.slice(1, -1).toSorted(), [
+    '/r/0000000000',
+    '/r/0000000001',
+    '/r/0000000002',
+    'printwatches is off',
+    'watch: created /r/0000000002',
+  ]);
+  assert.match(lines.at(-1) ?? '', /there is no line 99/);
 });
