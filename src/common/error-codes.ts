@@ -201,7 +201,7 @@ export const ERROR_CODES = {
     remedy: 'Change what the message names, and run the command again.',
   },
   ZK_OUTPUT_FAILED: {
-    meaning: '`zabctl` could not write its result to stdout. The command itself succeeded.',
+    meaning: '`zabctl` could not write its result to stdout, and stopped there. What it had changed by then stays.',
     remedy: 'If stdout is a file, free space on its disk. Do not repeat a write before you have checked the znode.',
   },
   ZK_NOT_CONFIRMED: {

@@ -58,7 +58,7 @@ export const HISTORY: LookBackCommand = {
   description:
     'Print each change of a znode with its time, zxid and session, and with the user and the address if an archive has recorded them.',
   options: () => [
-    new Option('-r, --recursive', 'also the changes of its descendants'),
+    new Option('-R, --recursive', 'also the changes of its descendants'),
     new Option(`--since ${POINT}`, 'only changes after this point'),
     new Option(`--until ${POINT}`, 'only changes up to this point'),
   ],

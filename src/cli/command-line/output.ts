@@ -11,8 +11,8 @@ export function outputOption(): Option {
 }
 
 /** Like {@link printUnchanged}, but text has escapes in place of control characters: it can come from any client or server. */
-export function print(result: string | Uint8Array): Promise<void> {
-  return printUnchanged(typeof result === 'string' ? printable(result) : result);
+export function print(result: string | Uint8Array, consequence?: string): Promise<void> {
+  return printUnchanged(typeof result === 'string' ? printable(result) : result, consequence);
 }
 
 /** Writes a line about the progress to stderr. */
@@ -28,19 +28,19 @@ export function printWarning(message: string): void {
  * Writes the result of a command to stdout and waits until it is written. A script that redirects stdout to a file on a full disk gets an
  * error instead of an incomplete file.
  *
+ * @param consequence What a failure means for the command, which ends with it.
  * @throws CodedError ZK_OUTPUT_FAILED
  */
-export async function printUnchanged(result: string | Uint8Array): Promise<void> {
+export async function printUnchanged(
+  result: string | Uint8Array,
+  consequence = 'the output is incomplete, and what the command has changed stays',
+): Promise<void> {
   const { promise, resolve, reject } = Promise.withResolvers<undefined>();
   const fail = (error: Error): void =>
     reject(
-      new CodedError(
-        'ZK_OUTPUT_FAILED',
-        `cannot write the result to stdout: ${error.message}; the command itself succeeded`,
-        {
-          cause: error,
-        },
-      ),
+      new CodedError('ZK_OUTPUT_FAILED', `cannot write the result to stdout: ${error.message}; ${consequence}`, {
+        cause: error,
+      }),
     );
   // An 'error' event without a listener would end the process without a code.
   process.stdout.once('error', fail);

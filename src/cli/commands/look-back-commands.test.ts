@@ -1,5 +1,11 @@
 import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
+import { ArchiveBuilder, createTxn } from '../../backup/archive/testing/archive-builder.ts';
+import { DirectoryObjects } from '../../backup/stores/directory-objects.ts';
+import { temporaryDirectory } from '../../backup/testing/temporary-directory.ts';
 import { digestIdentity } from '../../common/digest-hashes.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { Perm } from '../../server/protocol/opcodes.ts';
@@ -10,7 +16,7 @@ import { serverForTests, SUPER_USER } from './testing.ts';
 const { directory, address, zk, zabctl } = await serverForTests();
 const ALICE = [{ perms: Perm.all, scheme: 'digest', id: digestIdentity('alice:a', 'SHA-1') }];
 
-const bytes = (text: string): Buffer => Buffer.from(text);
+const bytes = (data: string): Buffer => Buffer.from(data);
 const past = (line: string, input?: string) => zabctl([...line.split(' '), '--from', directory], input);
 const now = async (): Promise<string> => formatZxid((await zk.set('/', null)).mzxid);
 
@@ -104,4 +110,59 @@ test('paths of the past are relative to the chroot of the client', async () => {
   assert.equal(undo.stdout, 'Create: 1\n  /config\nDone\n');
   assert.match(history.stdout, / delete {2}\/config /);
   assert.equal((await zk.get('/app/config')).stat.dataLength, 3);
+});
+
+test('history names the timelines that it leaves out', async (t) => {
+  const archive = `${await temporaryDirectory(t)}/`;
+  for (const [timeline, epoch, timeMs] of [
+    ['initial', 1, 1000],
+    ['restored', 1100, 9000],
+  ] as const) {
+    const builder = new ArchiveBuilder(new DirectoryObjects(archive), timeline, epoch);
+    builder.commit(timeMs);
+    await builder.beginRange(timeMs);
+    builder.commit(timeMs + 1000, createTxn(`/${timeline}`));
+    await builder.sync(timeMs + 2000);
+  }
+  const history = (...options: string[]) => zabctl(['history', '/', '-R', '--from', archive, ...options]);
+  const [all, since, chosen] = await Promise.all([
+    history(),
+    history('--since', '0x100000001'),
+    history('--timeline', 'initial'),
+  ]);
+  assert.match(all.stdout, /^[^\n]* create {2}\/restored .*\n$/);
+  assert.match(all.stderr, /^warning: the changes from 0x100000001 .* to 0x100000002 .* --timeline initial /m);
+  assert.match(since.stdout, /^[^\n]* create {2}\/initial .*\n$/);
+  assert.match(since.stderr, /^warning: .* --timeline restored /m);
+  assert.doesNotMatch(chosen.stderr, /warning/);
+});
+
+test('a mistyped path or location is pointed out', async () => {
+  const [path, pruned, location] = await Promise.all([
+    past('history /typo'),
+    past(`undo /typo --to ${good} --prune --yes`),
+    zabctl(['history', '/app', '--from', join(directory, 'typo')]),
+  ]);
+  assert.match(path.stderr, /^No change of \/typo itself$/m);
+  assert.match(pruned.stderr, /^warning: \/typo did not exist at /m);
+  assert.match(location.stderr, /^ZK_BACKUP_FAILED: cannot read .*typo: ENOENT/);
+});
+
+test('undo says that it has written nothing if it cannot show its plan', async () => {
+  await zk.delete('/app/config');
+  const line = `undo /app/config --to ${good} --yes --from ${directory} --server ${address}`;
+  const child = spawn(process.execPath, [join(import.meta.dirname, '../main.ts'), ...line.split(' ')]);
+  child.stdout.destroy();
+  assert.match(await text(child.stderr), /^ZK_OUTPUT_FAILED: .*EPIPE; nothing was changed/m);
+  assert.equal(await zk.exists('/app/config'), undefined);
+});
+
+test('undo --skip-counters creates the znodes, and leaves the sequence counter behind', async () => {
+  await zk.create('/jobs');
+  const nextJob = async (): Promise<string> => (await zk.create('/jobs/', null, { mode: 'persistentSequential' })).path;
+  for (let count = 0; count < 3; count++) await zk.delete(await nextJob());
+  const point = await now();
+  await zk.delete('/jobs');
+  assert.equal((await past(`undo /jobs --to ${point} --yes --skip-counters`)).stdout, 'Create: 1\n  /jobs\nDone\n');
+  assert.equal(await nextJob(), '/jobs/0000000000');
 });

@@ -4,7 +4,7 @@ import { pathHistory } from '../../backup/path-history.ts';
 import { ZooKeeperError } from '../../client/errors.ts';
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid } from '../../common/zxid.ts';
-import { formatPoint, type HistoryPoint } from '../../history/source.ts';
+import { formatPoint, type HistoryPoint, type HistoryRange } from '../../history/source.ts';
 import { diffTrees } from '../../history/tree-diff.ts';
 import { rebasePath, type TreeView } from '../../history/tree.ts';
 import type { LiveZnode } from '../../history/write-plan.ts';
@@ -124,12 +124,15 @@ async function history(
   const past = await Past.open(options, caller.options);
   const { source, chroot } = past;
   if (source.kind === 'backup') {
+    // A location that does not exist is taken for a backup, and fails here.
+    await source.ranges();
     throw invalidArgument(
       `${source.location} is a backup, which has no transactions; use an archive or a data directory`,
     );
   }
   const since = options.since === undefined ? undefined : await past.resolve(options.since);
   const until = await past.resolve(options.until ?? 'latest', since?.timeline);
+  let count = 0;
   await withProgress(async (show, clear) => {
     let previous: HistoryPoint | undefined;
     const batches = pathHistory(source, {
@@ -143,15 +146,28 @@ async function history(
         printProgress(`Reading ${source.location} from ${formatPoint(from)} to ${formatPoint(to)}`);
         previous = to;
       },
-      onProgress: (count) => show(`Searched ${formatCount(count)} transactions`),
+      onProgress: (transactions) => show(`Searched ${formatCount(transactions)} transactions`),
     });
     for await (const changes of batches) {
       clear();
+      count += changes.length;
       await print(
         asLines(changes.map((change) => changeLine(change, rebasePath(change.path, chroot, '/'), options.output))),
       );
     }
   });
+  if (count === 0) printProgress(`No change of ${path}${options.recursive === true ? ' or below' : ' itself'}`);
+  if (source.kind !== 'archive' || options.timeline !== undefined) return;
+  const ranges = await source.ranges();
+  const isOwn = ({ to }: HistoryRange): boolean => to.timeline === until.timeline;
+  const earlier = since === undefined ? ranges.slice(0, ranges.findIndex(isOwn)) : [];
+  const later = options.until === undefined ? ranges.slice(ranges.findLastIndex(isOwn) + 1) : [];
+  for (const { from, to } of [...earlier, ...later]) {
+    const period = `the changes from ${formatPoint(from)} to ${formatPoint(to)}`;
+    printWarning(
+      `${period} are in another timeline; --timeline ${to.timeline} shows them, without --since and --until`,
+    );
+  }
 }
 
 async function undo(
@@ -167,9 +183,10 @@ async function undo(
     throw invalidArgument(`--until ${formatPoint(until)} is before --to ${formatPoint(to)}; exchange them`);
   }
   const wanted = await past.treeAt(to);
-  if (wanted.znode(root) === undefined && options.prune !== true) {
-    const remedy = 'zabctl history shows when it did, and --prune deletes it';
-    throw invalidArgument(`${root} did not exist at ${formatPoint(to)}; ${remedy}`);
+  if (wanted.znode(root) === undefined) {
+    const absence = `${root} did not exist at ${formatPoint(to)}`;
+    if (options.prune === true) printWarning(absence);
+    else throw invalidArgument(`${absence}; zabctl history shows when it did, and --prune deletes it`);
   }
   const mistake = until && (await past.treeAt(until));
   const fields = { zxid: formatZxid(to.zxid), timeline: to.timeline };

@@ -129,7 +129,8 @@ async function* pathLines(entries: AsyncIterable<TreeEntry>, { output }: OutputA
 function readerOf(tree: TreeView): ZnodeReader {
   const find = (path: string): ZnodeView => {
     const znode = tree.znode(parsePath(path));
-    if (znode === undefined) throw new ZooKeeperError('noNode', path, 'at this point');
+    if (znode === undefined)
+      throw new ZooKeeperError('noNode', path, 'at this point; zabctl history shows when it existed');
     return znode;
   };
   return {

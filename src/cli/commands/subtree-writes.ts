@@ -8,7 +8,7 @@ import { OWN_ACCESS, planWrites, SYSTEM_PATH } from '../../history/write-plan.ts
 import type { LiveZnode, PlanOptions, WritePlan } from '../../history/write-plan.ts';
 import { invalidArgument, parsePath } from '../command-line/arguments.ts';
 import { formatError } from '../command-line/format-error.ts';
-import { print, printProgress, type OutputArguments } from '../command-line/output.ts';
+import { asLines, print, printProgress, type OutputArguments } from '../command-line/output.ts';
 import { formatCount, withProgress } from '../command-line/progress.ts';
 import { conflictLines, planFields, planLines } from './plan-report.ts';
 import { jsonLine } from './znode-format.ts';
@@ -75,7 +75,8 @@ export async function writeSubtree(
     isSuperUser: schemes?.includes('super') ?? false,
   });
   const isWritten = !dryRun && plan.steps.length > 0;
-  if (output === 'text') await print(planLines(plan).join('\n') + '\n');
+  if (output === 'text')
+    await print(asLines(planLines(plan)), 'nothing was changed, because the plan could not be shown');
   else if (isWritten && confirm !== undefined) for (const line of planLines(plan)) printProgress(line);
   if (schemes?.every((scheme) => scheme === 'ip') === true) requireNoLogin(plan);
   if (isWritten) await confirm?.();
