@@ -35,6 +35,7 @@ const importKey = `-importkeystore -srckeystore openssl.key -srcstorepass ${PASS
 
 openssl('-in own.pem -out openssl.key');
 openssl('-in ca.pem -nokeys -out openssl.trust');
+openssl('-in ca.pem -nokeys -nomac -certpbe NONE -out open.trust');
 // RC2 and 3DES, as in cert-manager's default profile.
 openssl('-legacy -in own.pem -out legacy.key');
 openssl('-legacy -in ca.pem -nokeys -out legacy.trust');
@@ -74,6 +75,7 @@ async function answers(port: number, { certificate, key }: CertificateWithKey): 
 
 for (const [keyStore, trustStore] of [
   ['openssl.key', 'openssl.trust'],
+  ['own.pem', 'open.trust'],
   ['legacy.key', 'legacy.trust'],
   ['JKS.key.jks', 'JKS.trust.jks'],
   ['PKCS12.key.jks', 'PKCS12.trust.jks'],

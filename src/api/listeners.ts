@@ -176,7 +176,7 @@ const kerberos = z
             validated(
               rule(
                 `self.matches(r'${AUTH_TO_LOCAL_RULE}') && self.matches('^[ -~]*$')`,
-                'a rule of authToLocal must be DEFAULT or RULE:[n:format](filter)s/from/to/, in ASCII on one line',
+                'a rule of authToLocal must be DEFAULT, or RULE:[n:format] with an optional (filter) and s/from/to/, in ASCII on one line',
               ),
             ),
           ),

@@ -121,7 +121,7 @@ async function main(): Promise<void> {
   logger.info('listening', server.ports);
   auditLog?.serverStarted('success');
   running = { server, logger, stopDelayMs };
-  if (image !== undefined && image.rootUsers.length > 0 && existsSync(rootAclMarker(config))) {
+  if (image !== undefined && image.rootUsers.size > 0 && existsSync(rootAclMarker(config))) {
     const { restrictRoot } = await import('./image/root-acl.ts');
     await restrictRoot(formatHostPort(localAddress(own.client)), image.rootUsers, rootAclMarker(config), logger);
   }

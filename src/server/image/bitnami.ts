@@ -8,8 +8,8 @@ export interface BitnamiSettings {
   readonly properties: readonly Property[];
   /** The content of a JAAS file; empty without SASL. */
   readonly jaas: string;
-  /** The SASL users of clients. */
-  readonly users: readonly string[];
+  /** The SASL users of clients, with their passwords. */
+  readonly users: ReadonlyMap<string, string>;
 }
 
 const KEYS_BY_SWITCH = {
@@ -44,7 +44,7 @@ export function readBitnamiSettings(variables: VariableReader): BitnamiSettings 
       ]),
     ],
     jaas: (hasLogins ? section('Server', userOptions(users)) : '') + quorumSections(variables),
-    users: users.map(([user]) => user),
+    users: new Map(users),
   };
 }
 

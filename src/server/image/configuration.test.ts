@@ -56,7 +56,7 @@ test("the variables of Bitnami's image", (t) => {
   const servers = config.ensemble.servers.map(({ id, role, client }) => `${id} ${role} ${client?.port}`);
   assert.deepEqual(servers.slice(2), ['6 participant 2200', '7 observer 2200']);
   assert.deepEqual(
-    [rootUsers, warnings, config.admin.enabled, config.admin.commandUrl],
+    [[...rootUsers.keys()], warnings, config.admin.enabled, config.admin.commandUrl],
     [['ann', 'bob'], [], false, '/c'],
   );
   assert.equal(config.jaas && readJaas(config.jaas).get('Server')?.get('user_ann'), 'a"\\1');

@@ -18,8 +18,8 @@ export interface ImageConfiguration extends ParsedZooCfg {
   readonly file: string;
   /** Undefined unless a variable sets it. */
   readonly myId: number | undefined;
-  /** The SASL users that get the ACL of `/` in a new ensemble. */
-  readonly rootUsers: readonly string[];
+  /** The SASL users that get the ACL of `/` in a new ensemble, with their passwords. */
+  readonly rootUsers: ReadonlyMap<string, string>;
   readonly logLevel: string | undefined;
 }
 
@@ -72,7 +72,7 @@ export function readImageConfiguration(environment: Environment): ImageConfigura
     warnings: [...warnings, ...parsed.warnings],
     file,
     myId,
-    rootUsers: settings?.users ?? [],
+    rootUsers: settings?.users ?? new Map(),
     logLevel,
   };
 }

@@ -1,5 +1,6 @@
 import { rmSync } from 'node:fs';
 import { ZooKeeperError } from '../../client/errors.ts';
+import { digestMd5Login } from '../../client/sasl.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Logger } from '../../common/types.ts';
 import { Perm } from '../protocol/opcodes.ts';
@@ -16,13 +17,18 @@ const QUORUM_TIMEOUT_MS = 24 * 3_600_000;
  */
 export async function restrictRoot(
   address: string,
-  users: readonly string[],
+  passwords: ReadonlyMap<string, string>,
   marker: string,
   logger: Logger,
 ): Promise<void> {
+  const users = [...passwords.keys()];
+  const [login] = passwords;
   const acl = users.map((id) => ({ scheme: 'sasl', id, perms: Perm.all }));
   try {
-    const client = new ZooKeeper(address, { requestTimeoutMs: QUORUM_TIMEOUT_MS });
+    const client = new ZooKeeper(address, {
+      requestTimeoutMs: QUORUM_TIMEOUT_MS,
+      sasl: login && digestMd5Login(...login),
+    });
     try {
       for (const path of PATHS) await client.setAcl(path, acl, 0).catch(ignoreChangedAcl);
     } finally {

@@ -58,7 +58,7 @@ export function initializeVolume({ config, myId, rootUsers }: ImageConfiguration
   }
   const id = myId ?? 1;
   const isNew = !existsSync(join(config.dataDir, VERSION_DIRECTORY));
-  if (isNew && (id === 1 || config.standalone) && rootUsers.length > 0) writeFileSync(rootAclMarker(config), '');
+  if (isNew && (id === 1 || config.standalone) && rootUsers.size > 0) writeFileSync(rootAclMarker(config), '');
   writeFileSync(`${file}.tmp`, `${id}\n`, { flush: true });
   renameSync(`${file}.tmp`, file);
   return undefined;

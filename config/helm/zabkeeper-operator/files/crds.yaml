@@ -625,7 +625,7 @@
                               maxLength: 256
                               x-kubernetes-validations:
                                 - rule: self.matches(r'^(DEFAULT|RULE:\[[12]:([^]$]|\$[0-2])*\](\([^)]*\))?(s/[^/]*/[^/]*/g?)?)$') && self.matches('^[ -~]*$')
-                                  message: a rule of authToLocal must be DEFAULT or RULE:[n:format](filter)s/from/to/, in ASCII on one line
+                                  message: a rule of authToLocal must be DEFAULT, or RULE:[n:format] with an optional (filter) and s/from/to/, in ASCII on one line
                           removeHost:
                             default: false
                             description: "Leaves /host out of the name that ACLs refer to. Default: false."

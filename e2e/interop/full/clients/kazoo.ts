@@ -28,24 +28,28 @@ export async function runKazooTests(
   const kdc = await Kdc.start('KAZOOTEST.ORG');
   kdc.newKey('zookeeper/127.0.0.1', 'server.keytab');
   const ticket = kdc.logIn('client', kdc.newKey('client', 'client.keytab'));
-  return runWithShim(scratch, {
-    program: interopPaths.python,
-    args: [...pytest, ...lineForEachTest, '-k', selection.keywords, '--pyargs', selection.module],
-    directory: scratch,
-    environment: {
-      // Without it, the test of the server's version skips itself.
-      CI: 'true',
-      PYTHONPATH: [interopPaths.pythonKerberos, selection.packages ?? []].flat().join(':'),
-      ...ticket,
-      KRB5_TEST_ENV: kdc.directory,
-      ZOOKEEPER_VERSION,
-      ZOOKEEPER_PORT_OFFSET: String(firstPort),
-    },
-    timeoutMs,
-    resultLine: /^(?<outcome>PASSED|FAILED|ERROR|SKIPPED) (?<name>\S*::\S+)/gm,
-    outcomes: { PASSED: 'passed', SKIPPED: 'skipped' },
-    aborted: /^(?:!{3,} |INTERNALERROR)/m,
-  }).finally(() => kdc.stop());
+  try {
+    return await runWithShim(scratch, {
+      program: interopPaths.python,
+      args: [...pytest, ...lineForEachTest, '-k', selection.keywords, '--pyargs', selection.module],
+      directory: scratch,
+      environment: {
+        // Without it, the test of the server's version skips itself.
+        CI: 'true',
+        PYTHONPATH: [interopPaths.pythonKerberos, selection.packages ?? []].flat().join(':'),
+        ...ticket,
+        KRB5_TEST_ENV: kdc.directory,
+        ZOOKEEPER_VERSION,
+        ZOOKEEPER_PORT_OFFSET: String(firstPort),
+      },
+      timeoutMs,
+      resultLine: /^(?<outcome>PASSED|FAILED|ERROR|SKIPPED) (?<name>\S*::\S+)/gm,
+      outcomes: { PASSED: 'passed', SKIPPED: 'skipped' },
+      aborted: /^(?:!{3,} |INTERNALERROR)/m,
+    });
+  } finally {
+    await kdc.stop();
+  }
 }
 
 /** The version is that of `e2e/interop/python/requirements.txt`. */

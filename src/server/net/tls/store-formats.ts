@@ -50,9 +50,8 @@ function parsePkcs12(bytes: Buffer, passphrase: string): StoreContent {
     const { privateKey, certificate, additionalCertificates } = parsePKCS12(bytes, { passphrase });
     return { key: privateKey ?? undefined, certificates: [certificate ?? [], additionalCertificates].flat() };
   } catch (error) {
-    if (error instanceof Error && 'code' in error && error.code === 'ERR_CRYPTO_UNSUPPORTED_OPERATION') {
-      return parseLegacyPkcs12(bytes, passphrase);
-    }
+    const code = error instanceof Error && 'code' in error ? error.code : undefined;
+    if (code === 'ERR_CRYPTO_UNSUPPORTED_OPERATION') return parseLegacyPkcs12(bytes, passphrase);
     throw error;
   }
 }
