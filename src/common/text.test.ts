@@ -21,3 +21,7 @@ test('a login is removed from an address', () => {
   assert.equal(withoutLogin('user:password@zoo1:2181'), '***@zoo1:2181');
   assert.equal(withoutLogin('zoo1:2181/app'), 'zoo1:2181/app');
 });
+
+test('a name cannot reverse the text around it', () => {
+  assert.deepEqual([printable('a\u202eb'), printableLine('a\u2066b')], ['a\\u202eb', 'a\\u2066b']);
+});

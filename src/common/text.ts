@@ -23,14 +23,14 @@ export function detached(text: string): string {
   return decodeUtf8(encodeUtf8(text));
 }
 
-/** Writes control characters as escapes, so that a terminal shows them and does not obey them. Valid JSON stays valid. */
+/** Writes control characters, also those that reverse the direction of text, as escapes, so that a terminal shows them and does not obey them. Valid JSON stays valid. */
 export function printable(text: string): string {
-  return text.replaceAll(/[^\P{Cc}\n\t]/gu, escapeOf);
+  return text.replaceAll(/[^\P{Cc}\n\t]|\p{Bidi_Control}/gu, escapeOf);
 }
 
 /** Like {@link printable}, for text that must not add a line or a column either. */
 export function printableLine(text: string): string {
-  return text.replaceAll(/\p{Cc}/gu, escapeOf);
+  return text.replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, escapeOf);
 }
 
 function escapeOf(character: string): string {
