@@ -41,11 +41,13 @@ test('reconfig takes the options and lists of zkCli, and config -c prints the ad
   assert.match(results.at(-1) ?? '', /^[0-9a-f]+ (127\.0\.0\.1:\d+,)?127\.0\.0\.1:2182\n$/);
 });
 
-test('reconfig rejects no change and a malformed member, and warns of an unknown id', async () => {
+test('reconfig rejects a malformed member, and warns of an unknown id and of no change', async () => {
   const before = await zk.getConfig();
-  const [empty, malformed] = await Promise.all([shell('reconfig'), shell('reconfig -add server.4=zoo4')]);
-  assert.match(empty.stderr, /^ZK_CLI_ARGUMENTS: name a change/);
+  const malformed = await shell('reconfig -add server.4=zoo4');
   assert.match(malformed.stderr, /^badArguments: .* write each member as server\.4=HOST/);
   assert.equal(await zk.getConfig(), before);
+  const empty = await shell('reconfig');
+  assert.match(empty.stderr, /^warning: only the version changes/);
+  assert.match(empty.stdout, /^version=/m);
   assert.match((await shell('reconfig -remove 9')).stderr, /^warning: 9 is not a member; the members are 1\b/);
 });

@@ -66,8 +66,8 @@ export function addEnsembleCommands(program: Command, context: CommandContext): 
     .action((options: ReconfigOptions) =>
       context.run(async (zk) => {
         if ((options.joining ?? options.leaving ?? options.members ?? options.file) === undefined) {
-          throw invalidArgument(
-            'name a change with --joining, --leaving, --members or --file; config prints the members',
+          printWarning(
+            'only the version changes; name a change with --joining, --leaving, --members or --file; config prints the members',
           );
         }
         const leaving = options.leaving?.map(parseServerId) ?? [];
