@@ -1,5 +1,9 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import type { Browser } from 'playwright-core';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
@@ -9,9 +13,11 @@ import { Workload } from '../console/workload.ts';
 import type { BackgroundScript } from '../suites/support/client-pod.ts';
 import { archivedSettings, Archiver } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
+import { freePorts } from '../support/free-ports.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
+import { zabctl } from '../support/zabctl.ts';
 
 // `zabctl console` in Chromium, with kazoo and Curator as clients. The bench covers a million znodes.
 
@@ -224,13 +230,26 @@ describe('zabkeeper', () => {
     await stranger.close();
   });
 
+  it('shows a frozen member, and keeps showing the sessions of the others', async () => {
+    const [frozen] = await ensemble.followers();
+    await ui.open('sessions');
+    await ui.shows(/Serving .*busiest first/);
+    await frozen?.signal('SIGSTOP', { untilExit: false });
+    try {
+      await ui.shows(new RegExp(`Degraded .*Clients at 127.0.0.1:${frozen?.clientPort} are unknown.* 0x`));
+    } finally {
+      await frozen?.signal('SIGCONT', { untilExit: false });
+    }
+    await ui.shows(/^(?!.*are unknown).*Serving /);
+  });
+
   it('shows a lost member, a lost quorum and its own end, and recovers', async () => {
     const { page } = ui;
     await ui.open('');
     await ui.shows(/3 of 3 members serve/);
     const leader = await ensemble.leader();
     await leader.kill();
-    await ui.shows(/Degraded .*2 of 3 members serve\. \S+ leads.*unreachable No answer.*leader unreachable/);
+    await ui.shows(/Degraded .*2 of 3 members serve\. \S+ leads.*unreachable It does not answer.*leader unreachable/);
     await ui.checkAppearance('degraded');
     await page.getByRole('link', { name: 'Tree' }).click();
     await ui.shows(/shop/, ui.card('Children'));
@@ -247,6 +266,42 @@ describe('zabkeeper', () => {
   });
 });
 
+describe('the command', () => {
+  it('opens the browser with a private file, not with the token, and removes it at its end', async (t) => {
+    const directory = mkdtempSync(join(tmpdir(), 'zabkeeper-console-'));
+    t.after(() => rmSync(directory, { recursive: true }));
+    const BROWSER = join(directory, 'browser');
+    writeFileSync(BROWSER, '#!/bin/sh\necho "$@" > "$0.tmp" && mv "$0.tmp" "$0.arguments"\n', { mode: 0o700 });
+    const [port] = await freePorts(1);
+    const { program, args } = nodeCommand('zabctl', ['--server', `127.0.0.1:${port}`, 'console']);
+    const child = spawn(program, args, { env: { ...process.env, BROWSER }, stdio: 'ignore' });
+    t.after(() => child.kill());
+    const file = await waitFor('the browser is started', () => readFileSync(`${BROWSER}.arguments`, 'utf8').trim());
+    assert.equal(statSync(dirname(file)).mode & 0o777, 0o700);
+    const page = await browser.newPage();
+    await page.goto(`file://${file}`, { waitUntil: 'commit' });
+    await page.getByRole('alert').getByText('No member answers').waitFor();
+    await page.close();
+    child.kill('SIGINT');
+    assert.deepEqual(await once(child, 'exit'), [0, null]);
+    assert.equal(existsSync(file), false);
+  });
+
+  it('rejects wrong arguments before it serves', async () => {
+    const [port] = await freePorts(1);
+    for (const [options, message] of [
+      [['--admin', '1,2'], /--admin has 2 addresses, and --server 1/],
+      [['--admin', 'x'], /--admin 'x' is not a port/],
+      [['--port', '70000'], /--port '70000' is not a port/],
+      [['--from', join(import.meta.dirname, 'missing')], /^ZK_.*missing/],
+    ] as const) {
+      const { exitCode, output } = await zabctl('--server', `127.0.0.1:${port}`, 'console', '--no-open', ...options);
+      assert.equal(exitCode, 1);
+      assert.match(output, message);
+    }
+  });
+});
+
 describe('Apache ZooKeeper', () => {
   for (const whitelist of ['*', 'srvr']) {
     it(`shows what it offers with 4lw.commands.whitelist=${whitelist}, and says what it does not`, async (t) => {
@@ -256,7 +311,10 @@ describe('Apache ZooKeeper', () => {
         settings: { '4lw.commands.whitelist': whitelist },
       });
       const workload = new Workload(ensemble.connectString);
-      t.after(() => workload.stop().finally(() => ensemble.stop()));
+      t.after(async () => {
+        await workload.stop();
+        await ensemble.stop();
+      });
       await workload.queue('Locks', LOCK, 'first', 'second');
       await workload.zk.create('/secret', Buffer.from('hidden'), { acl: [{ scheme: 'digest', id: 'a:b', perms: 31 }] });
       const ui = await startConsole(

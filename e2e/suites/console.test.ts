@@ -52,7 +52,8 @@ before(async () => {
 });
 
 after(async () => {
-  await Promise.all([ui.stop().finally(() => browser.close()), holder.finish()]);
+  await Promise.all([ui.stop(), holder.finish()]);
+  await browser.close();
   await kubectl(['-n', namespace, 'delete', 'cb', '--all', '--timeout=120s'], { timeoutMs: 130_000 });
   await cluster.remove();
 });
@@ -93,10 +94,7 @@ test('it recovers from a lost port-forward and from a deleted pod', async () => 
   process.kill(proxy, 'SIGKILL');
   await ui.shows(/3 of 3 members serve/);
   await inNamespace('delete', 'pod', 'example-2', '--wait=false');
-  await ui.shows(
-    /^Role changes Seen at Member Was Became \S+ \S+ UTC example-2 \w+ (looking|unreachable)/,
-    ui.card('Role changes'),
-  );
+  await ui.shows(/example-2 (leader|follower) (looking|unreachable).*example-2 unreachable /, ui.card('Role changes'));
   await cluster.waitUntilReady();
   await ui.shows(/3 of 3 members serve/);
 });

@@ -1,30 +1,28 @@
 import { setTimeout as delay } from 'node:timers/promises';
 
-/** A value is kept ten times as long as it took to load, so a member spends at most a tenth of its time on a large answer. */
-const REST_FACTOR = 10;
-const REST_MS_MAX = 60_000;
+const EXTRA_MS_MAX = 60_000;
 /** How long a viewer waits for a new value before it gets the previous one. */
 const PATIENCE_MS = 400;
 /** After a pause of the viewers, the previous value is too old for that. */
 const PREVIOUS_MS_MAX = 10_000;
 const RETRY_MS = 1000;
 
-export interface CacheOptions {
+export interface CacheOptions<T> {
   readonly keepMs: number;
-  /** Keep it no longer if it was slow to load: that was the network or a fault, and no work. */
-  readonly isCheap?: boolean;
+  /** How much longer a large value is kept. Its duration would be the wrong measure: a fault makes a load slow when viewers need news most. */
+  readonly extraMs?: (value: T) => number;
 }
 
 /** One value for all viewers, loaded on demand and by one load at a time. */
 export class Cached<T> {
   readonly #load: () => Promise<T>;
-  readonly #options: CacheOptions;
+  readonly #options: CacheOptions<T>;
   #settled: Promise<T> | undefined;
   #loading: Promise<T> | undefined;
   #expiresMs = 0;
   #isPreviousUsable = false;
 
-  constructor(options: CacheOptions, load: () => Promise<T>) {
+  constructor(options: CacheOptions<T>, load: () => Promise<T>) {
     this.#options = options;
     this.#load = load;
   }
@@ -42,17 +40,15 @@ export class Cached<T> {
   }
 
   #reload(): Promise<T> {
-    const { keepMs, isCheap = false } = this.#options;
-    const startedMs = performance.now();
+    const { keepMs, extraMs } = this.#options;
     const loading = this.#load();
     const keep = (durationMs: number): void => {
       this.#settled = loading;
       this.#loading = undefined;
       this.#expiresMs = performance.now() + durationMs;
     };
-    const restMs = (): number => (isCheap ? 0 : Math.min(REST_MS_MAX, REST_FACTOR * (performance.now() - startedMs)));
     loading.then(
-      () => keep(Math.max(keepMs, restMs())),
+      (value) => keep(keepMs + Math.min(EXTRA_MS_MAX, extraMs?.(value) ?? 0)),
       () => keep(Math.min(keepMs, RETRY_MS)),
     );
     return loading;
@@ -62,9 +58,9 @@ export class Cached<T> {
 /** A {@link Cached} for each of the most recently used keys. */
 export class CachedByKey<T> {
   readonly #entries = new Map<string, Cached<T>>();
-  readonly #options: CacheOptions & { readonly keysMax: number };
+  readonly #options: CacheOptions<T> & { readonly keysMax: number };
 
-  constructor(options: CacheOptions & { readonly keysMax: number }) {
+  constructor(options: CacheOptions<T> & { readonly keysMax: number }) {
     this.#options = options;
   }
 
@@ -84,17 +80,20 @@ export class Refreshed<T> {
   last: T;
   /** Of the last load, if it has failed. */
   error: unknown;
-  readonly #cached: Cached<void>;
+  readonly #cached: Cached<number>;
 
   constructor(first: T, keepMs: number, load: () => Promise<T>) {
     this.last = first;
-    this.#cached = new Cached({ keepMs }, async () => {
+    this.#cached = new Cached({ keepMs, extraMs: (durationMs) => 5 * durationMs }, async () => {
+      const startedMs = performance.now();
       try {
         this.last = await load();
         this.error = undefined;
       } catch (error) {
         this.error = error;
+        return 0;
       }
+      return performance.now() - startedMs;
     });
   }
 

@@ -39,6 +39,8 @@ export async function serveConsole(deployment: Deployment, { port = 0, open }: S
       () => void Promise.race([ensemble.close(), delay(CLOSE_TIMEOUT_MS)]).finally(() => process.exit()),
     );
   }
+  // Connects while the browser starts. The page reports a failure when it asks itself.
+  ensemble.reader().catch(() => undefined);
   // A browser sends the fragment to no server.
   const url = `http://${HOST}:${(server.address() as AddressInfo).port}/#token=${token}`;
   await print(`The console is at ${url}\nIt only reads. Keep the address to yourself. Ctrl-C stops it.\n`);

@@ -12,7 +12,7 @@ const HEX_PAGE = 4096;
 const HEX_ROW = 16;
 /** Indentation grows with the square of the depth. */
 const INDENT_MAX = 20;
-const JSON_TOKEN = /"(?:[^"\\]|\\.)*"|[{[]\s*[}\]]|[{}[\],:]|[^\s"{}[\],:]+/g;
+const JSON_TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{[]\s*[}\]]|[{}[\],:]|[^\s"{}[\],:]+/g;
 
 export function bytesOf({ data, dataBase64 }: PastValue): Uint8Array | null {
   if (dataBase64 !== undefined) return Uint8Array.from(atob(dataBase64), (character) => character.charCodeAt(0));
@@ -50,7 +50,7 @@ export function hexDump(bytes: Uint8Array, offset = 0): string {
 }
 
 function highlighted(json: string): ReactNode {
-  return json.split(/("(?:[^"\\\n]|\\.)*":?)/).map((part, index) => {
+  return json.split(/("[^"\\\n]*(?:\\.[^"\\\n]*)*":?)/).map((part, index) => {
     const kind = part.endsWith(':') ? 'key' : 'string';
     return index % 2 === 0 ? (
       part

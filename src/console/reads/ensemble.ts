@@ -102,14 +102,21 @@ function notesAbout(statuses: readonly MemberStatus[]): string[] {
       'Apache ZooKeeper does not report its data limit, memory, disk, certificates, the identities of clients, or watches on children.',
     );
   }
-  if (!limited.every(isApache)) {
-    notes.push('Data limit, memory, disk and certificates come from the admin port. Name it with --admin.');
+  for (const { view, adminProblem } of serving.filter(({ view }) => limited.includes(view) && !isApache(view))) {
+    notes.push(
+      adminProblem === undefined
+        ? 'Data limit, memory, disk and certificates come from the admin port. Name it with --admin.'
+        : `The admin port of ${view.name} has no status (${adminProblem}). Check its address and TLS.`,
+    );
   }
   if (limited.some(({ data }) => data === undefined)) {
     notes.push('For data size and uptime, add mntr to 4lw.commands.whitelist.');
   }
-  if (statuses.length === 1 && serving.some(({ view }) => view.role !== 'standalone' && limited.includes(view))) {
-    notes.push('Only one member is known. To see all sessions, name every member in --server.');
+  const configured = serving.map(
+    ({ view, admin }) => admin?.configuration.servers.length ?? (view.role === 'standalone' ? 1 : 2),
+  );
+  if (configured.some((count) => count > statuses.length)) {
+    notes.push('The ensemble has more members than this console was given, so their clients are missing.');
   }
-  return notes;
+  return [...new Set(notes)];
 }

@@ -13,10 +13,10 @@ import { Outage, Refusal } from '../failures.ts';
 export async function askWord(
   { address, tls, socketPath }: Endpoint,
   word: string,
-  timeoutMs: number,
+  signal: AbortSignal,
 ): Promise<string> {
   const socket = openSocket(parseConnectString(address).servers[0], tls, socketPath);
-  addAbortSignal(AbortSignal.timeout(timeoutMs), socket).write(word);
+  addAbortSignal(signal, socket).write(word);
   const answer = await text(socket);
   if (answer.startsWith(`${word} is not executed`)) throw new Refusal(`add ${word} to 4lw.commands.whitelist`);
   if (answer.startsWith('This ZooKeeper instance is not currently serving')) throw new Outage('it has no quorum');

@@ -11,7 +11,7 @@ import type { MemberEndpoints } from '../deployment.ts';
 import { Outage, reasonOf } from '../failures.ts';
 import { askWord, parseConnections, parsePathsBySession, parseStatus } from './four-letter.ts';
 
-const STATUS_TIMEOUT_MS = 3000;
+const STATUS_TIMEOUT_MS = 5000;
 const LIST_TIMEOUT_MS = 30_000;
 /** A member locks out an address after ten failed logins in a minute, so a rejected one is rarely repeated. */
 const ADMIN_RETRY_MS = 60_000;
@@ -20,21 +20,34 @@ const ADMIN_SCHEMES = /^(digest|x509|ip):/;
 
 export type PathsBySession = ReadonlyMap<string, readonly string[]>;
 
+/** A list of a million paths is requested once a minute. */
+export const KEEP_MS_PER_PATH = 0.06;
+
+export function keepMsOfPaths(sessions: PathsBySession): number {
+  return sessions.values().reduce((sum, paths) => sum + paths.length * KEEP_MS_PER_PATH, 0);
+}
+
 export interface MemberStatus {
   readonly view: MemberView;
   /** Undefined if the view is from four-letter words. */
   readonly admin?: AdminStatus;
+  /** Why there is none, although the admin port is known. */
+  readonly adminProblem?: string | undefined;
 }
 
 /** Everything that the console asks one member. It prefers the admin port, and else uses what Apache ZooKeeper offers too. */
 export class Member {
   readonly name: string;
-  readonly status = new Cached({ keepMs: 700, isCheap: true }, () => this.#readStatus());
+  readonly status = new Cached({ keepMs: 700 }, () => this.#readStatus());
   /** Only watches on data: `wchc` omits those on children. */
-  readonly #watches = new Cached({ keepMs: 10_000 }, async () => parsePathsBySession(await this.#word('wchc')));
+  readonly #watches = new Cached<PathsBySession>({ keepMs: 5000, extraMs: keepMsOfPaths }, async () =>
+    parsePathsBySession(await this.#word('wchc')),
+  );
   readonly #endpoints: MemberEndpoints;
   readonly #auth: string | undefined;
   #zk: ZooKeeper | undefined;
+  /** Ends the requests for lists when the member is found to be lost, long before their own timeout. */
+  #lost = new AbortController();
   #adminRejectedAtMs = -Infinity;
 
   constructor(endpoints: MemberEndpoints, auth: string | undefined) {
@@ -114,35 +127,41 @@ export class Member {
 
   async #admin(timeoutMs: number, auth?: string): Promise<AdminClient | undefined> {
     const endpoint = await this.#endpoints.admin?.();
-    return endpoint && new AdminClient(endpoint.address, { ...endpoint, auth, signal: AbortSignal.timeout(timeoutMs) });
+    return endpoint && new AdminClient(endpoint.address, { ...endpoint, auth, signal: this.#signal(timeoutMs) });
   }
 
   async #word(word: string, timeoutMs = LIST_TIMEOUT_MS): Promise<string> {
-    return await askWord(await this.#endpoints.client(), word, timeoutMs);
+    return await askWord(await this.#endpoints.client(), word, this.#signal(timeoutMs));
+  }
+
+  #signal(timeoutMs: number): AbortSignal {
+    return AbortSignal.any([AbortSignal.timeout(timeoutMs), this.#lost.signal]);
   }
 
   async #readStatus(): Promise<MemberStatus> {
     const { name } = this;
     try {
       const admin = await this.#adminStatus();
-      if (admin !== undefined) return { admin, view: { name, ...viewOf(admin) } };
+      if (typeof admin === 'object') return { admin, view: { name, ...viewOf(admin) } };
       const summary = await this.#word('srvr', STATUS_TIMEOUT_MS);
       const metrics = await this.#word('mntr', STATUS_TIMEOUT_MS).catch(() => '');
-      return { view: { name, ...parseStatus(summary + metrics) } };
+      return { adminProblem: admin, view: { name, ...parseStatus(summary + metrics) } };
     } catch (error) {
       // A new session connects at once when the member is back, and also accepts restored data with a lower zxid.
       void this.close();
+      this.#lost.abort();
+      this.#lost = new AbortController();
       if (error instanceof Outage) return { view: { name, role: 'looking' } };
       return { view: { name, role: 'unreachable', problem: this.#endpoints.problem?.() ?? reasonOf(error) } };
     }
   }
 
-  /** Undefined if only the client port can tell. A timeout is final, because a frozen member would cause a second one. */
-  async #adminStatus(): Promise<AdminStatus | undefined> {
+  /** Or why there is none. A timeout is thrown, because a frozen member would cause a second one at its client port. */
+  async #adminStatus(): Promise<AdminStatus | string | undefined> {
     const admin = await this.#admin(STATUS_TIMEOUT_MS);
     return await admin?.status().catch((error: unknown) => {
-      if (error instanceof Error && error.name === 'AbortError') throw error;
-      return undefined;
+      if (error instanceof Error && error.name === 'AbortError') throw new Error('timeout at the admin port');
+      return reasonOf(error);
     });
   }
 }

@@ -18,7 +18,7 @@ type Details = Pick<Participant, 'label' | 'sinceMs'>;
 export class Recipes {
   readonly #ensemble: Ensemble;
   readonly #sessions: Sessions;
-  readonly #details = new CachedByKey<Details>({ keepMs: 30_000, keysMax: 2000, isCheap: true });
+  readonly #details = new CachedByKey<Details>({ keepMs: 30_000, keysMax: 2000 });
   readonly #inferred = new WeakMap<object, InferredRecipe[]>();
 
   constructor(ensemble: Ensemble, sessions: Sessions) {

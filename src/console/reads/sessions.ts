@@ -4,12 +4,15 @@ import { Cached, CachedByKey } from '../cache.ts';
 import type { Deployment } from '../deployment.ts';
 import { Outage, reasonOf, Refusal } from '../failures.ts';
 import { isServing, type Ensemble } from './ensemble.ts';
-import type { Member, PathsBySession } from './member.ts';
+import { keepMsOfPaths, type Member, type PathsBySession } from './member.ts';
 import { includesText, pageAt } from './paging.ts';
 import type { TreeScan } from './tree-scan.ts';
 
 const PAGE_SIZE = 100;
 const PATHS_MAX = 250;
+const KEEP_MS_PER_SESSION = 0.5;
+/** From here on, a view says that it is not live. */
+const SLOW_REFRESH_MS = 4000;
 /** A rate over a longer pause of the viewers would not be the current one. */
 const RATE_WINDOW_MS_MAX = 120_000;
 
@@ -28,7 +31,7 @@ interface Sample extends Pick<ConnectedSession, 'connectedAtMs' | 'received'> {
 
 /** The sessions of all members, with what they own. */
 export class Sessions {
-  readonly inventory = new Cached({ keepMs: 1500 }, () => this.#readInventory());
+  readonly inventory = new Cached<Inventory>({ keepMs: 1500, extraMs: extraMsOf }, () => this.#readInventory());
   readonly #watchers = new CachedByKey<{ ids: string[]; notes: string[] }>({ keepMs: 3000, keysMax: 16 });
   readonly #watchedPaths = new CachedByKey<readonly string[] | undefined>({ keepMs: 3000, keysMax: 16 });
   readonly #deployment: Deployment;
@@ -119,6 +122,9 @@ export class Sessions {
     if (connected.some(({ watches }) => watches === undefined)) {
       columnNotes.push('Watches are unknown: add wchc to 4lw.commands.whitelist.');
     }
+    if (extraMsOf({ sessions, ephemerals }) > SLOW_REFRESH_MS) {
+      notes.push(`As of ${new Date().toISOString()}. So many sessions and ephemeral znodes are read less often.`);
+    }
     return { sessions, ephemerals, columnNotes, notes: [...notes, ...owned.notes] };
   }
 
@@ -156,6 +162,10 @@ export class Sessions {
     );
     return { answers: answers.sort((a, b) => a.member.name.localeCompare(b.member.name)), notes };
   }
+}
+
+function extraMsOf({ sessions, ephemerals }: Pick<Inventory, 'sessions' | 'ephemerals'>): number {
+  return sessions.size * KEEP_MS_PER_SESSION + keepMsOfPaths(ephemerals);
 }
 
 /** Since the previous sample, or else the average of the connection. */

@@ -9,6 +9,7 @@ import type { Acl } from '../../server/protocol/records.ts';
 import type { ChildrenPage, ZnodeView } from '../api.ts';
 import { CachedByKey } from '../cache.ts';
 import type { Ensemble } from './ensemble.ts';
+import { KEEP_MS_PER_PATH } from './member.ts';
 
 const PAGE_SIZE = 100;
 /** Sorting needs all names in one reply, which a member writes without serving anybody else. */
@@ -17,9 +18,17 @@ const SORTED_MAX = 5000;
 /** Single znodes and their children. */
 export class Znodes {
   readonly #ensemble: Ensemble;
-  readonly #znodes = new CachedByKey<Omit<ZnodeView, 'owner'>>({ keepMs: 1000, keysMax: 16 });
-  readonly #pages = new CachedByKey<ChildrenPage>({ keepMs: 1000, keysMax: 16, isCheap: true });
-  readonly #names = new CachedByKey<readonly string[]>({ keepMs: 500, keysMax: 4 });
+  readonly #znodes = new CachedByKey<Omit<ZnodeView, 'owner'>>({
+    keepMs: 1000,
+    keysMax: 16,
+    extraMs: ({ dataBase64 }) => (dataBase64?.length ?? 0) / 200,
+  });
+  readonly #pages = new CachedByKey<ChildrenPage>({ keepMs: 1000, keysMax: 16 });
+  readonly #names = new CachedByKey<readonly string[]>({
+    keepMs: 500,
+    keysMax: 4,
+    extraMs: ({ length }) => length * KEEP_MS_PER_PATH,
+  });
 
   constructor(ensemble: Ensemble) {
     this.#ensemble = ensemble;

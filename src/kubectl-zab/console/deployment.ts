@@ -3,7 +3,7 @@ import { isFormerCondition } from '../../api/former-names.ts';
 import { LOCAL_CLIENT_PORT } from '../../api/ports.ts';
 import { formatError } from '../../cli/command-line/format-error.ts';
 import type { Installation, Pod } from '../../console/api.ts';
-import { Cached, CachedByKey, Refreshed } from '../../console/cache.ts';
+import { Cached, Refreshed } from '../../console/cache.ts';
 import type { Deployment, LookBack, MemberEndpoints } from '../../console/deployment.ts';
 import { serveConsole, type ServeOptions } from '../../console/serve.ts';
 import { namespaceOf, operatorSecretName, PORTS } from '../../operator/resources/names.ts';
@@ -43,7 +43,7 @@ class KubernetesDeployment implements Deployment {
   readonly #pods: Refreshed<{ readonly byAddress: ReadonlyMap<string, Pod>; readonly note?: string }>;
   /** A target remembers the Secret that was read for it, and certificates are renewed. */
   readonly #tlsTarget = new Cached({ keepMs: 30_000 }, async () => ({ ...this.#target.get() }));
-  readonly #places = new CachedByKey<ZabctlPlace>({ keepMs: 12 * 3600_000, keysMax: BACKUPS_MAX });
+  readonly #places = new Map<string, ZabctlPlace>();
   readonly #tunnels: Tunnels;
 
   constructor(target: Target, auth: string) {
@@ -94,7 +94,7 @@ class KubernetesDeployment implements Deployment {
 
   async lookBack({ source, command, options, path, isLive }: LookBack): Promise<{ argv: string[] }> {
     const target = this.#target.get();
-    const { container, location, options: access } = await this.#places.get(source, () => placeOf(target, source));
+    const { container, location, options: access } = await this.#placeOf(target, source);
     const live = isLive ? [serverOption(target, PORTS.operator)] : [];
     const zabctl = ['zabctl', command, ...options, `--from=${location}`, ...access, ...live, '--', path];
     return { argv: target.kubectl.argv(['exec', ...container, '--', ...zabctl]) };
@@ -105,6 +105,23 @@ class KubernetesDeployment implements Deployment {
     const flags = new Set(kubectl.argv([`--namespace=${namespaceOf(cluster)}`]).slice(1));
     const backup = source === ARCHIVE ? [] : [`--backup=${source.slice(BACKUP_PREFIX.length)}`];
     return ['kubectl', 'zab', 'undo', ...flags, `--cluster=${nameOf(cluster)}`, ...backup];
+  }
+
+  /** A temporary pod serves many commands, but it can be evicted or reach the end of its lifetime. */
+  async #placeOf(target: Target, source: string): Promise<ZabctlPlace> {
+    const known = this.#places.get(source);
+    if (known !== undefined && source === ARCHIVE) return inArchiver(target);
+    const phase =
+      known &&
+      (await target.kubectl.run([
+        'get',
+        known.container[0] ?? '',
+        '--ignore-not-found',
+        '--output=jsonpath={.status.phase}',
+      ]));
+    const place = known !== undefined && phase === 'Running' ? known : await placeOf(target, source);
+    this.#places.set(source, place);
+    return place;
   }
 
   #endpointsOf(name: string): MemberEndpoints {

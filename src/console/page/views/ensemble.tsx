@@ -163,7 +163,7 @@ function Member({ member }: { member: MemberView }): ReactNode {
         </div>
       ) : (
         <Empty>
-          No answer: <Text>{problem}</Text>
+          It does not answer (<Text>{problem}</Text>). Check that it runs and can be reached from here.
         </Empty>
       )}
     </Card>

@@ -56,7 +56,7 @@ function SessionTable({ q, offset }: { q: string | undefined; offset: string | u
           return (
             <>
               <Notes notes={list.notes} />
-              <div className="card">
+              <div className="card sessions">
                 <Table
                   label="Sessions"
                   columns={['Session', 'Client', 'Identity', 'Member', '#Ephemerals', '#Watches', '#Requests/s']}
@@ -75,8 +75,12 @@ function SessionTable({ q, offset }: { q: string | undefined; offset: string | u
                       </td>
                       <td>{identityOf(session)}</td>
                       <td className="muted">{session.member ?? UNKNOWN}</td>
-                      <td className="number">{formatCount(session.ephemerals)}</td>
-                      <td className="number">{formatCount(session.watches)}</td>
+                      <td className="number" data-unit="ephemeral">
+                        {formatCount(session.ephemerals)}
+                      </td>
+                      <td className="number" data-unit="watched">
+                        {formatCount(session.watches)}
+                      </td>
                       <td className="number">
                         <div className="rate">
                           {formatRate(session)}

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import type { Child, StatFields } from '../../api.ts';
+import type { Child, ChildrenPage, StatFields } from '../../api.ts';
 import { DataCard } from '../data.tsx';
 import { formatBytes, formatCount, nameOf, plural } from '../format.ts';
 import type { Location, Query } from '../location.ts';
@@ -17,7 +17,7 @@ import {
   SessionLink,
   Text,
 } from '../parts.tsx';
-import { useRead } from '../use-read.ts';
+import { useRead, type Read } from '../use-read.ts';
 
 export function TreeHeading({ title, children }: { title: string; children?: ReactNode }): ReactNode {
   return (
@@ -30,6 +30,7 @@ export function TreeHeading({ title, children }: { title: string; children?: Rea
 export function Tree({ query }: Pick<Location, 'query'>): ReactNode {
   const { path = '/', after } = query;
   const znode = useRead('znode', { path }, 2000);
+  const children = useRead('children', { path, after }, 2000);
   const origin = znode.value?.origin;
   return (
     <>
@@ -54,7 +55,7 @@ export function Tree({ query }: Pick<Location, 'query'>): ReactNode {
       <Loaded read={znode}>
         {({ stat, dataBase64, acl, owner }) => (
           <div className="split">
-            <Children path={path} after={after} />
+            <Children read={children} path={path} after={after} />
             <div className="stack">
               {dataBase64 === undefined ? (
                 <Card title="Data">
@@ -132,8 +133,15 @@ export function ChildList({
   );
 }
 
-function Children({ path, after }: { path: string; after: string | undefined }): ReactNode {
-  const read = useRead('children', { path, after }, 2000);
+function Children({
+  read,
+  path,
+  after,
+}: {
+  read: Read<ChildrenPage>;
+  path: string;
+  after: string | undefined;
+}): ReactNode {
   const { total, order } = read.value ?? {};
   return (
     <Card
