@@ -48,7 +48,7 @@ export function Ensemble({ ensemble }: { ensemble: EnsembleView }): ReactNode {
           </Table>
         </Card>
       )}
-      <div className="grid">
+      <div className="grid tables">
         <Card title="Role changes">
           {roleChanges.length === 0 ? (
             <Empty>None since this console started.</Empty>
