@@ -1,3 +1,4 @@
+import { dataEpoch } from '../../common/timeline.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { ServerId } from '../../common/types.ts';
 import { PeerState, type Notification, type QuorumPacket } from '../protocol/quorum/messages.ts';
@@ -319,7 +320,14 @@ export class PeerContext {
     const config = this.membership.text;
     const nextConfig = this.nextMembership?.text ?? '';
     const notification: Notification = { leader, zxid, peerEpoch, electionEpoch, state, config, nextConfig };
-    this.#outputs.push({ type: 'sendVote', to, notification });
+    // The vote may be for a server of a later timeline, which must not count it. See `TimelineFence`.
+    const senderEpoch = dataEpoch(this.currentEpoch, this.history.lastLoggedZxid);
+    const isBehind = senderEpoch > 0 && senderEpoch < peerEpoch;
+    this.#outputs.push({
+      type: 'sendVote',
+      to,
+      notification: isBehind ? { ...notification, senderEpoch } : notification,
+    });
   }
 
   takeOutputs(): readonly ZabOutput[] {

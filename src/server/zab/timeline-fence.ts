@@ -13,7 +13,7 @@ import { NO_PROPOSAL } from './vote.ts';
 export class TimelineFence {
   /** 0 if the ensemble was never restored or recovered. Then nothing is excluded. */
   firstEpoch = 0;
-  /** A vote for another server says nothing about the sender's data, so the result of its last vote for itself is kept. */
+  /** Without `senderEpoch`, a vote for another server says nothing about the sender's data. So the result of its last vote for itself is kept. */
   readonly #oldMembers = new Set<ServerId>();
   readonly #warn: (message: string, fields: Readonly<Record<string, unknown>>) => void;
 
@@ -34,8 +34,8 @@ export class TimelineFence {
     return currentEpoch >= this.firstEpoch;
   }
 
-  admitsVote(from: ServerId, { leader, peerEpoch, zxid, state }: Notification): boolean {
-    const epoch = dataEpoch(peerEpoch, zxid);
+  admitsVote(from: ServerId, { leader, peerEpoch, zxid, state, senderEpoch }: Notification): boolean {
+    const epoch = senderEpoch ?? dataEpoch(peerEpoch, zxid);
     if (this.isOld(epoch)) {
       if (!this.#oldMembers.has(from)) {
         const fields = { server: from, epoch, timelineEpoch: this.firstEpoch };

@@ -49,6 +49,7 @@ export const TIMELINE_MUTANTS: readonly Mutant[] = [
     killedBy,
     replacements: [
       replace('zab/timeline-fence.ts', 'state !== PeerState.looking || !this.#oldMembers.has(from)', 'true'),
+      replace('zab/timeline-fence.ts', 'senderEpoch ?? dataEpoch(peerEpoch, zxid)', 'dataEpoch(peerEpoch, zxid)'),
     ],
   },
   {

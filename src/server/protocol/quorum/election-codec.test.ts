@@ -95,6 +95,13 @@ test('the next configuration follows the fields that ZooKeeper reads', () => {
   assert.equal(hex(bytes.subarray(0, whatZooKeeperReads.length)), hex(whatZooKeeperReads));
 });
 
+test("the sender's epoch follows all that earlier servers read", () => {
+  const notification = { ...NOTIFICATION, senderEpoch: 7 };
+  const bytes = encodeNotification(notification).subarray(4);
+  assert.deepEqual(decodeNotification(bytes), notification);
+  assert.deepEqual(decodeNotification(bytes.subarray(0, -4)), NOTIFICATION);
+});
+
 test('an election message without a proposed leader has -2^63 as leader, zxid and epoch', () => {
   const withoutProposal = { ...NOTIFICATION, leader: -(2 ** 63), zxid: -(2 ** 63), peerEpoch: -(2 ** 63) };
   assert.deepEqual(decodeNotification(encodeNotification(withoutProposal).subarray(4)), withoutProposal);

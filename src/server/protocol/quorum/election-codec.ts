@@ -60,8 +60,10 @@ export function encodeNotification(notification: Notification): Uint8Array {
   scratch.writeExactLong(notification.peerEpoch);
   scratch.writeInt(MESSAGE_VERSION);
   scratch.writeBuffer(encodeUtf8(notification.config));
-  // An extension of zabkeeper. ZooKeeper's servers ignore everything after the configuration.
-  if (notification.nextConfig !== '') scratch.writeBuffer(encodeUtf8(notification.nextConfig));
+  const { nextConfig, senderEpoch } = notification;
+  // Extensions of zabkeeper. ZooKeeper's servers ignore everything after the configuration.
+  if (nextConfig !== '' || senderEpoch !== undefined) scratch.writeBuffer(encodeUtf8(nextConfig));
+  if (senderEpoch !== undefined) scratch.writeInt(senderEpoch);
   scratch.endLength(mark);
   return scratch.copy();
 }
@@ -81,7 +83,8 @@ export function decodeNotification(message: Uint8Array): Notification {
   const version = reader.remaining === 0 ? 0 : reader.readInt();
   const config = version < MESSAGE_VERSION || reader.remaining === 0 ? '' : reader.readString();
   const nextConfig = reader.remaining < 4 ? '' : reader.readString();
-  return { state, leader, zxid, electionEpoch, peerEpoch, config, nextConfig };
+  const notification = { state, leader, zxid, electionEpoch, peerEpoch, config, nextConfig };
+  return reader.remaining < 4 ? notification : { ...notification, senderEpoch: reader.readInt() };
 }
 
 /** Splits the byte stream of an election connection, after its handshake, into messages. */

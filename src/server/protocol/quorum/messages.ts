@@ -75,6 +75,8 @@ export interface Notification {
    * of zabkeeper.
    */
   readonly nextConfig: string;
+  /** The epoch of the sender's own data, if it has any and that is below `peerEpoch`. An extension of zabkeeper. */
+  readonly senderEpoch?: number;
 }
 
 /** A message from the start of a stream, and its length in bytes. */
