@@ -25,9 +25,14 @@ const HEALTH: Record<EnsembleView['health'], readonly [Tone, label: string, sent
   unreachable: ['bad', 'Unreachable', 'No member answers. This page continues when one does.'],
 };
 
+/** Each read costs the members and the browser some milliseconds, so it is frequent only while there is something to watch. */
+function ensembleIntervalMs(ensemble: EnsembleView | undefined): number {
+  return ensemble?.health === 'serving' ? 3000 : 1000;
+}
+
 function Console(): ReactNode {
   const location = useLocation();
-  const { value: ensemble, failure, readAtMs } = useRead('ensemble', {}, 1000);
+  const { value: ensemble, failure, readAtMs } = useRead('ensemble', {}, ensembleIntervalMs);
   const main = useRef<HTMLElement>(null);
   // A link that was followed is often gone, and the keyboard would start again at the top.
   useEffect(() => {

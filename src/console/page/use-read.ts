@@ -20,8 +20,12 @@ export function takeToken(): void {
   history.replaceState(null, '', location.pathname + location.search);
 }
 
-/** Reads a route while the tab is visible. @param everyMs Undefined to read it once. */
-export function useRead<R extends keyof Routes>(route: R, query: Query, everyMs: number | undefined): Read<Routes[R]> {
+/** Reads a route while the tab is visible. @param everyMs Undefined to read it once. A function must be the same in every render. */
+export function useRead<R extends keyof Routes>(
+  route: R,
+  query: Query,
+  everyMs: number | ((value: Routes[R] | undefined) => number) | undefined,
+): Read<Routes[R]> {
   const url = hrefOf(`api/${route}`, query);
   const [state, setState] = useState<Read<Routes[R]> & { readonly url?: string }>({});
   useEffect(() => {
@@ -41,7 +45,8 @@ export function useRead<R extends keyof Routes>(route: R, query: Query, everyMs:
         ...read,
         url,
       }));
-      if (everyMs !== undefined || isOutage) timer = setTimeout(() => void poll(), everyMs ?? RETRY_MS);
+      const delayMs = typeof everyMs === 'function' ? everyMs(read.value) : everyMs;
+      if (delayMs !== undefined || isOutage) timer = setTimeout(() => void poll(), delayMs ?? RETRY_MS);
     };
     void poll();
     return () => {

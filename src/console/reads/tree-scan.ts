@@ -14,7 +14,7 @@ const ZNODES_MAX = 5_000_000;
 const CLIENT_ZNODES_MAX = 200_000;
 const CLIENT_BATCH = 100;
 /** After each request the walk rests this many times as long as the request took, so it yields to a busy member. */
-const REST_FACTOR = 4;
+const REST_FACTOR = 8;
 const REST_MS_MIN = 10;
 const REST_MS_MAX = 1000;
 /** The walk pauses if no viewer has asked for this long. */

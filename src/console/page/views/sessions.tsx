@@ -39,7 +39,7 @@ function formatRate({ requestsPerSecond: rate }: Session): string {
 }
 
 function SessionTable({ q, offset }: { q: string | undefined; offset: string | undefined }): ReactNode {
-  const read = useRead('sessions', { q, offset }, 2000);
+  const read = useRead('sessions', { q, offset }, 3000);
   return (
     <>
       <Heading

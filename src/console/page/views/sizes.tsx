@@ -54,7 +54,7 @@ export function Search({ query: { q = '' } }: Pick<Location, 'query'>): ReactNod
 export function Sizes({ query }: Pick<Location, 'query'>): ReactNode {
   const { path = '/' } = query;
   const by = query['by'] === 'znodes' ? 'znodes' : 'bytes';
-  const read = useRead('sizes', { path, by }, 1500);
+  const read = useRead('sizes', { path, by }, 3000);
   return (
     <>
       <TreeHeading title="Sizes">{describeScan(read.value?.scan)}</TreeHeading>
