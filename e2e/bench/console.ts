@@ -17,7 +17,7 @@ import { serverSettings } from './scenario.ts';
 const { values: options } = parseArgs({
   options: {
     znodes: { type: 'string', default: '1000000' },
-    rounds: { type: 'string', default: '7' },
+    rounds: { type: 'string', default: '9' },
     'measure-ms': { type: 'string', default: '3000' },
     'print-only': { type: 'boolean', default: false },
   },
@@ -26,6 +26,8 @@ const [znodes, rounds, measureMs] = [Number(options.znodes), Number(options.roun
 
 const FIRST_VIEW_MS_MAX = 1000;
 const P99_RISE_MAX = 0.1;
+/** Each round loads the page anew. The browser's work on that belongs to the first view, not to an open one. */
+const WARM_UP_MS = 2000;
 const PARTS = 500;
 
 /** Each with the text that shows that it is there. */
@@ -115,7 +117,7 @@ async function measureClients(): Promise<string[]> {
   } as const;
   let loads = 0;
   const p99Ms = async (): Promise<number> =>
-    (await runLoad({ ...spec, warmUpMs: measureMs / 4, measureMs, root: `/load-${loads++}` })).p99Ms;
+    (await runLoad({ ...spec, warmUpMs: WARM_UP_MS, measureMs, root: `/load-${loads++}` })).p99Ms;
   const ui = await ConsoleUnderTest.start(browser, command);
   const results = [['none', undefined], ...Object.entries(OPEN_VIEWS)].map(([view = '', text]) => ({
     view,
