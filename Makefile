@@ -68,7 +68,7 @@ check: install ## check format, types, lint, layers, dead code and generated fil
 # The limit is in seconds of CPU for each process. The slowest file needs about 40.
 unit: install ## run the unit tests [TESTS=glob] [SEED=n repeats their random inputs]
 	@export SEED=$(or $(SEED),$$RANDOM$$RANDOM); ulimit -t 300; \
-	  $(node_test) --import=./src/unit-test-setup.ts $(if $(TESTS),'$(TESTS)','src/**/*.test.ts' 'e2e/{long,interop/full}/*.test.ts') || \
+	  $(node_test) --import='$(CURDIR)/src/unit-test-setup.ts' $(if $(TESTS),'$(TESTS)','src/**/*.test.ts' 'e2e/{long,interop/full}/*.test.ts') || \
 	  { echo "to repeat this run: make unit SEED=$$SEED"; exit 1; }
 
 sim: install ## simulate clusters with faults [SEED=n repeats one run] [RUNS=n] [FIRST=seed] [SCENARIO=text]
