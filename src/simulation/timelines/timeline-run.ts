@@ -41,6 +41,8 @@ class TimelineRun {
   #timeline: Timeline | undefined;
   /** The members that still have the data of an earlier timeline. */
   #old: readonly ServerId[] = [];
+  /** Those of them that had never reached a leader. They have no data, and may join like any empty member. */
+  #empty: readonly ServerId[] = [];
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -78,6 +80,7 @@ class TimelineRun {
       this.#old = this.#old.filter((other) => other !== server);
     };
     this.#old = cluster.ids;
+    this.#empty = cluster.ids.filter((server) => this.#acceptedEpochOf(server) === 0);
     for (const server of cluster.ids) cluster.leaveBehind(server);
 
     const others = this.#voters.filter((server) => server !== source);
@@ -150,10 +153,14 @@ class TimelineRun {
   /** An old member that has accepted an epoch of the new timeline has counted for its leader, or is about to synchronize. */
   #checkOldMembers(): void {
     for (const server of this.#old) {
-      const epoch = readEpoch(this.#context.cluster.diskOf(server).files, 'acceptedEpoch') ?? 0;
-      if (epoch < (this.#timeline?.firstEpoch ?? 0)) continue;
+      const epoch = this.#acceptedEpochOf(server);
+      if (epoch < (this.#timeline?.firstEpoch ?? 0) || this.#empty.includes(server)) continue;
       this.#violations.push(`the old member ${server} has accepted epoch ${epoch} of the new timeline`);
     }
+  }
+
+  #acceptedEpochOf(server: ServerId): number {
+    return readEpoch(this.#context.cluster.diskOf(server).files, 'acceptedEpoch') ?? 0;
   }
 
   #runFaults(): void {
