@@ -29,6 +29,10 @@ export class BackupHistory implements HistorySource {
     this.#signal = signal;
   }
 
+  get restoreMarks(): SnapshotStore {
+    return this.store;
+  }
+
   /** Reads and verifies the file at the first call. Its zxid is at its end. */
   async inspect(): Promise<InspectedFile> {
     this.#inspected ??= inspectSnapshot(abortable(this.store.read(), this.#signal), this.location);

@@ -3,11 +3,10 @@ import { join } from 'node:path';
 import { CodedError } from '../common/errors.ts';
 import { FIRST_EPOCH_MAX, nextTimelineEpoch } from '../history/new-timeline.ts';
 import type { HistorySource } from '../history/source.ts';
-import { BackupHistory } from './backup-history.ts';
 
 /*
- * A backup does not change when it is restored, so a second restore would hand out the zxids of the first one again. A mark beside the
- * backup has the highest epoch that a restore has used. It is best effort: the store may be read-only, and the backup may be a copy.
+ * A backup or an archive does not change when it is restored, so a second restore would hand out the zxids of the first one again. A mark beside the
+ * data has the highest epoch that a restore has used. It is best effort: the store may be read-only, and the backup may be a copy.
  */
 
 /** The stored text is the epoch, followed by the ids, separated by spaces. */
@@ -57,17 +56,17 @@ export async function markRestore(
   }: { readonly dataDir: string; readonly firstEpoch: number; readonly isEpochGiven: boolean },
   warn: Warn,
 ): Promise<number> {
-  if (!(source instanceof BackupHistory)) return firstEpoch;
+  if (source.restoreMarks === undefined) return firstEpoch;
   const mark = await readMark(source, warn);
   const ids = isEpochGiven ? [] : serverIdsIn(dataDir);
   const isSameRestore = mark.serverIds.length > 0 && ids.some((id) => !mark.serverIds.includes(id));
   const epoch = isEpochGiven ? firstEpoch : Math.max(firstEpoch, mark.epoch + (isSameRestore ? 0 : MARK_STEP));
   if (isEpochGiven && epoch <= mark.epoch) return epoch;
   const text = [epoch, ...(isSameRestore ? mark.serverIds : []), ...ids].join(' ');
-  await source.store.writeRestoreMark(`${text}\n`).catch((error: unknown) => {
+  await source.restoreMarks.writeRestoreMark(`${text}\n`).catch((error: unknown) => {
     if (!(error instanceof CodedError)) throw error;
     warn(
-      `this restore is not recorded, so restore this backup again only with --epoch ${nextTimelineEpoch(epoch)} or higher: ${error.message}`,
+      `this restore is not recorded, so restore from there again only with --epoch ${nextTimelineEpoch(epoch)} or higher: ${error.message}`,
     );
   });
   return epoch;
@@ -80,13 +79,13 @@ function serverIdsIn(dataDir: string): number[] {
 }
 
 async function readMark(source: HistorySource, warn: Warn): Promise<Mark> {
-  if (!(source instanceof BackupHistory)) return NO_MARK;
-  const text = await source.store.readRestoreMark().catch((error: unknown) => {
+  if (source.restoreMarks === undefined) return NO_MARK;
+  const text = await source.restoreMarks.readRestoreMark().catch((error: unknown) => {
     if (!(error instanceof CodedError)) throw error;
-    warn(`earlier restores of this backup are unknown: ${error.message}`);
+    warn(`earlier restores from this source are unknown: ${error.message}`);
   });
   const [epoch = 0, ...serverIds] = (text ?? '0').trim().split(' ').map(Number);
   if (Number.isInteger(epoch) && epoch >= 0 && epoch <= FIRST_EPOCH_MAX) return { epoch, serverIds };
-  warn(`earlier restores of this backup are unknown: the mark beside ${source.location} contains no epoch`);
+  warn(`earlier restores from this source are unknown: the mark beside ${source.location} contains no epoch`);
   return NO_MARK;
 }

@@ -160,7 +160,7 @@ test('a restore that cannot read or write its mark warns and succeeds', async (t
   await restore(backupAt(backup), join(directory, 'data'), { onWarning: (message) => warnings.push(message) });
   assert.match(
     warnings.join('\n'),
-    /earlier restores of this backup are unknown.*\n.*only with --epoch 2100 or higher/,
+    /earlier restores from this source are unknown.*\n.*only with --epoch 2100 or higher/,
   );
   assert.deepEqual(await readdir(directory), ['.backup.restored', 'backup', 'data']);
 });

@@ -54,6 +54,11 @@ export interface HistorySource {
   transactions(after: Zxid, point: HistoryPoint): AsyncIterable<readonly LogEntry[]>;
   /** Keeps an archive's retention from deleting what a restore to the point needs. Best effort: the store may be read-only. */
   hold?(point: HistoryPoint): Promise<void>;
+  /** Where a backup or an archive records the highest epoch that a restore has used. A data directory is never written. */
+  readonly restoreMarks?: {
+    readRestoreMark(): Promise<string | undefined>;
+    writeRestoreMark(text: string): Promise<void>;
+  };
   /** Who sent these transactions of the point's timeline, by zxid, as far as an archive has recorded it. */
   origins?(point: HistoryPoint, transactions: readonly TxnHeader[]): Promise<ReadonlyMap<Zxid, SessionOrigin>>;
 }

@@ -8,6 +8,8 @@ import { contentsOf } from '../../history/archive/ranges.ts';
 import { LATEST, type Target } from '../../history/target.ts';
 import { readChanges } from '../follow-changes.ts';
 import { replayTo } from '../replay-history.ts';
+import { nextEpochOf } from '../restore-marks.ts';
+import { restore } from '../restore.ts';
 import { DirectoryObjects } from '../stores/directory-objects.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { ArchiveHistory } from './archive-source.ts';
@@ -238,4 +240,14 @@ test('opening an archive and finding a time take few requests, however many segm
   assert.equal(bytes, objects.bytesBelow('timelines/'));
   assert.equal((await (await ArchiveHistory.open(objects)).resolve(at(1_234_567))).zxid, z(1, 1234));
   assert.ok(objects.requests <= 35, `${objects.requests} requests`);
+});
+
+test('a second restore gets higher epochs, although the first one has archived nothing', async (t) => {
+  const { open } = await sample(t);
+  const epochs = [];
+  for (const dataDir of [await temporaryDirectory(t), await temporaryDirectory(t)]) {
+    await restore(open, dataDir, {});
+    epochs.push(Number(await readFile(`${dataDir}/version-2/acceptedEpoch`, 'utf8')));
+  }
+  assert.deepEqual([...epochs, await nextEpochOf(await open(), assert.fail)], [1100, 1200, 2200]);
 });

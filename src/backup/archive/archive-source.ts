@@ -2,7 +2,7 @@ import type { SessionOrigin } from '../../common/change-stream.ts';
 import { CodedError } from '../../common/errors.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import { loadCatalog, type StoredBase, type TimelineCatalog } from '../../history/archive/catalog.ts';
-import { baseKey, holdKey } from '../../history/archive/layout.ts';
+import { baseKey, holdKey, parseRestoreName, restoreKey, RESTORES_DIRECTORY } from '../../history/archive/layout.ts';
 import { rangesOf, type RestorableRange } from '../../history/archive/ranges.ts';
 import {
   baseBefore,
@@ -158,6 +158,16 @@ export class ArchiveHistory implements HistorySource {
   async hold(point: HistoryPoint): Promise<void> {
     const key = holdKey(this.#rangeOf(point).timeline, { zxid: point.zxid, untilMs: Date.now() + HOLD_MS });
     await this.#store.createNamed(key).catch(() => this.#options.signal?.throwIfAborted());
+  }
+
+  get restoreMarks(): NonNullable<HistorySource['restoreMarks']> {
+    return {
+      readRestoreMark: async () => {
+        const names = await this.#store.objects.list(RESTORES_DIRECTORY);
+        return names.map(({ name }) => parseRestoreName(name)).findLast((mark) => mark !== undefined);
+      },
+      writeRestoreMark: async (text) => void (await this.#store.createNamed(restoreKey(text))),
+    };
   }
 
   async origins(point: HistoryPoint, transactions: readonly TxnHeader[]): Promise<ReadonlyMap<Zxid, SessionOrigin>> {

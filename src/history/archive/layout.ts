@@ -7,6 +7,7 @@ export const ARCHIVE_FORMAT = 1;
 
 export const FORMAT_KEY = 'archive.json';
 export const TIMELINES_DIRECTORY = 'timelines/';
+export const RESTORES_DIRECTORY = 'restores/';
 
 /** One page of an S3 listing. A week of segments then has about 600 directories, which is one page too. */
 export const SEGMENTS_PER_DIRECTORY = 1000;
@@ -87,6 +88,16 @@ export function parseHoldName(name: string): Hold | undefined {
   const [, zxid, time] = /^([0-9a-f]{16})-(\w+)$/.exec(name) ?? [];
   const untilMs = parseStamp(time);
   return untilMs === undefined ? undefined : { zxid: Number(`0x${zxid}`), untilMs };
+}
+
+/** @param mark The epoch of a restore, and the ids of its servers, separated by spaces. A later mark has a name that sorts later. */
+export function restoreKey(mark: string): string {
+  const [epoch, ...serverIds] = mark.trim().split(' ');
+  return `${RESTORES_DIRECTORY}${[decimal(Number(epoch), 7), ...serverIds].join('-')}`;
+}
+
+export function parseRestoreName(name: string): string | undefined {
+  return /^\d{7}(-\d+)*$/.test(name) ? name.replaceAll('-', ' ') : undefined;
 }
 
 /** The name of the directory for the origins that were collected in the hour of this time. */
