@@ -166,7 +166,7 @@ export class ArchiveHistory implements HistorySource {
         const names = await this.#store.objects.list(RESTORES_DIRECTORY);
         return names.map(({ name }) => parseRestoreName(name)).findLast((mark) => mark !== undefined);
       },
-      writeRestoreMark: async (text) => void (await this.#store.createNamed(restoreKey(text))),
+      writeRestoreMark: async (text) => await this.#store.createNamed(restoreKey(text)),
     };
   }
 
