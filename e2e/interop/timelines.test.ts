@@ -175,7 +175,7 @@ describe('timelines', () => {
       await Promise.all([survivor.kill(), second.kill(), third.kill()]);
     });
 
-    await t.test('old members that are told the timeline do not start, and keep their files', async () => {
+    await t.test('old members with ZABKEEPER_TIMELINE_EPOCH do not start, and keep their files', async () => {
       for (const old of [second, third]) {
         const before = [old.dataDir, old.dataLogDir].map(filesBelow);
         await old.start({ ZABKEEPER_TIMELINE_EPOCH: String(nextEpoch) });

@@ -99,7 +99,7 @@ test('it recovers from a lost port-forward and from a deleted pod', async () => 
   await ui.shows(/3 of 3 members serve/);
 });
 
-test('a user without a permission is told its name', async (t) => {
+test('the message for a missing permission names it', async (t) => {
   await inNamespace('create', 'serviceaccount', 'viewer');
   await inNamespace('create', 'role', 'viewer', '--verb=get,list', '--resource=coordinationclusters.zabkeeper.dev');
   await inNamespace('create', 'rolebinding', 'viewer', '--role=viewer', `--serviceaccount=${namespace}:viewer`);

@@ -26,7 +26,7 @@ export interface BaseSnapshot {
   readonly name: string;
   /** The replay continues with the transaction after this one. */
   readonly zxid: Zxid;
-  /** It may contain effects of later transactions, or nobody has checked that it does not. It is then never copied without a replay. */
+  /** It may contain effects of later transactions, or has not been checked for them. It is then never copied without a replay. */
   readonly mayBeFuzzy: boolean;
   /** The file as it is stored, compressed or not. The stream fails if the file is not the expected one. */
   read(): AsyncIterable<Uint8Array>;

@@ -35,7 +35,7 @@ export async function manifestOf(page: string, heading: string, placeholders: Pl
   return parse(await blocksOf('yaml', page, heading, placeholders)) as object;
 }
 
-/** Runs commands as a user would whose context has this namespace, and who has installed the plugin. Returns their output. */
+/** Runs commands in this namespace, with the plugin as `kubectl zab`. Returns their output. */
 export async function runCommands(namespace: string, commands: string, timeoutMs = 300_000): Promise<string> {
   const options = kubectlCommand(['-n', namespace]).args.join(' ');
   const inNamespace = `kubectl() { if [ "$1" = zab ]; then shift; node '${PLUGIN}' ${options} "$@"; else command kubectl ${options} "$@"; fi; }`;

@@ -61,7 +61,7 @@ export class Member {
     return formatSessionId(this.#zk?.sessionId ?? 0n);
   }
 
-  /** A client of this member alone, so that the page can say who has answered. */
+  /** A client of this member alone, so that the page can name the member that has answered. */
   async client(): Promise<Pick<ZooKeeper, 'exists' | 'get' | 'getAcl' | 'children'>> {
     const { address, tls, socketPath } = await this.#endpoints.client();
     if (this.#zk?.state === 'connected' || this.#zk?.state === 'disconnected') return this.#zk;

@@ -12,7 +12,7 @@ import type { Ensemble } from './ensemble.ts';
 import { KEEP_MS_PER_PATH } from './member.ts';
 
 const PAGE_SIZE = 100;
-/** Sorting needs all names in one reply, which a member writes without serving anybody else. */
+/** Sorting needs all names in one reply, which a member writes without serving other clients. */
 const SORTED_MAX = 5000;
 
 /** Single znodes and their children. */
