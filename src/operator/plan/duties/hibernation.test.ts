@@ -41,6 +41,18 @@ describe('a hibernated ensemble', () => {
     assert.ok(events.every(({ type }) => type === 'Normal'));
   });
 
+  test('is not Ready while members still serve that their StatefulSet is about to end', () => {
+    const cluster = readyCluster();
+    cluster.edit({ hibernated: true });
+    cluster.reconcile();
+    cluster.edit({ hibernated: false });
+    assert.deepEqual([cluster.statefulSet?.spec.replicas, cluster.serving.length], [0, 3]);
+    cluster.reconcile();
+    assert.equal(cluster.status.phase, 'WakingUp');
+    cluster.run();
+    assert.equal(cluster.status.phase, 'Ready');
+  });
+
   test('shows the phase WakingUp while its members start', () => {
     const cluster = hibernatedCluster();
     cluster.edit({ hibernated: false });

@@ -19,11 +19,13 @@ export function planHibernation(state: ClusterState): DutyResult {
 
 /** Members that start after a hibernation, or with the volumes of an earlier cluster, are expected to be absent until one of them fails. */
 function wakeUp({ isHibernated, isComplete, members, operation }: ClusterState): DutyResult {
-  const isWakingUp = isHibernated || operation === 'Hibernate' || operation === 'WakeUp';
-  if (!isWakingUp || isComplete) return NOTHING_TO_DO;
+  const isWakingUp = isHibernated || (!isComplete && (operation === 'Hibernate' || operation === 'WakeUp'));
+  if (!isWakingUp) return NOTHING_TO_DO;
   const absent = absentMembers(members);
   const records = { operation: 'WakeUp' } as const;
   if (absent.some(({ diagnosis }) => diagnosis !== undefined)) return { records };
-  const message = `The members start with their volumes. Waiting for ${listAbsent(absent)}`;
+  // If the hibernation has only just begun, all members still serve, although their StatefulSet has no replicas.
+  const awaited = isComplete ? 'the StatefulSet to have replicas again' : listAbsent(absent);
+  const message = `The members start with their volumes. Waiting for ${awaited}`;
   return { records, report: { reason: 'WakingUp', message } };
 }
