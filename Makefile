@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help linux install local up down clean test test-long package-test interop-core e2e-core-together e2e-core-alone \
-  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-archive bench-console screenshot build \
+  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-quick bench-archive bench-console screenshot build \
   e2e-long interop-full generate docs docs-dev format engine cluster image load deploy release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
@@ -118,11 +118,17 @@ e2e-timed: ## run the suites that measure times
 e2e-long: e2e-prepare ## run the suites named *.long.test.ts
 	@$(on_cluster) --test-concurrency=1 $(long)
 
+bench_options = $(if $(ONLY),--only='$(ONLY)') $(addprefix --rounds=,$(ROUNDS)) $(addprefix --measure-ms=,$(MEASURE_MS)) \
+  $(addprefix --warm-up-ms=,$(WARM_UP_MS))
 # Without the compile cache, as on a user's machine.
 bench: export NODE_COMPILE_CACHE =
 bench: install build ## compare the performance with Apache ZooKeeper [ONLY=part of a row's name]
 	@e2e/interop/install.sh
 	@BUNDLE=1 node e2e/bench/main.ts $(if $(ONLY),--only='$(ONLY)')
+
+bench-quick: export NODE_COMPILE_CACHE =
+bench-quick: install build ## compare the working tree with a commit [BASE=commit] [ONLY=text|text] [ROUNDS=n] [MEASURE_MS=n] [WARM_UP_MS=n]
+	@node e2e/bench/quick.ts $(if $(BASE),--base='$(BASE)') $(bench_options)
 
 bench-archive: export NODE_COMPILE_CACHE =
 bench-archive: install build ## measure what an archiver costs writers, and the replay of an archive

@@ -8,8 +8,8 @@ import { replaceSection } from '../support/markdown-section.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { median, PERFORMANCE_PAGE, spread } from './report.ts';
-import { runLoad } from './run-load.ts';
-import { serverSettings } from './scenario.ts';
+import { runLoad, type LoadWindow } from './load.ts';
+import { serverSettings, targetOf } from './scenario.ts';
 
 // `node e2e/bench/archive.ts` measures what an archiver costs writers, and how fast an archive is replayed. See README.md.
 
@@ -38,19 +38,10 @@ async function measureWriters(directory: string): Promise<string[]> {
   const settings = { ...serverSettings, ...archivedSettings };
   const ensemble = await Ensemble.start({ kind: 'zabkeeper', settings, directory });
   const location = join(directory, 'writers');
-  const ports = ensemble.members.map(({ clientPort }) => clientPort);
-  let loads = 0;
-  const load = async (payloadBytes: number): Promise<number> => {
-    const spec = {
-      ...writes,
-      ports,
-      payloadBytes,
-      warmUpMs: Math.round(measureMs / 3),
-      measureMs,
-      root: `/load-${loads++}`,
-    };
-    return (await runLoad(spec)).operationsPerSecond;
-  };
+  const target = await targetOf(ensemble);
+  const timing = { warmUpMs: measureMs / 3, measureMs };
+  const load = async (payloadBytes: number): Promise<number> =>
+    (await runLoad(target, { ...writes, payloadBytes }, timing)).operationsPerSecond;
   const archivedLoad = async (payloadBytes: number): Promise<number> => {
     const archiver = await Archiver.start(ensemble.members, location);
     try {
@@ -91,14 +82,16 @@ async function measureWriters(directory: string): Promise<string[]> {
 async function writeArchive(directory: string, location: string, transactions: number): Promise<number> {
   const settings = { ...serverSettings, ...archivedSettings, forceSync: 'no', 'autopurge.snapRetainCount': 30 };
   const ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 1, settings, directory });
-  const spec = { ...writes, ports: [ensemble.member(1).clientPort], payloadBytes: 100, warmUpMs: 0 };
+  const target = await targetOf(ensemble);
+  const write = (durationMs: number): Promise<LoadWindow> =>
+    runLoad(target, { ...writes, payloadBytes: 100 }, { warmUpMs: 0, measureMs: durationMs });
   // The base is then of the same epoch as all later transactions, so that zxids count them.
-  await runLoad({ ...spec, measureMs: 100, root: '/first' });
+  await write(500);
   const archiver = await Archiver.start(ensemble.members, location);
   try {
     const base = Number((await archiver.untilComplete()).lastZxid);
     for (let written = 0, durationMs = 1000; written < transactions;) {
-      const { operationsPerSecond } = await runLoad({ ...spec, measureMs: durationMs, root: `/load-${written}` });
+      const { operationsPerSecond } = await write(durationMs);
       written = Number((await archiver.untilComplete()).lastZxid) - base;
       durationMs = 1000 + Math.min(60_000, Math.round((1000 * (transactions - written)) / operationsPerSecond));
       log(`archived ${count(written)} of ${count(transactions)} transactions`);

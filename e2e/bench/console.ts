@@ -9,8 +9,8 @@ import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { median, PERFORMANCE_PAGE } from './report.ts';
-import { runLoad } from './run-load.ts';
-import { serverSettings } from './scenario.ts';
+import { runLoad } from './load.ts';
+import { serverSettings, targetOf } from './scenario.ts';
 
 // `node e2e/bench/console.ts` measures how soon the console shows a large tree, and what it costs clients. See README.md.
 
@@ -107,17 +107,14 @@ async function measureFirstViews(): Promise<string[]> {
 }
 
 async function measureClients(): Promise<string[]> {
-  const ports = ensemble.members.map(({ clientPort }) => clientPort);
   const spec = {
-    ports,
     workload: { kind: 'mixed', readShare: 0.9 },
     payloadBytes: 100,
     sessions: 30,
     outstanding: 10,
   } as const;
-  let loads = 0;
   const p99Ms = async (): Promise<number> =>
-    (await runLoad({ ...spec, warmUpMs: WARM_UP_MS, measureMs, root: `/load-${loads++}` })).p99Ms;
+    (await runLoad(await targetOf(ensemble), spec, { warmUpMs: WARM_UP_MS, measureMs })).p99Ms;
   const ui = await ConsoleUnderTest.start(browser, command);
   const results = [['none', undefined], ...Object.entries(OPEN_VIEWS)].map(([view = '', text]) => ({
     view,

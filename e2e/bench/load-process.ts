@@ -1,47 +1,24 @@
-import { connect, type Socket } from 'node:net';
+import { connect, type OnReadOpts, type Socket } from 'node:net';
+import { createHistogram } from 'node:perf_hooks';
+import { createInterface } from 'node:readline';
 import { connect as connectTls } from 'node:tls';
 import { JuteWriter } from '../interop/raw/jute.ts';
 import { requestFrame, type Operation } from '../interop/raw/operations.ts';
 import { worldAll } from '../interop/raw/records.ts';
+import type { LoadReport, LoadSpec } from './load.ts';
 
-// The load generator: `node load-process.ts SPEC` runs a LoadSpec, given as JSON, and prints a LoadResult as JSON. Each session keeps a
-// constant number of requests outstanding. Frames are serialized only once, because this process shares the CPU with the servers.
+// Our load generator: `node load-process.ts SPEC`. load.ts describes its input and output. Each session keeps a constant number of
+// requests outstanding. This process shares the CPU with the servers, so it serializes each request once, and reads only the header of
+// a reply, in place.
 
-/** The requests of a workload. */
-export type Workload =
-  /** Reads and writes of the same znodes. */
-  | { readonly kind: 'mixed'; readonly readShare: number }
-  /** Creates znodes, or creates and deletes an ephemeral znode alternately. */
-  | { readonly kind: 'create' | 'ephemeral' }
-  /** Multis with this number of writes. */
-  | { readonly kind: 'multi'; readonly parts: number };
-
-export interface LoadSpec {
-  readonly ports: readonly number[];
-  /** The certificates and the key of the sessions, in PEM. Undefined for plaintext. */
-  readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
-  readonly workload: Workload;
-  readonly payloadBytes: number;
-  readonly sessions: number;
-  /** Outstanding requests per session. */
-  readonly outstanding: number;
-  readonly warmUpMs: number;
-  readonly measureMs: number;
-  /** An existing znode without children, below which the workload creates its znodes. */
-  readonly root: string;
-}
-
-export interface LoadResult {
-  readonly operationsPerSecond: number;
-  readonly p50Ms: number;
-  readonly p99Ms: number;
-}
-
-const xidOffset = 4;
-const errorOffset = 16;
-const pingEveryMs = 3000;
+const XID_OFFSET = 4;
+const ERROR_OFFSET = 16;
+const HEADER_BYTES = 20;
+const PING_XID = -2;
+const CONNECTING_MAX = 100;
+const SLAB_BYTES = 1024 * 1024;
 /** Length of a Stat, which the reply to a multi contains for each setData. */
-const statBytes = 68;
+const STAT_BYTES = 68;
 
 interface SlotRequest {
   readonly frame: Buffer;
@@ -49,94 +26,109 @@ interface SlotRequest {
   readonly replyBytesMin: number;
 }
 
+const spec = JSON.parse(process.argv[2] ?? '') as LoadSpec;
+const data = Buffer.alloc(spec.payloadBytes, 'x');
+const latenciesUs = createHistogram();
+const input = Buffer.alloc(SLAB_BYTES);
+/** The requests that the current read has triggered. */
+const due: Buffer[] = [];
+let slab = Buffer.allocUnsafe(0);
+
+/** Sends the due requests in one write. They are joined in a slab, which is used again unless the socket still holds the bytes. */
+function flush(socket: Socket, count: number): void {
+  if (count === 1) {
+    socket.write(due[0] ?? '');
+    return;
+  }
+  let bytes = 0;
+  for (let at = 0; at < count; at++) bytes += due[at]?.length ?? 0;
+  if (bytes > slab.length) slab = Buffer.allocUnsafe(Math.max(bytes, SLAB_BYTES));
+  for (let at = 0, offset = 0; at < count; at++) offset += due[at]?.copy(slab, offset) ?? 0;
+  socket.write(slab.subarray(0, bytes));
+  if (socket.writableLength > 0) slab = slab.subarray(bytes);
+}
+
 /** One session. Each of its outstanding requests has a slot with a znode of its own. */
 class LoadSession {
   readonly #socket: Socket;
-  readonly #spec: LoadSpec;
   readonly #number: number;
-  readonly #data: Buffer;
-  readonly #onLatency: (ms: number) => void;
-  readonly #sentMs: Float64Array;
+  readonly #sentMs = new Float64Array(spec.outstanding);
   /** Minimum length of the reply to each slot's outstanding request. */
-  readonly #replyBytesMin: Uint32Array;
+  readonly #replyBytesMin = new Uint32Array(spec.outstanding);
+  /** The number of requests that each slot has sent. */
+  readonly #sentCount = new Uint32Array(spec.outstanding);
   /** The possible requests of each slot. */
   readonly #requests: (readonly SlotRequest[])[] = [];
-  /** The number of requests that each slot has sent. */
-  readonly #sentCount: Uint32Array;
-  /** The number of replies. They arrive in the order of the requests. */
-  #replyCount = 0;
-  #received: Buffer = Buffer.alloc(0);
-  #onReply: (frame: Buffer) => void = () => undefined;
-  #pings = 0;
+  /** The slot of the next reply. Replies arrive in the order of the requests. */
+  #slot = 0;
+  /** The start of a header that the last read has cut. */
+  readonly #header = Buffer.alloc(HEADER_BYTES);
+  #headerBytes = 0;
+  /** The bytes of the current reply, after its header, that have not arrived yet. */
+  #missingBytes = 0;
+  #isPing = false;
+  #isOpen = false;
+  /** Set while a request of the preparation is outstanding. */
+  #onPrepared: (() => void) | undefined;
 
-  constructor(socket: Socket, spec: LoadSpec, number: number, onLatency: (ms: number) => void) {
-    this.#socket = socket;
-    this.#spec = spec;
+  constructor(number: number) {
     this.#number = number;
-    this.#data = Buffer.alloc(spec.payloadBytes, 'x');
-    this.#onLatency = onLatency;
-    this.#sentMs = new Float64Array(spec.outstanding);
-    this.#replyBytesMin = new Uint32Array(spec.outstanding);
-    this.#sentCount = new Uint32Array(spec.outstanding);
-    socket.setNoDelay(true);
-    socket.on('data', (chunk: Buffer) => this.#receive(chunk));
-    socket.on('error', (error) => {
-      throw error;
-    });
-    socket.on('close', () => {
+    const onread: OnReadOpts = { buffer: input, callback: (bytes) => this.#receive(bytes) };
+    const address = { port: spec.ports[number % spec.ports.length] ?? 0, host: '127.0.0.1', onread };
+    this.#socket = spec.tls === undefined ? connect(address) : connectTls({ ...address, ...spec.tls });
+    this.#socket.setNoDelay(true);
+    this.#socket.on('close', () => {
       throw new Error('the server closed a connection under load');
     });
   }
 
   /** Opens the session and creates the znodes of its slots. */
   async prepare(): Promise<void> {
-    const connectRequest = new JuteWriter().int(0).long(0n).int(30_000).long(0n).buffer(Buffer.alloc(16)).bool(false);
-    await this.#exchange(connectRequest.frame());
-    for (let slot = 0; slot < this.#spec.outstanding; slot++) {
-      const reply = await this.#exchange(requestFrame(1, this.#creation(slot)));
-      if (reply.readInt32BE(errorOffset - 4) !== 0)
-        throw new Error(`${this.#pathOf(slot)} could not be created; is ${this.#spec.root} empty?`);
+    await this.#exchange(
+      new JuteWriter().int(0).long(0n).int(40_000).long(0n).buffer(Buffer.alloc(16)).bool(false).frame(),
+    );
+    this.#isOpen = true;
+    for (let slot = 0; slot < spec.outstanding; slot++) {
+      await this.#exchange(requestFrame(1, this.#creation(slot)));
       this.#requests.push(this.#requestsOf(slot));
     }
-    setInterval(() => this.#ping(), pingEveryMs).unref();
   }
 
   /** Sends the first request of each slot. Each reply triggers the next request. */
   start(): void {
-    const first = Array.from({ length: this.#spec.outstanding }, (_, slot) => this.#next(slot));
-    this.#socket.write(Buffer.concat(first));
+    for (let slot = 0; slot < spec.outstanding; slot++) due[slot] = this.#next(slot, performance.now());
+    flush(this.#socket, spec.outstanding);
   }
 
-  #exchange(frame: Buffer): Promise<Buffer> {
+  ping(): void {
+    if (this.#isOpen) this.#socket.write(requestFrame(PING_XID, { op: 'ping' }));
+  }
+
+  #exchange(frame: Buffer): Promise<void> {
     return new Promise((resolve) => {
-      this.#onReply = resolve;
+      this.#onPrepared = resolve;
       this.#socket.write(frame);
     });
   }
 
-  #ping(): void {
-    this.#pings++;
-    this.#socket.write(requestFrame(-2, { op: 'ping' }));
-  }
-
   #pathOf(slot: number): string {
-    return `${this.#spec.root}/${this.#number}-${slot % this.#spec.outstanding}`;
+    return `${spec.root}/${this.#number}-${slot % spec.outstanding}`;
   }
 
   #creation(slot: number): Operation {
-    const sequential = this.#spec.workload.kind === 'create';
+    const sequential = spec.workload.kind === 'create';
     const path = sequential ? `${this.#pathOf(slot)}-` : this.#pathOf(slot);
-    return { op: 'create', path, data: this.#data, acl: worldAll, flags: sequential ? 2 : 0 };
+    return { op: 'create', path, data, acl: worldAll, flags: sequential ? 2 : 0 };
   }
 
   /** The requests of a slot. They are sent in order, except in a mixed workload, which chooses at random. */
   #requestsOf(slot: number): readonly SlotRequest[] {
-    const { workload, payloadBytes } = this.#spec;
+    const { workload, payloadBytes } = spec;
     const path = this.#pathOf(slot);
-    const set = (at: number) => ({ op: 'setData', path: this.#pathOf(at), data: this.#data, version: -1 }) as const;
-    const request = (operation: Operation, leastBytes = 0): SlotRequest => ({
+    const set = (at: number) => ({ op: 'setData', path: this.#pathOf(at), data, version: -1 }) as const;
+    const request = (operation: Operation, replyBytesMin = 0): SlotRequest => ({
       frame: requestFrame(1, operation),
-      replyBytesMin: leastBytes,
+      replyBytesMin,
     });
     switch (workload.kind) {
       case 'mixed':
@@ -145,86 +137,102 @@ class LoadSession {
         return [request(this.#creation(slot))];
       case 'ephemeral': {
         const ephemeral = `${path}-ephemeral`;
-        const creation: Operation = { op: 'create', path: ephemeral, data: this.#data, acl: worldAll, flags: 1 };
+        const creation: Operation = { op: 'create', path: ephemeral, data, acl: worldAll, flags: 1 };
         return [request(creation), request({ op: 'delete', path: ephemeral, version: -1 })];
       }
       case 'multi': {
         const parts = Array.from({ length: workload.parts }, (_, part) => set(slot + part));
-        return [request({ op: 'multi', parts }, workload.parts * statBytes)];
+        return [request({ op: 'multi', parts }, workload.parts * STAT_BYTES)];
       }
     }
   }
 
-  #next(slot: number): Buffer {
-    const { workload } = this.#spec;
-    const requests = this.#requests[slot] ?? [];
+  #next(slot: number, nowMs: number): Buffer {
+    const { workload } = spec;
+    const requests = this.#requests[slot];
     const index =
       workload.kind === 'mixed' ? Number(Math.random() >= workload.readShare) : (this.#sentCount[slot] ?? 0);
-    const request = requests[index % requests.length];
+    const request = requests?.[index % requests.length];
     if (request === undefined) throw new RangeError(`no slot ${slot}`);
     this.#sentCount[slot] = index + 1;
-    this.#sentMs[slot] = performance.now();
+    this.#sentMs[slot] = nowMs;
     this.#replyBytesMin[slot] = request.replyBytesMin;
     return request.frame;
   }
 
-  #receive(chunk: Buffer): void {
-    const bytes = this.#received.length === 0 ? chunk : Buffer.concat([this.#received, chunk]);
+  #receive(bytes: number): boolean {
     const nowMs = performance.now();
-    const nextRequests: Buffer[] = [];
-    let offset = 0;
-    while (bytes.length - offset >= 4) {
-      const end = offset + 4 + bytes.readInt32BE(offset);
-      if (end > bytes.length) break;
-      this.#reply(bytes, offset, end, nowMs, nextRequests);
-      offset = end;
+    let dueCount = 0;
+    for (let offset = 0; offset < bytes;) {
+      if (this.#missingBytes === 0) {
+        if (this.#headerBytes === 0 && bytes - offset >= HEADER_BYTES) {
+          this.#readHeader(input, offset);
+          offset += HEADER_BYTES;
+        } else {
+          const copied = input.copy(this.#header, this.#headerBytes, offset, bytes);
+          offset += copied;
+          this.#headerBytes = (this.#headerBytes + copied) % HEADER_BYTES;
+          if (this.#headerBytes > 0) break;
+          this.#readHeader(this.#header, 0);
+        }
+      }
+      const skipped = Math.min(this.#missingBytes, bytes - offset);
+      offset += skipped;
+      this.#missingBytes -= skipped;
+      if (this.#missingBytes > 0 || this.#isPing) continue;
+      if (this.#onPrepared === undefined) {
+        const slot = this.#slot;
+        this.#slot = (slot + 1) % spec.outstanding;
+        latenciesUs.record(Math.max(1, Math.round(1000 * (nowMs - (this.#sentMs[slot] ?? 0)))));
+        due[dueCount++] = this.#next(slot, nowMs);
+      } else {
+        this.#onPrepared();
+        this.#onPrepared = undefined;
+      }
     }
-    this.#received = offset === bytes.length ? Buffer.alloc(0) : Buffer.from(bytes.subarray(offset));
-    if (nextRequests.length > 0)
-      this.#socket.write(nextRequests.length === 1 ? (nextRequests[0] ?? '') : Buffer.concat(nextRequests));
+    if (dueCount > 0) flush(this.#socket, dueCount);
+    return true;
   }
 
-  #reply(bytes: Buffer, start: number, end: number, nowMs: number, nextRequests: Buffer[]): void {
-    if (this.#sentMs[0] === 0) {
-      this.#onReply(bytes.subarray(start + 4, end));
-      return;
-    }
-    if (this.#pings > 0 && bytes.readInt32BE(start + xidOffset) === -2) {
-      this.#pings--;
-      return;
-    }
-    const error = bytes.readInt32BE(start + errorOffset);
-    if (error !== 0) throw new Error(`a request failed with error ${error}`);
-    const slot = this.#replyCount++ % this.#spec.outstanding;
-    if (end - start < (this.#replyBytesMin[slot] ?? 0)) throw new Error('a reply is too short');
-    this.#onLatency(nowMs - (this.#sentMs[slot] ?? 0));
-    nextRequests.push(this.#next(slot));
+  #readHeader(bytes: Buffer, start: number): void {
+    const frameBytes = 4 + bytes.readInt32BE(start);
+    this.#missingBytes = frameBytes - HEADER_BYTES;
+    // The reply to the connect request has another header.
+    if (!this.#isOpen) return;
+    this.#isPing = bytes.readInt32BE(start + XID_OFFSET) === PING_XID;
+    if (this.#isPing) return;
+    const error = bytes.readInt32BE(start + ERROR_OFFSET);
+    if (error !== 0) throw new Error(`a request below ${spec.root} failed with error ${error}`);
+    if (frameBytes < (this.#replyBytesMin[this.#slot] ?? 0)) throw new Error('a reply is too short');
   }
 }
 
-async function run(spec: LoadSpec): Promise<LoadResult> {
-  let latenciesMs: number[] | undefined;
-  const onLatency = (ms: number): void => {
-    latenciesMs?.push(ms);
-  };
-  const sessions = Array.from({ length: spec.sessions }, (_, number) => {
-    const address = { port: spec.ports[number % spec.ports.length] ?? 0, host: '127.0.0.1' };
-    const socket = spec.tls === undefined ? connect(address) : connectTls({ ...address, ...spec.tls });
-    return new LoadSession(socket, spec, number, onLatency);
-  });
-  await Promise.all(sessions.map((session) => session.prepare()));
-  for (const session of sessions) session.start();
-  await new Promise((resolve) => setTimeout(resolve, spec.warmUpMs));
-  const measured: number[] = [];
-  latenciesMs = measured;
-  const startMs = performance.now();
-  await new Promise((resolve) => setTimeout(resolve, spec.measureMs));
-  latenciesMs = undefined;
-  const seconds = (performance.now() - startMs) / 1000;
-  const sorted = Float64Array.from(measured).sort();
-  const percentile = (share: number): number => sorted[Math.floor(share * (sorted.length - 1))] ?? Number.NaN;
-  return { operationsPerSecond: sorted.length / seconds, p50Ms: percentile(0.5), p99Ms: percentile(0.99) };
-}
+const sessions: LoadSession[] = [];
+// Under load, the requests keep a session alive. Before that, it may wait long for the other sessions.
+const pings = setInterval(() => sessions.forEach((session) => session.ping()), 10_000);
+const prepareSessions = async (): Promise<void> => {
+  while (sessions.length < spec.sessions) {
+    const session = new LoadSession(sessions.length);
+    sessions.push(session);
+    await session.prepare();
+  }
+};
+await Promise.all(Array.from({ length: CONNECTING_MAX }, prepareSessions));
+clearInterval(pings);
+for (const session of sessions) session.start();
 
-const result = await run(JSON.parse(process.argv[2] ?? '') as LoadSpec);
-process.stdout.write(JSON.stringify(result), () => process.exit(0));
+let sinceMs = performance.now();
+createInterface({ input: process.stdin })
+  .on('line', () => {
+    const nowMs = performance.now();
+    const report: LoadReport = {
+      operations: latenciesUs.count,
+      seconds: (nowMs - sinceMs) / 1000,
+      p99Ms: latenciesUs.percentile(99) / 1000,
+      maxMs: latenciesUs.max / 1000,
+    };
+    latenciesUs.reset();
+    sinceMs = nowMs;
+    process.stdout.write(`${JSON.stringify(report)}\n`);
+  })
+  .on('close', () => process.exit(0));

@@ -88,6 +88,6 @@ export function median(values: readonly number[]): number {
 }
 
 /** Rounds to three significant digits below 100, and to integers above. */
-function round(value: number): string {
+export function round(value: number): string {
   return value.toLocaleString('en-US', value < 100 ? { maximumSignificantDigits: 3 } : { maximumFractionDigits: 0 });
 }

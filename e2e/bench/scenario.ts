@@ -1,4 +1,6 @@
 import { readFile } from 'node:fs/promises';
+import type { Ensemble } from '../support/ensemble.ts';
+import type { LoadTarget } from './load.ts';
 import type { Member } from '../support/member.ts';
 import type { ServerKind } from '../support/server-programs.ts';
 
@@ -64,4 +66,10 @@ export async function cpuTimeMs(members: readonly Member[]): Promise<number> {
     }),
   );
   return each.reduce((sum, ms) => sum + ms, 0);
+}
+
+/** The members as the target of a load. The leader is last, so that a single client always uses a follower, as most clients do. */
+export async function targetOf(ensemble: Ensemble): Promise<LoadTarget> {
+  const members = [...(await ensemble.followers()), await ensemble.leader()];
+  return { ports: members.map(({ clientPort }) => clientPort), pids: members.map(({ pid }) => pid) };
 }

@@ -2,7 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CertificateAuthority } from '../support/certificates.ts';
 import type { Settings } from '../support/member.ts';
-import type { LoadSpec } from './load-process.ts';
+import type { LoadSpec } from './load.ts';
 
 /** Mutual TLS for the members and for the load generator. */
 export interface TlsSetup {

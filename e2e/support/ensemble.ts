@@ -23,6 +23,8 @@ export interface EnsembleOptions {
   readonly hasSeparateHosts?: boolean;
   readonly settings?: Settings;
   readonly jvm?: readonly string[];
+  /** See `MemberSpec`. */
+  readonly bundle?: string;
   /** Parent of the members' directories. Default: the system's temporary directory. */
   readonly directory?: string;
 }
@@ -65,6 +67,7 @@ export class Ensemble {
         kind,
         directory: join(directory, `member-${index + 1}`),
         ports: memberPorts,
+        bundle: options.bundle,
         serverLines: serverLines.filter((_, other) => other === index || !isSpare(other)),
         settings: { ...options.settings, ...(isObserver(index) ? { peerType: 'observer' } : {}) },
         ...(options.jvm === undefined ? {} : { jvm: options.jvm }),

@@ -31,6 +31,8 @@ export interface MemberSpec {
   readonly jvm?: readonly string[];
   /** Selects another version of Apache ZooKeeper. Default: `javaClassPath()`. */
   readonly classPath?: string;
+  /** Selects another build of zabkeeper: the path of its `server.mjs`. */
+  readonly bundle?: string | undefined;
 }
 
 export interface Exit {
@@ -77,7 +79,11 @@ export class Member {
   async start(variables: Readonly<Record<string, string>> = {}): Promise<void> {
     if (this.#process !== undefined) throw new Error(`member ${this.spec.id} is already running`);
     await this.#writeFiles();
-    const { program, args } = serverCommand(this.spec.kind, this.zooCfg, this.spec.jvm, this.spec.classPath);
+    const { kind, jvm, classPath, bundle } = this.spec;
+    const { program, args } =
+      bundle === undefined
+        ? serverCommand(kind, this.zooCfg, jvm, classPath)
+        : { program: process.execPath, args: [bundle, this.zooCfg] };
     const log = openSync(this.logFile, 'a');
     const env = { ...process.env, ...variables };
     const child = spawn(program, args, { stdio: ['ignore', log, log], cwd: this.spec.directory, env });

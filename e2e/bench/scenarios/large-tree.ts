@@ -5,8 +5,8 @@ import { Ensemble } from '../../support/ensemble.ts';
 import { fourLetterWord, serverMode } from '../../support/four-letter.ts';
 import type { Member } from '../../support/member.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { runLoad } from '../run-load.ts';
-import { jvmFlags, residentMib, serverSettings, type Scenario } from '../scenario.ts';
+import { runLoad } from '../load.ts';
+import { jvmFlags, residentMib, serverSettings, targetOf, type Scenario } from '../scenario.ts';
 
 const MEMORY = '1 M znodes of 100 B: resident memory';
 const WRITES = '1 M znodes: writes during a snapshot, 100 B, 30 sessions x 10';
@@ -72,16 +72,16 @@ export const largeTree: Scenario = {
       await member.untilServing();
       await populate(member.clientPort);
       const memoryMib = await residentMib([member]);
-      const load = await runLoad({
-        ports: [member.clientPort],
-        root: '/load',
-        workload: { kind: 'mixed', readShare: 0 },
-        payloadBytes: 100,
-        sessions: 30,
-        outstanding: 10,
-        warmUpMs: 0,
-        measureMs: 2 * measureMs,
-      });
+      const load = await runLoad(
+        await targetOf(ensemble),
+        {
+          workload: { kind: 'mixed', readShare: 0 },
+          payloadBytes: 100,
+          sessions: 30,
+          outstanding: 10,
+        },
+        { warmUpMs: 0, measureMs: 2 * measureMs },
+      );
       const tookMs = await snapshotMs(member);
       await member.stop();
       const startedMs = performance.now();

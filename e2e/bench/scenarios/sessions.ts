@@ -3,8 +3,16 @@ import { RawConnection } from '../../interop/raw/connection.ts';
 import { worldAll } from '../../interop/raw/records.ts';
 import { Ensemble } from '../../support/ensemble.ts';
 import { IdleSessions } from '../idle-sessions.ts';
-import { runLoad } from '../run-load.ts';
-import { jvmFlags, cpuTimeMs, residentMib, serverSettings, type Measurement, type Scenario } from '../scenario.ts';
+import { runLoad } from '../load.ts';
+import {
+  jvmFlags,
+  cpuTimeMs,
+  residentMib,
+  serverSettings,
+  targetOf,
+  type Measurement,
+  type Scenario,
+} from '../scenario.ts';
 
 const OPEN = 'open 10,000 sessions';
 const MEMORY = '10,000 idle sessions: resident memory of three members';
@@ -36,16 +44,16 @@ export const sessions: Scenario = {
       await delay(measureMs);
       const cpuShare = ((await cpuTimeMs(members)) - startCpuMs) / (performance.now() - startMs);
       const memoryMib = await residentMib(members);
-      const write = await runLoad({
-        ports,
-        root: '/writes',
-        workload: { kind: 'mixed', readShare: 0 },
-        payloadBytes: 100,
-        sessions: 1,
-        outstanding: 1,
-        warmUpMs,
-        measureMs,
-      });
+      const write = await runLoad(
+        await targetOf(ensemble),
+        {
+          workload: { kind: 'mixed', readShare: 0 },
+          payloadBytes: 100,
+          sessions: 1,
+          outstanding: 1,
+        },
+        { warmUpMs, measureMs },
+      );
       const measurements: Measurement[] = [
         { row: OPEN, value: openMs / 1000, unit: 's' },
         { row: MEMORY, value: memoryMib, unit: 'MiB' },

@@ -1,7 +1,13 @@
 import { Ensemble } from '../../support/ensemble.ts';
-import type { Workload } from '../load-process.ts';
-import { runLoad } from '../run-load.ts';
-import { jvmFlags, serverSettings, type Measurement, type Scenario, type ScenarioOptions } from '../scenario.ts';
+import { runLoad, type Workload } from '../load.ts';
+import {
+  jvmFlags,
+  serverSettings,
+  targetOf,
+  type Measurement,
+  type Scenario,
+  type ScenarioOptions,
+} from '../scenario.ts';
 import { prepareTls, type TlsSetup } from '../tls-setup.ts';
 
 interface Load {
@@ -74,15 +80,14 @@ async function measureLoads(
     directory,
   });
   try {
-    const ports = ensemble.members.map((member) => member.clientPort);
-    const common = { ports, tls: tls?.client, warmUpMs, measureMs };
+    const target = { ...(await targetOf(ensemble)), tls: tls?.client };
     // Warm-up, in which both runtimes compile their hot code.
     const warmUp: Workload = { kind: 'mixed', readShare: 0.5 };
-    await runLoad({ ...common, root: '/warm-up', workload: warmUp, payloadBytes: 1024, ...many });
+    await runLoad(target, { workload: warmUp, payloadBytes: 1024, ...many }, { warmUpMs, measureMs });
     const measurements: Measurement[] = [];
-    for (const [index, { row, ...load }] of selected.entries()) {
+    for (const { row, ...load } of selected) {
       if (!isWanted(row)) continue;
-      const result = await runLoad({ ...common, root: `/load-${index}`, ...load });
+      const result = await runLoad(target, load, { warmUpMs, measureMs });
       measurements.push({ row, value: result.operationsPerSecond, unit: 'ops/s', p99Ms: result.p99Ms });
     }
     return measurements;

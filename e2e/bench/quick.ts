@@ -1,0 +1,119 @@
+import { execFileSync } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { cp, mkdtemp, rm, symlink } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { setTimeout as delay } from 'node:timers/promises';
+import { parseArgs } from 'node:util';
+import { Ensemble } from '../support/ensemble.ts';
+import { Load, type LoadWindow } from './load.ts';
+import { residentMib } from './process-usage.ts';
+import { median, round } from './report.ts';
+import { serverSettings, targetOf } from './scenario.ts';
+import { MAIN_LOADS, OTHER_LOADS, type NamedLoad } from './workloads.ts';
+
+// `node e2e/bench/quick.ts` compares the bundle in dist/ with that of a commit. See README.md.
+
+const { values: options } = parseArgs({
+  options: {
+    base: { type: 'string', default: 'HEAD' },
+    /** Runs the rows with one of these texts in their names, separated by `|`. Default: the rows that have a target. */
+    only: { type: 'string', default: '' },
+    rounds: { type: 'string', default: '10' },
+    'measure-ms': { type: 'string', default: '1000' },
+    'warm-up-ms': { type: 'string', default: '2500' },
+    directory: { type: 'string', default: tmpdir() },
+  },
+});
+
+const REPOSITORY = join(import.meta.dirname, '../..');
+/** After a change of sides, the other ensemble answers its last requests and this one fills its queues. */
+const SETTLE_MS = 100;
+
+const run = (cwd: string, program: string, ...args: string[]): string =>
+  execFileSync(program, args, { cwd, encoding: 'utf8' }).trim();
+
+/** Builds a commit with the installed packages, unless .cache has its bundle. Returns the path of the server's bundle. */
+async function bundleOf(revision: string): Promise<string> {
+  const commit = run(REPOSITORY, 'git', 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`);
+  const dist = join(REPOSITORY, '.cache/bench', commit);
+  const bundle = join(dist, 'server.mjs');
+  if (existsSync(bundle)) return bundle;
+  const folder = await mkdtemp(join(tmpdir(), 'zabkeeper-base-'));
+  try {
+    run(REPOSITORY, 'git', 'archive', `--output=${join(folder, 'sources.tar')}`, commit);
+    run(folder, 'tar', '-xf', 'sources.tar');
+    await symlink(join(REPOSITORY, 'node_modules'), join(folder, 'node_modules'));
+    run(folder, process.execPath, 'src/tools/build.ts');
+    await cp(join(folder, 'dist'), dist, { recursive: true });
+    return bundle;
+  } finally {
+    await rm(folder, { recursive: true, force: true });
+  }
+}
+
+/** The windows of each ensemble. Only one load runs at a time, in the order A B B A, so that a drift hits both alike. */
+async function alternate(ensembles: readonly Ensemble[], shape: NamedLoad): Promise<LoadWindow[][]> {
+  const sides: { load: Load; windows: LoadWindow[] }[] = [];
+  try {
+    for (const ensemble of ensembles) {
+      const load = await Load.start(await targetOf(ensemble), shape);
+      sides.push({ load, windows: [] });
+      await delay(Number(options['warm-up-ms']));
+      load.pause();
+    }
+    for (let count = 0; count < Number(options.rounds); count++) {
+      for (const { load, windows } of count % 2 === 0 ? sides : sides.toReversed()) {
+        load.resume();
+        await delay(SETTLE_MS);
+        windows.push(await load.window(Number(options['measure-ms'])));
+        load.pause();
+      }
+    }
+    return sides.map(({ windows }) => windows);
+  } finally {
+    await Promise.all(sides.map(({ load }) => load.stop()));
+  }
+}
+
+/** The medians of both sides, and the median, lowest and highest change within a round. */
+function compare([base = [], changed = []]: LoadWindow[][], figure: keyof LoadWindow): string {
+  const [before, after] = [base.map((window) => window[figure]), changed.map((window) => window[figure])];
+  const changes = after.map((value, index) => value / (before[index] ?? Number.NaN) - 1);
+  const percent = (share: number): string => `${share < 0 ? '' : '+'}${(100 * share).toFixed(0)}`;
+  const range = `[${percent(Math.min(...changes))} to ${percent(Math.max(...changes))}]`;
+  return `${round(median(before))} -> ${round(median(after))}, ${percent(median(changes))} % ${range}`;
+}
+
+const texts = options.only.split('|');
+const loads =
+  options.only === ''
+    ? MAIN_LOADS
+    : [...MAIN_LOADS, ...OTHER_LOADS].filter(({ name }) => texts.some((text) => name.includes(text)));
+if (loads.length === 0) throw new Error(`--only='${options.only}' matches no row of workloads.ts`);
+
+const ensembles: Ensemble[] = [];
+const memory = (): string =>
+  ensembles.map(({ members }) => round(residentMib(members.map(({ pid }) => pid)))).join(' -> ');
+try {
+  for (const bundle of [await bundleOf(options.base), join(REPOSITORY, 'dist/server.mjs')]) {
+    ensembles.push(
+      await Ensemble.start({ kind: 'zabkeeper', bundle, settings: serverSettings, directory: options.directory }),
+    );
+  }
+  console.log(
+    `${options.base} -> working tree: medians of ${options.rounds} rounds, and the change within a round [lowest to highest]`,
+  );
+  console.log(`MiB of a member at the start: ${memory()}`);
+  for (const load of loads) {
+    const windows = await alternate(ensembles, load);
+    console.log(load.name);
+    console.log(`  server CPU, µs  ${compare(windows, 'serverCpuUs')}`);
+    console.log(`  client CPU, µs  ${compare(windows, 'clientCpuUs')}`);
+    console.log(`  operations/s    ${compare(windows, 'operationsPerSecond')}`);
+    console.log(`  p99, ms         ${compare(windows, 'p99Ms')}`);
+  }
+  console.log(`MiB of a member at the end: ${memory()}`);
+} finally {
+  await Promise.all(ensembles.map((ensemble) => ensemble.stop()));
+}
