@@ -1,3 +1,5 @@
+const COMPACTED_ITEMS_MIN = 1024;
+
 /**
  * A first-in, first-out queue. It stores items in an array that is compacted occasionally, so that pushing allocates no
  * object.
@@ -5,29 +7,32 @@
 export class Fifo<T> {
   #items: (T | undefined)[] = [];
   #head = 0;
+  #tail = 0;
 
   get length(): number {
-    return this.#items.length - this.#head;
+    return this.#tail - this.#head;
   }
 
   push(item: T): void {
-    this.#items.push(item);
+    this.#items[this.#tail++] = item;
   }
 
   peek(): T | undefined {
-    return this.#items[this.#head];
+    return this.#head < this.#tail ? this.#items[this.#head] : undefined;
   }
 
   shift(): T | undefined {
+    if (this.#head === this.#tail) return undefined;
     const item = this.#items[this.#head];
-    if (item === undefined) return undefined;
-    this.#items[this.#head] = undefined;
-    this.#head++;
-    if (this.#head === this.#items.length) {
-      this.#items.length = 0;
+    this.#items[this.#head++] = undefined;
+    if (this.#head === this.#tail) {
+      // A short array is kept: setting its length would free its memory, and the next push would allocate it again.
+      if (this.#tail > COMPACTED_ITEMS_MIN) this.#items = [];
       this.#head = 0;
-    } else if (this.#head >= 1024 && this.#head * 2 >= this.#items.length) {
-      this.#items = this.#items.slice(this.#head);
+      this.#tail = 0;
+    } else if (this.#head >= COMPACTED_ITEMS_MIN && this.#head * 2 >= this.#tail) {
+      this.#items = this.toArray();
+      this.#tail -= this.#head;
       this.#head = 0;
     }
     return item;
@@ -35,11 +40,12 @@ export class Fifo<T> {
 
   /** The items, oldest first. */
   toArray(): T[] {
-    return this.#items.slice(this.#head) as T[];
+    return this.#items.slice(this.#head, this.#tail) as T[];
   }
 
   clear(): void {
     this.#items = [];
     this.#head = 0;
+    this.#tail = 0;
   }
 }

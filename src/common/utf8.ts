@@ -17,15 +17,21 @@ const decoder = new host.TextDecoder('utf-8', { ignoreBOM: true });
 /** For longer strings the host's decoder is faster than the loop, and `apply` would need a large stack. */
 const LOOP_LENGTH_MAX = 256;
 
+/** For each length, the arguments of `fromCharCode`. `apply` takes a plain array three times as fast as a typed one. */
+const CODES: number[][] = Array.from({ length: LOOP_LENGTH_MAX + 1 }, () => []);
+
 const REPLACEMENT = 0xfffd;
 
 /** Decodes `bytes[start, end)`. Malformed UTF-8 becomes U+FFFD. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
-  if (end - start > LOOP_LENGTH_MAX) return decoder.decode(bytes.subarray(start, end));
+  const codes = CODES[end - start];
+  if (codes === undefined) return decoder.decode(bytes.subarray(start, end));
   for (let i = start; i < end; i++) {
-    if ((bytes[i] as number) > 0x7f) return decoder.decode(bytes.subarray(start, end));
+    const byte = bytes[i] as number;
+    if (byte > 0x7f) return decoder.decode(bytes.subarray(start, end));
+    codes[i - start] = byte;
   }
-  return String.fromCharCode.apply(null, bytes.subarray(start, end) as unknown as number[]);
+  return String.fromCharCode.apply(null, codes);
 }
 
 /** An upper bound of the bytes that {@link writeUtf8} writes. */

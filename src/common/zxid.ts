@@ -21,8 +21,9 @@ const EPOCH_UNIT = 0x1_0000_0000;
  * @throws CodedError ZK_ASSERTION if one of them is out of range.
  */
 export function makeZxid(epoch: number, counter: number): Zxid {
-  assert(epoch >= 0 && epoch <= EPOCH_MAX, `epoch ${epoch} is out of range`);
-  assert(counter >= 0 && counter <= COUNTER_MAX, `zxid counter ${counter} is out of range`);
+  const isInRange = epoch >= 0 && epoch <= EPOCH_MAX && counter >= 0 && counter <= COUNTER_MAX;
+  // Hot path: format the message only if the check fails.
+  if (!isInRange) assert(false, `epoch ${epoch} or zxid counter ${counter} is out of range`);
   return epoch * EPOCH_UNIT + counter;
 }
 
@@ -33,7 +34,8 @@ export function epochOf(zxid: Zxid): number {
 
 /** The counter of a zxid: its low 32 bits. */
 export function counterOf(zxid: Zxid): number {
-  return zxid % EPOCH_UNIT;
+  // Not `%`, which calls the C library for numbers of this size.
+  return zxid - Math.trunc(zxid / EPOCH_UNIT) * EPOCH_UNIT;
 }
 
 /** Formats a zxid as ZooKeeper does, for example `0x300000005`. */

@@ -5,6 +5,8 @@ const WORD = 0x1_0000_0000;
 /** A 64-bit integer is exact in a JavaScript number if its high 32 bits are in [-2^21, 2^21). */
 const EXACT_HIGH = 2 ** 21;
 const MIN_LONG_HIGH = -(2 ** 31);
+/** Joins two halves. Arithmetic would allocate a bigint for each step. */
+const LONG = new DataView(new ArrayBuffer(8));
 
 /**
  * Reads jute, the binary encoding of ZooKeeper's records: big-endian fields in sequence, without names or padding.
@@ -47,9 +49,9 @@ export class JuteReader {
 
   /** Reads any 64-bit integer as a bigint: session ids and digests. */
   readLong(): bigint {
-    const high = this.readInt();
-    const low = this.readInt() >>> 0;
-    return (BigInt(high) << 32n) | BigInt(low);
+    LONG.setInt32(0, this.readInt());
+    LONG.setInt32(4, this.readInt());
+    return LONG.getBigInt64(0);
   }
 
   /**
@@ -120,6 +122,19 @@ export class JuteReader {
   readRaw(length: number): Uint8Array {
     const at = this.#advance(length);
     return this.#bytes.subarray(at, at + length);
+  }
+
+  /** Skips the next bytes if they equal `expected[0, length)`. */
+  skipIfNext(expected: Uint8Array, length: number): boolean {
+    if (length > this.remaining) return false;
+    for (let i = 0; i < length; i++) if (this.#bytes[this.#offset + i] !== expected[i]) return false;
+    this.#offset += length;
+    return true;
+  }
+
+  /** Copies what was read since an earlier {@link offset} to the start of `target`. */
+  copySince(offset: number, target: Uint8Array): void {
+    for (let at = offset; at < this.#offset; at++) target[at - offset] = this.#bytes[at] as number;
   }
 
   #readLength(what: string): number {

@@ -9,10 +9,12 @@ const WORD = 0x1_0000_0000;
  */
 export class JuteWriter {
   #bytes: Uint8Array;
+  #view: DataView;
   #length = 0;
 
   constructor(initialBytes = 256) {
     this.#bytes = new Uint8Array(initialBytes);
+    this.#view = new DataView(this.#bytes.buffer);
   }
 
   /** How many bytes have been written. */
@@ -25,9 +27,14 @@ export class JuteWriter {
     this.#length = 0;
   }
 
-  /** The written bytes as a view. Valid until the next method call. */
-  view(): Uint8Array {
-    return this.#bytes.subarray(0, this.#length);
+  /** The size of the buffer. */
+  get capacity(): number {
+    return this.#bytes.length;
+  }
+
+  /** The written bytes, or a part of them, as a view. Valid until something is written after {@link reset}. */
+  view(start = 0, end: number = this.#length): Uint8Array {
+    return this.#bytes.subarray(start, end);
   }
 
   /** A copy of the written bytes. */
@@ -38,14 +45,14 @@ export class JuteWriter {
   /** Returns the written bytes without copying them, and continues with a new buffer. */
   take(): Uint8Array {
     const taken = this.view();
-    this.#bytes = new Uint8Array(Math.min(this.#bytes.length, TAKE_KEEPS_BYTES_MAX));
+    this.#use(new Uint8Array(Math.min(this.#bytes.length, TAKE_KEEPS_BYTES_MAX)));
     this.#length = 0;
     return taken;
   }
 
   writeInt(value: number): void {
     const at = this.#reserve(4);
-    this.#setInt(at, value);
+    this.#view.setInt32(at, value);
   }
 
   writeBoolean(value: boolean): void {
@@ -54,16 +61,16 @@ export class JuteWriter {
   }
 
   writeLong(value: bigint): void {
-    this.writeInt(Number((value >> 32n) & 0xffff_ffffn));
-    this.writeInt(Number(value & 0xffff_ffffn));
+    const at = this.#reserve(8);
+    this.#view.setBigInt64(at, value);
   }
 
   /** Writes a 64-bit integer that is exact in a JavaScript number. */
   writeExactLong(value: number): void {
     const high = Math.floor(value / WORD);
     const at = this.#reserve(8);
-    this.#setInt(at, high);
-    this.#setInt(at + 4, value - high * WORD);
+    this.#view.setInt32(at, high);
+    this.#view.setInt32(at + 4, value - high * WORD);
   }
 
   writeBuffer(value: Uint8Array | null): void {
@@ -72,7 +79,7 @@ export class JuteWriter {
       return;
     }
     const at = this.#reserve(4 + value.length);
-    this.#setInt(at, value.length);
+    this.#view.setInt32(at, value.length);
     this.#bytes.set(value, at + 4);
   }
 
@@ -83,7 +90,7 @@ export class JuteWriter {
     }
     const at = this.#reserve(4 + utf8LengthMax(value));
     const end = writeUtf8(value, this.#bytes, at + 4);
-    this.#setInt(at, end - at - 4);
+    this.#view.setInt32(at, end - at - 4);
     this.#length = end;
   }
 
@@ -105,28 +112,27 @@ export class JuteWriter {
 
   /** @param mark The return value of {@link beginLength}. */
   endLength(mark: number): void {
-    assert(mark >= 0 && mark + 4 <= this.#length, `there is no length field at offset ${mark}`);
-    this.#setInt(mark, this.#length - mark - 4);
-  }
-
-  #setInt(at: number, value: number): void {
-    const bytes = this.#bytes;
-    bytes[at] = value >>> 24;
-    bytes[at + 1] = value >>> 16;
-    bytes[at + 2] = value >>> 8;
-    bytes[at + 3] = value;
+    assert(mark >= 0 && mark + 4 <= this.#length, 'there is no length field at this offset');
+    this.#view.setInt32(mark, this.#length - mark - 4);
   }
 
   #reserve(count: number): number {
     const at = this.#length;
     const end = at + count;
-    if (end > this.#bytes.length) {
-      const grown = new Uint8Array(Math.max(end, this.#bytes.length * 2));
-      grown.set(this.#bytes.subarray(0, at));
-      this.#bytes = grown;
-    }
+    if (end > this.#bytes.length) this.#grow(end);
     this.#length = end;
     return at;
+  }
+
+  #grow(bytesMin: number): void {
+    const grown = new Uint8Array(Math.max(bytesMin, this.#bytes.length * 2));
+    grown.set(this.view());
+    this.#use(grown);
+  }
+
+  #use(bytes: Uint8Array): void {
+    this.#bytes = bytes;
+    this.#view = new DataView(bytes.buffer);
   }
 }
 

@@ -1,6 +1,7 @@
 import type { JuteReader } from './jute-reader.ts';
 import type { JuteWriter } from './jute-writer.ts';
 import type { Acl, Identity, Stat, StatPersisted } from './records.ts';
+import { RepeatedField } from './repeated-field.ts';
 
 /** The size of a StatPersisted in snapshots and in znode digests. */
 export const STAT_PERSISTED_BYTES = 60;
@@ -70,8 +71,14 @@ export function writeAcl(writer: JuteWriter, acl: readonly Acl[]): void {
   }
 }
 
+const ACL = new RepeatedField(decodeAcl);
+
 /** A null list becomes an empty one. Requests with an empty list are invalid. */
-export function readAcl(reader: JuteReader): Acl[] {
+export function readAcl(reader: JuteReader): readonly Acl[] {
+  return ACL.read(reader);
+}
+
+function decodeAcl(reader: JuteReader): readonly Acl[] {
   const count = reader.readVectorLength(12);
   const acl: Acl[] = [];
   for (let i = 0; i < count; i++) {
@@ -92,9 +99,17 @@ export function writeIdentities(writer: JuteWriter, identities: readonly Identit
   }
 }
 
-export function readIdentities(reader: JuteReader): Identity[] | null {
+const IDENTITIES = new RepeatedField(decodeIdentities);
+
+export function readIdentities(reader: JuteReader): readonly Identity[] | null {
+  // Most packets have none, and must not displace the identities of the last request.
+  return reader.skipIfNext(NULL_VECTOR, NULL_VECTOR.length) ? null : IDENTITIES.read(reader);
+}
+
+const NULL_VECTOR = Uint8Array.of(0xff, 0xff, 0xff, 0xff);
+
+function decodeIdentities(reader: JuteReader): readonly Identity[] {
   const count = reader.readVectorLength(8);
-  if (count === -1) return null;
   const identities: Identity[] = [];
   for (let i = 0; i < count; i++) identities.push({ scheme: reader.readString(), id: reader.readString() });
   return identities;

@@ -1,4 +1,5 @@
 import { requestKind } from '../../pipeline/clients/request-kind.ts';
+import { int32At } from '../../protocol/jute-reader.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
 import { Summary } from './summary.ts';
 
@@ -80,5 +81,5 @@ export class RequestLatencies {
 
 function typeOf(frame: Uint8Array): number {
   if (frame.length < TYPE_OFFSET + 4) return 0;
-  return new DataView(frame.buffer, frame.byteOffset).getInt32(TYPE_OFFSET);
+  return int32At(frame, TYPE_OFFSET);
 }

@@ -1,3 +1,4 @@
+import { BytePool } from '../../../common/byte-pool.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import { writeTxn, writeTxnHeader } from '../../protocol/transaction-codec.ts';
@@ -10,11 +11,11 @@ import type { LogEntry, Txn, TxnHeader } from '../../protocol/transactions.ts';
 const COPIED_BYTES_MAX = 1 << 20;
 
 /**
- * The log entries created in one step. They share one buffer of exactly their size: one allocation for each batch
- * instead of one for each entry. The committed log releases them at about the same time anyway.
+ * The log entries created in one step. They share their memory, which the committed log releases at about the same time anyway.
  */
 export class EntryBatch {
   readonly #writer = new JuteWriter(64 * 1024);
+  readonly #pool = new BytePool();
   #zxids: Zxid[] = [];
   #ends: number[] = [];
 
@@ -31,7 +32,7 @@ export class EntryBatch {
 
   /** Returns the added entries in order, and empties the batch. */
   take(): LogEntry[] {
-    const bytes = this.#writer.length > COPIED_BYTES_MAX ? this.#writer.take() : this.#writer.copy();
+    const bytes = this.#writer.length > COPIED_BYTES_MAX ? this.#writer.take() : this.#pool.copy(this.#writer.view());
     this.#writer.reset();
     let start = 0;
     const entries = this.#zxids.map((zxid, i) => {
