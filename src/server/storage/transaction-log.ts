@@ -57,10 +57,10 @@ export class TransactionLog {
 
   /** Adds a copy of the entry to the batch. Commits first if the batch would exceed {@link BATCH_BYTES_MAX}. */
   append(entry: LogEntry): void {
-    assert(
-      followsInLog(this.#lastZxid, entry.zxid),
-      `log entry ${formatZxid(entry.zxid)} cannot follow ${formatZxid(this.#lastZxid)}`,
-    );
+    // Hot path: format the message only if the check fails.
+    if (!followsInLog(this.#lastZxid, entry.zxid)) {
+      assert(false, `log entry ${formatZxid(entry.zxid)} cannot follow ${formatZxid(this.#lastZxid)}`);
+    }
     const bytes = entry.bytes.length + RECORD_OVERHEAD_BYTES;
     if (this.#batchBytes > 0 && this.#batchBytes + bytes > BATCH_BYTES_MAX) this.commit();
     this.#reserve(this.#batchBytes + bytes + MARK_BYTES);

@@ -1,5 +1,5 @@
 import { EPOCH_MAX, counterOf, epochOf, type Zxid } from '../../../common/zxid.ts';
-import { adler32 } from './adler32.ts';
+import { adler32, adler32At } from './adler32.ts';
 
 /*
  * The format of a transaction log file, as in ZooKeeper's FileTxnLog:
@@ -79,11 +79,12 @@ export function isTornLogHeader(bytes: Uint8Array): boolean {
  * @returns the offset after the record.
  */
 export function encodeRecord(target: Uint8Array, view: DataView, offset: number, entry: Uint8Array): number {
+  const start = offset + RECORD_PREFIX_BYTES;
+  const end = start + entry.length;
+  target.set(entry, start);
   view.setUint32(offset, 0);
-  view.setUint32(offset + 4, adler32(entry));
+  view.setUint32(offset + 4, adler32At(view, start, end));
   view.setUint32(offset + 8, entry.length);
-  target.set(entry, offset + RECORD_PREFIX_BYTES);
-  const end = offset + RECORD_PREFIX_BYTES + entry.length;
   target[end] = RECORD_END;
   return end + 1;
 }
@@ -114,7 +115,7 @@ export function encodeMark(target: Uint8Array, view: DataView, offset: number, m
   view.setUint32(at + 4, MARK_MAGIC_LOW);
   setUint64(view, at + 8, mark.start);
   setUint64(view, at + 16, mark.end);
-  view.setUint32(at + 24, adler32(target.subarray(at, at + 24)));
+  view.setUint32(at + 24, adler32At(view, at, at + 24));
 }
 
 /** Size of a commit mark without the zeros before it. */

@@ -1,52 +1,66 @@
-import { FRAME_HEADER_BYTES, encodeFrameHeader, type Frame } from './frames.ts';
+import { viewOf } from '../formats/log-format.ts';
+import { encodeFrame, frameBytes, type Frame } from './frames.ts';
 import type { RingWriter } from './ring-buffer.ts';
+
+/** Frames are encoded up to this size, and then copied into the ring together: each access to shared memory is slow. */
+const PIECE_BYTES = 128 * 1024;
 
 /** Writes frames into the ring buffer. Requests that do not fit wait here, in order, until the worker has freed space. */
 export class FrameSender {
   readonly #ring: RingWriter;
-  /** Requests that are not completely in the ring, oldest first. */
+  /** Requests that are not completely encoded, oldest first. */
   readonly #requests: Iterator<Frame>[] = [];
-  readonly #header = new Uint8Array(FRAME_HEADER_BYTES);
-  readonly #headerView = new DataView(this.#header.buffer);
-  /** The unwritten parts of the current frame. `at` is the index of the next byte to write. */
-  #frameParts: { readonly bytes: Uint8Array; at: number }[] = [];
+  #piece = new Uint8Array(2 * PIECE_BYTES);
+  #pieceView = viewOf(this.#piece);
+  /** The part of the piece that is not in the ring yet. */
+  #start = 0;
+  #end = 0;
 
   constructor(ring: RingWriter) {
     this.#ring = ring;
   }
 
-  /** Sends the frames of a request, after those of all earlier requests. */
-  send(frames: Iterable<Frame>): void {
+  /** Queues the frames of a request for the next {@link flush}. */
+  add(frames: Iterable<Frame>): void {
     this.#requests.push(frames[Symbol.iterator]());
-    if (this.#requests.length === 1) this.resume();
   }
 
-  /** Continues to write after the worker has freed space. */
-  resume(): void {
-    if (this.#requests.length === 0) return;
-    while (this.#requests.length > 0 && this.#writeFrame()) {
-      const next = this.#requests[0]?.next();
-      if (next === undefined || next.done === true) {
-        this.#requests.shift();
-        continue;
-      }
-      encodeFrameHeader(this.#headerView, next.value);
-      this.#frameParts.push({ bytes: this.#header, at: 0 }, { bytes: next.value.payload, at: 0 });
-    }
+  /** Writes as much as the ring takes, and wakes the worker. Call it again after the worker has freed space. */
+  flush(): void {
+    if (this.#requests.length === 0 && this.#start === this.#end) return;
+    while (this.#writePiece() && this.#requests.length > 0) this.#encodePiece();
     this.#ring.publish();
   }
 
-  /** Writes the rest of the current frame. Returns false if the ring is full. */
-  #writeFrame(): boolean {
-    for (let part = this.#frameParts[0]; part !== undefined; part = this.#frameParts[0]) {
-      part.at += this.#ring.write(part.bytes, part.at);
-      if (part.at < part.bytes.length) {
-        this.#ring.requestSpaceSignal();
-        part.at += this.#ring.write(part.bytes, part.at);
-      }
-      if (part.at < part.bytes.length) return false;
-      this.#frameParts.shift();
+  #encodePiece(): void {
+    this.#start = 0;
+    this.#end = 0;
+    while (this.#end < PIECE_BYTES && this.#requests.length > 0) {
+      const next = this.#requests[0]?.next();
+      if (next === undefined || next.done === true) this.#requests.shift();
+      else this.#encode(next.value);
     }
-    return true;
+  }
+
+  #encode(frame: Frame): void {
+    const end = this.#end + frameBytes(frame.payload.length);
+    if (end > this.#piece.length) {
+      const larger = new Uint8Array(end + PIECE_BYTES);
+      larger.set(this.#piece.subarray(0, this.#end));
+      this.#piece = larger;
+      this.#pieceView = viewOf(larger);
+    }
+    encodeFrame(this.#piece, this.#pieceView, this.#end, frame);
+    this.#end = end;
+  }
+
+  /** Writes the rest of the piece. Returns false if the ring is full. */
+  #writePiece(): boolean {
+    if (this.#start === this.#end) return true;
+    this.#start += this.#ring.write(this.#piece, this.#start, this.#end);
+    if (this.#start === this.#end) return true;
+    this.#ring.requestSpaceSignal();
+    this.#start += this.#ring.write(this.#piece, this.#start, this.#end);
+    return this.#start === this.#end;
   }
 }

@@ -5,6 +5,7 @@ import type { SnapshotSource, StorageOperation } from '../types.ts';
 /*
  * The messages from the main thread to the log worker, which travel through the ring buffer. A frame consists of a header and a payload.
  * The header has 16 bytes: the length of the payload (4), the type (4), and a number with a meaning that depends on the type (8, a double).
+ * A frame is padded to a multiple of 8 bytes, because V8 copies shared memory byte by byte unless both sides are aligned.
  */
 
 /** Size of a frame header. */
@@ -54,16 +55,29 @@ export function frame(type: FrameType, number = 0, payload: Uint8Array = EMPTY):
   return { type, number, payload };
 }
 
-/** Writes the header of a frame at the beginning of `view`. */
-export function encodeFrameHeader(view: DataView, { type, number, payload }: Frame): void {
-  view.setUint32(0, payload.length);
-  view.setUint32(4, type);
-  view.setFloat64(8, number);
+/** The size of a frame with its header and padding. */
+export function frameBytes(payloadBytes: number): number {
+  return FRAME_HEADER_BYTES + ((payloadBytes + 7) & ~7);
 }
 
-/** Reads a frame header from the beginning of `view`. */
-export function decodeFrameHeader(view: DataView): { length: number; type: number; number: number } {
-  return { length: view.getUint32(0), type: view.getUint32(4), number: view.getFloat64(8) };
+/** @param view A view of `target`. */
+export function encodeFrame(target: Uint8Array, view: DataView, at: number, { type, number, payload }: Frame): void {
+  view.setUint32(at, payload.length);
+  view.setUint32(at + 4, type);
+  view.setFloat64(at + 8, number);
+  target.set(payload, at + FRAME_HEADER_BYTES);
+}
+
+/** Reads the length of the payload from a header. */
+export function payloadBytesAt(view: DataView, at: number): number {
+  return view.getUint32(at);
+}
+
+/** The payload of the result is a view of `bytes`. */
+export function decodeFrame(bytes: Uint8Array, view: DataView, at: number): Frame {
+  const start = at + FRAME_HEADER_BYTES;
+  const payload = bytes.subarray(start, start + payloadBytesAt(view, at));
+  return { type: view.getUint32(at + 4) as FrameType, number: view.getFloat64(at + 8), payload };
 }
 
 /** Returns the frames of one request. It is a generator, because the chunks of a snapshot may need more space than the ring has. */

@@ -3,7 +3,8 @@ import { CodedError, assert } from '../../../common/errors.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { StorageCounters } from '../counters.ts';
 import { StorageEngine } from '../engine.ts';
-import { FRAME_HEADER_BYTES, FrameType, decodeDigest, decodeFrameHeader } from './frames.ts';
+import { FrameReceiver } from './frame-receiver.ts';
+import { FrameType, decodeDigest } from './frames.ts';
 import { NodeDisk } from './node-disk.ts';
 import { RingReader } from './ring-buffer.ts';
 import type { LogWorkerMessage, LogWorkerStart } from './worker-messages.ts';
@@ -24,21 +25,14 @@ try {
 
 /** Repeats until `close`: reads the available requests, executes them, makes them durable with one sync, and reports them complete. */
 function executeRequests(ring: RingReader): void {
-  const header = new Uint8Array(FRAME_HEADER_BYTES);
-  const headerView = new DataView(header.buffer);
-  let buffer = new Uint8Array(64 * 1024);
+  const frames = new FrameReceiver(ring);
   let engine: StorageEngine | undefined;
   for (;;) {
-    ring.wait();
+    // Requests that arrive after this wait for the next sync. Otherwise a steady stream of requests would never be reported.
+    frames.receive();
     let completed = 0;
-    // Requests that arrive during this loop wait for the next sync. Otherwise a steady stream of requests would never be reported.
-    for (let left = ring.available(); left > 0;) {
-      ring.read(header);
-      const { length, type, number } = decodeFrameHeader(headerView);
-      if (length > buffer.length) buffer = new Uint8Array(length);
-      const payload = buffer.subarray(0, length);
-      ring.read(payload);
-      left -= FRAME_HEADER_BYTES + length;
+    for (let frame = frames.next(); frame !== undefined; frame = frames.next()) {
+      const { type, number, payload } = frame;
       if (type === FrameType.open) {
         engine = openEngine(number);
         continue;

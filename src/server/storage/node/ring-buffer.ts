@@ -39,13 +39,13 @@ export class RingWriter {
   }
 
   /**
-   * Copies bytes into the ring, beginning at index `from`, until the ring is full. The reader sees them after {@link publish}.
+   * Copies `bytes[from, end)` into the ring, until the ring is full. The reader sees them after {@link publish}.
    * @returns how many bytes were copied.
    */
-  write(bytes: Uint8Array, from: number): number {
+  write(bytes: Uint8Array, from: number, end: number): number {
     const capacity = this.#bytes.length;
     const used = (this.#head - Atomics.load(this.#control, TAIL)) >>> 0;
-    const count = Math.min(bytes.length - from, capacity - used);
+    const count = Math.min(end - from, capacity - used);
     const at = this.#head & (capacity - 1);
     const first = Math.min(count, capacity - at);
     this.#bytes.set(bytes.subarray(from, from + first), at);
@@ -82,6 +82,11 @@ export class RingWriter {
     }
   }
 
+  /** Blocks until the reader has completed more than `count` requests, for at most this time. */
+  waitForCompletion(count: number, timeoutMs: number): void {
+    Atomics.wait(this.#control, COMPLETED, count | 0, timeoutMs);
+  }
+
   /** Sends a signal to {@link onSignal}, so that its handler can end it. */
   wake(): void {
     Atomics.add(this.#control, SIGNAL, 1);
@@ -110,24 +115,22 @@ export class RingReader {
     while (this.available() === 0) Atomics.wait(this.#control, HEAD, this.#tail | 0);
   }
 
-  /** Fills `target`. Blocks until enough bytes were written. */
-  read(target: Uint8Array): void {
+  /** Fills `target[start, end)`. That many bytes must be {@link available}. */
+  read(target: Uint8Array, start: number, end: number): void {
     const capacity = this.#bytes.length;
-    for (let done = 0; done < target.length;) {
-      this.wait();
-      const at = this.#tail & (capacity - 1);
-      const count = Math.min(target.length - done, this.available(), capacity - at);
-      target.set(this.#bytes.subarray(at, at + count), done);
-      done += count;
-      this.#tail = (this.#tail + count) >>> 0;
-      this.#release();
-    }
+    const count = end - start;
+    const at = this.#tail & (capacity - 1);
+    const first = Math.min(count, capacity - at);
+    target.set(this.#bytes.subarray(at, at + first), start);
+    if (first < count) target.set(this.#bytes.subarray(0, count - first), start + first);
+    this.#tail = (this.#tail + count) >>> 0;
+    this.#release();
   }
 
   /** Reports to the writer that `count` more requests are complete. */
   complete(count: number): void {
     Atomics.add(this.#control, COMPLETED, count);
-    this.#signal();
+    if (Atomics.notify(this.#control, COMPLETED) === 0) this.#signal();
   }
 
   /** Frees the bytes that were read. */

@@ -16,8 +16,8 @@ import { RingWriter, createRing } from './ring-buffer.ts';
 import { SnapshotSaver } from './snapshot-saver.ts';
 import type { LogWorkerMessage, LogWorkerStart, SnapshotWorkerStart } from './worker-messages.ts';
 
-/** Enough for some thousand writes. If the ring is full, further requests wait in the main thread. */
-const RING_BYTES = 4 * 1024 * 1024;
+/** Enough for a thousand writes of 1 KiB. If the ring is full, further requests wait in the main thread. */
+const RING_BYTES = 1024 * 1024;
 
 const decompressors = { gzip: (bytes: Uint8Array) => gunzipSync(bytes), snappy: decompressSnappy };
 
@@ -148,7 +148,9 @@ export class WorkerStorage implements Storage {
   }
 
   #send(frames: Iterable<Frame>): void {
-    if (this.#state === 'open') this.#sender.send(frames);
+    if (this.#state !== 'open') return;
+    this.#sender.add(frames);
+    this.#sender.flush();
   }
 
   /** Handles a signal of the worker: it has completed requests or freed space. Returns false if no other signal matters. */
@@ -159,7 +161,7 @@ export class WorkerStorage implements Storage {
       this.#callbacks.shift()?.();
     }
     if (this.#state === 'failed') return false;
-    this.#sender.resume();
+    this.#sender.flush();
     return this.#state === 'open' || this.#callbacks.length > 0;
   }
 
