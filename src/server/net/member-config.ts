@@ -39,6 +39,7 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
       syncLimitTicks: config.syncLimitTicks,
       committedLogEntries: config.committedLogEntries,
       hasObserverMasters: config.observerMasterPort !== undefined,
+      offersCumulativePackets: true,
       readMembership: reconfigEnabled && !standalone ? readMembership : undefined,
     },
     changeMembership: reconfigEnabled ? change : undefined,

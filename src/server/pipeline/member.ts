@@ -4,7 +4,7 @@ import { createDatabase } from '../database/database.ts';
 import { readTimeline } from '../database/timeline-znode.ts';
 import type { Database, DatabaseSnapshot } from '../database/types.ts';
 import { createZabPeer } from '../zab/peer.ts';
-import type { LearnerStatus, ZabInput, ZabOutput, ZabPeer } from '../zab/types.ts';
+import type { LearnerStatus, PersistOperation, Ticket, ZabInput, ZabOutput, ZabPeer } from '../zab/types.ts';
 import { createAccess, type Access } from './auth/access.ts';
 import { checkAdminAccess, type AdminAccess } from './auth/admin-access.ts';
 import type { Origin } from './auth/authenticate.ts';
@@ -326,11 +326,7 @@ class ZabMember implements Member {
         this.#step.emit({ type: 'nextConfiguration', text: output.membership.text });
         break;
       case 'persist':
-        this.#step.emit({
-          type: 'persist',
-          ticket: output.ticket,
-          operations: output.operations.map((operation) => this.#withSnapshotSource(operation)),
-        });
+        this.#persist(output.ticket, output.operations);
         break;
       case 'sendSnapshot':
         this.#step.emit({ ...output, source: this.#database.snapshot() });
@@ -357,9 +353,14 @@ class ZabMember implements Member {
     }
   }
 
-  #withSnapshotSource(
-    operation: Extract<ZabOutput, { type: 'persist' }>['operations'][number],
-  ): MemberPersistOperation {
+  #persist(ticket: Ticket, operations: readonly PersistOperation[]): void {
+    const only = operations.length === 1 ? operations[0] : undefined;
+    if (only?.type === 'append') this.#step.append(ticket, only.entries);
+    else
+      this.#step.emit({ type: 'persist', ticket, operations: operations.map((one) => this.#withSnapshotSource(one)) });
+  }
+
+  #withSnapshotSource(operation: PersistOperation): MemberPersistOperation {
     if (operation.type !== 'installSnapshot') return operation;
     const source = this.#database.snapshot();
     assert(

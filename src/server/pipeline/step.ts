@@ -1,6 +1,14 @@
+import type { LogEntry } from '../protocol/transactions.ts';
+import type { Ticket } from '../zab/types.ts';
 import type { MemberCounts } from './member-status.ts';
 import { NamespaceMap, QUOTA_NAMESPACES_MAX } from './services/namespaces.ts';
 import type { MemberOutput, Now } from './types.ts';
+
+interface AppendOutput {
+  readonly type: 'persist';
+  ticket: Ticket;
+  readonly operations: readonly [{ readonly type: 'append'; readonly entries: LogEntry[] }];
+}
 
 /** The time and the outputs of the current step, shared by all parts of a member. */
 export class Step {
@@ -23,6 +31,7 @@ export class Step {
     dataSizeRejections: 0,
     quotaRejections: new NamespaceMap(QUOTA_NAMESPACES_MAX),
   };
+  #lastAppend: AppendOutput | undefined;
 
   begin(now: Now): void {
     this.nowMs = now.monotonicMs;
@@ -32,6 +41,18 @@ export class Step {
 
   emit(output: MemberOutput): void {
     this.outputs.push(output);
+  }
+
+  /** Appends that follow each other become one output. A learner has one for each proposal, and a ticket stands for all before it. */
+  append(ticket: Ticket, entries: readonly LogEntry[]): void {
+    const last = this.#lastAppend;
+    if (last !== undefined && last === this.outputs.at(-1)) {
+      last.ticket = ticket;
+      for (const entry of entries) last.operations[0].entries.push(entry);
+    } else {
+      this.#lastAppend = { type: 'persist', ticket, operations: [{ type: 'append', entries: entries.slice() }] };
+      this.outputs.push(this.#lastAppend);
+    }
   }
 
   log(level: 'debug' | 'info' | 'warn', message: string, fields: Readonly<Record<string, unknown>>): void {

@@ -37,20 +37,31 @@ export function newLeaderPacket(epoch: number, configText: string): QuorumPacket
   return packet(PacketType.newLeader, makeZxid(epoch, 0), configText === '' ? null : encodeUtf8(configText));
 }
 
-/** A bit in the first byte of the data of UPTODATE. */
+/** What a leader of zabkeeper announces to its learners. */
+export interface LeaderFeatures {
+  /** The learner may forward the writes of ClickHouse Keeper. */
+  readonly acceptsKeeperWrites: boolean;
+  /** One ACK may stand for all proposals up to its zxid. */
+  readonly acceptsCumulativeAcks: boolean;
+}
+
+/** Bits in the first byte of the data of UPTODATE. */
 const KEEPER_WRITES = 1;
+const CUMULATIVE_ACKS = 2;
 
 /**
  * UPTODATE: the learner may serve clients. ZooKeeper sends it with zxid -1 and without data, and its learners ignore
- * data. zabkeeper announces there whether the learner may forward the writes of ClickHouse Keeper.
+ * data. zabkeeper announces its features there.
  */
-export function upToDatePacket(leader: { readonly acceptsKeeperWrites: boolean }): QuorumPacket {
-  return packet(PacketType.upToDate, -1, leader.acceptsKeeperWrites ? Uint8Array.of(KEEPER_WRITES) : null);
+export function upToDatePacket({ acceptsKeeperWrites, acceptsCumulativeAcks }: LeaderFeatures): QuorumPacket {
+  const bits = (acceptsKeeperWrites ? KEEPER_WRITES : 0) | (acceptsCumulativeAcks ? CUMULATIVE_ACKS : 0);
+  return packet(PacketType.upToDate, -1, bits === 0 ? null : Uint8Array.of(bits));
 }
 
 /** Reads the announcement of {@link upToDatePacket}. */
-export function announcesKeeperWrites({ data }: QuorumPacket): boolean {
-  return ((data?.[0] ?? 0) & KEEPER_WRITES) !== 0;
+export function leaderFeaturesOf({ data }: QuorumPacket): LeaderFeatures {
+  const bits = data?.[0] ?? 0;
+  return { acceptsKeeperWrites: (bits & KEEPER_WRITES) !== 0, acceptsCumulativeAcks: (bits & CUMULATIVE_ACKS) !== 0 };
 }
 
 /** PROPOSAL (to followers) or INFORM (to observers): a log entry, byte for byte. */

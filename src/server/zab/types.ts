@@ -70,6 +70,11 @@ export interface ZabConfig {
    */
   readonly hasObserverMasters?: boolean;
   /**
+   * Whether to offer that one ACK or COMMIT stands for all proposals up to its zxid. Apache ZooKeeper needs a packet for each proposal,
+   * and so gets one, like every server that does not offer it.
+   */
+  readonly offersCumulativePackets?: boolean;
+  /**
    * Whether this server may vote from the start. False if its data may be lost: the disk was empty,
    * `db.autocreate=false`, and there is no `initialize` file. Such a server follows and synchronizes, but its votes and
    * acknowledgements do not count until it has the complete history of an epoch.

@@ -56,6 +56,8 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
       initLimitTicks: 10,
       syncLimitTicks: 4,
       committedLogEntries: random.pick([1, 3, 20, 500]),
+      // The others stand for Apache ZooKeeper and for earlier releases.
+      offersCumulativePackets: random.chance(0.75),
       readMembership,
     },
     changeMembership: (current, request, version) => changeMembership(current, request, version, RECONFIG_LIMITS),

@@ -1,6 +1,8 @@
-import { epochOf, type Zxid } from '../../../common/zxid.ts';
+import { Fifo } from '../../../common/fifo.ts';
+import { counterOf, epochOf, type Zxid } from '../../../common/zxid.ts';
 import type { CloseCode } from '../../pipeline/client-connection.ts';
 import type { MemberInput, MemberOutput, MemberPersistOperation, Now } from '../../pipeline/types.ts';
+import { int32At } from '../../protocol/jute-reader.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
 import type { LearnerConnection, Ticket, ZabRole } from '../../zab/types.ts';
 import { LearnerSyncMeter } from './learner-sync-meter.ts';
@@ -73,6 +75,8 @@ export class MemberMeter {
   #batchStartedAtMs: number | undefined;
   #lastCommitted: Zxid = 0;
   #proposalTimedAtMs = 0;
+  /** On a follower: the proposals without a COMMIT. */
+  readonly #awaitingCommit = new Fifo<Zxid>();
 
   constructor(nowMs: number) {
     this.#lookingSinceMs = nowMs;
@@ -193,8 +197,9 @@ export class MemberMeter {
 
   #committed(zxid: Zxid, nowMs: number): void {
     if (zxid <= this.#lastCommitted || !this.#isOfOwnEpoch(zxid)) return;
+    // One COMMIT can stand for several proposals.
+    this.commits += Math.min(zxid - this.#lastCommitted, counterOf(zxid));
     this.#lastCommitted = zxid;
-    this.commits++;
     this.#endBatch();
     let [oldest] = this.#uncommitted;
     while (oldest !== undefined && oldest <= zxid) {
@@ -225,19 +230,30 @@ export class MemberMeter {
     return this.#role.state === 'leading' && epochOf(zxid) === this.#role.epoch;
   }
 
-  #onLeaderPacket({ type, data }: QuorumPacket, nowMs: number, wallMs: number): void {
-    if (type === PacketType.commit || type === PacketType.inform) this.commitsReceived++;
+  #onLeaderPacket({ type, zxid, data }: QuorumPacket, nowMs: number, wallMs: number): void {
+    if (type === PacketType.inform) this.commitsReceived++;
+    if (type === PacketType.commit) this.commitsReceived += this.#takeProposalsThrough(zxid);
+    if (type === PacketType.commitAndActivate) this.#takeProposalsThrough(zxid);
     if (type !== PacketType.proposal) return;
+    this.#awaitingCommit.push(zxid);
     this.proposalsReceived++;
     if (nowMs === this.#proposalTimedAtMs || data === null) return;
     this.#proposalTimedAtMs = nowMs;
     recordAge(this.proposalLatencyMs, data, wallMs);
   }
 
+  /** How many proposals a COMMIT stands for. */
+  #takeProposalsThrough(zxid: Zxid): number {
+    let count = 0;
+    for (; (this.#awaitingCommit.peek() ?? Infinity) <= zxid; count++) this.#awaitingCommit.shift();
+    return Math.max(count, 1);
+  }
+
   #changeRole(role: ZabRole, nowMs: number): void {
     this.#role = role;
     this.leadingSinceMs = undefined;
     if (role.state === 'looking') {
+      this.#awaitingCommit.clear();
       this.lookingCount++;
       this.#lookingSinceMs = nowMs;
       this.#unavailableSinceMs ??= nowMs;
@@ -276,8 +292,9 @@ function newestBytes(operations: readonly MemberPersistOperation[]): Uint8Array 
 /** Records the time since a transaction was created, according to the clock of its leader. */
 function recordAge(summary: Summary, transaction: Uint8Array | undefined, wallMs: number): void {
   if (transaction === undefined || transaction.length < HEADER_TIME_OFFSET + 8) return;
-  const view = new DataView(transaction.buffer, transaction.byteOffset, transaction.length);
-  const ageMs = wallMs - Number(view.getBigInt64(HEADER_TIME_OFFSET));
+  const createdMs =
+    int32At(transaction, HEADER_TIME_OFFSET) * 2 ** 32 + (int32At(transaction, HEADER_TIME_OFFSET + 4) >>> 0);
+  const ageMs = wallMs - createdMs;
   // Negative if this server's clock is behind that of the leader: the age is unknown.
   if (ageMs >= 0) summary.record(ageMs);
 }

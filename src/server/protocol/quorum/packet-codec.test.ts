@@ -57,7 +57,7 @@ testCodecs([
   bytesCodec('int data', int, quorum.encodeInt, quorum.decodeInt),
   bytesCodec(
     'ACKEPOCH data',
-    fc.record({ currentEpoch: int, snapshotZxid: zxid }),
+    fc.record({ currentEpoch: int, snapshotZxid: zxid, acceptsCumulativeCommits: fc.boolean() }),
     quorum.encodeEpochAck,
     quorum.decodeEpochAck,
   ),

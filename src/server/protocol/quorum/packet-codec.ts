@@ -1,3 +1,4 @@
+import { BytePool } from '../../../common/byte-pool.ts';
 import type { ServerId, SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { JuteReader } from '../jute-reader.ts';
@@ -11,6 +12,7 @@ import type { LearnerInfo, QuorumPacket } from './messages.ts';
  */
 
 const scratch = new JuteWriter(4096);
+const pool = new BytePool();
 
 export function writeQuorumPacket(writer: JuteWriter, packet: QuorumPacket): void {
   writer.writeInt(packet.type);
@@ -72,18 +74,25 @@ export interface EpochAck {
    * zabkeeper: ZooKeeper's learners do not send it, and its leaders ignore it.
    */
   readonly snapshotZxid: Zxid;
+  /** Whether one COMMIT may stand for all proposals up to its zxid. An extension of zabkeeper too. */
+  readonly acceptsCumulativeCommits: boolean;
 }
 
-export function encodeEpochAck({ currentEpoch, snapshotZxid }: EpochAck): Uint8Array {
+export function encodeEpochAck({ currentEpoch, snapshotZxid, acceptsCumulativeCommits }: EpochAck): Uint8Array {
   return encode(() => {
     scratch.writeInt(currentEpoch);
     scratch.writeExactLong(snapshotZxid);
+    if (acceptsCumulativeCommits) scratch.writeBoolean(true);
   });
 }
 
 export function decodeEpochAck(data: Uint8Array): EpochAck {
   const reader = new JuteReader(data);
-  return { currentEpoch: reader.readInt(), snapshotZxid: reader.remaining >= 8 ? reader.readExactLong() : 0 };
+  return {
+    currentEpoch: reader.readInt(),
+    snapshotZxid: reader.remaining >= 8 ? reader.readExactLong() : 0,
+    acceptsCumulativeCommits: reader.remaining > 0 && reader.readBoolean(),
+  };
 }
 
 /**
@@ -188,5 +197,5 @@ const NO_BYTES = new Uint8Array(0);
 function encode(write: () => void): Uint8Array {
   scratch.reset();
   write();
-  return scratch.copy();
+  return pool.copy(scratch.view());
 }

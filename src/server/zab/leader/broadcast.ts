@@ -152,15 +152,23 @@ export class Broadcast {
   #commit(acknowledged: Zxid): void {
     const context = this.#context;
     const committed = this.#acks.quorumZxid(context.history.lastDeliveredZxid, acknowledged);
+    this.#commitCumulatively(committed);
     for (let entry = context.history.deliverNext(committed); entry; entry = context.history.deliverNext(committed)) {
       if (entry.zxid === context.nextMembership?.version) {
         this.#activate(entry, context.nextMembership);
         return;
       }
-      this.#learners.sendToFollowers(packet(PacketType.commit, entry.zxid));
+      this.#learners.commitOne(entry.zxid);
       if (this.#learners.hasObservers) this.#learners.sendToObservers(entryPacket(PacketType.inform, entry));
       context.emit({ type: 'deliver', entry, committed: true });
     }
+  }
+
+  /** A reconfiguration has a packet of its own, and the entries after it need another quorum. So the COMMIT ends before it. */
+  #commitCumulatively(committed: Zxid): void {
+    const { history, nextMembership } = this.#context;
+    const through = Math.min(committed, (nextMembership?.version ?? Infinity) - 1);
+    if (through > history.lastDeliveredZxid && counterOf(through) !== 0) this.#learners.commitThrough(through);
   }
 
   /**

@@ -352,7 +352,8 @@ export class Leader implements Role, LearnerMaster {
 
   #sendUpToDate(handler: LearnerHandler): void {
     this.#learners.advance(handler, 'serving');
-    this.#learners.send(handler, upToDatePacket({ acceptsKeeperWrites: true }));
+    const acceptsCumulativeAcks = this.#context.config.offersCumulativePackets === true;
+    this.#learners.send(handler, upToDatePacket({ acceptsKeeperWrites: true, acceptsCumulativeAcks }));
     this.#transfer.tryComplete();
   }
 

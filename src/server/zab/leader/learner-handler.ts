@@ -28,6 +28,8 @@ export class LearnerHandler {
   isObserver = false;
   /** False if it may have lost its log and accepted epoch. It then does not count when the epoch is established. */
   hasDurableHistory = true;
+  /** Whether one COMMIT stands for all proposals up to its zxid. */
+  isCommitCumulative = false;
   stage: LearnerStage = 'connected';
   /** The version of its own committed configuration. */
   configVersion: Zxid = 0;

@@ -1,7 +1,9 @@
 import type { ServerId } from '../../../common/types.ts';
-import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { Zxid } from '../../../common/zxid.ts';
+import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
 import type { PeerContext } from '../context.ts';
 import { maxWeightOf } from '../membership.ts';
+import { packet } from '../packets.ts';
 import { isProtocolError } from '../protocol-violation.ts';
 import { QuorumSet } from '../quorum-tracker.ts';
 import type { LearnerConnection, LearnerStatus } from '../types.ts';
@@ -17,6 +19,9 @@ export class LearnerTable {
    */
   #followers: readonly LearnerConnection[] = [];
   #observers: readonly LearnerConnection[] = [];
+  /** The followers again, by whether one COMMIT stands for several proposals. */
+  #cumulativeFollowers: readonly LearnerConnection[] = [];
+  #otherFollowers: readonly LearnerConnection[] = [];
   #servingVoters: readonly LearnerHandler[] = [];
   readonly #onClosed: (handler: LearnerHandler) => void;
 
@@ -146,8 +151,21 @@ export class LearnerTable {
   }
 
   sendToFollowers(packet: QuorumPacket): void {
-    if (this.#followers.length === 0) return;
-    this.#context.emit({ type: 'sendToLearners', connections: this.#followers, packet });
+    this.#sendTo(this.#followers, packet);
+  }
+
+  /** Sends COMMIT to the followers that need one for each proposal. */
+  commitOne(zxid: Zxid): void {
+    if (this.#otherFollowers.length > 0) this.#sendTo(this.#otherFollowers, packet(PacketType.commit, zxid));
+  }
+
+  /** Sends one COMMIT for all proposals up to this zxid to the followers that accept it. */
+  commitThrough(zxid: Zxid): void {
+    this.#sendTo(this.#cumulativeFollowers, packet(PacketType.commit, zxid));
+  }
+
+  #sendTo(connections: readonly LearnerConnection[], packet: QuorumPacket): void {
+    if (connections.length > 0) this.#context.emit({ type: 'sendToLearners', connections, packet });
   }
 
   get hasObservers(): boolean {
@@ -184,8 +202,15 @@ export class LearnerTable {
 
   #updateLists(): void {
     const receivers = [...this.#handlers.values()].filter((handler) => handler.isReceivingProposals);
-    this.#followers = receivers.filter((handler) => !handler.isObserver).map((handler) => handler.connection);
-    this.#observers = receivers.filter((handler) => handler.isObserver).map((handler) => handler.connection);
+    const followers = receivers.filter((handler) => !handler.isObserver);
+    this.#followers = connectionsOf(followers);
+    this.#cumulativeFollowers = connectionsOf(followers.filter((handler) => handler.isCommitCumulative));
+    this.#otherFollowers = connectionsOf(followers.filter((handler) => !handler.isCommitCumulative));
+    this.#observers = connectionsOf(receivers.filter((handler) => handler.isObserver));
     this.#servingVoters = receivers.filter((handler) => handler.isVoter && handler.stage === 'serving');
   }
+}
+
+function connectionsOf(handlers: readonly LearnerHandler[]): LearnerConnection[] {
+  return handlers.map((handler) => handler.connection);
 }

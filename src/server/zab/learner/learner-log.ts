@@ -1,3 +1,4 @@
+import { Fifo } from '../../../common/fifo.ts';
 import { formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
 import { decodeDesignatedLeader } from '../../protocol/quorum/packet-codec.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
@@ -18,11 +19,12 @@ interface PendingAck {
 export class LearnerLog {
   readonly #context: PeerContext;
   readonly #isObserver: boolean;
-  readonly #pendingAcks: PendingAck[] = [];
+  readonly #pendingAcks = new Fifo<PendingAck>();
   #committedZxid: Zxid = 0;
   #ackedZxid: Zxid = 0;
   /** False until UPTODATE. Before that, a quorum may not have the initial history, so it is not committed. */
   #isDelivering = false;
+  #isAckCumulative = false;
 
   constructor(context: PeerContext, observer: boolean) {
     this.#context = context;
@@ -53,7 +55,8 @@ export class LearnerLog {
   }
 
   /** Starts to deliver committed entries. Call this on UPTODATE. */
-  serve(): void {
+  serve(isAckCumulative: boolean): void {
+    this.#isAckCumulative = isAckCumulative;
     this.#isDelivering = true;
     this.#context.deliver(this.#committedZxid, true);
   }
@@ -78,15 +81,15 @@ export class LearnerLog {
 
   /** Acknowledges durable proposals. ZooKeeper's leader needs one ACK for each of them. */
   persisted(ticket: Ticket): void {
-    let done = 0;
-    for (const pending of this.#pendingAcks) {
-      if (pending.ticket > ticket) break;
-      done++;
-      while (this.#ackedZxid < pending.zxid) {
-        this.#context.emit({ type: 'sendToLeader', packet: packet(PacketType.ack, ++this.#ackedZxid) });
-      }
+    let durable: Zxid = 0;
+    for (let next = this.#pendingAcks.peek(); next && next.ticket <= ticket; next = this.#pendingAcks.peek()) {
+      durable = next.zxid;
+      this.#pendingAcks.shift();
     }
-    if (done > 0) this.#pendingAcks.splice(0, done);
+    while (this.#ackedZxid < durable) {
+      this.#ackedZxid = this.#isAckCumulative ? durable : this.#ackedZxid + 1;
+      this.#context.emit({ type: 'sendToLeader', packet: packet(PacketType.ack, this.#ackedZxid) });
+    }
   }
 
   #append(entry: LogEntry): void {

@@ -5,7 +5,7 @@ import { PacketType, PeerState, QUORUM_PROTOCOL_VERSION, type QuorumPacket } fro
 import type { PeerContext, Role } from '../context.ts';
 import { isPlausibleLeaderEpoch } from '../epoch-bounds.ts';
 import { votersOf } from '../membership.ts';
-import { ackEpochPacket, announcesKeeperWrites, learnerInfoPacket, packet } from '../packets.ts';
+import { ackEpochPacket, leaderFeaturesOf, learnerInfoPacket, packet } from '../packets.ts';
 import type { Membership, Ticket, ZabInput } from '../types.ts';
 import { isProtocolError, throwViolation } from '../protocol-violation.ts';
 import { NON_VOTING_ZXID } from '../vote.ts';
@@ -289,11 +289,13 @@ export class Learner implements Role {
   }
 
   #acknowledgeEpoch(): void {
-    const { history, snapshotZxid } = this.#context;
+    const { config, history, snapshotZxid } = this.#context;
     this.#phase = 'awaitingSync';
     this.#lastReceivedAtMs = this.#context.nowMs;
     const lastZxid = this.#isLogUsable ? history.lastLoggedZxid : NON_VOTING_ZXID;
-    this.#send(ackEpochPacket(lastZxid, { currentEpoch: this.#epochToReport, snapshotZxid }));
+    // An observer of Apache ZooKeeper needs the answer to a sync between the commits around it, also through its master.
+    const acceptsCumulativeCommits = config.offersCumulativePackets === true && config.hasObserverMasters !== true;
+    this.#send(ackEpochPacket(lastZxid, { currentEpoch: this.#epochToReport, snapshotZxid, acceptsCumulativeCommits }));
   }
 
   get #isLogUsable(): boolean {
@@ -400,9 +402,10 @@ export class Learner implements Role {
   }
 
   #serve(upToDate: QuorumPacket): void {
-    const { vote, currentEpoch } = this.#context;
+    const { config, vote, currentEpoch } = this.#context;
     if (this.#phase !== 'awaitingUpToDate') throwViolation('UPTODATE before NEWLEADER was acknowledged');
-    this.#log.serve();
+    const { acceptsKeeperWrites, acceptsCumulativeAcks } = leaderFeaturesOf(upToDate);
+    this.#log.serve(acceptsCumulativeAcks && config.offersCumulativePackets === true);
     this.#context.activateThrough(this.#log.committedZxid);
     // ZooKeeper's leaders may send a configuration that is proposed but not committed. It is then newer than the epoch.
     if (this.#leaderMembership !== undefined && this.#leaderMembership.version <= makeZxid(currentEpoch, 0)) {
@@ -410,11 +413,11 @@ export class Learner implements Role {
     }
     this.#context.vote = { ...vote, peerEpoch: currentEpoch };
     this.#phase = 'serving';
-    this.#leaderAcceptsKeeperWrites = announcesKeeperWrites(upToDate);
+    this.#leaderAcceptsKeeperWrites = acceptsKeeperWrites;
     this.#context.clearPeerConfig();
     this.#sendEpochAck();
     this.#masters?.noteServing();
-    if (!this.#isObserver && this.#context.config.hasObserverMasters === true) {
+    if (!this.#isObserver && config.hasObserverMasters === true) {
       this.observerMaster = new ObserverMaster(this.#context, this.#leaderAcceptsKeeperWrites);
     }
     this.#reportRole(true);
