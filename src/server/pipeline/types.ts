@@ -99,7 +99,7 @@ export type MemberPersistOperation =
 /** An action that {@link Member.step} requests from the driver. */
 export type MemberOutput =
   /* clients */
-  /** Complete frames with length prefixes, ready to be written to the socket. */
+  /** Complete frames with length prefixes, ready to be written to the socket. The next step overwrites their memory. */
   | { readonly type: 'toClient'; readonly client: ClientId; readonly bytes: Uint8Array }
   /** Close the connection after all earlier output is written. No `clientClosed` input follows. */
   | { readonly type: 'closeClient'; readonly client: ClientId; readonly reason: CloseReason }

@@ -211,7 +211,7 @@ export class SimulatedServer {
   private execute(output: MemberOutput): void {
     switch (output.type) {
       case 'toClient':
-        this.clients.get(output.client)?.send(output.bytes);
+        this.clients.get(output.client)?.send(output.bytes.slice());
         if (this.pausedClients.has(output.client)) this.enqueue({ type: 'clientDrained', client: output.client });
         return;
       case 'pauseClient':

@@ -1,10 +1,12 @@
 import type { Socket } from 'node:net';
+import { BytePool } from '../../../common/byte-pool.ts';
 import type { ConnectionSecurity } from '../../pipeline/auth/login-settings.ts';
 import { FrameSplitter } from '../../protocol/client/framing.ts';
 import { ConnectionLatency } from '../monitoring/request-latencies.ts';
 import { rejectionOf } from '../rejection-log.ts';
+import { DirectWriter, readDirectly } from '../tcp/direct-io.ts';
 import { sendText } from '../tcp/send-text.ts';
-import { isEncrypted, onBytes, remoteAddressOf } from '../tcp/sockets.ts';
+import { isEncrypted, remoteAddressOf } from '../tcp/sockets.ts';
 
 /** Why a connection ended. The code is undefined if the client or the network ended it, and not this server. */
 export interface ConnectionEnd {
@@ -36,6 +38,9 @@ const LINGER_MS = 5000;
 /** After this idle time the kernel starts to send TCP keepalive probes, to detect clients whose machine is gone. */
 const KEEP_ALIVE_AFTER_MS = 60_000;
 
+/** The memory of the requests of all clients. */
+const REQUESTS = new BytePool();
+
 /**
  * The socket of one client. Splits what arrives into requests, and collects responses until {@link flush} sends them in one write.
  *
@@ -52,6 +57,7 @@ export class ClientConnection {
   readonly establishedAtMs = Date.now();
   latency = new ConnectionLatency();
   readonly #socket: Socket;
+  readonly #writer: DirectWriter;
   readonly #events: ConnectionEvents;
   #unsent: Uint8Array[] = [];
   #allPaused: boolean;
@@ -74,6 +80,7 @@ export class ClientConnection {
     this.isEncrypted = isEncrypted(socket);
     this.security = security;
     this.#socket = socket;
+    this.#writer = new DirectWriter(socket);
     this.#events = events;
     this.#allPaused = allPaused;
     // Node would join queued writes into one TLS record, see send().
@@ -88,9 +95,10 @@ export class ClientConnection {
       frameBytesMax,
       true,
     );
-    onBytes(socket, (chunk) => {
+    readDirectly(socket, (chunk) => {
+      if (this.#closed) return;
       events.received(chunk.length);
-      this.#receive(splitter, chunk);
+      this.#receive(splitter, REQUESTS.copy(chunk));
     });
     socket.on('error', (error) => this.#end({ code: undefined, text: error.message }));
     socket.on('close', () => this.#end({ code: undefined, text: 'the client closed the connection' }));
@@ -105,7 +113,7 @@ export class ClientConnection {
     await sendText(this.#socket, pieces, onProgress);
   }
 
-  /** Queues complete frames for the next {@link flush}. */
+  /** Queues complete frames for the next {@link flush}, after which their memory may be reused. */
   send(frames: Uint8Array): void {
     if (!this.isEncrypted) {
       this.#unsent.push(frames);
@@ -121,15 +129,13 @@ export class ClientConnection {
     }
   }
 
-  /** Sends all queued frames, without TLS in one write. */
+  /** Sends all queued frames. */
   flush(): void {
     const socket = this.#socket;
     const unsent = this.#unsent;
     if (unsent.length === 0 || this.#closed) return;
     this.#unsent = [];
-    socket.cork();
-    for (const bytes of unsent) socket.write(bytes);
-    socket.uncork();
+    for (const bytes of unsent) this.#writer.write(bytes);
     const buffered = socket.writableLength;
     if (buffered > UNSENT_BYTES_MAX) {
       const text = `the client does not read its responses: ${buffered} bytes are unsent, and ${UNSENT_BYTES_MAX} are allowed`;
@@ -158,7 +164,7 @@ export class ClientConnection {
     const socket = this.#socket;
     socket.end();
     // Keep reading and discard the data: otherwise the client's end of the connection would go unnoticed.
-    socket.removeAllListeners('data').resume();
+    socket.resume();
     const linger = setTimeout(() => socket.destroy(), LINGER_MS).unref();
     socket.once('close', () => clearTimeout(linger));
   }

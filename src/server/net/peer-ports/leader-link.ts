@@ -1,10 +1,11 @@
 import type { Socket } from 'node:net';
 import type { HostPort } from '../../config/servers.ts';
 import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
-import { encodeQuorumPacket } from '../../protocol/quorum/packet-codec.ts';
 import { QuorumPacketStream } from '../../protocol/quorum/packet-stream.ts';
 import { dial } from '../tcp/dial.ts';
-import { closeGracefully, onBytes } from '../tcp/sockets.ts';
+import { DirectWriter, readDirectly } from '../tcp/direct-io.ts';
+import { closeGracefully } from '../tcp/sockets.ts';
+import { PacketWriter } from './packet-writer.ts';
 import type { PeerPortOptions } from './peer-admission.ts';
 
 /** Callbacks of a {@link LeaderLink}. */
@@ -23,8 +24,7 @@ export class LeaderLink {
   readonly #options: PeerPortOptions;
   /** Closes the current connection, or aborts the current attempt. */
   #closeCurrent: (() => void) | undefined;
-  #socket: Socket | undefined;
-  #corked = false;
+  #packets: PacketWriter | undefined;
 
   constructor(events: LeaderEvents, options: PeerPortOptions) {
     this.#events = events;
@@ -50,30 +50,24 @@ export class LeaderLink {
   disconnect(): void {
     const closeCurrent = this.#closeCurrent;
     this.#closeCurrent = undefined;
-    this.#socket = undefined;
-    this.#corked = false;
+    this.flush();
+    this.#packets = undefined;
     closeCurrent?.();
   }
 
   send(packet: QuorumPacket): void {
-    const socket = this.#socket;
-    if (socket === undefined) return;
-    if (!this.#corked) {
-      this.#corked = true;
-      socket.cork();
-    }
-    socket.write(encodeQuorumPacket(packet));
+    this.#packets?.add(packet);
   }
 
   /** Sends the packets of this event loop turn. */
   flush(): void {
-    if (!this.#corked) return;
-    this.#corked = false;
-    this.#socket?.uncork();
+    this.#packets?.flush();
   }
 
   #open(socket: Socket): void {
-    const isCurrent = (): boolean => this.#socket === socket;
+    const writer = new DirectWriter(socket);
+    const packets = new PacketWriter((bytes) => writer.write(bytes));
+    const isCurrent = (): boolean => this.#packets === packets;
     const lost = (reason: string): void => {
       if (!isCurrent()) return;
       this.disconnect();
@@ -87,9 +81,9 @@ export class LeaderLink {
       },
       true,
     );
-    this.#socket = socket;
+    this.#packets = packets;
     this.#closeCurrent = () => closeGracefully(socket);
-    onBytes(socket.resume(), (chunk) => {
+    readDirectly(socket.resume(), (chunk) => {
       try {
         if (isCurrent()) stream.push(chunk);
       } catch (error) {

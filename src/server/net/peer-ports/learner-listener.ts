@@ -4,7 +4,7 @@ import type { HostPort } from '../../config/servers.ts';
 import type { StateSnapshot } from '../../pipeline/types.ts';
 import { throwMalformed } from '../../protocol/jute-reader.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import { decodeLearnerInfo, encodeQuorumPacket } from '../../protocol/quorum/packet-codec.ts';
+import { decodeLearnerInfo } from '../../protocol/quorum/packet-codec.ts';
 import { QuorumPacketStream } from '../../protocol/quorum/packet-stream.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
 import { rejectionOf, type RejectionLog } from '../rejection-log.ts';
@@ -13,7 +13,8 @@ import { PeerAdmission, type PeerPortOptions } from './peer-admission.ts';
 import { PeerListener } from './peer-listener.ts';
 import type { IncomingPeer } from './peer-security.ts';
 import { LearnerSender } from './learner-sender.ts';
-import { closeGracefully, onBytes } from '../tcp/sockets.ts';
+import { readDirectly } from '../tcp/direct-io.ts';
+import { closeGracefully } from '../tcp/sockets.ts';
 
 /** Callbacks of a {@link LearnerListener}. */
 export interface LearnerEvents {
@@ -49,7 +50,6 @@ export class LearnerListener {
   readonly #admission: PeerAdmission;
   readonly #ports: PeerListener;
   readonly #learners = new Map<LearnerConnection, Learner>();
-  readonly #unflushed = new Set<LearnerSender>();
   #nextConnection = 1;
 
   constructor(events: LearnerEvents, options: PeerPortOptions, logger: Logger, rejections: RejectionLog) {
@@ -74,16 +74,14 @@ export class LearnerListener {
     await this.#ports.listen(addresses);
   }
 
-  /** Sends a packet to several learners. It is encoded only once. */
+  /** Sends a packet to several learners. */
   send(connections: readonly LearnerConnection[], packet: QuorumPacket): void {
-    const bytes = encodeQuorumPacket(packet);
     for (const connection of connections) {
       const learner = this.#learners.get(connection);
       if (learner === undefined) continue;
       learner.packetsSent++;
       if (packet.type === PacketType.upToDate) learner.stage = 'upToDate';
-      learner.sender.send(bytes);
-      this.#unflushed.add(learner.sender);
+      learner.sender.send(packet);
     }
   }
 
@@ -110,16 +108,15 @@ export class LearnerListener {
 
   /** Sends the packets of this event loop turn. */
   flush(): void {
-    for (const sender of this.#unflushed) sender.flush();
-    this.#unflushed.clear();
+    for (const { sender } of this.#learners.values()) sender.flush();
   }
 
   close(connection: LearnerConnection, reason: string): void {
     const learner = this.#learners.get(connection);
     if (learner === undefined) return;
     this.#logger.info('closing a learner connection', { connection, address: learner.address, reason });
-    this.#forget(connection);
     learner.sender.flush();
+    this.#forget(connection);
     closeGracefully(learner.socket);
   }
 
@@ -153,7 +150,7 @@ export class LearnerListener {
     const port = socket.remotePort ?? 0;
     const learner: Learner = { ...peer, sender, port, establishedAtMs: Date.now(), stage: 'unidentified', ...counts };
     this.#learners.set(connection, learner);
-    onBytes(socket.resume(), (chunk) => {
+    readDirectly(socket.resume(), (chunk) => {
       try {
         stream.push(chunk);
         if (learner.stage !== 'upToDate' && stream.bufferedBytes > HANDSHAKE_PACKET_BYTES_MAX) {

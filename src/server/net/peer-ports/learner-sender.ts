@@ -1,7 +1,9 @@
 import type { Socket } from 'node:net';
 import type { StateSnapshot } from '../../pipeline/types.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
-import { SNAPSHOT_SIGNATURE } from '../../protocol/quorum/messages.ts';
+import { SNAPSHOT_SIGNATURE, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { DirectWriter } from '../tcp/direct-io.ts';
+import { PacketWriter } from './packet-writer.ts';
 
 /** The size of a snapshot chunk: about a millisecond of work, so that other clients and learners are served between two chunks. */
 const CHUNK_BYTES = 256 * 1024;
@@ -23,15 +25,17 @@ export interface LearnerSenderEvents {
  */
 export class LearnerSender {
   readonly #socket: Socket;
+  readonly #writer: DirectWriter;
+  readonly #packets = new PacketWriter((bytes) => this.#write(bytes));
   readonly #events: LearnerSenderEvents;
   /** The snapshot that is being sent, followed by everything that waits for it. Empty if no snapshot is being sent. */
   #queue: (Uint8Array | StateSnapshot)[] = [];
   #queuedBytes = 0;
-  #corked = false;
   #stopped = false;
 
   constructor(socket: Socket, events: LearnerSenderEvents) {
     this.#socket = socket;
+    this.#writer = new DirectWriter(socket);
     this.#events = events;
   }
 
@@ -40,30 +44,20 @@ export class LearnerSender {
     return this.#queuedBytes + this.#socket.writableLength;
   }
 
-  send(bytes: Uint8Array): void {
-    if (this.#stopped) return;
-    if (this.#queue.length === 0) {
-      this.#cork();
-      this.#socket.write(bytes);
-    } else {
-      this.#queue.push(bytes);
-      this.#queuedBytes += bytes.length;
-    }
-    const { unsentBytes } = this;
-    if (unsentBytes > QUEUED_BYTES_MAX) this.#events.overflow(unsentBytes);
+  send(packet: QuorumPacket): void {
+    this.#packets.add(packet);
   }
 
   sendSnapshot(source: StateSnapshot): void {
-    if (this.#stopped) return;
+    this.flush();
+    if (this.#stopped) return source.close();
     this.#queue.push(source);
     if (this.#queue.length === 1) this.#scheduleNext();
   }
 
   /** Sends the packets of this event loop turn. */
   flush(): void {
-    if (!this.#corked) return;
-    this.#corked = false;
-    this.#socket.uncork();
+    this.#packets.flush();
   }
 
   /** Drops everything that is queued, and closes its snapshots. */
@@ -73,15 +67,20 @@ export class LearnerSender {
     this.#queue = [];
   }
 
-  #cork(): void {
-    if (this.#corked) return;
-    this.#corked = true;
-    this.#socket.cork();
+  #write(bytes: Uint8Array): void {
+    if (this.#stopped) return;
+    if (this.#queue.length === 0) {
+      this.#writer.write(bytes);
+    } else {
+      this.#queue.push(bytes.slice());
+      this.#queuedBytes += bytes.length;
+    }
+    const { unsentBytes } = this;
+    if (unsentBytes > QUEUED_BYTES_MAX) this.#events.overflow(unsentBytes);
   }
 
   /** Sends the next item in a later event loop turn, once the socket has room for it. */
   #scheduleNext(): void {
-    this.flush();
     if (this.#socket.writableNeedDrain) this.#socket.once('drain', () => this.#sendNext());
     else setImmediate(() => this.#sendNext());
   }

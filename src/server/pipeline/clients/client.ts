@@ -80,7 +80,7 @@ export class Client implements Expirable {
   readonly earlyFrames: Uint8Array[] = [];
   earlyBytes = 0;
   /** Ranges of the step's reply buffer to send to this client: start and end offsets in turn. */
-  readonly replySegments: number[] = [];
+  replySegments: number[] = [];
   framesReceived = 0;
   framesSent = 0;
   /** The xid and zxid of the last reply to a request, for the command `cons`. */

@@ -1,15 +1,10 @@
+import { Fifo } from '../../../common/fifo.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { writeReplyHeader } from '../../protocol/client/headers.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { MemberOutput } from '../types.ts';
 import type { Client } from './client.ts';
-
-/**
- * A client gets its part of the buffer without a copy if the part is at least this fraction of it. A smaller part would
- * keep too much unused memory alive.
- */
-const SHARED_PART_MIN = 1 / 4;
 
 /** The size of the prefix of a frame. */
 const LENGTH_BYTES = 4;
@@ -25,9 +20,11 @@ const KEPT_BYTES_MAX = 1 << 20;
 export class ReplyBuffer {
   /** Write the body of a reply here, between {@link beginReply} and {@link end}. */
   readonly writer = new JuteWriter(64 * 1024);
+  /** The replies of clients that have several parts. */
+  readonly #joined = new JuteWriter();
   #client: Client | undefined;
   #start = 0;
-  readonly #pendingClients: Client[] = [];
+  readonly #pendingClients = new Fifo<Client>();
   #framesSent = 0;
   readonly #observer: Pick<Partial<MemberObserver>, 'onReply'> | undefined;
 
@@ -79,59 +76,32 @@ export class ReplyBuffer {
     this.#framesSent++;
   }
 
-  /** Sends the replies of a client now, because its connection is about to be closed. */
+  /** Sends the replies of a client: at the end of the step, or before its connection is closed. */
   flushClient(client: Client, outputs: MemberOutput[]): void {
     if (client.replySegments.length === 0) return;
-    outputs.push({
-      type: 'toClient',
-      client: client.id,
-      bytes: joinSegments(this.writer.view(), client.replySegments),
-    });
-    client.replySegments.length = 0;
+    outputs.push({ type: 'toClient', client: client.id, bytes: this.#join(client.replySegments) });
+    client.replySegments = [];
   }
 
   /** Ends the step: emits one output for each client with replies. */
   flush(outputs: MemberOutput[]): void {
-    const written = this.writer.view();
-    const memory = written.buffer.byteLength;
-    let isMemoryShared = false;
-    let bytes = written;
-    let start = -1;
-    let end = -1;
-    for (const client of this.#pendingClients) {
-      const { replySegments: segments } = client;
+    for (let client = this.#pendingClients.shift(); client !== undefined; client = this.#pendingClients.shift()) {
       client.replyBytes = 0;
-      if (segments.length === 0) continue;
-      // The watchers of an event all have the same single part, and share its bytes.
-      if (segments.length !== 2 || segments[0] !== start || segments[1] !== end) {
-        start = segments.length === 2 ? (segments[0] ?? -1) : -1;
-        end = segments.length === 2 ? (segments[1] ?? -1) : -1;
-        if (start !== -1 && end - start >= memory * SHARED_PART_MIN) {
-          bytes = written.subarray(start, end);
-          isMemoryShared = true;
-        } else {
-          bytes = joinSegments(written, segments);
-        }
-      }
-      outputs.push({ type: 'toClient', client: client.id, bytes });
-      segments.length = 0;
+      this.flushClient(client, outputs);
     }
-    this.#pendingClients.length = 0;
-    if (isMemoryShared || memory > KEPT_BYTES_MAX) this.writer.take();
-    else this.writer.reset();
+    recycle(this.writer);
+    recycle(this.#joined);
+  }
+
+  #join(segments: readonly number[]): Uint8Array {
+    if (segments.length === 2) return this.writer.view(segments[0], segments[1]);
+    const start = this.#joined.length;
+    for (let i = 0; i < segments.length; i += 2) this.#joined.writeRaw(this.writer.view(segments[i], segments[i + 1]));
+    return this.#joined.view(start);
   }
 }
 
-function joinSegments(written: Uint8Array, segments: readonly number[]): Uint8Array {
-  if (segments.length === 2) return written.slice(segments[0], segments[1]);
-  let length = 0;
-  for (let i = 0; i < segments.length; i += 2) length += (segments[i + 1] ?? 0) - (segments[i] ?? 0);
-  const joined = new Uint8Array(length);
-  let offset = 0;
-  for (let i = 0; i < segments.length; i += 2) {
-    const piece = written.subarray(segments[i], segments[i + 1]);
-    joined.set(piece, offset);
-    offset += piece.length;
-  }
-  return joined;
+function recycle(writer: JuteWriter): void {
+  if (writer.capacity > KEPT_BYTES_MAX) writer.take();
+  else writer.reset();
 }

@@ -223,7 +223,8 @@ export class SessionOpener {
   }
 
   #deferEarlyFrame(client: Client, frame: Uint8Array): void {
-    client.earlyFrames.push(frame);
+    // A copy, because the frame shares its memory with those of other clients, and may wait for long.
+    client.earlyFrames.push(new Uint8Array(frame));
     client.earlyBytes += FRAME_OVERHEAD_BYTES + frame.length;
     if (client.earlyBytes > EARLY_FRAMES_BYTES_MAX) {
       const text = `the client sent more than ${EARLY_FRAMES_BYTES_MAX} bytes of requests before its session was open`;

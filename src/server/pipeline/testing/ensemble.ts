@@ -257,7 +257,7 @@ export class Ensemble {
   #handleOutput(node: Node, output: MemberOutput): void {
     switch (output.type) {
       case 'toClient':
-        node.clients.get(output.client)?.receive(output.bytes);
+        node.clients.get(output.client)?.receive(output.bytes.slice());
         if (node.pausedClients.has(output.client)) node.inbox.push({ type: 'clientDrained', client: output.client });
         break;
       case 'pauseClient':

@@ -1,3 +1,4 @@
+import { BytePool } from '../../../common/byte-pool.ts';
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import { ByteQueue } from '../byte-queue.ts';
 import { int32At, JuteReader, throwMalformed } from '../jute-reader.ts';
@@ -6,11 +7,10 @@ import type { QuorumPacket } from './messages.ts';
 import { readQuorumPacket } from './packet-codec.ts';
 import { SnapshotScanner } from './snapshot-scanner.ts';
 
-/** Receives what a {@link QuorumPacketStream} finds, in the order of the bytes. */
+/** Receives what a {@link QuorumPacketStream} finds, in the order of the bytes. Nothing is a view of a chunk. */
 export interface QuorumStreamSink {
-  /** Receives a packet. Its data is not a view of a chunk. */
   packet(packet: QuorumPacket): void;
-  /** Receives part of the snapshot that follows a SNAP packet. The bytes may be a view of a chunk. */
+  /** Receives part of the snapshot that follows a SNAP packet. */
   snapshotBytes(bytes: Uint8Array): void;
   /** The snapshot is complete, including its signature. */
   snapshotEnd(): void;
@@ -33,6 +33,7 @@ export class QuorumPacketStream {
   readonly #sink: QuorumStreamSink;
   readonly #allowsSnapshots: boolean;
   readonly #queue = new ByteQueue();
+  readonly #pool = new BytePool();
   #state: 'packets' | 'snapshot' | 'signature' = 'packets';
   #scanner = new SnapshotScanner();
 
@@ -58,28 +59,25 @@ export class QuorumPacketStream {
       return;
     }
     this.#queue.append(chunk);
-    this.#queue.drop(this.#consume(this.#queue.view(), true));
+    this.#queue.drop(this.#consume(this.#queue.view()));
   }
 
-  /**
-   * Processes all complete items and returns the number of bytes used.
-   * @param reused Whether the memory of the bytes will be overwritten, so that snapshot parts must be copied.
-   */
-  #consume(bytes: Uint8Array, reused = false): number {
+  /** Processes all complete items and returns the number of bytes used. */
+  #consume(bytes: Uint8Array): number {
     let at = 0;
     for (;;) {
-      const used = this.#consumeOne(bytes, at, reused);
+      const used = this.#consumeOne(bytes, at);
       if (used === 0) return at;
       at += used;
     }
   }
 
-  #consumeOne(bytes: Uint8Array, at: number, reused: boolean): number {
+  #consumeOne(bytes: Uint8Array, at: number): number {
     switch (this.#state) {
       case 'packets':
         return this.#consumePacket(bytes, at);
       case 'snapshot':
-        return this.#consumeSnapshot(bytes, at, reused);
+        return this.#consumeSnapshot(bytes, at);
       case 'signature':
         return this.#consumeSignature(bytes, at);
     }
@@ -88,9 +86,8 @@ export class QuorumPacketStream {
   #consumePacket(bytes: Uint8Array, at: number): number {
     const length = packetLength(bytes, at);
     if (length === -1) return 0;
-    const view = readQuorumPacket(new JuteReader(bytes, at, at + length));
-    // Copy the data. Proposals stay in memory, and a view would keep the whole chunk alive.
-    const packet = view.data === null ? view : { ...view, data: view.data.slice() };
+    const { type, zxid, data, authinfo } = readQuorumPacket(new JuteReader(bytes, at, at + length));
+    const packet = { type, zxid, data: data && this.#pool.copy(data), authinfo };
     if (packet.type === PacketType.snap) {
       if (!this.#allowsSnapshots) throwMalformed('a learner sent a snapshot');
       this.#state = 'snapshot';
@@ -100,12 +97,12 @@ export class QuorumPacketStream {
     return length;
   }
 
-  #consumeSnapshot(bytes: Uint8Array, at: number, reused: boolean): number {
+  #consumeSnapshot(bytes: Uint8Array, at: number): number {
     if (at === bytes.length) return 0;
     const end = this.#scanner.scan(bytes, at);
     const pieceEnd = end === -1 ? bytes.length : end;
     if (end !== -1) this.#state = 'signature';
-    this.#sink.snapshotBytes(reused ? bytes.slice(at, pieceEnd) : bytes.subarray(at, pieceEnd));
+    this.#sink.snapshotBytes(new Uint8Array(bytes.subarray(at, pieceEnd)));
     return pieceEnd - at;
   }
 

@@ -1,0 +1,73 @@
+import { writeSync } from 'node:fs';
+import type { Socket } from 'node:net';
+
+/*
+ * Reads and writes that bypass a socket's stream, which allocates memory for each and costs as much as the system call. Node offers
+ * neither for accepted sockets, so this file uses its private fields. Where they are missing, the stream is used. direct-io.test.ts fails
+ * if that happens on the project's Node.
+ */
+
+interface Handle {
+  readonly fd?: number;
+  useUserBuffer?(buffer: Uint8Array): void;
+}
+
+/** All sockets read into it. */
+const READ_BUFFER = new Uint8Array(256 * 1024);
+
+function handleOf(socket: Socket): Handle | undefined {
+  return (socket as { _handle?: Handle | null })._handle ?? undefined;
+}
+
+/** Calls `receive` with each chunk that arrives. The next chunk of any socket overwrites its memory. */
+export function readDirectly(socket: Socket, receive: (chunk: Uint8Array) => void): void {
+  socket.on('data', (chunk: Buffer) => {
+    // A handshake can leave bytes in the stream, which later ones must not overtake.
+    if (socket.readableLength === 0) useReadBuffer(socket, receive);
+    // Not a Buffer: code that sees both classes runs slower, and `slice` of a Buffer does not copy.
+    receive(new Uint8Array(chunk.buffer, chunk.byteOffset, chunk.length));
+  });
+}
+
+/** Does what the option `onread` of `net.connect` does. */
+function useReadBuffer(socket: Socket, receive: (chunk: Uint8Array) => void): void {
+  const handle = handleOf(socket);
+  const symbols = Object.getOwnPropertySymbols(socket);
+  const buffer = symbols.find(({ description }) => description === 'kBuffer');
+  const callback = symbols.find(({ description }) => description === 'kBufferCb');
+  if (handle?.useUserBuffer === undefined || buffer === undefined || callback === undefined) return;
+  if (Reflect.get(socket, buffer) !== null) return;
+  Reflect.set(socket, buffer, READ_BUFFER);
+  Reflect.set(socket, callback, (length: number) => receive(READ_BUFFER.subarray(0, length)));
+  handle.useUserBuffer(READ_BUFFER);
+}
+
+/** Writes to a socket, in order with what is written to its stream. */
+export class DirectWriter {
+  readonly #socket: Socket;
+  /** Negative with TLS, which only the stream applies, and on Windows. */
+  readonly #descriptor: number;
+
+  constructor(socket: Socket) {
+    this.#socket = socket;
+    this.#descriptor = 'encrypted' in socket ? -1 : (handleOf(socket)?.fd ?? -1);
+  }
+
+  /** What the kernel does not take at once is copied into the stream, so the caller may reuse the memory. */
+  write(bytes: Uint8Array): void {
+    const written = this.#tryWrite(bytes);
+    if (written < bytes.length) this.#socket.write(Buffer.from(bytes.subarray(written)));
+  }
+
+  #tryWrite(bytes: Uint8Array): number {
+    const socket = this.#socket;
+    // Once a socket is destroyed it is not writable, and its descriptor may belong to another file.
+    if (this.#descriptor < 0 || !socket.writable || socket.writableLength > 0) return 0;
+    try {
+      return writeSync(this.#descriptor, bytes, 0, bytes.length);
+    } catch {
+      // The stream waits if the socket is full, and reports any other error.
+      return 0;
+    }
+  }
+}
