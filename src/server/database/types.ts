@@ -151,9 +151,10 @@ export interface DatabaseSnapshot {
   /**
    * Reads the next chunk. It ends behind the record that reaches `maxBytes`, so it can be longer.
    *
+   * @param buffer Memory for the chunk, if it fits, for a caller that no longer needs the chunk before.
    * @returns undefined at the end.
    */
-  next(maxBytes: number): Uint8Array | undefined;
+  next(maxBytes: number, buffer?: Uint8Array): Uint8Array | undefined;
   /** See `Database.digest`. */
   digest(): bigint | undefined;
   close(): void;

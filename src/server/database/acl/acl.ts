@@ -119,6 +119,9 @@ const ACL_ENTRIES_MAX = 1000;
  * is not authenticated, an invalid id, or an unknown scheme.
  */
 export function resolveAcl(acl: readonly Acl[], identities: readonly Identity[]): readonly Acl[] | undefined {
+  // The usual ACL has one entry, and so no duplicates.
+  const only = acl.length === 1 ? acl[0] : undefined;
+  if (only !== undefined && only.scheme !== 'auth') return isValid(only) ? acl : undefined;
   const resolved: Acl[] = [];
   // A set instead of pairwise comparisons, because the ACL of a request can have as many entries as fit into it.
   const seen = new Set<string>();

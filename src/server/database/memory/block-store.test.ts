@@ -41,3 +41,25 @@ test('a chunk is released with its last block, and a freed slot is used again', 
   assert.equal(store.store(bytes), ref);
   assert.notEqual(ref, other);
 });
+
+test('a large block is a copy, also of a Buffer, and is overwritten in place by data of its length', () => {
+  const store = new BlockStore();
+  const source = Buffer.alloc(10_000, 1);
+  const ref = store.store(source);
+  source.fill(2);
+  assert.deepEqual(store.memory(ref), new Uint8Array(10_000).fill(1));
+  assert.equal(store.overwrite(ref, 10_000, source.subarray(1)), false);
+  assert.equal(store.overwrite(ref, 10_000, source), true);
+  assert.deepEqual(store.memory(ref), new Uint8Array(10_000).fill(2));
+});
+
+test('a block that comes and goes does not allocate a chunk each time', () => {
+  const store = new BlockStore();
+  const chunks = new Set<Uint8Array>();
+  for (let round = 0; round < 100; round++) {
+    const ref = store.store(new Uint8Array(100));
+    chunks.add(store.memory(ref));
+    store.free(ref);
+  }
+  assert.ok(chunks.size <= 3, `${chunks.size} chunks`);
+});

@@ -1,4 +1,5 @@
 import { assert } from '../../../common/errors.ts';
+import { copyBytes } from './copy-bytes.ts';
 
 /** A block in a {@link BlockStore}: a positive number for a slot, a negative one for a large block, 0 for no block. */
 export type BlockRef = number;
@@ -32,6 +33,9 @@ const NO_SLOT = 0xffff;
 /** References to slots must be positive 32-bit integers. This allows 16 GiB of slots, and then only large blocks. */
 const CHUNKS_MAX = 2 ** 31 / CHUNK_UNITS_MAX;
 
+/** Released chunks that are kept for reuse. Without them, a block that comes and goes would allocate a chunk each time. */
+const SPARE_CHUNKS_MAX = 4;
+
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -55,6 +59,8 @@ export class BlockStore {
   /** The large blocks. The reference is the negated index. */
   readonly #large: (Uint8Array | undefined)[] = [undefined];
   readonly #freeLargeIndexes: number[] = [];
+  /** The memory of released chunks of the largest size. */
+  readonly #spares: Uint8Array[] = [];
   #allocatedBytes = 0;
 
   /** The memory of all chunks and large blocks, including free slots. */
@@ -76,13 +82,13 @@ export class BlockStore {
   storeRange(source: Uint8Array, start: number, end: number): BlockRef {
     const length = end - start;
     if (length === 0) return 0;
-    if (length > SLOT_BYTES_MAX) return this.#storeLarge(source.slice(start, end));
+    if (length > SLOT_BYTES_MAX) return this.#storeLarge(source.subarray(start, end));
     const sizeClass = sizeClassOf(length);
     const index = this.#chunkWithRoom(sizeClass);
-    if (index === -1) return this.#storeLarge(source.slice(start, end));
+    if (index === -1) return this.#storeLarge(source.subarray(start, end));
     const chunk = this.#chunks[index] as Chunk;
     const unit = this.#allocateSlot(chunk, sizeClass);
-    copy(source, start, length, chunk.bytes, unit * UNIT_BYTES);
+    copyBytes(source, start, length, chunk.bytes, unit * UNIT_BYTES);
     return index * CHUNK_UNITS_MAX + unit;
   }
 
@@ -97,15 +103,20 @@ export class BlockStore {
   }
 
   /**
-   * Replaces the content of a block in place, if the new content belongs in the same size class.
+   * Replaces the content of a block in place, if the new content belongs in the same size class or, for a large block,
+   * has the same length.
    *
    * @param length The block's current length.
    * @returns false, and changes nothing, if the new content does not.
    */
   overwrite(ref: BlockRef, length: number, source: Uint8Array): boolean {
+    if (ref < 0 && source.length === length) {
+      this.memory(ref).set(source);
+      return true;
+    }
     if (ref <= 0 || source.length === 0 || source.length > SLOT_BYTES_MAX) return false;
     if (sizeClassOf(length) !== sizeClassOf(source.length)) return false;
-    copy(source, 0, source.length, this.memory(ref), this.offset(ref));
+    copyBytes(source, 0, source.length, this.memory(ref), this.offset(ref));
     return true;
   }
 
@@ -130,7 +141,8 @@ export class BlockStore {
 
   #storeLarge(bytes: Uint8Array): BlockRef {
     const index = this.#freeLargeIndexes.pop() ?? this.#large.length;
-    this.#large[index] = bytes;
+    // Not `slice`, which does not copy if the bytes are a Buffer of Node.
+    this.#large[index] = new Uint8Array(bytes);
     this.#allocatedBytes += bytes.length;
     return -index;
   }
@@ -145,7 +157,7 @@ export class BlockStore {
     const slotUnits = SIZE_CLASSES[sizeClass] as number;
     const units = this.#nextChunkUnits[sizeClass] as number;
     this.#nextChunkUnits[sizeClass] = Math.min(units * 4, CHUNK_UNITS_MAX);
-    const bytes = new Uint8Array(units * UNIT_BYTES);
+    const bytes = (units === CHUNK_UNITS_MAX ? this.#spares.pop() : undefined) ?? new Uint8Array(units * UNIT_BYTES);
     const chunk = { bytes, units, slotUnits, used: 0, nextUnused: 0, firstFree: NO_SLOT, listIndex: -1 };
     this.#chunks[index] = chunk;
     this.#memory[index] = bytes;
@@ -177,6 +189,7 @@ export class BlockStore {
     this.#memory[index] = NO_BYTES;
     this.#allocatedBytes -= chunk.bytes.length;
     this.#freeChunkIndexes.push(index);
+    if (chunk.units === CHUNK_UNITS_MAX && this.#spares.length < SPARE_CHUNKS_MAX) this.#spares.push(chunk.bytes);
   }
 
   /** Adds a chunk to the list of those with room. */
@@ -223,15 +236,4 @@ function createSizeClassIndex(): Uint8Array {
 /** The index of the smallest size class that holds `length` bytes. */
 function sizeClassOf(length: number): number {
   return SIZE_CLASS_OF_UNITS[(length + UNIT_BYTES - 1) >>> 3] as number;
-}
-
-/** Up to this length a loop is faster than `Uint8Array.set`, whose call has a fixed cost. */
-const LOOP_BYTES_MAX = 32;
-
-function copy(source: Uint8Array, start: number, length: number, target: Uint8Array, offset: number): void {
-  if (length > LOOP_BYTES_MAX) {
-    target.set(length === source.length ? source : source.subarray(start, start + length), offset);
-    return;
-  }
-  for (let i = 0; i < length; i++) target[offset + i] = source[start + i] as number;
 }

@@ -29,6 +29,23 @@ test('a large table finds exactly the records that were added and not removed', 
   assert.equal(table.size, 13_333);
 });
 
+test('a table shrinks with its content, and grows again', () => {
+  const { table, add, findAll } = createTable();
+  const empty = table.bucketCount;
+  // Ten records share each hash, so that merged buckets have overflow records.
+  const hashOf = (index: number): number => Math.imul(index % 6000, 0x9e3779b1);
+  for (let round = 0; round < 2; round++) {
+    const ids = Array.from({ length: 60_000 }, (_, index) => add(hashOf(index)));
+    const grown = table.bucketCount;
+    const isKept = (index: number): boolean => index % 100 === 0;
+    for (const id of ids.filter((_, index) => !isKept(index))) table.remove(id);
+    assert.ok(table.bucketCount < grown / 40, `${table.bucketCount} of ${grown} buckets`);
+    for (const [index, id] of ids.entries()) assert.equal(findAll(hashOf(index)).includes(id), isKept(index));
+    for (const id of ids.filter((_, index) => isKept(index))) table.remove(id);
+    assert.equal(table.bucketCount, empty);
+  }
+});
+
 test('records with equal hashes, or with hashes of the same bucket, are all found', () => {
   const hash = fc.oneof(
     fc.nat(3),

@@ -15,7 +15,9 @@ const BUCKET_SHIFT = 4;
 const BUCKET_INTS = 1 << BUCKET_SHIFT;
 
 const INITIAL_BUCKETS = 16;
-const RECORDS_PER_BUCKET = 4;
+/** The table grows above the first average and shrinks below the second. */
+const RECORDS_PER_BUCKET_MAX = 4;
+const RECORDS_PER_BUCKET_MIN = 2;
 
 /**
  * A hash table of the records of a {@link RecordPool}. It finds records by hash; the caller compares the keys:
@@ -24,7 +26,7 @@ const RECORDS_PER_BUCKET = 4;
  *       if (hasKey(id, key)) return id;
  *     }
  *
- * It uses linear hashing (W. Litwin, 1980): the table grows by splitting one bucket at a time, so no insertion rehashes
+ * It uses linear hashing (W. Litwin, 1980): the table splits or merges one bucket at a time, so no change rehashes
  * the whole table. The layout minimizes cache misses, which dominate in a large table. A search without a result reads
  * one cache line, and splitting a bucket without overflow reads no record.
  */
@@ -58,6 +60,10 @@ export class HashTable {
 
   get size(): number {
     return this.#size;
+  }
+
+  get bucketCount(): number {
+    return this.#mask + 1 + this.#splitPointer;
   }
 
   /** Starts a search. @returns the first record with this hash, or 0. */
@@ -96,15 +102,21 @@ export class HashTable {
     this.#records.setInt(id, this.#hashField, hash);
     this.#put(this.#baseOf(hash), id, hash);
     this.#size++;
-    if (this.#size > (this.#mask + 1 + this.#splitPointer) * RECORDS_PER_BUCKET) this.#splitNextBucket();
+    if (this.#size > this.bucketCount * RECORDS_PER_BUCKET_MAX) this.#splitNextBucket();
   }
 
   /** Removes a record, which must be in the table. */
   remove(id: number): void {
+    this.#take(id);
+    this.#size--;
+    const { bucketCount } = this;
+    if (bucketCount > INITIAL_BUCKETS && this.#size < bucketCount * RECORDS_PER_BUCKET_MIN) this.#mergeLastBucket();
+  }
+
+  #take(id: number): void {
     const buckets = this.#buckets;
     const base = this.#baseOf(this.#hashOf(id));
     const overflow = buckets.get(base + OVERFLOW);
-    this.#size--;
     for (let slot = 0; slot < SLOTS; slot++) {
       if (buckets.get(base + IDS + slot) !== id) continue;
       // The first overflow record, if there is one, moves into the free slot.
@@ -164,6 +176,30 @@ export class HashTable {
       this.#mask = this.#mask * 2 + 1;
       this.#splitPointer = 0;
     }
+  }
+
+  /** Undoes the last split. */
+  #mergeLastBucket(): void {
+    const buckets = this.#buckets;
+    if (this.#splitPointer === 0) {
+      this.#mask >>>= 1;
+      this.#splitPointer = this.#mask + 1;
+    }
+    this.#splitPointer--;
+    const from = this.bucketCount << BUCKET_SHIFT;
+    const to = this.#splitPointer << BUCKET_SHIFT;
+    for (let slot = 0; slot < SLOTS; slot++) {
+      const id = buckets.get(from + IDS + slot);
+      if (id !== 0) this.#put(to, id, buckets.get(from + slot));
+      buckets.set(from + IDS + slot, 0);
+    }
+    for (let id = buckets.get(from + OVERFLOW); id !== 0;) {
+      const next = this.#nextOf(id);
+      this.#put(to, id, this.#hashOf(id));
+      id = next;
+    }
+    buckets.set(from + OVERFLOW, 0);
+    buckets.shrink(from);
   }
 
   /** The index of the first integer of the bucket for this hash. */

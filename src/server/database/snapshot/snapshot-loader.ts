@@ -99,8 +99,8 @@ class StateBuilder implements SnapshotVisitor {
   #setStat(id: NodeId, { view, statStart }: ZnodeRecord): void {
     const { records } = this.#state.tree;
     records.setDouble(id, DoubleField.czxid, longAt(view, statStart + StatOffset.czxid));
-    records.setDouble(id, DoubleField.mzxid, longAt(view, statStart + StatOffset.mzxid));
     records.setDouble(id, DoubleField.ctimeMs, longAt(view, statStart + StatOffset.ctimeMs));
+    records.setDouble(id, DoubleField.mzxid, longAt(view, statStart + StatOffset.mzxid));
     records.setDouble(id, DoubleField.mtimeMs, longAt(view, statStart + StatOffset.mtimeMs));
     records.setInt(id, IntField.version, view.getInt32(statStart + StatOffset.version));
     records.setInt(id, IntField.cversion, view.getInt32(statStart + StatOffset.cversion));

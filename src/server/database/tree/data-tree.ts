@@ -2,7 +2,7 @@ import { ReplyCode } from '../../protocol/opcodes.ts';
 import type { Acl } from '../../protocol/records.ts';
 import { BlockStore } from '../memory/block-store.ts';
 import { type AclIndex, AclTable, OPEN_ACL_INDEX } from './acl-table.ts';
-import { createNodeRecords, DoubleField, IntField, NO_NODE, type NodeId, ROOT } from './node-records.ts';
+import { DoubleField, IntField, NO_NODE, type NodeId, NodeRecords, ROOT } from './node-records.ts';
 import { OwnerIndex } from './owner-index.ts';
 import { PathIndex } from './path-index.ts';
 import type { PathKey } from './path-key.ts';
@@ -39,7 +39,7 @@ export interface NewNode {
  * in `transaction-applier.ts`.
  */
 export class DataTree {
-  readonly records = createNodeRecords();
+  readonly records = new NodeRecords();
   readonly blocks = new BlockStore();
   readonly paths: PathIndex;
   readonly acls = new AclTable();
@@ -53,7 +53,7 @@ export class DataTree {
 
   /** Creates a tree with only the root, whose stat is all zeros. */
   constructor({ keepDigest, hashSeed }: TreeOptions) {
-    this.paths = new PathIndex(this.records, this.blocks, hashSeed);
+    this.paths = new PathIndex(this.records.pool, this.blocks, hashSeed);
     this.digest = keepDigest ? new TreeDigest(this.records) : undefined;
     const key = this.paths.newKey();
     key.set('/');
@@ -99,10 +99,7 @@ export class DataTree {
     const { records } = this;
     const id = this.newNode(key, node.data, this.acls.acquire(node.acl));
     records.setDouble(id, DoubleField.czxid, zxid);
-    records.setDouble(id, DoubleField.mzxid, zxid);
-    records.setDouble(id, DoubleField.pzxid, zxid);
     records.setDouble(id, DoubleField.ctimeMs, timeMs);
-    records.setDouble(id, DoubleField.mtimeMs, timeMs);
     records.setInt(id, IntField.ownerHigh, node.ownerHigh);
     records.setInt(id, IntField.ownerLow, node.ownerLow);
     this.#beginChange(parent);
@@ -139,11 +136,8 @@ export class DataTree {
 
   /** Sets data, version, mzxid and mtime (DataTree.setData). */
   setData(id: NodeId, key: PathKey, data: Uint8Array | null, version: number, zxid: number, timeMs: number): void {
-    const { records } = this;
     this.#beginChange(id);
-    records.setDouble(id, DoubleField.mtimeMs, timeMs);
-    records.setDouble(id, DoubleField.mzxid, zxid);
-    records.setInt(id, IntField.version, version);
+    this.records.setModified(id, version, zxid, timeMs);
     this.#replaceData(id, data);
     if (this.digest !== undefined && this.#isDigested(id)) this.#digestContent(id, key);
   }

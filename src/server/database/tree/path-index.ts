@@ -1,5 +1,5 @@
 import { decodeUtf8 } from '../../../common/utf8.ts';
-import type { BlockStore } from '../memory/block-store.ts';
+import type { BlockRef, BlockStore } from '../memory/block-store.ts';
 import { HashTable } from '../memory/hash-table.ts';
 import type { RecordPool } from '../memory/record-pool.ts';
 import { IntField, NO_NODE, type NodeId, ROOT } from './node-records.ts';
@@ -88,22 +88,27 @@ export class PathIndex {
     let end = length;
     let at = id;
     while (at !== ROOT) {
-      const start = end - this.#records.int(at, IntField.nameLength);
-      if (start < 1 || bytes[start - 1] !== SLASH || !this.#hasName(at, bytes, start, end)) return false;
+      const record = this.#records.ints(at);
+      const offset = this.#records.offset(at);
+      const start = end - (record[offset + IntField.nameLength] as number);
+      if (start < 1 || bytes[start - 1] !== SLASH) return false;
+      if (!this.#isName(record[offset + IntField.nameBlock] as number, bytes, start, end)) return false;
       end = start - 1;
-      at = this.#records.int(at, IntField.parent);
+      at = record[offset + IntField.parent] as number;
     }
     return end === 0;
   }
 
   #hasName(id: NodeId, bytes: Uint8Array, start: number, end: number): boolean {
-    const length = end - start;
-    if (this.#records.int(id, IntField.nameLength) !== length) return false;
-    const block = this.#records.int(id, IntField.nameBlock);
+    if (this.#records.int(id, IntField.nameLength) !== end - start) return false;
+    return this.#isName(this.#records.int(id, IntField.nameBlock), bytes, start, end);
+  }
+
+  #isName(block: BlockRef, bytes: Uint8Array, start: number, end: number): boolean {
     const memory = this.#blocks.memory(block);
     const offset = this.#blocks.offset(block);
     // Backwards, because the names of siblings usually differ at the end.
-    for (let i = length - 1; i >= 0; i--) {
+    for (let i = end - start - 1; i >= 0; i--) {
       if (memory[offset + i] !== bytes[start + i]) return false;
     }
     return true;

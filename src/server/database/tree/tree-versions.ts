@@ -1,6 +1,5 @@
 import type { BlockRef, BlockStore } from '../memory/block-store.ts';
-import type { RecordPool } from '../memory/record-pool.ts';
-import { IntField } from './node-records.ts';
+import { IntField, type NodeRecords } from './node-records.ts';
 
 /** Memory that an open version may still read. It is freed once all versions up to `lastNeededBy` are closed. */
 interface Retired {
@@ -28,7 +27,7 @@ const FREED_PER_CHANGE_MAX = 8;
  * version is open are freed at once, so a slow reader costs only the memory of what it reads.
  */
 export class TreeVersions {
-  readonly #records: RecordPool;
+  readonly #records: NodeRecords;
   readonly #blocks: BlockStore;
   /** The open versions, ascending. */
   readonly #open: number[] = [];
@@ -37,7 +36,7 @@ export class TreeVersions {
   #retired: Retired[] = [];
   #firstRetired = 0;
 
-  constructor(records: RecordPool, blocks: BlockStore) {
+  constructor(records: NodeRecords, blocks: BlockStore) {
     this.#records = records;
     this.#blocks = blocks;
   }
@@ -103,17 +102,22 @@ export class TreeVersions {
   freeData(id: number): void {
     const block = this.#records.int(id, IntField.dataBlock);
     if (block === 0) return;
-    const older = this.#records.int(id, IntField.olderRecord);
-    const isShared = this.hasOpen && older !== 0 && this.#records.int(older, IntField.dataBlock) === block;
-    if (isShared || this.#isVisible(id)) this.#retire(0, block);
+    if (this.#isVisible(id) || this.#sharesData(id, block)) this.#retire(0, block);
     else this.#blocks.free(block);
+  }
+
+  /** Whether the copy that an open version reads has this data. Only for a record that is not visible: other copies may be freed. */
+  #sharesData(id: number, block: BlockRef): boolean {
+    if (!this.hasOpen) return false;
+    const older = this.#records.int(id, IntField.olderRecord);
+    return older !== 0 && this.#records.int(older, IntField.dataBlock) === block;
   }
 
   /** Whether an open version reads the current content of a record. */
   #isVisible(id: number): boolean {
     // Versions ascend: content that is too new for the newest one is too new for all.
-    const newest = this.#open.at(-1);
-    return newest !== undefined && this.#records.int(id, IntField.sinceVersion) < newest;
+    const open = this.#open;
+    return open.length > 0 && this.#records.int(id, IntField.sinceVersion) < (open[open.length - 1] as number);
   }
 
   #retire(record: number, block: BlockRef): void {

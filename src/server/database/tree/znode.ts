@@ -5,7 +5,7 @@ import type { Acl, Stat } from '../../protocol/records.ts';
 import type { Znode, ZnodeChildren } from '../types.ts';
 import type { DataTree } from './data-tree.ts';
 import { ownerFromHalves, ownerKind } from './ephemeral-owner.ts';
-import { DoubleField, IntField, NO_NODE, type NodeId } from './node-records.ts';
+import { DoubleField, IntField, NO_NODE, type NodeId, type StoredStat } from './node-records.ts';
 
 /** Reads one znode of a tree directly from its record, without copying it. */
 export class TreeZnode implements Znode, ZnodeChildren {
@@ -101,23 +101,20 @@ export class TreeZnode implements Znode, ZnodeChildren {
   }
 
   writeStat(writer: JuteWriter): void {
-    const { records } = this.#tree;
-    const id = this.#id;
-    const high = records.int(id, IntField.ownerHigh);
-    const low = records.int(id, IntField.ownerLow);
-    const isSession = ownerKind(high, low) === 'session';
-    writer.writeExactLong(records.double(id, DoubleField.czxid));
-    writer.writeExactLong(records.double(id, DoubleField.mzxid));
-    writer.writeExactLong(records.double(id, DoubleField.ctimeMs));
-    writer.writeExactLong(records.double(id, DoubleField.mtimeMs));
-    writer.writeInt(records.int(id, IntField.version));
-    writer.writeInt(wireCversion(this.#tree, id));
-    writer.writeInt(records.int(id, IntField.aversion));
-    writer.writeInt(isSession ? high : 0);
-    writer.writeInt(isSession ? low : 0);
+    const stat = this.#tree.records.stat(this.#id);
+    const isSession = ownerKind(stat.ownerHigh, stat.ownerLow) === 'session';
+    writer.writeExactLong(stat.czxid);
+    writer.writeExactLong(stat.mzxid);
+    writer.writeExactLong(stat.ctimeMs);
+    writer.writeExactLong(stat.mtimeMs);
+    writer.writeInt(stat.version);
+    writer.writeInt(wireCversion(stat));
+    writer.writeInt(stat.aversion);
+    writer.writeInt(isSession ? stat.ownerHigh : 0);
+    writer.writeInt(isSession ? stat.ownerLow : 0);
     writer.writeInt(this.dataLength);
-    writer.writeInt(this.size);
-    writer.writeExactLong(records.double(id, DoubleField.pzxid));
+    writer.writeInt(stat.childCount);
+    writer.writeExactLong(stat.pzxid);
   }
 
   writeChildNames(writer: JuteWriter): void {
@@ -150,21 +147,20 @@ export class TreeZnode implements Znode, ZnodeChildren {
 
 /** The Stat in the form that clients get. */
 export function statOf(tree: DataTree, id: NodeId): Stat {
-  const { records } = tree;
-  const high = records.int(id, IntField.ownerHigh);
-  const low = records.int(id, IntField.ownerLow);
+  const stat = tree.records.stat(id);
+  const { ownerHigh, ownerLow } = stat;
   return {
-    czxid: records.double(id, DoubleField.czxid),
-    mzxid: records.double(id, DoubleField.mzxid),
-    ctimeMs: records.double(id, DoubleField.ctimeMs),
-    mtimeMs: records.double(id, DoubleField.mtimeMs),
-    version: records.int(id, IntField.version),
-    cversion: wireCversion(tree, id),
-    aversion: records.int(id, IntField.aversion),
-    ephemeralOwner: ownerKind(high, low) === 'session' ? ownerFromHalves(high, low) : 0n,
-    dataLength: Math.max(0, records.int(id, IntField.dataLength)),
-    numChildren: records.int(id, IntField.childCount),
-    pzxid: records.double(id, DoubleField.pzxid),
+    czxid: stat.czxid,
+    mzxid: stat.mzxid,
+    ctimeMs: stat.ctimeMs,
+    mtimeMs: stat.mtimeMs,
+    version: stat.version,
+    cversion: wireCversion(stat),
+    aversion: stat.aversion,
+    ephemeralOwner: ownerKind(ownerHigh, ownerLow) === 'session' ? ownerFromHalves(ownerHigh, ownerLow) : 0n,
+    dataLength: Math.max(0, tree.records.int(id, IntField.dataLength)),
+    numChildren: stat.childCount,
+    pzxid: stat.pzxid,
   };
 }
 
@@ -172,6 +168,6 @@ export function statOf(tree: DataTree, id: NodeId): Stat {
  * The cversion that clients get counts created and deleted children. The stored one counts only created children, and
  * of these, all except the current children were deleted.
  */
-function wireCversion(tree: DataTree, id: NodeId): number {
-  return (tree.records.int(id, IntField.cversion) * 2 - tree.records.int(id, IntField.childCount)) | 0;
+function wireCversion({ cversion, childCount }: Readonly<StoredStat>): number {
+  return (cversion * 2 - childCount) | 0;
 }

@@ -149,6 +149,7 @@ export class WatchTable {
     const watches = this.#watches;
     for (const watch of this.#list(this.#watcherAt(index).firstWatch, WatchField.nextOfWatcher)) {
       // Since the list was copied, the record may have been freed or reused.
+      if (!watches.isReadable(watch)) continue;
       if (watches.int(watch, WatchField.modes) === 0 || this.#watcherOf(watch) !== watcher) continue;
       yield this.#pathText(watches.int(watch, WatchField.path));
     }
@@ -158,7 +159,7 @@ export class WatchTable {
   *byPath(): Generator<readonly [string, readonly Watcher[]]> {
     const { end } = this.#paths;
     for (let path = 1; path < end; path++) {
-      const first = this.#paths.int(path, PathField.firstWatch);
+      const first = this.#paths.isReadable(path) ? this.#paths.int(path, PathField.firstWatch) : 0;
       if (first === 0) continue;
       yield [this.#pathText(path), this.#list(first, WatchField.nextOfPath).map((watch) => this.#watcherOf(watch))];
     }
