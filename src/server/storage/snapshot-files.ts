@@ -7,7 +7,7 @@ import { WindowedFile } from './windowed-file.ts';
 import type { Disk, DiskFile, StorageDisks } from './types.ts';
 
 /** A snapshot is synced after this many bytes, so that the last sync is short. */
-const SYNC_EVERY_BYTES = 8 * 1024 * 1024;
+export const SYNC_EVERY_BYTES = 8 * 1024 * 1024;
 const READ_BYTES = 1024 * 1024;
 
 /** The reason why a snapshot is aborted although the disk works. */
@@ -27,31 +27,20 @@ export interface Decompressors {
   readonly snappy: Decompress;
 }
 
-/** Compresses a file that is written in pieces. */
-export interface Compressor {
-  /** Returns the next bytes of the compressed file. */
-  push(bytes: Uint8Array): Uint8Array;
-  /** Returns the last bytes. */
-  end(): Uint8Array;
-}
-
-/** Writes a snapshot file under a temporary name. The caller renames it after {@link finish}. */
+/** Writes an uncompressed snapshot file under a temporary name. The caller renames it after {@link finish}. */
 export class SnapshotWriter {
   readonly #encoder = new SnapshotEncoder();
   readonly #disk: Disk;
   readonly #name: string;
   readonly #zxid: Zxid;
-  readonly #compressor: Compressor | undefined;
   #file: DiskFile | undefined;
   #size = 0;
   #synced = 0;
 
-  /** @param compressor Undefined for an uncompressed file. */
-  constructor(disk: Disk, name: string, zxid: Zxid, compressor?: Compressor) {
+  constructor(disk: Disk, name: string, zxid: Zxid) {
     this.#disk = disk;
     this.#name = name;
     this.#zxid = zxid;
-    this.#compressor = compressor;
     if (disk.exists(name)) disk.remove(name);
     this.#file = disk.open(name);
     this.#write(this.#encoder.header());
@@ -71,7 +60,6 @@ export class SnapshotWriter {
    */
   finish(digest: bigint | undefined): number {
     this.#write(this.#encoder.trailer(this.#zxid, digest));
-    if (this.#compressor !== undefined) this.#append(this.#compressor.end());
     this.#file?.sync();
     this.#close();
     return this.#size;
@@ -89,10 +77,6 @@ export class SnapshotWriter {
   }
 
   #write(bytes: Uint8Array): void {
-    this.#append(this.#compressor?.push(bytes) ?? bytes);
-  }
-
-  #append(bytes: Uint8Array): void {
     assert(this.#file !== undefined, `${this.#name} is already complete`);
     this.#file.write(this.#size, [bytes]);
     this.#size += bytes.length;

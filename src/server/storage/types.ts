@@ -52,8 +52,8 @@ export interface DiskFile {
 export interface SnapshotSource {
   /** The last transaction that the snapshot contains. */
   readonly zxid: Zxid;
-  /** Returns the next chunk of the body, about `maxBytes` long, or undefined at the end. */
-  next(maxBytes: number): Uint8Array | undefined;
+  /** Returns the next chunk of the body, about `maxBytes` long, or undefined at the end. It may use the memory of `buffer`. */
+  next(maxBytes: number, buffer?: Uint8Array): Uint8Array | undefined;
   /** The digest of the tree (ZooKeeper's digest version 2), if the server computes it. Call it after the last chunk. */
   digest(): bigint | undefined;
 }

@@ -55,9 +55,8 @@ export const IMAGE_PROGRAMS = {
   server: 'server/main.ts',
   operator: 'operator/main.ts',
   zabctl: 'cli/main.ts',
-  // Worker threads. The server expects their files next to its own.
+  // A worker thread. The server expects its file next to its own.
   'log-worker': 'server/storage/node/log-worker.ts',
-  'snapshot-worker': 'server/storage/node/snapshot-worker.ts',
   // Apart, so that a server without TLS does not read its library.
   subject: 'server/net/auth/subject.ts',
   'root-acl': 'server/image/root-acl.ts',

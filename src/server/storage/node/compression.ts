@@ -1,7 +1,14 @@
-import { constants, crc32, deflateRawSync } from 'node:zlib';
+import { promisify } from 'node:util';
 import type { SnapshotCompression } from '../formats/file-names.ts';
 import { SnappyCompressor } from '../formats/snappy.ts';
-import type { Compressor } from '../snapshot-files.ts';
+
+/** Compresses a file that is written in pieces. */
+export interface Compressor {
+  /** Returns the next bytes of the compressed file. */
+  push(bytes: Uint8Array): Uint8Array | Promise<Uint8Array>;
+  /** Returns the last bytes. */
+  end(): Uint8Array;
+}
 
 /** Creates the compressor of one file; undefined if the file is not to be compressed. */
 export function createCompressor(compression: SnapshotCompression): Compressor | undefined {
@@ -21,18 +28,20 @@ const GZIP_HEADER = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 255);
 const EMPTY_BLOCK = Uint8Array.of(3, 0);
 
 /**
- * Writes a gzip file with a single member (RFC 1952). Node's streams are asynchronous, which the snapshot worker is not, so each piece
- * is compressed for itself, up to a byte boundary where the next one can follow.
+ * Writes a gzip file with a single member (RFC 1952). Each piece is compressed for itself, in Node's thread pool,
+ * up to a byte boundary where the next one can follow.
  */
 class GzipCompressor implements Compressor {
   #checksum = 0;
   #length = 0;
 
-  push(bytes: Uint8Array): Uint8Array {
+  async push(bytes: Uint8Array): Promise<Uint8Array> {
+    // Not imported, so that only servers that compress load it.
+    const { constants, crc32, deflateRaw } = process.getBuiltinModule('node:zlib');
     const isFirst = this.#length === 0;
     this.#checksum = crc32(bytes, this.#checksum);
     this.#length += bytes.length;
-    const blocks = deflateRawSync(bytes, { finishFlush: constants.Z_SYNC_FLUSH });
+    const blocks = await promisify(deflateRaw)(bytes, { finishFlush: constants.Z_SYNC_FLUSH });
     return isFirst ? Buffer.concat([GZIP_HEADER, blocks]) : blocks;
   }
 

@@ -30,7 +30,7 @@ export const FrameType = {
   /** Payload: the digest as a signed 64-bit integer, or empty. */
   endInstall: 8,
   roll: 9,
-  /** Number: the zxid of a snapshot that the snapshot worker has written. */
+  /** Number: the zxid of a snapshot that the `SnapshotSaver` has written. */
   publish: 10,
   /** The end of a request. The worker reports the request complete when everything before is durable. */
   end: 11,

@@ -155,14 +155,18 @@ const REMEDIES: ReadonlyMap<string, string> = new Map([
   ['EIO', 'the disk is failing; replace it, and let this member synchronize from the leader'],
 ]);
 
-/** Converts an error of the system into a CodedError with the operation, the path and a remedy. */
 function guard<T>(operation: string, path: string, action: () => T): T {
   try {
     return action();
   } catch (cause) {
-    const code = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause);
-    const remedy = REMEDIES.get(code) ?? 'check the volume';
-    const errorCode = code === 'ENOSPC' || code === 'EDQUOT' ? 'ZK_DISK_FULL' : 'ZK_STORAGE_FAILED';
-    throw new CodedError(errorCode, `cannot ${operation} ${path}: ${code}; ${remedy}`, { cause });
+    throw diskError(operation, path, cause);
   }
+}
+
+/** Converts an error of the system into a CodedError with the operation, the path and a remedy. */
+export function diskError(operation: string, path: string, cause: unknown): CodedError {
+  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : String(cause);
+  const remedy = REMEDIES.get(code) ?? 'check the volume';
+  const errorCode = code === 'ENOSPC' || code === 'EDQUOT' ? 'ZK_DISK_FULL' : 'ZK_STORAGE_FAILED';
+  return new CodedError(errorCode, `cannot ${operation} ${path}: ${code}; ${remedy}`, { cause });
 }

@@ -1,8 +1,6 @@
-import type { Zxid } from '../../../common/zxid.ts';
 import type { StorageSettings } from '../engine.ts';
-import type { SnapshotCompression } from '../formats/file-names.ts';
 
-// The messages between the main thread and its two worker threads, except for the requests to the log worker; see frames.ts.
+// The messages between the main thread and the log worker, except for the requests; see frames.ts.
 
 /** The `workerData` of the log worker. */
 export interface LogWorkerStart {
@@ -19,23 +17,3 @@ export interface LogWorkerStart {
 export type LogWorkerMessage =
   | { readonly type: 'warning'; readonly message: string }
   | { readonly type: 'failed'; readonly code: string; readonly message: string };
-
-/** The `workerData` of the snapshot worker. */
-export interface SnapshotWorkerStart {
-  readonly directory: string;
-  readonly zxid: Zxid;
-  readonly compression: SnapshotCompression;
-}
-
-/** A message to the snapshot worker. After `keep` or `abort`, the worker exits. */
-export type SnapshotWorkerRequest =
-  | { readonly type: 'chunk'; readonly bytes: Uint8Array<ArrayBuffer> }
-  | { readonly type: 'end'; readonly digest: bigint | undefined }
-  | { readonly type: 'keep' }
-  | { readonly type: 'abort' };
-
-/** A message from the snapshot worker. `next` asks for the next chunk. */
-export type SnapshotWorkerMessage =
-  | { readonly type: 'next' }
-  | { readonly type: 'written'; readonly bytes: number }
-  | { readonly type: 'aborted'; readonly reason: string };

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, statSync, symlinkSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import type { CodedError } from '../../../common/errors.ts';
 import { makeZxid } from '../../../common/zxid.ts';
+import { savingName } from '../formats/file-names.ts';
 import { openStorage, type OpenStorageOptions } from './open.ts';
 import { HistoryReceiver, entry, snapshotOf } from '../testing/test-storage.ts';
 import type { SnapshotSource, Storage, StorageOperation } from '../types.ts';
@@ -193,6 +194,19 @@ describe('the storage of a real server', () => {
     assert.equal(await saved, false);
     assert.match(warnings.join(), /was aborted/);
     assert.deepEqual(recover(storage).history, zxids(1, 7));
+    await storage.close();
+  });
+
+  it('continues without a snapshot whose file cannot be written', async () => {
+    const dataDir = newDirectory();
+    const { storage, warnings } = open(dataDir);
+    recover(storage);
+    await persist(storage, append(1, 10));
+    mkdirSync(join(dataDir, 'version-2', savingName(makeZxid(1, 10))));
+    assert.equal(await save(storage, snapshotOf(zxids(1, 10))), false);
+    assert.match(warnings.join(), /was aborted: cannot write .*EISDIR/);
+    await persist(storage, append(11, 11));
+    assert.equal(await save(storage, snapshotOf(zxids(1, 11))), true);
     await storage.close();
   });
 

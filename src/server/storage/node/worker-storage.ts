@@ -14,7 +14,7 @@ import { FrameType, frame, framesOf, type Frame } from './frames.ts';
 import { NodeDisk } from './node-disk.ts';
 import { RingWriter, createRing } from './ring-buffer.ts';
 import { SnapshotSaver } from './snapshot-saver.ts';
-import type { LogWorkerMessage, LogWorkerStart, SnapshotWorkerStart } from './worker-messages.ts';
+import type { LogWorkerMessage, LogWorkerStart } from './worker-messages.ts';
 
 /** Enough for a thousand writes of 1 KiB. If the ring is full, further requests wait in the main thread. */
 const RING_BYTES = 1024 * 1024;
@@ -109,12 +109,7 @@ export class WorkerStorage implements Storage {
     };
     this.#send([frame(FrameType.roll)]);
     const { snapshotDirectory, settings } = this.#options;
-    const worker = startWorker('snapshot-worker', {
-      directory: snapshotDirectory,
-      zxid: source.zxid,
-      compression: settings.snapshotCompression,
-    });
-    this.#snapshotSaver = new SnapshotSaver(worker, source, {
+    this.#snapshotSaver = new SnapshotSaver(snapshotDirectory, settings.snapshotCompression, source, {
       onWritten: (bytes) => {
         this.#counters.set('snapshotLastBytes', bytes);
         this.#request([frame(FrameType.publish, source.zxid), frame(FrameType.end)], () => finish(true));
@@ -181,9 +176,7 @@ function isErrorCode(code: string): code is ErrorCode {
   return Object.hasOwn(ERROR_CODES, code);
 }
 
-function startWorker(name: 'log-worker', start: LogWorkerStart): Worker;
-function startWorker(name: 'snapshot-worker', start: SnapshotWorkerStart): Worker;
-function startWorker(name: string, start: LogWorkerStart | SnapshotWorkerStart): Worker {
+function startWorker(name: 'log-worker', start: LogWorkerStart): Worker {
   // During development, this file and the worker are TypeScript. The build puts both bundles into one folder.
   const extension = import.meta.url.endsWith('.ts') ? 'ts' : 'mjs';
   return new Worker(new URL(`./${name}.${extension}`, import.meta.url), { workerData: start, name });
