@@ -38,8 +38,8 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
       ),
       replace(
         'pipeline/clients/reply-buffer.ts',
-        'readonly #pendingClients: Client[] = [];',
-        'readonly #pendingClients: Client[] = []; readonly late = [];',
+        'readonly #pendingClients = new Fifo<Client>();',
+        'readonly #pendingClients = new Fifo<Client>(); readonly late = [];',
       ),
       replace(
         'pipeline/clients/reply-buffer.ts',
