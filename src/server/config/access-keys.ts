@@ -74,7 +74,8 @@ export const ACCESS_KEYS = {
 export const LISTENER_KEYS = {
   port: port(undefined, 'The port. Required.'),
   address: text(undefined, 'The address to listen on.', { defaultText: 'all addresses' }),
-  tls: text('off', '`off`, `optional` or `required`. All listeners use the stores of `ssl.*`.'),
+  tls: text('off', '`off`, `optional` or `required`.'),
+  stores: text('client', 'The stores for TLS: `client` for those of `ssl.*`, `quorum` for those of `ssl.quorum.*`.'),
   clientAuth: text(undefined, 'Whether TLS clients present a certificate: `none`, `want` or `need`.', {
     defaultText: '`ssl.clientAuth`',
   }),

@@ -1,3 +1,4 @@
+import type { TlsStoreName } from '../../common/tls-status.ts';
 import { LISTENER_KEYS } from './access-keys.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
 import { parsePort, type HostPort } from './servers.ts';
@@ -6,6 +7,7 @@ import { parseClientAuth, readTls, type ClientAuth, type TlsConfig } from './tls
 
 /** TLS at one port. */
 export interface PortTls {
+  readonly storeName: TlsStoreName;
   readonly stores: TlsConfig;
   readonly allowsPlaintext: boolean;
   readonly clientAuth: ClientAuth;
@@ -70,15 +72,17 @@ function readSecurePort(settings: Settings): ListenerConfig[] {
 }
 
 function readListener(name: string, own: readonly Setting[], settings: Settings): ListenerConfig {
-  const [port, address, mode, clientAuth, requireAuth] = ['port', 'address', 'tls', 'clientAuth', 'requireAuth'].map(
-    (field) => own.find(({ key }) => key === `listener.${name}.${field}`),
+  const fields = ['port', 'address', 'tls', 'stores', 'clientAuth', 'requireAuth'];
+  const [port, address, mode, stores, clientAuth, requireAuth] = fields.map((field) =>
+    own.find(({ key }) => key === `listener.${name}.${field}`),
   );
   if (port === undefined) throwInvalidConfig(own[0]?.where ?? name, `has no port: add listener.${name}.port`);
   const certificates = clientAuth && parseClientAuth(clientAuth.value, clientAuth.where);
+  const storeName = stores && parseChoice(stores, ['client', 'quorum']);
   const tls =
     mode === undefined || parseChoice(mode, ['off', 'optional', 'required']) === 'off'
       ? undefined
-      : readClientTls(settings, mode.where, mode.value === 'optional', certificates);
+      : readClientTls(settings, mode.where, mode.value === 'optional', certificates, storeName);
   const schemes = requireAuth === undefined ? [] : parseChoices(requireAuth, ['sasl', 'x509', 'digest', 'super']);
   if ((schemes.includes('x509') || certificates === 'need') && (tls?.clientAuth ?? 'none') === 'none') {
     throwInvalidConfig(
@@ -101,16 +105,18 @@ function readClientTls(
   where: string,
   allowsPlaintext: boolean,
   ownClientAuth?: ClientAuth,
+  storeName: TlsStoreName = 'client',
 ): PortTls {
-  const stores = readTls(settings, 'ssl', where);
+  const prefix = storeName === 'client' ? 'ssl' : 'ssl.quorum';
+  const stores = readTls(settings, prefix, where);
   const clientAuth = ownClientAuth ?? stores.clientAuth;
   if (clientAuth !== 'none' && stores.trustStore === undefined) {
     throwInvalidConfig(
       where,
-      'cannot verify client certificates: add ssl.trustStore.location, or set clientAuth to none',
+      `cannot verify client certificates: add ${prefix}.trustStore.location, or set clientAuth to none`,
     );
   }
-  return { stores, allowsPlaintext, clientAuth };
+  return { storeName, stores, allowsPlaintext, clientAuth };
 }
 
 /**
@@ -127,6 +133,7 @@ export function readAdminTls(settings: Settings): AdminTls | undefined {
     throwInvalidConfig(where, 'needs TLS: add admin.forceHttps=true');
   }
   return {
+    storeName: 'quorum',
     stores: readTls(settings, 'ssl.quorum', settings.where(key)),
     allowsPlaintext: key === 'admin.portUnification',
     clientAuth: needsCertificate ? 'need' : 'want',

@@ -22,6 +22,10 @@ function storeKeys(remote: string) {
     'trustStore.type': type,
     'trustStore.password': text(undefined, 'The password of the trust store.'),
     'trustStore.passwordPath': text(undefined, 'A file with this password. It takes precedence.'),
+    'trustStore.extraLocation': text(
+      undefined,
+      'A PEM file with more CAs to trust, while moving from one CA to another. It may be missing. Only in zabkeeper.',
+    ),
     clientAuth: text('need', `Whether ${remote} that connect present a certificate: \`need\`, \`want\` or \`none\`.`),
     protocol: text('TLSv1.3', 'The newest version of TLS, unless `enabledProtocols` is set.'),
     enabledProtocols: text(undefined, '`TLSv1.2`, `TLSv1.3`, or both with a comma.', { defaultText: 'both' }),

@@ -20,6 +20,8 @@ export interface TlsConfig {
   readonly keyStore: StoreConfig & { readonly keyLocation: string | undefined };
   /** Without it no certificate is trusted: the CAs of the system never are. */
   readonly trustStore: StoreConfig | undefined;
+  /** A PEM file with more CAs, which need not exist. */
+  readonly extraTrustLocation: string | undefined;
   readonly clientAuth: ClientAuth;
   /** In ascending order, and not empty. */
   readonly versions: readonly (typeof VERSIONS)[number][];
@@ -49,6 +51,7 @@ export function readTls(settings: Settings, prefix: Prefix, neededBy: string): T
   return {
     keyStore: { ...keyStore, keyLocation: settings.text(`${prefix}.keyStore.keyLocation`) },
     trustStore: readStore(settings, `${prefix}.trustStore`),
+    extraTrustLocation: settings.text(`${prefix}.trustStore.extraLocation`),
     clientAuth: parseClientAuth(settings.text(`${prefix}.clientAuth`), settings.where(`${prefix}.clientAuth`)),
     versions: versions(settings, prefix),
     ciphers: settings.list(`${prefix}.ciphersuites`)?.map(openSslName) ?? DEFAULT_CIPHERS,

@@ -73,9 +73,9 @@ export class ClientPorts {
       const security = { subject: undefined, requiredLogins };
       return (socket) => this.#clients.accept(socket, security);
     }
-    const { stores, allowsPlaintext, clientAuth } = tls;
+    const { storeName, stores, allowsPlaintext, clientAuth } = tls;
     const acceptor = new TlsAcceptor(
-      this.#tls.context('client', stores),
+      this.#tls.context(storeName, stores),
       { port: 'client', allowsPlaintext, clientAuth },
       (socket, certificate) =>
         this.#clients.accept(socket, { subject: certificate && this.#subjectOf?.(certificate), requiredLogins }),

@@ -97,3 +97,16 @@ test('a PKCS12 key store needs its password, and the CA in it is not trusted', a
   assert.ok(await echoes(port.connect(await issue(nextCa))));
   assert.ok(!(await echoes(port.connect(own))));
 });
+
+test('the CAs of extraLocation are trusted beside the trust store, once the file exists', async (t) => {
+  const files = new StoreFiles(own, [ca]);
+  const extra = join(files.directory, 'extra.pem');
+  const port = await startEchoPort(t, `${files.zooCfg('ssl')}ssl.trustStore.extraLocation=${extra}`);
+  const next = await issue(nextCa);
+  assert.equal(await echoes(port.connect(next)), false);
+  assert.match(port.lines.join(), /extra\.pem of trustStore\.extraLocation does not exist/);
+  writeFileSync(extra, nextCa.certificate);
+  await port.context.reload();
+  assert.ok(await echoes(port.connect(next)));
+  assert.ok(await echoes(port.connect(own)));
+});

@@ -57,7 +57,9 @@ function parsePkcs12(bytes: Buffer, passphrase: string): StoreContent {
 }
 
 const LEGACY_TIMEOUT_MS = 10_000;
-const PRINT_AS_PEM = `
+
+/** A script that reads `{ store, passphrase }` with a PKCS12 store in base64, and prints its key and certificates. */
+export const PRINT_AS_PEM = `
   const { store, passphrase } = JSON.parse(fs.readFileSync(0, 'utf8'));
   const parsed = require('node:crypto').parsePKCS12(Buffer.from(store, 'base64'), { passphrase });
   const key = parsed.privateKey?.export({ type: 'pkcs8', format: 'pem' });

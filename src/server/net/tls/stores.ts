@@ -1,5 +1,5 @@
 import { createPrivateKey, type X509Certificate, constants } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { hostname } from 'node:os';
 import type { SecureContext, SecureContextOptions } from 'node:tls';
@@ -25,7 +25,9 @@ export interface Stores {
  */
 export function loadStores(config: TlsConfig): Stores {
   const warnings: string[] = [];
-  const trusted = config.trustStore === undefined ? [] : readTrustStore(config.trustStore, warnings);
+  const trusted = [config.trustStore, extraTrustStore(config, warnings)].flatMap((store) =>
+    store === undefined ? [] : readTrustStore(store, warnings),
+  );
   const { certificate, ...own } = readKeyStore(config.keyStore, warnings);
   const options: SecureContextOptions = {
     ...own,
@@ -45,9 +47,9 @@ export function loadStores(config: TlsConfig): Stores {
 }
 
 /** A value that changes with any of the files. It follows symbolic links, which the kubelet swaps to update a Secret. */
-export async function storesVersion({ keyStore, trustStore }: TlsConfig): Promise<string> {
+export async function storesVersion({ keyStore, trustStore, extraTrustLocation }: TlsConfig): Promise<string> {
   const locations = [keyStore, trustStore].flatMap((store) => [store?.location, store?.passwordPath]);
-  const versions = [...locations, keyStore.keyLocation]
+  const versions = [...locations, keyStore.keyLocation, extraTrustLocation]
     .filter((location) => location !== undefined)
     .map((location) =>
       stat(pathOf(location)).then(
@@ -86,6 +88,13 @@ function chainOf(certificate: X509Certificate, all: readonly X509Certificate[]):
   const others = all.filter(({ raw }) => !raw.equals(certificate.raw));
   const issuer = others.find((other) => certificate.checkIssued(other));
   return [certificate, ...(issuer === undefined ? [] : chainOf(issuer, others))];
+}
+
+function extraTrustStore({ extraTrustLocation: location }: TlsConfig, warnings: string[]): StoreConfig | undefined {
+  if (location === undefined) return undefined;
+  if (existsSync(pathOf(location))) return { location, password: undefined, passwordPath: undefined };
+  warnings.push(`${pathOf(location)} of trustStore.extraLocation does not exist: its CAs are trusted once it does`);
+  return undefined;
 }
 
 function readTrustStore(store: StoreConfig, warnings: string[]): readonly X509Certificate[] {
