@@ -71,7 +71,7 @@ export const CLUSTER_REASONS = {
   ),
   SourceUnsupported: blocked(
     'Blocked',
-    'The source has a version, feature or layout that cannot be taken over. Nothing was changed. The message says what to change.',
+    'The source has a version, feature or layout that cannot be taken over, or credentials that the manifest does not name. Nothing was changed. The message says what to change.',
   ),
   SourceInconsistent: blocked(
     'Blocked',
@@ -278,7 +278,7 @@ export const CLUSTER_REASONS = {
   // Listeners need attention.
   ClientSecretUnusable: blocked(
     'Blocked',
-    'A Secret of spec.clientAuthentication is missing, or has no users or no CA certificate. Create it. No member is restarted until then.',
+    'A Secret of spec.clientAuthentication is missing, or has no users or no CA certificate, or a store or JAAS file of spec.bootstrap.takeOver cannot be used. Create or correct it. No member is restarted until then.',
   ),
   WaitingForAddress: waiting(
     'Updating',

@@ -211,7 +211,7 @@ export const clientAuthentication = z
 /** The rules of a CoordinationCluster that relate its listeners to other fields. */
 export const LISTENER_RULES: readonly ValidationRule[] = [
   rule(
-    "has(self.spec.clientAuthentication.caSecret) || self.spec.listeners.all(one, !('x509' in one.authentication))",
+    "has(self.spec.clientAuthentication.caSecret) || self.spec.?bootstrap.?takeOver.?clientTls.hasValue() || self.spec.listeners.all(one, !('x509' in one.authentication))",
     'authentication x509 needs clientAuthentication.caSecret: a Secret with the CA of the clients in ca.crt',
     '.spec.listeners',
   ),

@@ -18,6 +18,29 @@ const directory = z
     ),
   );
 
+// It becomes a path in a zoo.cfg.
+const secretFile = z
+  .string()
+  .max(512)
+  .meta(
+    validated(
+      rule(
+        "self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')",
+        'a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks',
+      ),
+    ),
+  );
+
+const sourceStores = z.object({
+  keyStore: secretFile.describe(
+    'The key store in JKS, PKCS12 or PEM, as SECRET/KEY. {pod} in a key stands for the name of each pod of the StatefulSet, or with servers of each member.',
+  ),
+  privateKey: secretFile.optional().describe('The private key in PEM, if it is not in the key store.'),
+  keyStorePassword: secretFile.optional().describe('The password of the key store or of the private key.'),
+  trustStore: secretFile.describe('The trust store, as SECRET/KEY. It must accept the certificates of the servers.'),
+  trustStorePassword: secretFile.optional().describe('The password of the trust store.'),
+});
+
 /** A running ensemble that a cluster takes over. */
 export const takeOver = z
   .object({
@@ -59,6 +82,22 @@ export const takeOver = z
       .optional()
       .describe(
         'With servers: a Secret with the username and password of a user that may reconfigure the ensemble. It must have the annotation zabkeeper.dev/take-over-by with the name of this cluster.',
+      ),
+    quorumTls: sourceStores
+      .extend({
+        hostnameVerification: z.boolean().optional().describe('false if ssl.quorum.hostnameVerification is.'),
+      })
+      .optional()
+      .describe('For a source with sslQuorum: its stores ssl.quorum.*. They are used until the old servers are gone.'),
+    quorumJaas: secretFile
+      .optional()
+      .describe(
+        'For a source with quorum.auth.enableSasl: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone.',
+      ),
+    clientTls: sourceStores
+      .optional()
+      .describe(
+        'For a source with TLS for clients: its stores ssl.*. Listeners with TLS use them for as long as this field is set, and the operator connects with them.',
       ),
     goal: z
       .enum(['Trial', 'Complete', 'Revert', 'Attach'])
@@ -138,6 +177,11 @@ const NOT_ACTIVE =
   "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue()";
 const GOAL = "self.spec.?bootstrap.?takeOver.?goal.orValue('')";
 
+const CLIENT_TLS = 'self.spec.?bootstrap.?takeOver.?clientTls.hasValue()';
+
+/** The operator probes at this listener: with the certificate of `clientTls`, or as a user of `usersSecret`. */
+const ADMITS_OPERATOR = `one.port == ${DEFAULT_CLIENT_PORT} && (${CLIENT_TLS} || one.tls != 'Required' && !('x509' in one.authentication)) && (size(one.authentication) == 0 || 'x509' in one.authentication || 'sasl' in one.authentication && has(self.spec.clientAuthentication.usersSecret))`;
+
 /** A take-over creates no member before it has recorded the source, and none with an id that is too low. */
 const AWAITS_FREE_IDS =
   'oldSelf.spec.?bootstrap.?takeOver.hasValue() && !self.?status.?bootstrap.hasValue() && (!self.?status.?takeOver.hasValue() || self.status.takeOver.servers.exists(server, server.id > oldSelf.spec.serverIdOffset))';
@@ -176,9 +220,14 @@ export const TAKE_OVER_RULES: readonly ValidationRule[] = [
     '.spec.hibernated',
   ),
   rule(
-    `${GOAL} == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, one.port == ${DEFAULT_CLIENT_PORT} && one.tls != 'Required' && size(one.authentication) == 0)`,
-    `a take-over needs a listener on port ${DEFAULT_CLIENT_PORT} that requires neither TLS nor authentication: restrict it with allowFrom, and remove it afterwards`,
+    `${GOAL} == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, ${ADMITS_OPERATOR})`,
+    `a take-over needs a listener on port ${DEFAULT_CLIENT_PORT} that admits the operator: it may require TLS or x509 only with takeOver.clientTls, and sasl only with usersSecret`,
     '.spec.listeners',
+  ),
+  rule(
+    `self.spec.tls.enabled || ${GOAL} in ['', 'Attach', 'Revert'] || self.?status.?takeOver.?stage.orValue('') == 'Completed' || !has(self.spec.bootstrap.takeOver.quorumTls) && !has(self.spec.bootstrap.takeOver.quorumJaas)`,
+    "quorumTls and quorumJaas need tls.enabled: the members change from the source's credentials to their own certificates",
+    '.spec.tls',
   ),
   rule(
     `self.spec.serverIdOffset == oldSelf.spec.serverIdOffset || ${AWAITS_FREE_IDS}`,
@@ -189,6 +238,8 @@ export const TAKE_OVER_RULES: readonly ValidationRule[] = [
 
 /** See {@link takeOver}. */
 export type TakeOver = z.output<typeof takeOver>;
+/** The key store and the trust store of a source. */
+export type SourceStores = z.output<typeof sourceStores>;
 /** See {@link takeOverStatus}. */
 export type TakeOverStatus = z.output<typeof takeOverStatus>;
 /** Where and how the servers of a StatefulSet keep their data. */

@@ -1,14 +1,19 @@
-import { connect } from 'node:net';
+import type { Socket } from 'node:net';
+import { addAbortSignal } from 'node:stream';
 import { parseSettings, parseSourceConfiguration, type ServerProbe } from '../take-over/source-ensemble.ts';
 import { parseConnectString } from './connect-string.ts';
 import { isFailure } from './errors.ts';
-import { CONFIG_PATH, ZooKeeper } from './zookeeper.ts';
+import { describeSocketError, openSocket, type ClientTls } from './tls.ts';
+import { CONFIG_PATH, ZooKeeper, type ZooKeeperOptions } from './zookeeper.ts';
+
+/** What a client port demands of a connection. */
+export type PortAccess = Pick<ZooKeeperOptions, 'tls' | 'sasl'>;
 
 /** What {@link probeServer} asks for. */
-export interface ProbeOptions {
+export interface ProbeOptions extends PortAccess {
   /** For each of its requests. */
   readonly timeoutMs: number;
-  /** Also send `conf` and `mntr`. */
+  /** Also send `conf` and `mntr`, and test whether the certificate is needed. */
   readonly withDetails?: boolean;
   /** `user:password`: test whether this user may reconfigure. */
   readonly credentials?: string | undefined;
@@ -29,29 +34,43 @@ export async function sendFourLetterWord(
   address: string,
   word: string,
   timeoutMs: number,
-  lengthMax = ANSWER_LENGTH_MAX,
+  tls?: ClientTls,
 ): Promise<string | undefined> {
+  return (await exchange(address, word, { timeoutMs, tls }, ANSWER_LENGTH_MAX)).answer;
+}
+
+async function exchange(
+  address: string,
+  word: string,
+  { timeoutMs, tls }: ProbeOptions,
+  lengthMax = PROBE_BYTES_MAX,
+): Promise<{ answer?: string; tlsError?: string }> {
+  let socket: Socket | undefined;
   try {
     const [server] = parseConnectString(address).servers;
-    const socket = connect({ ...server, signal: AbortSignal.timeout(timeoutMs) }).setEncoding('utf8');
+    if (server === undefined) return {};
+    socket = addAbortSignal(AbortSignal.timeout(timeoutMs), openSocket(server, tls)).setEncoding('utf8');
     socket.write(word);
     let answer = '';
     for await (const chunk of socket) {
       answer += String(chunk);
-      if (answer.length > lengthMax) return undefined;
+      if (answer.length > lengthMax) return {};
     }
-    return answer;
-  } catch {
-    return undefined;
+    // In TLS 1.3, a server checks the certificate of a client after the client has completed its handshake.
+    return tls !== undefined && answer === '' ? { tlsError: 'it closed the connection' } : { answer };
+  } catch (error) {
+    const isUntrusted = typeof Reflect.get(socket ?? {}, 'authorizationError') === 'string';
+    const isTls = error instanceof Error && (isUntrusted || 'library' in error);
+    return isTls ? { tlsError: describeSocketError(error) } : {};
   }
 }
 
 /** Examines a server of Apache ZooKeeper or zabkeeper through its client port, and changes no znode. Undefined if it does not answer. */
 export async function probeServer(address: string, options: ProbeOptions): Promise<ServerProbe | undefined> {
-  const send = (word: string) => sendFourLetterWord(address, word, options.timeoutMs, PROBE_BYTES_MAX);
+  const send = async (word: string) => (await exchange(address, word, options)).answer;
   // The only command that every server allows.
-  const summary = await send('srvr');
-  if (summary === undefined) return undefined;
+  const { answer: summary, tlsError } = await exchange(address, 'srvr', options);
+  if (summary === undefined) return tlsError === undefined ? undefined : { tlsError };
   const mode = MODES.find((each) => summary.includes(`\nMode: ${each}\n`));
   if (mode === undefined) return {};
   const [conf = '', mntr = ''] = options.withDetails === true ? await Promise.all(['conf', 'mntr'].map(send)) : [];
@@ -64,8 +83,15 @@ export async function probeServer(address: string, options: ProbeOptions): Promi
     connections: numberAfter('Connections:', summary),
     dataBytes: numberAfter('zk_approximate_data_size', mntr),
     settings: parseSettings(conf),
+    ...(options.withDetails === true && { requiresCertificate: await requiresCertificate(address, options) }),
     ...(await probeInSession(address, options)),
   };
+}
+
+async function requiresCertificate(address: string, { timeoutMs, tls }: ProbeOptions): Promise<boolean> {
+  if (tls?.cert === undefined) return false;
+  const anonymous = { ...tls, cert: undefined, key: undefined };
+  return (await exchange(address, 'srvr', { timeoutMs, tls: anonymous })).answer === undefined;
 }
 
 /** With the Prometheus provider, ZooKeeper prints doubles such as `1.2E7`. */
@@ -74,8 +100,11 @@ function numberAfter(label: string, text: string): number | undefined {
   return value === undefined ? undefined : Number(value);
 }
 
-async function probeInSession(address: string, { timeoutMs, credentials }: ProbeOptions): Promise<ServerProbe> {
+async function probeInSession(address: string, options: ProbeOptions): Promise<ServerProbe> {
+  const { timeoutMs, credentials, tls, sasl } = options;
   const client = new ZooKeeper(address, {
+    tls,
+    sasl,
     requestTimeoutMs: timeoutMs,
     sessionTimeoutMs: timeoutMs,
     replyBytesMax: PROBE_BYTES_MAX,

@@ -1,7 +1,7 @@
 import { connect, isIP, type Socket } from 'node:net';
 import type { ServerAddress } from './connect-string.ts';
 
-/** How a client uses TLS. Certificates and the key are PEM text. The server's certificate and name are always verified. */
+/** How a client uses TLS. Certificates and the key are PEM text. The server's certificate is always verified. */
 export interface ClientTls {
   /** The authorities to trust. Default: the public ones. */
   readonly ca?: string | undefined;
@@ -10,6 +10,8 @@ export interface ClientTls {
   readonly key?: string | undefined;
   /** The name that the server's certificate must have. Default: the host of its address. */
   readonly servername?: string | undefined;
+  /** Do not verify that name. Only for a server that is reached by its IP address, and whose names are unknown. */
+  readonly acceptsAnyName?: boolean | undefined;
 }
 
 /** The options for Node. As in Java, every entry of `ca` is an anchor: also an intermediate CA, and the server's own certificate. */
@@ -23,7 +25,8 @@ export function openSocket({ host, port }: ServerAddress, tls: ClientTls | undef
   if (tls === undefined) return connect(target);
   // Gateways route by the server name (SNI), which must not be an IP address (RFC 6066, section 3).
   const servername = tls.servername ?? (isIP(host) === 0 ? host : undefined);
-  return process.getBuiltinModule('node:tls').connect({ ...tlsOptions(tls), ...target, servername });
+  const nameCheck = tls.acceptsAnyName === true ? { checkServerIdentity: () => undefined } : {};
+  return process.getBuiltinModule('node:tls').connect({ ...tlsOptions(tls), ...nameCheck, ...target, servername });
 }
 
 /** Why a connection failed, without the file names and line numbers that OpenSSL adds to its messages. */

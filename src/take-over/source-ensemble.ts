@@ -15,6 +15,10 @@ export interface ServerProbe {
   readonly settings?: Readonly<Record<string, string>> | undefined;
   /** From `mntr`, if the server allows that command. */
   readonly dataBytes?: number | undefined;
+  /** It answers only clients with a certificate. */
+  readonly requiresCertificate?: boolean | undefined;
+  /** Why TLS with it fails. No other field is set then. */
+  readonly tlsError?: string | undefined;
 }
 
 /** A `server.N` line. */
@@ -214,10 +218,12 @@ export function whyNotServing(name: string, probe: ServerProbe | undefined): str
 
 function notServing(probe: ServerProbe | undefined): string {
   if (probe === undefined)
-    return 'does not answer on its plaintext client port. It must run, and its name must resolve and be reachable from other namespaces too';
+    return 'does not answer on its client port. It must run, and its name must resolve and be reachable from other namespaces too. A port with TLS needs takeOver.clientTls and a listener with TLS, or the options --tls-* of zabctl';
+  if (probe.tlsError !== undefined)
+    return `cannot be reached with TLS (${probe.tlsError}). The port must have TLS, and both ends must trust the certificate of the other`;
   return probe.mode === undefined
     ? 'has no leader. It must reach the quorum and election ports of the other servers, also through NetworkPolicies'
-    : 'opens no session. It must have a quorum, and accept clients without SASL';
+    : 'opens no session. It must have a quorum. If it requires SASL, give the listener on port 2181 that authentication, or zabctl the option --auth';
 }
 
 function unsupportedFeatures({ version, mode, configuration }: ServerProbe): string[] {

@@ -57,11 +57,23 @@ export const JAAS_KEY = 'java.security.auth.login.config';
 
 const SASL_PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
 
-const UNSUPPORTED_KEY =
-  /^(secureClientPort|client\.portUnification|sslQuorum|quorum\.auth\.enableSasl|authProvider\..+|kerberos\..+|java\.security\.krb5\..+|oraclePath|observerMasterPort)$/;
+const X509_PROVIDER = 'org.apache.zookeeper.server.auth.X509AuthenticationProvider';
 
-/** Of those, the ones that concern an attached observer. */
-const QUORUM_KEY = /^(sslQuorum|quorum\.auth\.enableSasl)$/;
+const UNSUPPORTED_KEY = /^(authProvider\..+|quorum\.auth\.kerberos\..+|oraclePath|observerMasterPort)$/;
+
+/** The features that need credentials, by the field of the manifest that names them. */
+const SECURITY_FEATURES = {
+  quorumTls: { keys: /^sslQuorum$/, remedy: 'Name its stores in takeOver.quorumTls' },
+  quorumJaas: { keys: /^quorum\.auth\.enableSasl$/, remedy: 'Name its JAAS file in takeOver.quorumJaas' },
+  clientTls: { keys: /^(secureClientPort|client\.portUnification)$/, remedy: 'Name its stores in takeOver.clientTls' },
+  kerberos: {
+    keys: /^(kerberos|java\.security\.krb5)\./,
+    remedy: 'Name its keytab in spec.clientAuthentication.kerberos',
+  },
+} as const;
+
+/** What a manifest names of those; undefined for a field that it lacks. */
+export type NamedCredentials = { readonly [Field in keyof typeof SECURITY_FEATURES]?: unknown };
 
 /** Whether clients of the source may log in with SASL. */
 export function usesSasl(settings: Readonly<Record<string, string>>): boolean {
@@ -69,16 +81,30 @@ export function usesSasl(settings: Readonly<Record<string, string>>): boolean {
 }
 
 /** Says which features of a source the new members would not offer during a take-over; undefined if there are none. */
-export function explainUnsupportedSettings(
-  settings: Readonly<Record<string, string>>,
-  attachOnly = false,
-): string | undefined {
-  const unsupported = attachOnly ? QUORUM_KEY : UNSUPPORTED_KEY;
-  const keys = Object.entries(settings)
-    .filter(([key, value]) => unsupported.test(key) && isOn(value) && value !== SASL_PROVIDER)
-    .map(([key]) => key);
+export function explainUnsupportedSettings(settings: Readonly<Record<string, string>>): string | undefined {
+  const keys = keysInUse(settings, UNSUPPORTED_KEY);
   if (keys.length === 0) return undefined;
   return `The source uses ${keys.join(', ')}, which a take-over does not support. Switch that off until it is complete, or stop the clients and move a copy of the data`;
+}
+
+/** One message for each feature of a source whose credentials the manifest lacks. An attached observer serves no client of the source. */
+export function explainMissingCredentials(
+  settings: Readonly<Record<string, string>>,
+  named: NamedCredentials,
+  attachOnly = false,
+): string[] {
+  const fields = ['quorumTls', 'quorumJaas', ...(attachOnly ? [] : (['clientTls', 'kerberos'] as const))] as const;
+  return fields.flatMap((field) => {
+    const { keys, remedy } = SECURITY_FEATURES[field];
+    const used = named[field] === undefined ? keysInUse(settings, keys) : [];
+    return used.length === 0 ? [] : [`The source uses ${used.join(', ')}. ${remedy}`];
+  });
+}
+
+function keysInUse(settings: Readonly<Record<string, string>>, pattern: RegExp): string[] {
+  return Object.entries(settings)
+    .filter(([key, value]) => pattern.test(key) && isOn(value) && ![SASL_PROVIDER, X509_PROVIDER].includes(value))
+    .map(([key]) => key);
 }
 
 function isOn(value = ''): boolean {

@@ -8,8 +8,8 @@ const ZNODES_MAX = 1_000;
 /** A longer list of children may exceed `jute.maxbuffer`. */
 const CHILDREN_MAX = 1_000;
 
-/** The schemes that need neither TLS nor a plugin. */
-const PLAIN_SCHEMES: ReadonlySet<string> = new Set(['world', 'digest', 'ip', 'sasl']);
+/** The schemes that need no plugin. */
+const BUILT_IN_SCHEMES: ReadonlySet<string> = new Set(['world', 'digest', 'ip', 'sasl', 'x509']);
 
 /** The ACLs of the znodes nearest to the root. */
 export interface AclSample {
@@ -42,7 +42,7 @@ export async function sampleAcls(zk: ZooKeeper): Promise<AclSample> {
 
 /** Names an ACL whose clients could not log in during a take-over; undefined if there is none. */
 export function explainUnsupportedAcls({ schemes }: AclSample): string | undefined {
-  const [scheme, path] = [...schemes].find(([name]) => !PLAIN_SCHEMES.has(name)) ?? [];
+  const [scheme, path] = [...schemes].find(([name]) => !BUILT_IN_SCHEMES.has(name)) ?? [];
   if (scheme === undefined) return undefined;
   return `${path} has an ACL with the scheme ${scheme}, which members do not offer during a take-over. Stop the clients and move a copy of the data instead`;
 }

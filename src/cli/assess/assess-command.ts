@@ -9,7 +9,8 @@ import {
   resolveWildcards,
 } from '../../take-over/source-ensemble.ts';
 import { explainUnsupportedSettings } from '../../take-over/source-settings.ts';
-import { openClient } from '../commands/command-context.ts';
+import { openClient, saslLogin } from '../commands/command-context.ts';
+import { parseIdentity } from '../command-line/arguments.ts';
 import { readGlobalOptions, type GlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
 import { asLines, print } from '../command-line/output.ts';
@@ -22,7 +23,7 @@ export function addAssessCommand(program: Command): void {
     .command('assess')
     .summary('check whether an ensemble can be taken over')
     .description(
-      'Examine a running ensemble of Apache ZooKeeper without changing it: versions, leader, size, clients, obstacles, and the steps of a take-over. The result is more complete if the servers allow the four-letter words conf, cons and mntr.',
+      'Examine a running ensemble of Apache ZooKeeper without changing it: versions, leader, size, clients, obstacles, and the steps of a take-over. The result is more complete if the servers allow the four-letter words conf, cons and mntr. For a secured ensemble, give the options for TLS and --auth.',
     )
     .argument('<servers>', 'all servers of the ensemble, as host:port,host:port')
     .addHelpText('after', examples('zabctl assess zk1:2181,zk2:2181,zk3:2181'))
@@ -30,11 +31,14 @@ export function addAssessCommand(program: Command): void {
 }
 
 async function assess(connectString: string, options: GlobalOptions): Promise<void> {
-  const { timeoutMs } = options;
+  const { timeoutMs, tls, auth } = options;
+  const sasl = auth === undefined ? undefined : saslLogin(parseIdentity(auth));
   const addresses = parseConnectString(connectString).servers.map(({ host, port }) =>
     host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
   );
-  const answers = await Promise.all(addresses.map((address) => probeServer(address, { timeoutMs, withDetails: true })));
+  const answers = await Promise.all(
+    addresses.map((address) => probeServer(address, { timeoutMs, tls, sasl, withDetails: true })),
+  );
   const probes = new Map(addresses.map((address, index) => [address, answers[index]]));
   await print(asLines(describeServers(probes)));
 
@@ -44,9 +48,10 @@ async function assess(connectString: string, options: GlobalOptions): Promise<vo
   const serving = addresses.filter((address) => probes.get(address)?.configuration !== undefined);
   if (serving.length === 0) throw blocked(obstacles);
 
-  const clients = await Promise.all(serving.map((address) => sendFourLetterWord(address, 'cons', timeoutMs)));
+  const clients = await Promise.all(serving.map((address) => sendFourLetterWord(address, 'cons', timeoutMs, tls)));
   const ensemble = {
     leader,
+    usesTls: tls !== undefined,
     connections: clients.join(''),
     acls: await readAcls({ ...options, server: serving.join(',') }),
   };

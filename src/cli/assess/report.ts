@@ -1,3 +1,4 @@
+import { DEFAULT_CLIENT_PORT } from '../../api/ports.ts';
 import {
   DNS_CACHE_MS,
   equivalentVoters,
@@ -30,6 +31,8 @@ const STARTS_TO_COMPLETE = 6;
 /** What was learned about an ensemble of which some servers serve. */
 export interface AssessedEnsemble {
   readonly leader: ServerProbe;
+  /** It was examined through a port with TLS. */
+  readonly usesTls: boolean;
   /** The answers to `cons`. */
   readonly connections: string;
   readonly acls: AclSample;
@@ -81,7 +84,8 @@ export function describeTakeOver(leader: ServerProbe, elsewhere: readonly Source
 }
 
 /** What the manifest needs, and what a person has to check. */
-export function describeManifest({ leader, connections, acls }: AssessedEnsemble): string[] {
+export function describeManifest(ensemble: AssessedEnsemble): string[] {
+  const { leader, connections, acls } = ensemble;
   const { settings = {}, configuration } = leader;
   const servers = configuration?.servers ?? [];
   const voters = equivalentVoters(servers);
@@ -107,15 +111,17 @@ export function describeManifest({ leader, connections, acls }: AssessedEnsemble
     ...(acls.schemes.has('sasl')
       ? ['  clientAuthentication: { usersSecret: { name: a Secret with the SASL users } }']
       : []),
+    ...describeClientTls(ensemble),
     '',
     'The client port does not show the following; check zoo.cfg and the JVM flags.',
-    '  Not supported during a take-over: sslQuorum, quorum.auth.*, Kerberos, plugins in authProvider.*, oraclePath.',
+    '  Not supported during a take-over: Kerberos between the servers, plugins in authProvider.*, oraclePath.',
+    '  To name in bootstrap.takeOver: the stores for sslQuorum as quorumTls, the JAAS file for quorum.auth.* as quorumJaas.',
     ...(allowsConf
       ? []
       : [
-          '  Unknown without conf: secureClientPort and observerMasterPort (not supported either), timeouts, maxClientCnxns.',
+          '  Unknown without conf: secureClientPort, observerMasterPort (not supported either), timeouts, maxClientCnxns.',
         ]),
-    '  To repeat in spec.clientAuthentication.usersSecret: the users of the JAAS file.',
+    '  To repeat in spec.clientAuthentication: the users of the JAAS file as usersSecret, its keytab as kerberos.',
     '  Replaced by the super user of the operator: superDigest, superUser.',
     '  To repeat in spec.config: 4lw.commands.whitelist, jute.maxbuffer, skipACL, extendedTypesEnabled, enforceQuota, localSessionsEnabled.',
     '',
@@ -127,6 +133,18 @@ export function describeManifest({ leader, connections, acls }: AssessedEnsemble
       : [
           '  Unless it shows them, set bootstrap.takeOver.directories to dataDir and dataLogDir of zoo.cfg. That needs no restart.',
         ]),
+  ];
+}
+
+function describeClientTls({ leader, usesTls, acls }: AssessedEnsemble): string[] {
+  const securePort = Number(leader.settings?.['secureClientPort']);
+  if (!usesTls && !(securePort > 0) && !acls.schemes.has('x509')) return [];
+  const port = securePort > 0 && !usesTls ? securePort : DEFAULT_CLIENT_PORT;
+  const authentication = leader.requiresCertificate === true ? ', authentication: [x509]' : '';
+  const others = port === DEFAULT_CLIENT_PORT ? '' : `{ name: client, port: ${DEFAULT_CLIENT_PORT} }, `;
+  return [
+    `  listeners: [${others}{ name: tls, port: ${port}, tls: Required${authentication} }]`,
+    '  bootstrap: { takeOver: { clientTls: { keyStore: SECRET/KEY, trustStore: SECRET/KEY } } } # ssl.* of the source',
   ];
 }
 

@@ -70,7 +70,7 @@ export function openClient(
 }
 
 /** Undefined for the schemes of auth packets. */
-function saslLogin({ scheme, credentials }: ReturnType<typeof parseIdentity>): SaslLogin | undefined {
+export function saslLogin({ scheme, credentials }: ReturnType<typeof parseIdentity>): SaslLogin | undefined {
   if (scheme === 'kerberos') return kerberosLogin(credentials === '' ? 'zookeeper' : credentials);
   if (scheme !== 'sasl') return undefined;
   const { scheme: user, credentials: password } = parseIdentity(parseDigestCredentials(credentials));

@@ -84,6 +84,8 @@ export interface ObservedSource {
   readonly files: Readonly<Record<string, string>>;
   /** From `credentialsSecret`, if that consents. */
   readonly credentials?: SuperUser | undefined;
+  /** Why the operator cannot use the stores of `clientTls`. */
+  readonly storeProblem?: string | undefined;
   /** The servers of the source and of the cluster that answered, by the name of the pod or by address. */
   readonly probes: ReadonlyMap<string, ServerProbe>;
   /** The advertised hosts of `spec.multiCluster` at which no member answered. */
@@ -137,6 +139,8 @@ export interface Observed {
   /** Whether the Secrets of `spec.clientAuthentication` exist and have what they are named for. */
   readonly clientSecrets?:
     { readonly hasUsers: boolean; readonly hasCa: boolean; readonly hasKeytab?: boolean } | undefined;
+  /** Of the Secrets with the credentials of a source: their entries as `SECRET/KEY`, and whether `quorumJaas` has a section for clients. */
+  readonly sourceSecrets?: { readonly files: ReadonlySet<string>; readonly hasClientLogins: boolean } | undefined;
   readonly pods: readonly Pod[];
   readonly claims: readonly PersistentVolumeClaim[];
   /**

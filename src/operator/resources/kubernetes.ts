@@ -209,6 +209,12 @@ export interface PodTemplate {
   };
 }
 
+/** What a pod and its container need to mount Secrets. */
+export interface SecretMounts {
+  readonly volumes: readonly { readonly name: string; readonly secret: { readonly secretName: string } }[];
+  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly: true }[];
+}
+
 /** The template from which a StatefulSet creates a volume claim for each pod. */
 export interface ClaimTemplate {
   readonly metadata: Pick<ObjectMeta, 'name' | 'labels'>;

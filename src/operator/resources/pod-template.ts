@@ -29,6 +29,8 @@ import {
 import { withExtensions } from './pod-extensions.ts';
 import { CONTAINER_SECURITY_CONTEXT, podSecurityContext } from './security-context.ts';
 import { APACHE_PASSWORDS_ANNOTATION, SESSION_SECRET_MOUNT, sessionSecretVolume } from './session-passwords.ts';
+import { mountFiles } from './take-over/source-files.ts';
+import { memberSecurity } from './take-over/source-security.ts';
 import { TLS_MODE_ANNOTATION } from './tls/mode.ts';
 import { memberTlsMount } from './tls/mounts.ts';
 import { CONFIG_DIRECTORY, DATA_DIRECTORY, LOG_DIRECTORY, zooCfg, zooCfgKeys } from './zoo-cfg.ts';
@@ -122,6 +124,7 @@ function buildTemplate(ensemble: Ensemble, role: MemberRole, unhashed: UnhashedS
         sessionSecretVolume(ensemble),
         ...memberTlsMount(ensemble).volumes,
         ...credentialVolumes(cluster),
+        ...mountFiles(memberSecurity(ensemble).files).volumes,
       ],
     },
   };
@@ -164,6 +167,7 @@ function serverContainer(ensemble: Ensemble, initialize: boolean): Container {
       SESSION_SECRET_MOUNT,
       ...memberTlsMount(ensemble).volumeMounts,
       ...credentialMounts(cluster),
+      ...mountFiles(memberSecurity(ensemble).files).volumeMounts,
     ],
   };
 }

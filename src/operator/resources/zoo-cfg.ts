@@ -6,6 +6,7 @@ import { memberSlots, PORTS, serverLine } from './names.ts';
 import { SESSION_SECRET_FILE } from './session-passwords.ts';
 import { memberTlsKeys } from './tls/mounts.ts';
 import { takeOverKeys, takeOverServers } from './take-over/member-config.ts';
+import { memberSecurity, securityKeys } from './take-over/source-security.ts';
 
 /** Mount path of the volume with the transaction log and the snapshots. */
 export const DATA_DIRECTORY = '/data';
@@ -66,6 +67,7 @@ export function zooCfgKeys(ensemble: Ensemble): string[] {
     'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
     'metricsProvider.httpPort': PORTS.metrics,
     ...takeOverKeys(ensemble.cluster),
+    ...securityKeys(memberSecurity(ensemble)),
   };
   return Object.keys(keys)
     .filter((key) => keys[key] !== undefined)

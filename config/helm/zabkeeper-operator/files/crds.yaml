@@ -3947,6 +3947,100 @@
                             x-kubernetes-validations:
                               - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                                 message: bootstrap.takeOver.credentialsSecret must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                          quorumTls:
+                            description: "For a source with sslQuorum: its stores ssl.quorum.*. They are used until the old servers are gone."
+                            type: object
+                            properties:
+                              keyStore:
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                                description: The key store in JKS, PKCS12 or PEM, as SECRET/KEY. {pod} in a key stands for the name of each pod of the StatefulSet, or with servers of each member.
+                              privateKey:
+                                description: The private key in PEM, if it is not in the key store.
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                              keyStorePassword:
+                                description: The password of the key store or of the private key.
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                              trustStore:
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                                description: The trust store, as SECRET/KEY. It must accept the certificates of the servers.
+                              trustStorePassword:
+                                description: The password of the trust store.
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                              hostnameVerification:
+                                description: false if ssl.quorum.hostnameVerification is.
+                                type: boolean
+                            required:
+                              - keyStore
+                              - trustStore
+                          quorumJaas:
+                            description: "For a source with quorum.auth.enableSasl: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone."
+                            type: string
+                            maxLength: 512
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                          clientTls:
+                            description: "For a source with TLS for clients: its stores ssl.*. Listeners with TLS use them for as long as this field is set, and the operator connects with them."
+                            type: object
+                            properties:
+                              keyStore:
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                                description: The key store in JKS, PKCS12 or PEM, as SECRET/KEY. {pod} in a key stands for the name of each pod of the StatefulSet, or with servers of each member.
+                              privateKey:
+                                description: The private key in PEM, if it is not in the key store.
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                              keyStorePassword:
+                                description: The password of the key store or of the private key.
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                              trustStore:
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                                description: The trust store, as SECRET/KEY. It must accept the certificates of the servers.
+                              trustStorePassword:
+                                description: The password of the trust store.
+                                type: string
+                                maxLength: 512
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
+                                    message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                            required:
+                              - keyStore
+                              - trustStore
                           goal:
                             default: Trial
                             description: "How far to go. Trial: zabkeeper serves the data, and everything can be reverted. Complete: the old servers leave, which is final. Revert: restore the source as it was. Attach: only observe an ensemble elsewhere, for backups and metrics. Default: Trial."
@@ -5311,7 +5405,7 @@
               - rule: "!has(self.spec.sidecars) || !has(self.spec.initContainers) || self.spec.sidecars.all(a, self.spec.initContainers.all(b, a.name != b.name))"
                 message: "a sidecar and an init container must not have the same name: rename one"
                 fieldPath: .spec.sidecars
-              - rule: has(self.spec.clientAuthentication.caSecret) || self.spec.listeners.all(one, !('x509' in one.authentication))
+              - rule: has(self.spec.clientAuthentication.caSecret) || self.spec.?bootstrap.?takeOver.?clientTls.hasValue() || self.spec.listeners.all(one, !('x509' in one.authentication))
                 message: "authentication x509 needs clientAuthentication.caSecret: a Secret with the CA of the clients in ca.crt"
                 fieldPath: .spec.listeners
               - rule: has(self.spec.clientAuthentication.usersSecret) || self.spec.listeners.all(one, one.authentication.all(scheme, scheme == 'x509' || scheme == 'sasl' && has(self.spec.clientAuthentication.kerberos)))
@@ -5356,9 +5450,12 @@
               - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || !self.spec.hibernated || self.?status.?bootstrap.hasValue()
                 message: "hibernated cannot be set during a take-over: use paused"
                 fieldPath: .spec.hibernated
-              - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, one.port == 2181 && one.tls != 'Required' && size(one.authentication) == 0)
-                message: "a take-over needs a listener on port 2181 that requires neither TLS nor authentication: restrict it with allowFrom, and remove it afterwards"
+              - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, one.port == 2181 && (self.spec.?bootstrap.?takeOver.?clientTls.hasValue() || one.tls != 'Required' && !('x509' in one.authentication)) && (size(one.authentication) == 0 || 'x509' in one.authentication || 'sasl' in one.authentication && has(self.spec.clientAuthentication.usersSecret)))
+                message: "a take-over needs a listener on port 2181 that admits the operator: it may require TLS or x509 only with takeOver.clientTls, and sasl only with usersSecret"
                 fieldPath: .spec.listeners
+              - rule: self.spec.tls.enabled || self.spec.?bootstrap.?takeOver.?goal.orValue('') in ['', 'Attach', 'Revert'] || self.?status.?takeOver.?stage.orValue('') == 'Completed' || !has(self.spec.bootstrap.takeOver.quorumTls) && !has(self.spec.bootstrap.takeOver.quorumJaas)
+                message: "quorumTls and quorumJaas need tls.enabled: the members change from the source's credentials to their own certificates"
+                fieldPath: .spec.tls
               - rule: self.spec.serverIdOffset == oldSelf.spec.serverIdOffset || oldSelf.spec.?bootstrap.?takeOver.hasValue() && !self.?status.?bootstrap.hasValue() && (!self.?status.?takeOver.hasValue() || self.status.takeOver.servers.exists(server, server.id > oldSelf.spec.serverIdOffset))
                 message: "serverIdOffset cannot be changed: a member's id is written into its data; make a new cluster"
                 fieldPath: .spec.serverIdOffset

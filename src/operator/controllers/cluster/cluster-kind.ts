@@ -15,6 +15,7 @@ import { isDestructive } from '../loop/execute-steps.ts';
 import { observeRedirectedServices, observeSource } from '../observe/observe-source.ts';
 import { adminTls } from '../observe/observe-tls.ts';
 import { observe, type ObservationSources } from '../observe/observe.ts';
+import type { SourceAccess } from '../observe/source-access.ts';
 import { ReconfigAttempts } from './reconfig-attempts.ts';
 import type { Reconfigure, ReconfigureOutcome } from './reconfigure.ts';
 import { withSecretAccess } from './secret-access.ts';
@@ -27,6 +28,13 @@ export interface ClusterKindOptions {
   readonly events: EventRecorder;
 }
 
+interface Planned {
+  readonly observed: Observed;
+  readonly plan: Plan;
+  /** Set in the stages of a take-over. */
+  readonly access?: SourceAccess | undefined;
+}
+
 /** How CoordinationClusters are reconciled. */
 export function clusterKind(
   options: ClusterKindOptions,
@@ -36,11 +44,13 @@ export function clusterKind(
   async function reconfigure(
     cluster: CoordinationCluster,
     { user, ...change }: Reconfiguration,
-    { superUser, pods, tls }: Observed,
+    { observed: { superUser, pods, tls }, access }: Planned,
   ): Promise<ReconfigureOutcome> {
     if (superUser === undefined) return { result: 'unknown', why: 'the Secret of the super user does not exist yet' };
     const pod = pods.find(({ metadata }) => metadata.name === change.through.podName);
-    const outcome = await options.reconfigure(change, user ?? superUser, pod && adminTls(cluster, tls, pod));
+    const isElsewhere = cluster.spec.bootstrap?.takeOver?.servers?.includes(change.through.podName) === true;
+    const port = access?.[isElsewhere ? 'servers' : 'pods'] ?? { tls: pod && adminTls(cluster, tls, pod) };
+    const outcome = await options.reconfigure(change, user ?? superUser, port.tls, port.sasl);
     return attempts.recordOutcome(cluster.metadata.uid ?? '', change, outcome);
   }
 
@@ -48,12 +58,13 @@ export function clusterKind(
     type: COORDINATION_CLUSTER,
     parse: parseCoordinationCluster,
     plan: async (cluster) => {
-      const { observed, plan } = await observeAndPlan(cluster, options);
+      const planned = await observeAndPlan(cluster, options);
+      const { observed, plan } = planned;
       return {
         steps: plan.steps,
         existing: observed.existing,
         issue: async (order) => await options.sources.pki.issue(order),
-        reconfigure: async (change) => await reconfigure(cluster, change, observed),
+        reconfigure: async (change) => await reconfigure(cluster, change, planned),
         conclude: (failures) => {
           const { events, status } = failures.length === 0 ? plan : plan.afterFailures(failures);
           const isStopped = failures.some(({ stopsPlan }) => stopsPlan);
@@ -69,9 +80,9 @@ export function clusterKind(
 async function observeAndPlan(
   cluster: CoordinationCluster,
   { settings, events, sources: shared }: ClusterKindOptions,
-): Promise<{ observed: Observed; plan: Plan }> {
+): Promise<Planned> {
   const sources = { ...shared, client: withSecretAccess(shared.client, cluster, events) };
-  const planOn = (observed: Observed): { observed: Observed; plan: Plan } => ({
+  const planOn = (observed: Observed): Planned => ({
     observed,
     plan: planCluster(cluster, observed, settings),
   });
@@ -81,7 +92,8 @@ async function observeAndPlan(
     const observed = await observe(cluster, sources, 'api');
     // The operator does not connect to endpoints that its restrictions forbid.
     const allowed = clusterViolation(cluster, [], settings) === undefined ? request : { ...request, servers: [] };
-    return planOn({ ...observed, source: await observeSource(cluster, allowed, observed.pods, sources.client) });
+    const { source, access } = await observeSource(cluster, allowed, observed.pods, sources.client);
+    return { ...planOn({ ...observed, source }), access };
   }
   const redirectedServices = await observeRedirectedServices(cluster, sources.client);
   const cached = planOn({ ...(await observe(cluster, sources, 'cache')), redirectedServices });

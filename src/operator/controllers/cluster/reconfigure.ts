@@ -1,5 +1,6 @@
 import { HttpMethod } from '@kubernetes/client-node';
 import { isFailure, ZooKeeperError, type ZooKeeperFailure } from '../../../client/errors.ts';
+import type { SaslLogin } from '../../../client/sasl.ts';
 import type { ClientTls } from '../../../client/tls.ts';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
 import type { WriteHooks } from '../../kube/client/kube-client.ts';
@@ -21,13 +22,14 @@ export type Reconfigure = (
   change: Reconfiguration,
   superUser: SuperUser,
   tls?: ClientTls,
+  sasl?: SaslLogin,
 ) => Promise<ReconfigureOutcome>;
 
 /** Reconfigures with the hooks of other writes: only the operator that holds the lease may do so. */
 export function reconfigureWithHooks({ beforeWrite, afterWrite }: WriteHooks): Reconfigure {
-  return async (change, superUser, tls) => {
+  return async (change, superUser, tls, sasl) => {
     beforeWrite();
-    const outcome = await reconfigure(change, superUser, tls);
+    const outcome = await reconfigure(change, superUser, tls, sasl);
     const request = { method: HttpMethod.POST, path: `/reconfig/${change.through.podName}`, body: change };
     afterWrite({ request, response: { metadata: { resourceVersion: change.version } } });
     return outcome;
@@ -53,13 +55,14 @@ const PERMANENT: readonly ZooKeeperFailure[] = [
 ];
 
 /** Uses a session of its own, as the super user. */
-const reconfigure: Reconfigure = async (change, superUser, tls) => {
+const reconfigure: Reconfigure = async (change, superUser, tls, sasl) => {
   const done = new AbortController();
   const client = new ZooKeeper(change.through.address, {
     requestTimeoutMs: ANSWER_TIMEOUT_MS,
     replyBytesMax: REPLY_BYTES_MAX,
     signal: done.signal,
     tls,
+    sasl,
   });
   try {
     client.addAuth('digest', `${superUser.username}:${superUser.password}`);

@@ -2,20 +2,20 @@ import { DEFAULT_CLIENT_PORT, PORTS } from '../../../api/ports.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOver } from '../../../api/take-over.ts';
 import { AdminClient } from '../../../client/admin-client.ts';
-import { probeServer } from '../../../client/probe.ts';
+import { probeServer, type PortAccess } from '../../../client/probe.ts';
 import type { ServerProbe } from '../../../take-over/source-ensemble.ts';
 import { findServer } from '../../plan/duties/take-over/layout.ts';
 import type { ObservedSource } from '../../plan/model.ts';
 import { startedTakeOver } from '../../plan/state/stage.ts';
-import { podAddress } from '../../plan/state/take-over.ts';
-import { podNames } from '../../plan/state/stateful-sets.ts';
+import { podAddress, sourcePodNames } from '../../plan/state/take-over.ts';
 import { KINDS, type ConfigMap, type Pod, type Secret } from '../../resources/kubernetes.ts';
-import { namespaceOf, selectorString } from '../../resources/names.ts';
+import { memberSlots, namespaceOf, selectorString } from '../../resources/names.ts';
 import type { SuperUser } from '../../resources/operator-secret.ts';
 import { joiningSlots } from '../../resources/take-over/member-config.ts';
 import { takeOverPrefix } from '../../resources/take-over/saved-manifest.ts';
 import { CONSENT_ANNOTATION, type SourceService, type SourceSet } from '../../resources/take-over/source-objects.ts';
 import type { ObservationSources } from './observe.ts';
+import { readSourceAccess, type SourceAccess } from './source-access.ts';
 
 type Client = ObservationSources['client'];
 
@@ -27,7 +27,7 @@ export async function observeSource(
   spec: TakeOver,
   ownPods: readonly Pod[],
   client: Client,
-): Promise<ObservedSource> {
+): Promise<{ readonly source: ObservedSource; readonly access?: SourceAccess }> {
   const record = startedTakeOver(cluster);
   const [objects, credentials] = await Promise.all([
     readObjects(cluster, spec, client),
@@ -35,9 +35,18 @@ export async function observeSource(
   ]);
   const layout = record?.statefulSet ?? (objects.set && findServer(objects.set.spec.template.spec));
   const probes = new Map<string, ServerProbe>();
-  const probe = async (name: string, address: string | undefined, user?: SuperUser): Promise<void> => {
+  const [holder = ''] =
+    spec.statefulSet === undefined
+      ? memberSlots(cluster, { participant: 1, observer: 0 }).map(({ podName }) => podName)
+      : sourcePodNames(cluster, objects.set);
+  const access = await readSourceAccess(cluster, holder, client);
+  if ('problem' in access) {
+    // Without a StatefulSet no pod is known whose stores could be read, and that is the problem to report.
+    return { source: { ...objects, credentials, probes, storeProblem: holder === '' ? undefined : access.problem } };
+  }
+  const probe = async (name: string, address: string | undefined, how: PortAccess, user?: SuperUser): Promise<void> => {
     if (address === undefined) return;
-    const options = { timeoutMs: PROBE_TIMEOUT_MS, withDetails: record === undefined };
+    const options = { ...how, timeoutMs: PROBE_TIMEOUT_MS, withDetails: record === undefined };
     const answer = await probeServer(address, { ...options, credentials: user && `${user.username}:${user.password}` });
     if (answer !== undefined) probes.set(name, answer);
   };
@@ -48,11 +57,11 @@ export async function observeSource(
   const unreachableHosts: string[] = [];
   await Promise.all([
     ...advertised.map(async ({ host }) => (await isAlive(host)) || unreachableHosts.push(host)),
-    ...ownPods.map((pod) => probe(pod.metadata.name, podAddress(pod, DEFAULT_CLIENT_PORT))),
-    ...objects.pods.map((pod) => probe(pod.metadata.name, layout && podAddress(pod, layout.clientPort))),
-    ...(spec.servers ?? []).map((address) => probe(address, address, record && credentials)),
+    ...ownPods.map((pod) => probe(pod.metadata.name, podAddress(pod, DEFAULT_CLIENT_PORT), access.pods)),
+    ...objects.pods.map((pod) => probe(pod.metadata.name, layout && podAddress(pod, layout.clientPort), access.pods)),
+    ...(spec.servers ?? []).map((address) => probe(address, address, access.servers, record && credentials)),
   ]);
-  return { ...objects, credentials, probes, unreachableHosts: unreachableHosts.toSorted() };
+  return { source: { ...objects, credentials, probes, unreachableHosts: unreachableHosts.toSorted() }, access };
 }
 
 /** The Services that a finished take-over has redirected, for as long as the manifest names the take-over. */
@@ -80,7 +89,7 @@ async function readObjects(
   const namespace = namespaceOf(cluster);
   const record = startedTakeOver(cluster);
   const set = await client.get<SourceSet>(KINDS.StatefulSet, namespace, name);
-  const names = record?.servers.map((server) => server.name) ?? (set === undefined ? [] : podNames(set));
+  const names = sourcePodNames(cluster, set);
   // Unlike the selector, this label is known while there is no StatefulSet.
   const labelSelector = `statefulset.kubernetes.io/pod-name in (${names.join(',')})`;
   const [pods, services, configMaps] = await Promise.all([

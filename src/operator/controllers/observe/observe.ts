@@ -43,6 +43,7 @@ import { adminTls, observeCertificates } from './observe-tls.ts';
 import { mountErrors, podCreationErrors } from './pod-creation-errors.ts';
 import { probeForeignVoters } from './probe-foreign-voters.ts';
 import { withCurrentLimits } from './quota-limits.ts';
+import { observeSourceSecrets } from './source-access.ts';
 import { observeUnusableClaims } from './volume-affinity.ts';
 
 /** The kinds that are read from caches. */
@@ -119,6 +120,7 @@ export async function observe(
     foreignClaims,
     unreadyForeignVoters: await probeForeignVoters(cluster),
     clientSecrets: await observeClientSecrets(cluster, client),
+    sourceSecrets: await observeSourceSecrets(cluster, client),
     ...members,
     ...(await observeUnusableClaims(claims, pods, sources)),
     ...(await observeRestore(cluster, client)),

@@ -27,6 +27,7 @@ import { assessSource, prepareTakeOver } from './take-over/assessment.ts';
 import { recordAttachment, reportAttachment } from './take-over/attachment.ts';
 import { redirectClients, repairRedirectedServices } from './take-over/client-services.ts';
 import { closeWayBack, completeTakeOver, retireServers, secureSessions } from './take-over/completion.ts';
+import { awaitOwnCertificates, renewOwnCertificates } from './take-over/credentials.ts';
 import { holdTrialInPlace, replaceInPlace } from './take-over/in-place.ts';
 import { admitMembers, awaitSource, checkSource, removeOldServers } from './take-over/membership.ts';
 import { awaitMembers } from './take-over/own-members.ts';
@@ -81,6 +82,8 @@ export const DUTIES: readonly Duty[] = [
   duty(deleteMembers, ['Reverting'], 'alone'),
   // The saved manifest is deleted only after that record.
   duty(cleanUpAfterRevert, ['Reverted'], 'alone'),
+  // The old pods trust the CA of the members from their first start, so that they need no restart for it.
+  duty(awaitOwnCertificates, SHARED_STAGES, 'alone'),
   // Members can join only servers that run zabkeeper: the original ones may not allow reconfiguration.
   duty(replaceInPlace, ['InPlace'], 'alone'),
   // The trial begins when all pods are replaced. Only the goal Complete leads further.
@@ -111,6 +114,8 @@ export const DUTIES: readonly Duty[] = [
     status: certificateStatus,
     actsFirst: true,
   }),
+  // The same beside a source with TLS.
+  duty(renewOwnCertificates, SHARED_STAGES, 'together', { actsFirst: true }),
   // Above all restarts: a restarted member could not start.
   duty(checkClientSecrets, OWN_STAGES, 'members'),
   // Above the rollout, whose replacements during a bootstrap are only a detail of it.

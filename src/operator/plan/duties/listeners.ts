@@ -4,10 +4,11 @@ import { memberSlots } from '../../resources/names.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { reconfigure } from './reconfiguration.ts';
+import { sourceSecretProblem } from './take-over/credentials.ts';
 
-/** Reports Secrets of `spec.clientAuthentication` that members cannot use. No member is restarted meanwhile, since it could not start. */
+/** Reports Secrets of `spec.clientAuthentication` or of a source that members cannot use. No member is restarted meanwhile, since it could not start. */
 export function checkClientSecrets(state: ClusterState): DutyResult {
-  const problem = state.cluster.spec.hibernated ? undefined : secretProblem(state);
+  const problem = state.cluster.spec.hibernated ? undefined : (secretProblem(state) ?? sourceSecretProblem(state));
   if (problem === undefined) return NOTHING_TO_DO;
   const message = `${problem}. Running members keep serving, and none is restarted until then`;
   return { report: { reason: 'ClientSecretUnusable', message }, occupiesMembers: true };

@@ -5,6 +5,7 @@ import type { RestrictedKind } from '../../../api/restrictions.ts';
 import type { ServiceOptions } from '../../../api/services.ts';
 import { forPod } from '../../resources/names.ts';
 import { serviceAccountName } from '../../resources/service-account.ts';
+import { allFiles, locate } from '../../resources/take-over/source-files.ts';
 
 /** Something outside a resource that its manifest names. */
 export interface Reference {
@@ -52,6 +53,9 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...named('endpoints', 'spec.multiCluster.domain', spec.bootstrap?.takeOver && spec.multiCluster?.domain),
     // Only the operator reads it.
     ...named('secrets', 'spec.bootstrap.takeOver', spec.bootstrap?.takeOver?.credentialsSecret),
+    ...[...new Set(allFiles(spec.bootstrap?.takeOver ?? {}).map((file) => locate(file).secret))].flatMap((secret) =>
+      credential('secrets', 'spec.bootstrap.takeOver', secret),
+    ),
     ...(spec.bootstrap?.takeOver?.servers ?? []).flatMap((server) =>
       named('endpoints', 'spec.bootstrap.takeOver', server),
     ),

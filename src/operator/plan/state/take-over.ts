@@ -12,11 +12,13 @@ import {
 } from '../../../take-over/source-ensemble.ts';
 import { isPodReady, type Pod } from '../../resources/kubernetes.ts';
 import { joinHostPort, type MemberRole } from '../../resources/names.ts';
+import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import type { Observed, ObservedSource } from '../model.ts';
 import { diagnosePod, elapsedMs, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { summarizeMembers, type Member, type Members, type ObservedMember } from './members.ts';
 import type { Membership } from './membership.ts';
 import { startedTakeOver } from './stage.ts';
+import { podNames } from './stateful-sets.ts';
 
 // Apache ZooKeeper has no `GET /status`. So during a take-over, roles and readiness are read through the client ports, of the
 // members too. To all other duties the old servers are foreign servers, see `foreign-servers.ts`.
@@ -62,19 +64,28 @@ export function isFinal({ stage }: TakeOverStatus): boolean {
   return FINAL_STAGES.some((final) => final === stage);
 }
 
+/** The pods of a source that is a StatefulSet: as recorded, or else as it has them now. */
+export function sourcePodNames(cluster: CoordinationCluster, set: SourceSet | undefined): string[] {
+  return startedTakeOver(cluster)?.servers.map(({ name }) => name) ?? (set === undefined ? [] : podNames(set));
+}
+
 /** `host:port` of a pod that has an address. */
 export function podAddress(pod: Pod | undefined, port: number): string | undefined {
   const { podIP = '' } = pod?.status ?? {};
   return podIP === '' ? undefined : joinHostPort(podIP, port);
 }
 
-/** The cluster as it runs beside the source, which has none of its certificates. Listeners that depend on TLS open afterwards. */
+/**
+ * The cluster as it runs beside the source, which has none of its certificates. Listeners that depend on TLS open afterwards, unless they
+ * have the stores of the source.
+ */
 export function withoutTls(cluster: CoordinationCluster): CoordinationCluster {
   const { spec } = cluster;
   const listeners = spec.listeners
     .filter(({ tls, authentication }) => tls !== 'Required' && !authentication.includes('x509'))
     .map((listener) => Object.assign({}, listener, { tls: 'Disabled' } as const));
-  return { ...cluster, spec: { ...spec, tls: { ...spec.tls, enabled: false }, listeners } };
+  const hasStores = spec.bootstrap?.takeOver?.clientTls !== undefined;
+  return { ...cluster, spec: { ...spec, tls: { ...spec.tls, enabled: false }, ...(!hasStores && { listeners }) } };
 }
 
 /** The source of a cluster that is in a stage of a take-over. */

@@ -1,5 +1,6 @@
+import { presentsSourceKey, sourceCredentials } from '../../resources/take-over/source-files.ts';
 import { identities, SERVER_FILE } from '../../resources/tls/identities.ts';
-import { hasTlsListener } from '../../resources/tls/mode.ts';
+import { hasTlsListener, tlsModeOf } from '../../resources/tls/mode.ts';
 import {
   adminSecretName,
   caBundle,
@@ -76,8 +77,9 @@ export function publishedKeyPairs({ members, admin }: ObservedTls): ReadonlyMap<
  * The members that may use other certificates than the published ones. A member that has failed is left out: it loads the current files when
  * it returns, and waiting for it could let the certificates of the others expire.
  */
-export function membersBehind({ members, observed }: CertificateContext): readonly CertificateHolder[] {
-  return members.filter(({ slot, hasLivePod, report, diagnosis }) => {
+export function membersBehind({ cluster, members, observed }: CertificateContext): readonly CertificateHolder[] {
+  const { quorumTls, clientTls } = sourceCredentials(cluster);
+  return members.filter(({ slot, pod, hasLivePod, report, diagnosis }) => {
     if (!hasLivePod) return false;
     if (report === undefined) return diagnosis === undefined;
     const { trusted = [], keyPairs } = observed.tls.members ?? {};
@@ -85,8 +87,13 @@ export function membersBehind({ members, observed }: CertificateContext): readon
     const differs = (store: typeof quorum, file: string): boolean =>
       store !== undefined && store.certificate.fingerprint !== keyPairs?.get(file)?.fingerprint;
     const loaded = quorum?.trusted ?? trusted;
-    const hasSameTrust = includesAll(loaded, trusted) && includesAll(trusted, loaded);
-    return !hasSameTrust || differs(quorum, slot.podName) || differs(client, SERVER_FILE);
+    const hasSameTrust = includesAll(loaded, trusted) && (quorumTls !== undefined || includesAll(trusted, loaded));
+    const hasSourceKey = pod !== undefined && presentsSourceKey(cluster, tlsModeOf(pod));
+    return (
+      !hasSameTrust ||
+      (!hasSourceKey && differs(quorum, slot.podName)) ||
+      (clientTls === undefined && differs(client, SERVER_FILE))
+    );
   });
 }
 

@@ -2,11 +2,10 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { JobOptions } from '../../../api/jobs.ts';
 import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import { fingerprint } from '../fingerprint.ts';
-import type { Container, EnvVar, Job } from '../kubernetes.ts';
+import type { Container, EnvVar, Job, SecretMounts } from '../kubernetes.ts';
 import { MANAGER, namespaceOf, operatorSecretName, TEMPLATE_HASH_ANNOTATION } from '../names.ts';
 import { ownerReference } from '../owner-reference.ts';
 import { CONTAINER_SECURITY_CONTEXT, podSecurityContext, type PodIdentity } from '../security-context.ts';
-import type { TlsMount } from '../tls/mounts.ts';
 import { escapeVariables, type SnapshotAccess } from './snapshot-access.ts';
 
 /** The container that runs `zabctl`. Its termination message is the result of the Job. */
@@ -26,7 +25,7 @@ export interface PodSettings extends PodIdentity {
 export interface SnapshotTask {
   readonly snapshot: SnapshotAccess;
   /** For Jobs that connect to members. */
-  readonly tls?: TlsMount;
+  readonly tls?: SecretMounts;
   /** Arguments of `zabctl`. */
   readonly args: readonly string[];
   readonly env: readonly EnvVar[];

@@ -4,6 +4,7 @@ import { LOCAL_CLIENT_PORT, PORTS } from '../../../api/ports.ts';
 import type { Ensemble } from '../ensemble.ts';
 import type { Container, PodTemplate } from '../kubernetes.ts';
 import { containerPortName } from '../names.ts';
+import { sourceCredentials } from '../take-over/source-files.ts';
 import { mountsCertificates } from '../tls/mode.ts';
 import { TLS_DIRECTORY } from '../tls/mounts.ts';
 
@@ -25,26 +26,21 @@ type Keys = Record<string, string | number | undefined>;
 export function listenerKeys({ cluster, tlsMode }: Ensemble): Keys {
   const {
     listeners,
-    clientAuthentication: { usersSecret, caSecret, kerberos },
+    clientAuthentication: { usersSecret, kerberos },
   } = cluster.spec;
-  const ports: Record<string, Keys> = {
-    local: { port: LOCAL_CLIENT_PORT, address: '127.0.0.1' },
-    operator: {
-      port: PORTS.operator,
-      requireAuth: 'super',
-      ...(tlsMode === 'Off' ? {} : { tls: 'required', clientAuth: 'none' }),
-    },
-    ...Object.fromEntries(listeners.map((listener) => [listener.name, settingsOf(listener, caSecret !== undefined)])),
+  const operatorTls = {
+    tls: 'required',
+    clientAuth: 'none',
+    // The operator and backup Jobs do not trust the certificate that the source of a take-over has for its clients.
+    stores: sourceCredentials(cluster).clientTls && 'quorum',
   };
   return {
     clientPort: listeners[0]?.port,
     // Otherwise a port that the manifest has closed would stay open as long as the dynamic configuration names it.
     clientPortFromServerLine: 'false',
-    ...Object.fromEntries(
-      Object.entries(ports).flatMap(([name, keys]) =>
-        Object.entries(keys).map(([key, value]) => [`listener.${name}.${key}`, value]),
-      ),
-    ),
+    ...keysOf('local', { port: LOCAL_CLIENT_PORT, address: '127.0.0.1' }),
+    ...keysOf('operator', { port: PORTS.operator, requireAuth: 'super', ...(tlsMode !== 'Off' && operatorTls) }),
+    ...Object.fromEntries(listeners.flatMap((listener) => Object.entries(listenerSettings(cluster, listener)))),
     'sasl.usersDirectory': usersSecret && USERS.mountPath,
     ...(kerberos && {
       'kerberos.keytab': `${KERBEROS.mountPath}/keytab`,
@@ -57,19 +53,30 @@ export function listenerKeys({ cluster, tlsMode }: Ensemble): Keys {
     ...(mountsCertificates(cluster, tlsMode) && {
       'ssl.keyStore.location': `${TLS_DIRECTORY}/server.crt`,
       'ssl.keyStore.keyLocation': `${TLS_DIRECTORY}/server.key`,
-      'ssl.trustStore.location': caSecret && `${CLIENT_CA.mountPath}/${CLIENT_CA_KEY}`,
+      'ssl.trustStore.location': clientCaFile(cluster),
     }),
   };
 }
 
-function settingsOf({ port, tls, authentication }: Listener, hasClientCa: boolean): Keys {
+/** The path of the CAs of `spec.clientAuthentication.caSecret`. */
+export function clientCaFile({ spec }: CoordinationCluster): string | undefined {
+  return spec.clientAuthentication.caSecret && `${CLIENT_CA.mountPath}/${CLIENT_CA_KEY}`;
+}
+
+/** The keys of zoo.cfg for one listener. */
+export function listenerSettings(cluster: CoordinationCluster, { name, port, tls, authentication }: Listener): Keys {
+  const hasClientCa = (clientCaFile(cluster) ?? sourceCredentials(cluster).clientTls) !== undefined;
   const needsCertificate = authentication.length > 0 && authentication.every((scheme) => scheme === 'x509');
   const clientAuth = needsCertificate ? 'need' : hasClientCa ? 'want' : 'none';
-  return {
+  return keysOf(name, {
     port,
     ...(tls !== 'Disabled' && { tls: TLS_VALUES[tls], clientAuth }),
     ...(authentication.length > 0 && { requireAuth: authentication.toSorted().join(',') }),
-  };
+  });
+}
+
+function keysOf(listener: string, fields: Keys): Keys {
+  return Object.fromEntries(Object.entries(fields).map(([field, value]) => [`listener.${listener}.${field}`, value]));
 }
 
 /** The ports of the server's container. */

@@ -8,10 +8,13 @@ import type { ConfigMap, Probe } from '../kubernetes.ts';
 import { credentialMounts, credentialVolumes } from '../listeners/member-ports.ts';
 import { namespaceOf, PORTS } from '../names.ts';
 import { podTemplate, STOP_DELAY_MS } from '../pod-template.ts';
+import { memberCaMount } from '../tls/mounts.ts';
 import { CONFIG_DIRECTORY, zooCfgKeys } from '../zoo-cfg.ts';
 import { sourceLines } from './member-config.ts';
 import { takeOverConfigMap } from './saved-manifest.ts';
+import { mountFiles, sourceCredentials } from './source-files.ts';
 import { persistentMounts, type SourcePodSpec, type SourceSet } from './source-objects.ts';
+import { replacementSecurity, securityKeys } from './source-security.ts';
 
 // The StatefulSets that stand in for the source. They have its name, selector and claim templates, so they adopt its pods, and create
 // new ones with the same host names and volumes. They have no owner, so that nothing deletes the servers along with something else.
@@ -27,8 +30,12 @@ const SHARED_KEYS: ReadonlySet<string> = new Set([
   SUPER_DIGEST_KEY,
   'admin.serverPort',
   'db.autocreate',
+  ...['keytab', 'libdefaultsFile', 'removeHostFromPrincipal', 'removeRealmFromPrincipal', 'service'].map(
+    (key) => `kerberos.${key}`,
+  ),
   'quorumListenOnAllIPs',
   'sasl.usersDirectory',
+  'security.auth_to_local',
   'standaloneEnabled',
 ]);
 
@@ -61,11 +68,15 @@ export function revisionOf(
 export function interimConfigMap(
   ensemble: Ensemble,
   record: TakeOverStatus,
-  { dataDir, dataLogDir, clientPort }: SourceLayout,
+  layout: SourceLayout,
   reconfigEnabled: boolean,
 ): ConfigMap {
   const shared = zooCfgKeys(ensemble).filter((line) => SHARED_KEYS.has(line.slice(0, line.indexOf('='))));
-  const own = Object.entries({ dataDir, dataLogDir, clientPort, reconfigEnabled }).map((entry) => entry.join('='));
+  const { dataDir, dataLogDir, clientPort } = layout;
+  const security = securityKeys(replacementSecurity(ensemble.cluster, layout));
+  const own = Object.entries({ dataDir, dataLogDir, clientPort, reconfigEnabled, ...security })
+    .filter(([, value]) => value !== undefined)
+    .map((entry) => entry.join('='));
   return takeOverConfigMap(ensemble.cluster, 'config', {
     'zoo.cfg': [...shared, ...own, ...sourceLines(record), ''].join('\n'),
   });
@@ -103,6 +114,11 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
   const { container: name, runAsUser, fsGroup } = layout;
   const predecessor = old.containers.find((container) => container.name === name) ?? { name };
   const [server] = own.containers;
+  const { cluster } = ensemble;
+  const secrets = [
+    mountFiles(replacementSecurity(cluster, layout).files),
+    ...(sourceCredentials(cluster).quorumTls === undefined ? [] : [memberCaMount(cluster)]),
+  ];
   const successor = {
     ...server,
     // With another name, `kubectl apply` of the old manifest would add a second server on the same volume.
@@ -122,8 +138,9 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
     },
     volumeMounts: [
       ...persistentMounts(source, predecessor),
-      ...credentialMounts(ensemble.cluster),
+      ...credentialMounts(cluster),
       { name: CONFIG_VOLUME, mountPath: CONFIG_DIRECTORY },
+      ...secrets.flatMap(({ volumeMounts }) => volumeMounts),
     ],
   };
   return {
@@ -140,8 +157,9 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
     },
     containers: [successor],
     volumes: [
-      ...credentialVolumes(ensemble.cluster),
+      ...credentialVolumes(cluster),
       { name: CONFIG_VOLUME, configMap: { name: config.metadata.name } },
+      ...secrets.flatMap(({ volumes }) => volumes),
     ],
   };
 }

@@ -1,6 +1,7 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { ObjectMeta } from '../../../api/objects.ts';
 import { TLS_MODES, type TlsMode } from '../../../api/tls.ts';
+import { sourceCredentials } from '../take-over/source-files.ts';
 
 /** Annotation of a member's pod with the mode in its zoo.cfg. */
 export const TLS_MODE_ANNOTATION = 'zabkeeper.dev/tls';
@@ -22,5 +23,5 @@ export function hasTlsListener({ spec }: CoordinationCluster): boolean {
 
 /** Whether members in this mode cannot start without certificates. */
 export function mountsCertificates(cluster: CoordinationCluster, mode: TlsMode): boolean {
-  return mode !== 'Off' || hasTlsListener(cluster);
+  return mode !== 'Off' || hasTlsListener(cluster) || sourceCredentials(cluster).quorumTls !== undefined;
 }

@@ -1,5 +1,6 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Ensemble } from '../ensemble.ts';
+import type { SecretMounts } from '../kubernetes.ts';
 import { memberAddress } from '../names.ts';
 import { adminName, DEFAULT_FILE } from './identities.ts';
 import { mountsCertificates, usesAdminTls } from './mode.ts';
@@ -8,18 +9,15 @@ import { adminSecretName, CA_FILE, memberSecretName } from './secrets.ts';
 /** Mount path of the certificates, in members and in backup Jobs. */
 export const TLS_DIRECTORY = '/etc/zabkeeper-tls';
 
+/** The CAs of the members, in their pods. */
+export const MEMBER_CA_FILE = `${TLS_DIRECTORY}/${CA_FILE}.crt`;
+
 const VOLUME = 'zabkeeper-tls';
 
-/** What a pod and its container need to mount a Secret; empty without TLS. */
-export interface TlsMount {
-  readonly volumes: readonly { readonly name: string; readonly secret: { readonly secretName: string } }[];
-  readonly volumeMounts: readonly { readonly name: string; readonly mountPath: string; readonly readOnly: true }[];
-}
-
-const NO_MOUNT: TlsMount = { volumes: [], volumeMounts: [] };
+const NO_MOUNT: SecretMounts = { volumes: [], volumeMounts: [] };
 
 /** The certificates of a member's pod. */
-export function memberTlsMount({ cluster, tlsMode }: Ensemble): TlsMount {
+export function memberTlsMount({ cluster, tlsMode }: Ensemble): SecretMounts {
   return mountsCertificates(cluster, tlsMode) ? mount(memberSecretName(cluster)) : NO_MOUNT;
 }
 
@@ -30,14 +28,27 @@ export function memberTlsKeys({ cluster, tlsMode }: Ensemble): Record<string, st
     sslQuorum: tlsMode !== 'Accepted',
     portUnification: tlsMode !== 'Required',
     'ssl.quorum.keyStore.type': 'PEM',
-    'ssl.quorum.keyStore.location': `${TLS_DIRECTORY}/{hostname}.crt`,
-    'ssl.quorum.keyStore.keyLocation': `${TLS_DIRECTORY}/{hostname}.key`,
+    ...memberKeyStore(),
     'ssl.quorum.trustStore.type': 'PEM',
-    'ssl.quorum.trustStore.location': `${TLS_DIRECTORY}/${CA_FILE}.crt`,
+    'ssl.quorum.trustStore.location': MEMBER_CA_FILE,
     'ssl.quorum.joiningHosts': joiningHosts(cluster),
     [tlsMode === 'Required' ? 'admin.forceHttps' : 'admin.portUnification']: true,
     'admin.allowedClientNames': adminName(cluster),
   };
+}
+
+/** The keys of zoo.cfg for the certificate of a member. */
+export function memberKeyStore(): Record<string, string> {
+  return {
+    'ssl.quorum.keyStore.location': `${TLS_DIRECTORY}/{hostname}.crt`,
+    'ssl.quorum.keyStore.keyLocation': `${TLS_DIRECTORY}/{hostname}.key`,
+  };
+}
+
+/** Only {@link MEMBER_CA_FILE}, for a pod that must also start after the cluster is deleted by force. */
+export function memberCaMount(cluster: CoordinationCluster): SecretMounts {
+  const file = `${CA_FILE}.crt`;
+  return mount(memberSecretName(cluster), { items: [{ key: file, path: file }], optional: true });
 }
 
 /** How `zabctl` uses the mounted certificates: as options, or as the variables that stand for them. */
@@ -47,7 +58,7 @@ interface ZabctlTls {
 }
 
 /** How `zabctl` in a Job or in the archiver gets access to the admin ports. */
-export function adminTlsMount(cluster: CoordinationCluster): TlsMount & ZabctlTls {
+export function adminTlsMount(cluster: CoordinationCluster): SecretMounts & ZabctlTls {
   if (!usesAdminTls(cluster)) return { ...NO_MOUNT, zabctlOptions: [], zabctlVariables: {} };
   const files = Object.entries({ ca: `${CA_FILE}.crt`, cert: `${DEFAULT_FILE}.crt`, key: `${DEFAULT_FILE}.key` });
   return {
@@ -59,15 +70,16 @@ export function adminTlsMount(cluster: CoordinationCluster): TlsMount & ZabctlTl
   };
 }
 
-function joiningHosts(cluster: CoordinationCluster): string {
+/** The value of `ssl.quorum.joiningHosts`. */
+export function joiningHosts(cluster: CoordinationCluster): string {
   const { multiCluster } = cluster.spec;
   if (multiCluster === undefined) return memberAddress(cluster, '*');
   return [multiCluster.domain, ...multiCluster.peerDomains].map((domain) => `*.${domain}`).join(',');
 }
 
-function mount(secretName: string): TlsMount {
+function mount(secretName: string, options: object = {}): SecretMounts {
   return {
-    volumes: [{ name: VOLUME, secret: { secretName } }],
+    volumes: [{ name: VOLUME, secret: { secretName, ...options } }],
     volumeMounts: [{ name: VOLUME, mountPath: TLS_DIRECTORY, readOnly: true }],
   };
 }

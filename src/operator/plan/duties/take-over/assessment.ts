@@ -7,7 +7,7 @@ import {
   representative,
   type SourceServer,
 } from '../../../../take-over/source-ensemble.ts';
-import { explainUnsupportedSettings } from '../../../../take-over/source-settings.ts';
+import { explainMissingCredentials, explainUnsupportedSettings } from '../../../../take-over/source-settings.ts';
 import { assert } from '../../../../common/errors.ts';
 import { formatZxid } from '../../../../common/zxid.ts';
 import { namespaceOf } from '../../../resources/names.ts';
@@ -120,7 +120,7 @@ function assessPods(state: Assessing, set: SourceSet): Assessment {
   if (server === undefined) return { obstacles: [unsupported('has no container port named client. Add it')] };
   const { container, clientPort } = server;
   const declared = declaredSettings(container, files);
-  const { obstacles, start } = assessServers(state, podNames(set), declared);
+  const { obstacles, start } = assessServers(state, podNames(set), declared, clientPort);
   if (persistentMounts(set, container).length === 0) {
     const problem = 'has no persistent volumes, so a replaced pod would lose its data. Use takeOver.servers instead';
     return { obstacles: [unsupported(problem), ...obstacles] };
@@ -140,24 +140,35 @@ function assessPods(state: Assessing, set: SourceSet): Assessment {
   return { obstacles, start: { ...saving, record: { ...start.record, stage: 'Replacing', statefulSet } } };
 }
 
-function assessServers({ cluster, now, source }: Assessing, names: readonly string[], declared: Settings): Assessment {
+/** @param clientPort That of the pods, if they are replaced in place. */
+function assessServers(
+  state: Assessing,
+  names: readonly string[],
+  declared: Settings,
+  clientPort?: number,
+): Assessment {
+  const { cluster, now, source } = state;
   const { goal, statefulSet } = source.request;
   const probes = new Map(names.map((name) => [name, source.probes.get(name)]));
   const leader = representative(probes.values());
   const { configuration } = leader;
   const settings = { ...declared, ...leader.settings };
   const attachOnly = goal === 'Attach';
-  const unsupported = explainUnsupportedSettings(settings, attachOnly);
+  const named = { ...source.request, kerberos: cluster.spec.clientAuthentication.kerberos };
+  const unsupported = [
+    attachOnly ? undefined : explainUnsupportedSettings(settings),
+    ...explainMissingCredentials(settings, named, attachOnly),
+  ];
   const problems = findSourceProblems(probes);
-  const { servers, unnamed } = nameServers(configuration?.servers ?? [], names);
+  const { servers, unnamed } = nameServers(configuration?.servers ?? [], names, source.request);
   const isOneEnsemble = problems.every(({ reason }) => reason !== 'SourceInconsistent');
   const obstacles = [
-    unsupported === undefined ? undefined : hold('SourceUnsupported', unsupported),
+    ...unsupported.map((message) => (message === undefined ? undefined : hold('SourceUnsupported', message))),
     ...problems.map((report) => ({ report })),
     isOneEnsemble ? checkHosts(unnamed, source.request) : undefined,
     // Pods that are replaced in place keep their ids.
     statefulSet !== undefined && goal === 'Trial' ? undefined : checkIds(cluster, servers),
-    checkManifest(cluster, attachOnly, leader, settings),
+    checkManifest(state, leader, settings, clientPort),
   ];
   if (configuration === undefined) return { obstacles };
   const record: TakeOverStatus = {
@@ -180,11 +191,14 @@ function assessServers({ cluster, now, source }: Assessing, names: readonly stri
 function nameServers(
   listed: readonly SourceServer[],
   names: readonly string[],
+  { clientTls }: TakeOver,
 ): { servers: TakeOverStatus['servers']; unnamed: SourceServer[] } {
   const servers: TakeOverStatus['servers'] = [];
   const unnamed: SourceServer[] = [];
   for (const server of listed) {
-    const name = names.find((each) => isNameOf(server, each) && !servers.some((known) => known.name === each));
+    // A line has only the plaintext port.
+    const address = clientTls === undefined ? server : { ...server, clientPort: undefined };
+    const name = names.find((each) => isNameOf(address, each) && !servers.some((known) => known.name === each));
     if (name === undefined) unnamed.push(server);
     else servers.push({ ...server, name });
   }

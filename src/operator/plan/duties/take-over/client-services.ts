@@ -4,6 +4,7 @@ import type { Pod } from '../../../resources/kubernetes.ts';
 import { selectorLabels, selectorString } from '../../../resources/names.ts';
 import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
 import type { SourceService } from '../../../resources/take-over/source-objects.ts';
+import { otherTlsListeners } from '../../../resources/take-over/source-security.ts';
 import type { PlannedEvent, Step } from '../../model.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
@@ -13,6 +14,7 @@ import { hold, proceed, resultOf, type Action, type TakeOverState } from './acti
 /** A Service that would lose its last endpoint with the old pods. */
 interface ClientService {
   readonly service: SourceService;
+  /** With the ports of the members as their targets. */
   readonly clientPorts: NonNullable<SourceService['spec']['ports']>;
 }
 
@@ -47,7 +49,7 @@ function redirect({ cluster }: ClusterState, { service, clientPorts }: ClientSer
   const removed = Object.keys(service.spec.selector ?? {}).map((key) => [key, null] as const);
   const spec = {
     selector: { ...Object.fromEntries(removed), ...selectorLabels(cluster) },
-    ports: clientPorts.map((port) => Object.assign({}, port, { targetPort: DEFAULT_CLIENT_PORT })),
+    ports: clientPorts,
   };
   return { do: 'patchService', name, resourceVersion, spec, announce };
 }
@@ -97,25 +99,39 @@ export function repairRedirectedServices(state: ClusterState): DutyResult {
 
 /** The StatefulSet that named the ports may be gone. A Service without a client port has another purpose, and stays as it is. */
 function repair(state: ClusterState, service: SourceService, { statefulSet }: TakeOverStatus): Step[] {
-  const clientPorts = (service.spec.ports ?? []).filter(({ port, targetPort = port }) =>
-    typeof targetPort === 'number'
-      ? [DEFAULT_CLIENT_PORT, statefulSet?.clientPort].includes(targetPort)
-      : port === statefulSet?.clientPort || /^(tcp-)?client$/.test(targetPort),
-  );
+  const clientPorts = portsToMembers(state, service, statefulSet?.clientPort, (port, target) => {
+    if (typeof target === 'number') return target === DEFAULT_CLIENT_PORT ? statefulSet?.clientPort : target;
+    return /^(tcp-)?client$/.test(target) ? statefulSet?.clientPort : port;
+  });
   if (clientPorts.length === 0) return [];
   const message = `Redirecting Service ${service.metadata.name} to the members again. Remove it from the old manifest`;
   return [redirect(state, { service, clientPorts }, { type: 'Warning', reason: 'ClientServiceDiverted', message })];
 }
 
-function clientServices({
-  observed,
-  takeOver: { record },
-  source: { set, services, pods },
-}: TakeOverState): SourceClientService[] {
+/** @param resolve The port of the old pods that a port of the Service leads to. */
+function portsToMembers(
+  { cluster }: ClusterState,
+  service: SourceService,
+  clientPort: number | undefined,
+  resolve: (port: number, target: string | number) => number | undefined,
+): ClientService['clientPorts'] {
+  return (service.spec.ports ?? []).flatMap((entry) => {
+    const old = resolve(entry.port, entry.targetPort ?? entry.port);
+    const targetPort =
+      old === clientPort ? DEFAULT_CLIENT_PORT : otherTlsListeners(cluster).find(({ port }) => port === old)?.port;
+    return targetPort === undefined ? [] : [Object.assign({}, entry, { targetPort })];
+  });
+}
+
+function clientServices(state: TakeOverState): SourceClientService[] {
+  const { observed } = state;
+  const { record } = state.takeOver;
+  const { set, services, pods } = state.source;
   const { statefulSet: layout } = record;
   if (layout === undefined || set === undefined) return [];
   const [server] = set.spec.template.spec.containers;
-  const portName = server?.ports?.find(({ containerPort }) => containerPort === layout.clientPort)?.name;
+  const resolve = (_: number, target: string | number): number | undefined =>
+    typeof target === 'number' ? target : server?.ports?.find(({ name }) => name === target)?.containerPort;
   const carriesQuorum = (name: string): boolean =>
     record.servers.some(({ host }) => host.startsWith(`${name}.`) && host.split('.')[1] !== set.spec.serviceName);
   return services
@@ -123,9 +139,7 @@ function clientServices({
     .filter((service) => selectsAny(service, pods) && !selectsAny(service, observed.pods))
     .map((service) => ({
       service,
-      clientPorts: (service.spec.ports ?? []).filter(
-        ({ port, targetPort = port }) => targetPort === layout.clientPort || targetPort === portName,
-      ),
+      clientPorts: portsToMembers(state, service, layout.clientPort, resolve),
       mayRedirect: service.metadata.name.startsWith(set.metadata.name),
     }))
     .filter(({ clientPorts }) => clientPorts.length > 0);

@@ -1,7 +1,9 @@
 import type { BootstrapLatch } from '../../../../api/coordination-cluster.ts';
 import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
+import { tlsModeOf } from '../../../resources/tls/mode.ts';
 import { isTerminating } from '../../shared/objects.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
+import { targetMode } from '../../state/tls-mode.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { hold, onTrial, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
 import { checkOtherServices, clientServiceNames, redirectServices } from './client-services.ts';
@@ -63,10 +65,14 @@ export function completeTakeOver(state: TakeOverState): DutyResult {
   return { ...result, records: { ...result.records, bootstrap } };
 }
 
-/** Ends the acceptance of Apache ZooKeeper's session passwords. All members have restarted by now, so all clients have reconnected. */
-export function secureSessions({ cluster }: ClusterState): DutyResult {
+/**
+ * Ends the acceptance of Apache ZooKeeper's session passwords, and the use of the source's credentials between the members. All of them have
+ * restarted by now, so all clients have reconnected.
+ */
+export function secureSessions({ cluster, observed }: ClusterState): DutyResult {
   const record = takeOverRecord(cluster);
   if (record?.stage !== 'Securing') return NOTHING_TO_DO;
+  if (observed.pods.some((pod) => tlsModeOf(pod) !== targetMode(cluster))) return NOTHING_TO_DO;
   return {
     ...proceed('Changing to secret session passwords'),
     records: { takeOver: { ...record, stage: 'Completed' } },

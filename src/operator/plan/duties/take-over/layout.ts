@@ -14,13 +14,23 @@ import type { ObservedSource } from '../../model.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
-const BITNAMI_USER = 1001;
+/** In Bitnami's image and in Strimzi's. */
+const IMAGE_USER = 1001;
+
+const BITNAMI_TLS_PORT = '3181';
+
+/** What the start script of Strimzi 0.45 sets. */
+const STRIMZI_SETTINGS: Settings = {
+  dataDir: '/var/lib/zookeeper/data',
+  secureClientPort: String(DEFAULT_CLIENT_PORT),
+  skipACL: 'yes',
+  sslQuorum: 'true',
+};
 
 /** The switches of Bitnami's image, by a key of zoo.cfg that they cause it to write. */
 const KEYS_BY_SWITCH: Settings = {
   ZOO_ENABLE_AUTH: JAAS_KEY,
   ZOO_ENABLE_QUORUM_AUTH: 'quorum.auth.enableSasl',
-  ZOO_TLS_CLIENT_ENABLE: 'secureClientPort',
   ZOO_TLS_QUORUM_ENABLE: 'sslQuorum',
 };
 
@@ -30,25 +40,31 @@ export function findServer({
 }: SourcePodSpec): { container: SourceContainer; clientPort: number } | undefined {
   const candidates = containers.flatMap((container) =>
     (container.ports ?? [])
-      .filter(({ name = '', containerPort }) => name.endsWith('client') || containerPort === DEFAULT_CLIENT_PORT)
-      .map(({ containerPort }) => ({ container, clientPort: containerPort })),
+      .filter(({ name = '', containerPort }) => /client(-tls)?$/.test(name) || containerPort === DEFAULT_CLIENT_PORT)
+      .map(({ name = '', containerPort }) => ({ container, clientPort: containerPort, isTls: name.endsWith('-tls') })),
   );
-  return candidates[0];
+  return candidates.find(({ isTls }) => !isTls) ?? candidates[0];
 }
 
 /** The keys of zoo.cfg as far as the manifest shows them: the defaults of the image, variables, JVM flags, and a mounted zoo.cfg. */
 export function declaredSettings(container: SourceContainer, files: ObservedSource['files']): Settings {
   const settings: Record<string, string> = isBitnami(container) ? { dataDir: `${BITNAMI_VOLUME}/data` } : {};
+  if (isStrimzi(container)) Object.assign(settings, STRIMZI_SETTINGS);
   const variables = (container.env ?? []).map(({ name, value = '' }) => [name, value] as const);
-  for (const [name, value] of [...Object.entries(files), ...variables]) {
+  const entries = new Map([...Object.entries(files), ...variables]);
+  if (/^(yes|true|1)$/i.test(entries.get('ZOO_TLS_CLIENT_ENABLE') ?? '')) {
+    settings['secureClientPort'] = entries.get('ZOO_TLS_PORT_NUMBER') ?? BITNAMI_TLS_PORT;
+  }
+  for (const [name, value] of entries) {
     const key = KEYS_BY_SWITCH[name] ?? keyOfVariable(name);
     if (key !== undefined && value !== '') settings[key] = value;
     if (name === 'ZOO_CFG_EXTRA') Object.assign(settings, parseSettings(value.replaceAll(/\s+/g, '\n')));
+    if (name === 'ZOOKEEPER_CONFIGURATION') Object.assign(settings, parseSettings(value));
     if (/^[A-Z_\d]+$|^(java\.env|zookeeper-env\.sh)$/.test(name)) Object.assign(settings, systemProperties(value));
   }
   const { 'zoo.cfg': zooCfg } = files;
   // An image may set a dataLogDir that the manifest does not show, as the official one does. Then only `conf` is reliable.
-  if (zooCfg === undefined && !isBitnami(container) && !('dataLogDir' in settings)) delete settings['dataDir'];
+  if (zooCfg === undefined && !isKnownImage(container) && !('dataLogDir' in settings)) delete settings['dataDir'];
   return { ...settings, ...parseSettings(zooCfg ?? '') };
 }
 
@@ -130,7 +146,7 @@ function userOf({ spec, status }: Pod, container: SourceContainer): number | und
     containers.find(({ name }) => name === container.name)?.securityContext?.runAsUser ??
     securityContext?.runAsUser ??
     status?.containerStatuses?.find(({ name }) => name === container.name)?.user?.linux?.uid ??
-    (isBitnami(container) ? BITNAMI_USER : undefined)
+    (isKnownImage(container) ? IMAGE_USER : undefined)
   );
 }
 
@@ -143,6 +159,14 @@ function mountOf(directory: string, { volumeMounts = [] }: SourceContainer) {
   return volumeMounts
     .filter(({ mountPath }) => `${directory}/`.startsWith(`${mountPath.replace(/\/$/, '')}/`))
     .toSorted((a, b) => b.mountPath.length - a.mountPath.length)[0];
+}
+
+function isKnownImage(container: SourceContainer): boolean {
+  return isBitnami(container) || isStrimzi(container);
+}
+
+function isStrimzi({ volumeMounts = [] }: SourceContainer): boolean {
+  return volumeMounts.some(({ mountPath }) => mountPath.startsWith('/opt/kafka/zookeeper-node-certs'));
 }
 
 function isBitnami({ volumeMounts = [] }: SourceContainer): boolean {

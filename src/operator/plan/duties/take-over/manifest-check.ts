@@ -1,4 +1,5 @@
 import { SERVER_ID_MAX, VOTERS_MAX, type CoordinationCluster } from '../../../../api/coordination-cluster.ts';
+import { DEFAULT_CLIENT_PORT } from '../../../../api/ports.ts';
 import {
   equivalentVoters,
   freeIdOffset,
@@ -8,6 +9,7 @@ import {
 } from '../../../../take-over/source-ensemble.ts';
 import { limitsToRaise, settingsToKeep, usesSasl } from '../../../../take-over/source-settings.ts';
 import { parseQuantity } from '../../shared/quantity.ts';
+import type { StateIn } from '../../state/cluster-state.ts';
 import { hold, type Action } from './action.ts';
 
 /** Holds until the cluster's own members have higher ids than these servers. */
@@ -19,13 +21,19 @@ export function checkIds({ spec }: CoordinationCluster, servers: readonly Source
   );
 }
 
-/** The manifest stays the only description of the ensemble, so settings of the source are demanded and not inherited. */
+/**
+ * The manifest stays the only description of the ensemble, so settings of the source are demanded and not inherited.
+ *
+ * @param clientPort That of the pods, if they are replaced in place.
+ */
 export function checkManifest(
-  { spec }: CoordinationCluster,
-  attachOnly: boolean,
+  { cluster, source: { request }, observed }: StateIn<'Assessing'>,
   leader: ServerProbe,
   settings: Readonly<Record<string, string>>,
+  clientPort: number | undefined,
 ): Action | undefined {
+  const { spec } = cluster;
+  const attachOnly = request.goal === 'Attach';
   const fields = Object.entries(settingsToKeep(settings))
     .filter(([key]) => !(key in spec.config))
     .map(([key, value]) => `spec.config.${key} to "${value}"`);
@@ -34,8 +42,15 @@ export function checkManifest(
   fields.push(...limitsToRaise(settings, spec).map(([field, ticks]) => `spec.${field} to ${ticks}`));
   const voters = Math.min(equivalentVoters(leader.configuration?.servers ?? []), VOTERS_MAX);
   if (!attachOnly && spec.replicas < voters) fields.push(`spec.replicas to ${voters} or more`);
-  if (!attachOnly && usesSasl(settings) && spec.clientAuthentication.usersSecret === undefined) {
+  const { usersSecret, kerberos } = spec.clientAuthentication;
+  const hasLogins = request.quorumJaas === undefined ? usesSasl(settings) : observed.sourceSecrets?.hasClientLogins;
+  if (!attachOnly && hasLogins === true && (usersSecret ?? kerberos) === undefined) {
     fields.push('spec.clientAuthentication.usersSecret to a Secret with its DIGEST-MD5 users');
+  }
+  if (!attachOnly && request.clientTls !== undefined) fields.push(...tlsListeners(cluster, settings, clientPort));
+  const unprotected = spec.listeners.filter((one) => one.authentication.length === 0 && one.allowFrom === undefined);
+  if (leader.requiresCertificate === true) {
+    fields.push(...unprotected.map(({ name }) => `authentication of the listener ${name} to [x509], or its allowFrom`));
   }
   const memory = spec.resources.limits?.['memory'];
   const required = requiredMebibytes(leader);
@@ -47,4 +62,23 @@ export function checkManifest(
     'ManifestUnlikeSource',
     `The new members would not serve clients as the source does. Set ${fields.join(', ')}`,
   );
+}
+
+/** What the listeners lack for the clients that use TLS. The one on port 2181 stands for the client port of the pods. */
+function tlsListeners(
+  { spec: { listeners } }: CoordinationCluster,
+  settings: Readonly<Record<string, string>>,
+  clientPort: number | undefined,
+): string[] {
+  const modeAt = (port: number): string => listeners.find((one) => one.port === port)?.tls ?? 'Disabled';
+  if (clientPort === undefined) {
+    return listeners.some(({ tls }) => tls !== 'Disabled') ? [] : ['tls of a listener to Required'];
+  }
+  const securePort = Number(settings['secureClientPort']);
+  const port = securePort === clientPort ? DEFAULT_CLIENT_PORT : securePort;
+  const lacksUnified = settings['client.portUnification'] === 'true' && modeAt(DEFAULT_CLIENT_PORT) !== 'Optional';
+  return [
+    ...(port > 0 && modeAt(port) === 'Disabled' ? [`tls of a listener on port ${port} to Required`] : []),
+    ...(lacksUnified ? [`tls of the listener on port ${DEFAULT_CLIENT_PORT} to Optional`] : []),
+  ];
 }

@@ -1,0 +1,172 @@
+import assert from 'node:assert/strict';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
+import { dirname, join } from 'node:path';
+import { after, before, describe, it } from 'node:test';
+import { parseCoordinationCluster, type CoordinationCluster } from '../../src/api/coordination-cluster.ts';
+import { TLS_MODES, type TlsMode } from '../../src/api/tls.ts';
+import { probeServer } from '../../src/client/probe.ts';
+import { ZooKeeper } from '../../src/client/zookeeper.ts';
+import { replacementSecurity, securityKeys } from '../../src/operator/resources/take-over/source-security.ts';
+import { zooCfgKeys } from '../../src/operator/resources/zoo-cfg.ts';
+import { issue, StoreFiles, testCa } from '../../src/server/net/testing/certificates.ts';
+import { parseSettings } from '../../src/take-over/source-ensemble.ts';
+import { Ensemble } from '../support/ensemble.ts';
+import { freePorts } from '../support/free-ports.ts';
+import type { Settings } from '../support/member.ts';
+import { testJvmFlags } from '../support/server-programs.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { zabctl } from '../support/zabctl.ts';
+
+// The keys of zoo.cfg that the operator writes for a secured source, in processes beside Apache ZooKeeper.
+
+const [sourceCa, ownCa] = await Promise.all([testCa('source'), testCa('operator')]);
+const [source, own] = await Promise.all([issue(sourceCa), issue(ownCa)]);
+const stores = new StoreFiles(source, [sourceCa]);
+const inPod = (path: string): string => join(stores.directory, path);
+const tls = { ca: sourceCa.certificate, cert: source.certificate, key: source.key };
+const login = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
+const [pod] = hostname().split('.');
+for (const [path, text] of Object.entries({
+  'zabkeeper-source/zk/tls.crt': source.certificate,
+  'zabkeeper-source/zk/tls.key': source.key,
+  'zabkeeper-source/zk/ca.crt': sourceCa.certificate,
+  'zabkeeper-source/zk/jaas': `QuorumServer { ${login} user_zk="a"; }; QuorumLearner { ${login} username="zk" password="a"; };`,
+  'zabkeeper-tls/ca.crt': ownCa.certificate,
+  [`zabkeeper-tls/${pod}.crt`]: own.certificate,
+  [`zabkeeper-tls/${pod}.key`]: own.key,
+})) {
+  mkdirSync(dirname(inPod(path)), { recursive: true });
+  writeFileSync(inPod(path), text);
+}
+
+const IDS = [1, 2, 3];
+const securePorts = await freePorts(IDS.length);
+const operatorPorts = await freePorts(IDS.length);
+const secureAddress = (id: number): string => `127.0.0.1:${securePorts[id - 1]}`;
+
+function clusterIn(stage: string): CoordinationCluster {
+  const named = { keyStore: 'zk/tls.crt', privateKey: 'zk/tls.key', trustStore: 'zk/ca.crt' };
+  const takeOver = { servers: ['zk:2181'], quorumTls: named, clientTls: named, quorumJaas: 'zk/jaas' };
+  const record = { id: '1', stage, startedAt: '2025-01-01T00:00:00Z', zxid: '0x0', replicas: 3, servers: [] };
+  return parseCoordinationCluster({
+    apiVersion: 'zabkeeper.dev/v1alpha1',
+    kind: 'CoordinationCluster',
+    metadata: { name: 'zoo', namespace: 'default', uid: '1' },
+    spec: {
+      bootstrap: { takeOver },
+      listeners: [{ name: 'client', port: 2181, tls: 'Required', authentication: ['x509'] }],
+    },
+    status: { takeOver: { ...record, reconfigEnabled: true, attachOnly: false } },
+  });
+}
+
+/** The keys about security, with the paths and ports of this test. */
+function onLoopback(id: number, keys: Readonly<Record<string, unknown>>): Settings {
+  const isKept = /^(ssl|quorum\.auth|portUnification|java|sasl|listener\.(client|operator)|reconfigEnabled)/;
+  const entries = Object.entries(keys)
+    .filter(([key, value]) => isKept.test(key) && value !== undefined)
+    .map(([key, value]) => [key, String(value).replace('/etc', stores.directory)] as const);
+  const ports = {
+    'listener.client.port': securePorts[id - 1] ?? 0,
+    'listener.operator.port': operatorPorts[id - 1] ?? 0,
+  };
+  return { ...Object.fromEntries(entries), ...ports, reconfigEnabled: true };
+}
+
+function replacement(id: number): Settings {
+  const layout = {
+    uid: '',
+    generation: 1,
+    manifestSha256: '',
+    container: '',
+    dataDir: '',
+    dataLogDir: '',
+    runAsUser: 0,
+  };
+  return onLoopback(id, securityKeys(replacementSecurity(clusterIn('Trial'), { ...layout, clientPort: 2181 })));
+}
+
+function member(id: number, stage: string, tlsMode: TlsMode): Settings {
+  const sizes = { participant: IDS.length, observer: 0 };
+  const keys = zooCfgKeys({ cluster: clusterIn(stage), tlsMode, sizes, image: '', superDigest: '' });
+  return onLoopback(id, parseSettings(keys.join('\n')));
+}
+
+function apache(id: number): Settings {
+  return {
+    ...stores.settings('ssl'),
+    ...stores.settings('ssl.quorum'),
+    serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
+    secureClientPort: securePorts[id - 1] ?? 0,
+    sslQuorum: true,
+    reconfigEnabled: true,
+    'quorum.auth.enableSasl': true,
+    'quorum.auth.learnerRequireSasl': true,
+    'quorum.auth.serverRequireSasl': true,
+  };
+}
+
+describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 240_000 }, () => {
+  let ensemble: Ensemble;
+  let client: ZooKeeper;
+  let writes = 0;
+
+  /** The ephemeral znode and its version prove that the session and all writes have survived. */
+  async function restart(id: number, kind: 'apache' | 'zabkeeper', settings: Settings): Promise<void> {
+    await ensemble.member(id).stop();
+    await ensemble.redefine(id, { kind, settings }).start();
+    await ensemble.untilServing();
+    await waitFor('the client has reconnected', () => client.sync().then(() => true));
+    await client.set('/session', null, writes++);
+  }
+
+  before(async () => {
+    const jaas = `-Djava.security.auth.login.config=${inPod('zabkeeper-source/zk/jaas')}`;
+    ensemble = await Ensemble.prepare({ kind: 'apache', jvm: [...testJvmFlags, jaas, '-Dzookeeper.fips-mode=false'] });
+    for (const id of IDS) ensemble.configure(id, apache(id));
+    await ensemble.startAll();
+    client = new ZooKeeper(IDS.map(secureAddress).join(), { tls, sessionTimeoutMs: 40_000 });
+    await client.create('/session', null, { mode: 'ephemeral' });
+  });
+  after(async () => {
+    await client.close();
+    await ensemble.stop();
+  });
+
+  it('is assessed through its port with TLS', async () => {
+    const files = [`--tls-ca=${stores.trustStore}`, `--tls-cert=${stores.keyStore}`, `--tls-key=${stores.keyStore}`];
+    const { exitCode, output } = await zabctl(...files, 'assess', IDS.map(secureAddress).join());
+    assert.equal(exitCode, 0, output);
+    assert.match(output, /tls: Required, authentication: \[x509\][^]*clientTls/);
+    const untrusted = await probeServer(secureAddress(1), { timeoutMs: 5000, tls: { ca: ownCa.certificate } });
+    assert.match(untrusted?.tlsError ?? '', /certificate/);
+  });
+
+  it('is replaced, and a server returns that lists itself as 0.0.0.0, as under Strimzi', async () => {
+    for (const id of IDS) await restart(id, 'zabkeeper', replacement(id));
+    const probe = await probeServer(secureAddress(1), {
+      timeoutMs: 5000,
+      tls: { ...tls, servername: 'other', acceptsAnyName: true },
+    });
+    assert.equal(probe?.configuration?.servers.length, IDS.length);
+
+    const { serverLines } = ensemble.member(1).spec;
+    await ensemble.member(1).stop();
+    ensemble.redefine(1, { serverLines: serverLines.map((line) => line.replace('.1=127.0.0.1', '.1=0.0.0.0')) });
+    await restart(1, 'apache', apache(1));
+    const returned = await probeServer(secureAddress(1), { timeoutMs: 5000, tls });
+    assert.deepEqual(returned?.configuration, probe.configuration);
+    await ensemble.member(1).stop();
+    ensemble.redefine(1, { serverLines });
+  });
+
+  it('changes to the certificates of the operator, while clients keep those of the source', async () => {
+    const passes = [...TLS_MODES.map((mode) => ['Securing', mode] as const), ['Completed', 'Required'] as const];
+    for (const [stage, mode] of passes) {
+      for (const id of IDS) await restart(id, 'zabkeeper', member(id, stage, mode));
+    }
+    const asOperator = { timeoutMs: 5000, tls: { ca: ownCa.certificate } };
+    assert.ok((await probeServer(`127.0.0.1:${operatorPorts[0]}`, asOperator))?.mode);
+  });
+});

@@ -1,0 +1,120 @@
+import { createSecureContext } from 'node:tls';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
+import type { SourceStores } from '../../../api/take-over.ts';
+import type { PortAccess } from '../../../client/probe.ts';
+import { digestMd5Login, type SaslLogin } from '../../../client/sasl.ts';
+import type { ClientTls } from '../../../client/tls.ts';
+import type { KubeClient } from '../../kube/client/kube-client.ts';
+import type { Observed } from '../../plan/model.ts';
+import { KINDS, type Secret } from '../../resources/kubernetes.ts';
+import { namespaceOf } from '../../resources/names.ts';
+import { allFiles, locate, sourceCredentials } from '../../resources/take-over/source-files.ts';
+import { storeAsPem } from './source-stores.ts';
+
+type Client = Pick<KubeClient, 'get'>;
+
+/** The entries of Secrets, by `SECRET/KEY`. */
+type Files = ReadonlyMap<string, Buffer>;
+
+/** How the operator connects to the client ports during a take-over. */
+export interface SourceAccess {
+  /** For the members, and for the pods of a StatefulSet. */
+  readonly pods: PortAccess;
+  /** For the addresses of `takeOver.servers`. */
+  readonly servers: PortAccess;
+}
+
+/** Checks the Secrets with the credentials of a source. Their contents do not leave this function. */
+export async function observeSourceSecrets(
+  cluster: CoordinationCluster,
+  client: Client,
+): Promise<Observed['sourceSecrets']> {
+  const credentials = sourceCredentials(cluster);
+  const secrets = allFiles(credentials).map((file) => locate(file).secret);
+  const files = await readSecrets(cluster, secrets, client);
+  const jaas = String(files.get(credentials.quorumJaas ?? '') ?? '');
+  return { files: new Set(files.keys()), hasClientLogins: /^\s*Server\s*\{/m.test(jaas) };
+}
+
+/**
+ * The operator is a client like those that the listener on port 2181 admits. Without usable stores it does not connect at all, since it
+ * would send passwords in plaintext.
+ *
+ * @param pod Replaces `{pod}`.
+ */
+export async function readSourceAccess(
+  cluster: CoordinationCluster,
+  pod: string,
+  client: Client,
+): Promise<SourceAccess | { readonly problem: string }> {
+  const { clientTls } = sourceCredentials(cluster);
+  const { tls: mode, authentication = [] } = cluster.spec.listeners.find(isProbed) ?? {};
+  const needsLogin = authentication.includes('sasl') && !authentication.includes('x509');
+  const sasl = needsLogin ? await readLogin(cluster, client) : undefined;
+  if (clientTls === undefined) return { pods: { sasl }, servers: { sasl } };
+  const secrets = allFiles({ clientTls }).map((file) => locate(file).secret);
+  const files = await readSecrets(cluster, secrets, client);
+  try {
+    const tls = await tlsOf(clientTls, pod, files);
+    return { pods: { sasl, tls: mode === 'Disabled' ? undefined : tls }, servers: { sasl, tls } };
+  } catch (error) {
+    const cause = error instanceof Error ? error.message : String(error);
+    return {
+      problem: `The stores of takeOver.clientTls cannot be used (${cause}). Check their passwords, and that they are JKS, PKCS12 or PEM`,
+    };
+  }
+}
+
+function isProbed({ port }: { readonly port: number }): boolean {
+  return port === DEFAULT_CLIENT_PORT;
+}
+
+/** Any user will do: a probe reads only `/zookeeper/config`. */
+async function readLogin(cluster: CoordinationCluster, client: Client): Promise<SaslLogin | undefined> {
+  const { usersSecret } = cluster.spec.clientAuthentication;
+  const [first] = await readSecrets(cluster, usersSecret === undefined ? [] : [usersSecret.name], client);
+  return first && digestMd5Login(locate(first[0]).key, passwordIn(first[1]));
+}
+
+async function tlsOf(stores: SourceStores, pod: string, files: Files): Promise<ClientTls> {
+  const read = (file: string): Buffer => {
+    const { secret, key } = locate(file, pod);
+    const bytes = files.get(`${secret}/${key}`);
+    if (bytes === undefined) throw new Error('it does not exist');
+    return bytes;
+  };
+  const asPem = async (file: string, use: 'keyStore' | 'trustStore'): Promise<string> => {
+    const passwordFile = stores[`${use}Password`];
+    try {
+      return await storeAsPem(read(file), passwordFile === undefined ? '' : passwordIn(read(passwordFile)), use);
+    } catch (cause) {
+      throw new Error(`${file}: ${cause instanceof Error ? cause.message : String(cause)}`, { cause });
+    }
+  };
+  const cert = await asPem(stores.keyStore, 'keyStore');
+  const key = stores.privateKey === undefined ? cert : await asPem(stores.privateKey, 'keyStore');
+  const ca = await asPem(stores.trustStore, 'trustStore');
+  if (!ca.includes('CERTIFICATE-----')) throw new Error(`${stores.trustStore}: it contains no certificate`);
+  // Throws if the key does not belong to the certificate.
+  createSecureContext({ ca, cert, key });
+  // The certificates name a Service or old pods, and the operator connects to the address of each pod.
+  return { ca, cert, key, acceptsAnyName: true };
+}
+
+/** As the server reads a file with a password. */
+function passwordIn(bytes: Buffer): string {
+  return String(bytes).replace(/\r?\n$/, '');
+}
+
+async function readSecrets(cluster: CoordinationCluster, names: readonly string[], client: Client): Promise<Files> {
+  const secrets = await Promise.all(
+    [...new Set(names)].map(async (name) => {
+      const secret = await client.get<Secret>(KINDS.Secret, namespaceOf(cluster), name);
+      return Object.entries(secret?.data ?? {}).map(
+        ([key, base64]) => [`${name}/${key}`, Buffer.from(base64, 'base64')] as const,
+      );
+    }),
+  );
+  return new Map(secrets.flat());
+}

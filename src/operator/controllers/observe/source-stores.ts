@@ -1,0 +1,49 @@
+import { execFile } from 'node:child_process';
+import { hash } from 'node:crypto';
+import { promisify } from 'node:util';
+import { formatOf, parseStore, PRINT_AS_PEM } from '../../../server/net/tls/store-formats.ts';
+
+const DECRYPTION_TIMEOUT_MS = 10_000;
+
+/** Two stores for each take-over that runs at the same time. */
+const CACHED_MAX = 32;
+
+const DECRYPT_KEY = `
+  const { store, passphrase } = JSON.parse(fs.readFileSync(0, 'utf8'));
+  const pem = Buffer.from(store, 'base64').toString();
+  const key = require('node:crypto').createPrivateKey({ key: pem, passphrase }).export({ type: 'pkcs8', format: 'pem' });
+  process.stdout.write([key, ...(pem.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----\\s*/g) ?? [])].join(''));`;
+
+const decrypted = new Map<string, string>();
+
+/**
+ * A store of any format as PEM without a password, with the certificate of its key first.
+ *
+ * @throws Error with the cause
+ */
+export async function storeAsPem(bytes: Buffer, password: string, use: 'keyStore' | 'trustStore'): Promise<string> {
+  const format = formatOf(bytes);
+  if (format === 'PKCS12') return decrypt(PRINT_AS_PEM, bytes, password);
+  if (format === 'PEM') return bytes.includes('ENCRYPTED') ? decrypt(DECRYPT_KEY, bytes, password) : String(bytes);
+  const { key, certificates } = parseStore(bytes, password, use);
+  return [key?.export({ type: 'pkcs8', format: 'pem' }), ...certificates].join('');
+}
+
+/** In another process: a file chooses its own number of iterations, and could block the reconciles of all clusters. */
+async function decrypt(script: string, bytes: Buffer, passphrase: string): Promise<string> {
+  const input = JSON.stringify({ store: bytes.toString('base64'), passphrase });
+  const id = hash('sha256', input);
+  const known = decrypted.get(id);
+  if (known !== undefined) return known;
+  const running = promisify(execFile)(process.execPath, ['--openssl-legacy-provider', '--eval', script], {
+    timeout: DECRYPTION_TIMEOUT_MS,
+    killSignal: 'SIGKILL',
+  });
+  running.child.stdin?.on('error', () => undefined).end(input);
+  const { stdout } = await running.catch((cause: unknown) => {
+    throw new Error('it cannot be decrypted', { cause });
+  });
+  if (decrypted.size >= CACHED_MAX) decrypted.clear();
+  decrypted.set(id, stdout);
+  return stdout;
+}

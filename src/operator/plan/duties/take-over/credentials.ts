@@ -1,0 +1,50 @@
+import { memberSlots } from '../../../resources/names.ts';
+import { allFiles, locate, sourceCredentials } from '../../../resources/take-over/source-files.ts';
+import { identities } from '../../../resources/tls/identities.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
+import { sourcePodNames } from '../../state/take-over.ts';
+import { hasValidCertificates } from '../../state/tls-mode.ts';
+import { publishedKeyPairs } from '../../tls/publication.ts';
+import { provideCertificates } from '../certificates.ts';
+import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { hold, proceed } from './action.ts';
+
+/** Why pods could not start with the credentials of the source, or the operator cannot connect with them. */
+export function sourceSecretProblem(state: ClusterState): string | undefined {
+  const { cluster, observed, source } = state;
+  const needed = allFiles(sourceCredentials(cluster)).flatMap((file) =>
+    podsWithFiles(state).map((pod) => locate(file, pod)),
+  );
+  const missing = needed.find(({ secret, key }) => observed.sourceSecrets?.files.has(`${secret}/${key}`) !== true);
+  if (missing === undefined) return source?.storeProblem;
+  return `Secret ${missing.secret} of spec.bootstrap.takeOver is missing or has no key ${missing.key}. Create it, or correct the manifest`;
+}
+
+/** The pods whose names replace `{pod}`. */
+function podsWithFiles({ cluster, source }: ClusterState): string[] {
+  const { bootstrap, replicas, observers } = cluster.spec;
+  if (bootstrap?.takeOver?.statefulSet === undefined) {
+    const sizes = { participant: replicas, observer: source === undefined ? observers.replicas : 0 };
+    return memberSlots(cluster, sizes).map(({ podName }) => podName);
+  }
+  const oldPods = sourcePodNames(cluster, source?.set);
+  // The members use only the files of the first one.
+  return source === undefined ? oldPods.slice(0, 1) : oldPods;
+}
+
+/** Beside a source with TLS, pods mount the certificates of the cluster from the start. None is created without them. */
+export function awaitOwnCertificates(state: ClusterState): DutyResult {
+  if (!state.needsCertificates) return NOTHING_TO_DO;
+  const published = publishedKeyPairs(state.observed.tls);
+  const isComplete = identities(state.cluster).every(({ file }) => published.has(file));
+  if (isComplete && hasValidCertificates(state.observed)) return NOTHING_TO_DO;
+  const { report } = state.certificates.source;
+  const waiting =
+    report === undefined ? proceed('Issuing the certificates of the members') : hold(report.reason, report.message);
+  return { ...provideCertificates(state), report: waiting.report };
+}
+
+/** Keeps these certificates valid during a trial or an attachment. */
+export function renewOwnCertificates(state: ClusterState): DutyResult {
+  return state.needsCertificates ? provideCertificates(state) : NOTHING_TO_DO;
+}
