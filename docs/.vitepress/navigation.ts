@@ -44,6 +44,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/migrate/elsewhere',
     'guide/migrate/attach',
     'guide/migrate/strimzi',
+    'guide/migrate/secured',
     'guide/migrate/copy',
   ),
   group(

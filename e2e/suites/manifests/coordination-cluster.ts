@@ -350,6 +350,18 @@ const TAKE_OVER: InvalidManifests = {
     spec: { ...takingOver({ statefulSet: 'zk' }), listeners: [{ name: 'client', port: 2181, tls: 'Required' }] },
     message: /a take-over needs a listener on port 2181/,
   },
+  'a file of a source without its Secret': {
+    spec: takingOver({ statefulSet: 'zk', quorumJaas: '/etc/jaas.conf' }),
+    message: /a file must be SECRET\/KEY/,
+  },
+  'a file of a source with a second line': {
+    spec: takingOver({ statefulSet: 'zk', quorumJaas: 'jaas/jaas.conf\nskipACL=yes' }),
+    message: /a file must be SECRET\/KEY/,
+  },
+  'a secured source for members without TLS': {
+    spec: { ...takingOver({ statefulSet: 'zk', quorumJaas: 'jaas/jaas.conf' }), tls: { enabled: false } },
+    message: /quorumTls and quorumJaas need tls.enabled/,
+  },
   'a hibernated take-over': {
     spec: { ...takingOver({ statefulSet: 'zk' }), hibernated: true },
     message: /hibernated cannot be set during a take-over/,

@@ -1,7 +1,7 @@
-"""Runs clients that write until the input ends, and checks them. Usage: sessions_workload.py HOSTS PATH CLIENTS.
+"""Runs clients that write until the input ends, and checks them. Usage: sessions_workload.py HOSTS PATH CLIENTS [TLS].
 
 Each client counts in an ephemeral znode with conditional writes, so a lost write or a lost session fails its next request. Prints
-`started`, and at the end one line of JSON.
+`started`, and at the end one line of JSON. TLS is a directory with ca.crt, tls.crt and tls.key.
 """
 import json
 import logging
@@ -16,6 +16,9 @@ PAUSE_S = 0.5
 
 logging.disable(logging.WARNING)
 hosts, path, count = sys.argv[1], sys.argv[2], int(sys.argv[3])
+tls = {}
+for directory in sys.argv[4:]:
+    tls = {'use_ssl': True, 'ca': f'{directory}/ca.crt', 'certfile': f'{directory}/tls.crt', 'keyfile': f'{directory}/tls.key'}
 stop = threading.Event()
 failures = []
 acknowledged = [[] for _ in range(count)]
@@ -54,7 +57,7 @@ def longest_pause_ms(times):
 
 threads = []
 for number, times in enumerate(acknowledged):
-    client = KazooClient(hosts=hosts, timeout=30, connection_retry={'max_tries': -1, 'delay': 0.1, 'max_delay': 0.3})
+    client = KazooClient(hosts=hosts, timeout=30, connection_retry={'max_tries': -1, 'delay': 0.1, 'max_delay': 0.3}, **tls)
     client.start(timeout=60)
     znode = client.create(f'{path}/{number}', b'0', ephemeral=True, makepath=True)
     threads.append(threading.Thread(target=run, args=(client, znode, times)))

@@ -12,6 +12,8 @@ const STEPS = {
   'Clean up': ['migrate/statefulset.md', 'Clean up'],
   'An ensemble elsewhere': ['migrate/elsewhere.md', 'Start'],
   'Attach only': ['migrate/attach.md', 'Attach'],
+  'Trial of Strimzi': ['migrate/strimzi.md', 'Trial'],
+  'Complete for Strimzi': ['migrate/strimzi.md', 'Complete'],
   'Move a copy': ['migrate/copy.md', 'Copy and restore'],
 } as const;
 

@@ -29,13 +29,19 @@ export async function underWorkload(...args: Parameters<typeof withoutLoss>): Re
   return times;
 }
 
-/** Runs an action while 20 clients write, and asserts that they lose no write and no session. */
+/**
+ * Runs an action while 20 clients write, and asserts that they lose no write and no session.
+ *
+ * @param tlsDirectory In the pod of the clients, with ca.crt, tls.crt and tls.key.
+ */
 export async function withoutLoss(
   client: ClientPod,
   hosts: string,
   action: () => Promise<unknown>,
+  tlsDirectory?: string,
 ): Promise<{ durationMs: number; pauseMs: number; clientPauseMs: number }> {
-  const script = await client.background('sessions_workload', hosts, `/workload-${randomUUID()}`, String(CLIENTS));
+  const args = [hosts, `/workload-${randomUUID()}`, String(CLIENTS), tlsDirectory ?? []].flat();
+  const script = await client.background('sessions_workload', ...args);
   await script.waitForLines('all clients write', (lines) => lines.length > 0, 120_000);
   const startMs = performance.now();
   try {

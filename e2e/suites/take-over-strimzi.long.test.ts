@@ -1,0 +1,78 @@
+import assert from 'node:assert/strict';
+import { after, before, test } from 'node:test';
+import type { ClientPod } from './support/client-pod.ts';
+import { ClusterUnderTest } from './support/cluster.ts';
+import { kubectl } from './support/kubectl.ts';
+import { recreateNamespace } from './support/namespaces.ts';
+import { enforceNetworkPolicies } from './support/network.ts';
+import { APACHE_IMAGE } from './support/take-over/apache-ensemble.ts';
+import { followGuide } from './support/take-over/guide.ts';
+import { followUntil } from './support/take-over/progress.ts';
+import {
+  BROKER_TLS,
+  installStrimziEnsemble,
+  POD_SET_DEFINITION,
+  STRIMZI_ADDRESS,
+  STRIMZI_PODS,
+} from './support/take-over/strimzi.ts';
+import { withoutLoss } from './support/take-over/workload.ts';
+
+// The commands of docs/guide/migrate/strimzi.md, for a source with mutual TLS on all ports and SASL between its servers.
+
+const cluster = new ClusterUnderTest('e2e-take-over-strimzi');
+const { namespace } = cluster;
+const run = (...args: string[]): Promise<string> => kubectl(['-n', namespace, ...args]);
+const WITH_SASL = { 'clientTls: *stores': 'clientTls: *stores\n      quorumJaas: jaas/jaas.conf' };
+let broker: ClientPod;
+
+async function countApacheServers(): Promise<number> {
+  const images = await run('get', 'pods', '-o', 'jsonpath={..containers[0].image}');
+  return images.split(' ').filter((image) => image === APACHE_IMAGE).length;
+}
+
+before(async () => {
+  await Promise.all([recreateNamespace(namespace), enforceNetworkPolicies('on')]);
+  broker = await installStrimziEnsemble(namespace);
+});
+after(async () => {
+  await kubectl(['delete', 'namespace', namespace, '--wait=false']);
+  await kubectl(['delete', 'crd', POD_SET_DEFINITION, '--ignore-not-found']);
+  await enforceNetworkPolicies('off');
+});
+
+test('trial, way back and completion lose no write and no session of clients that trust only the CA of Strimzi', async () => {
+  const takeOver = async (): Promise<void> => {
+    await followGuide(namespace, 'Trial of Strimzi', WITH_SASL);
+    await followUntil(cluster, 'OnTrial');
+    assert.equal(await countApacheServers(), 0);
+
+    await run(
+      'patch',
+      'cc',
+      cluster.name,
+      '--type=merge',
+      '-p',
+      '{"spec":{"bootstrap":{"takeOver":{"goal":"Revert"}}}}',
+    );
+    await followUntil(cluster, 'TakeOverReverted');
+    assert.equal(await countApacheServers(), STRIMZI_PODS.length);
+
+    await followGuide(namespace, 'Complete for Strimzi');
+    await followUntil(cluster, 'True');
+  };
+  await withoutLoss(broker, STRIMZI_ADDRESS, takeOver, BROKER_TLS);
+
+  assert.equal(await run('get', 'cc', cluster.name, '-o', 'jsonpath={.status.takeOver.stage}'), 'Completed');
+  assert.deepEqual((await cluster.status()).membership?.voters, [11, 12, 13]);
+  assert.equal(await run('get', 'pods', ...STRIMZI_PODS, '--ignore-not-found'), '');
+  const configMap = await run(
+    'get',
+    'pod',
+    'zoo-10',
+    '-o',
+    'jsonpath={.spec.volumes[?(@.name=="config")].configMap.name}',
+  );
+  const zooCfg = await run('get', 'configmap', configMap, '-o', 'jsonpath={.data}');
+  assert.match(zooCfg, /sslQuorum=true/);
+  assert.doesNotMatch(zooCfg, /quorum\.auth|ssl\.quorum\.[\w.]+=\/etc\/zabkeeper-source/);
+});
