@@ -5,6 +5,7 @@ const layers = {
   'src/take-over': [],
   'src/server/protocol': ['src/common'],
   'src/server/sasl': ['src/common'],
+  'src/server/runtime': [],
   'src/server/zab': ['src/common', 'src/server/protocol'],
   'src/server/database': ['src/common', 'src/server/protocol'],
   'src/history': [

@@ -28,6 +28,7 @@ import { createLogs } from './net/logger.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
+import { tuneMemory } from './runtime/memory-tuning.ts';
 import { USAGE } from './usage.ts';
 
 const EXIT_CODES: Readonly<Partial<Record<ErrorCode, number>>> = {
@@ -112,6 +113,7 @@ async function main(): Promise<void> {
   const denial = initialize ? permitBootstrap(config, isBootstrapped) : undefined;
   if (denial !== undefined) logger.warn(denial);
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
+  tuneMemory();
   const server = await ZooServer.start({ config, own, logger, auditLog, podUid, timelineEpoch, failed: fail });
   if (config.sessionPasswords?.apache !== 'reject') {
     logger.warn(

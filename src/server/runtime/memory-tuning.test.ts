@@ -1,0 +1,65 @@
+import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
+import { describe, it } from 'node:test';
+import { promisify } from 'node:util';
+import { SEMI_SPACE_BYTES_MAX } from './heap-limits.ts';
+
+const PRELUDE = `
+  import { setImmediate, setTimeout } from 'node:timers/promises';
+  import { semiSpaceBytes } from '${import.meta.resolve('./heap-limits.ts')}';
+  import { tuneMemory } from '${import.meta.resolve('./memory-tuning.ts')}';
+  // Objects that survive a collection or two, as the requests in progress do.
+  async function burst() {
+    const recent = [];
+    for (let turn = 0; turn < 1000; turn++) {
+      recent[turn % 20] = Array.from({ length: 2000 }, (_, index) => ({ index }));
+      await setImmediate();
+    }
+  }`;
+
+/** Runs a script in a new process, and returns the number that it prints. V8 reports a flag that it does not know on stderr. */
+async function run(script: string, flags: readonly string[] = [], nodeOptions = ''): Promise<number> {
+  const { stdout, stderr } = await promisify(execFile)(
+    process.execPath,
+    [...flags, '--input-type=module', '--eval', PRELUDE + script],
+    { env: { NODE_OPTIONS: nodeOptions }, timeout: 60_000 },
+  );
+  assert.equal(stderr, '');
+  return Number(stdout);
+}
+
+describe('the memory of the process', { concurrency: true }, () => {
+  const afterBurst = 'await burst(); console.log(semiSpaceBytes());';
+
+  it('has a young generation that grows to its limit and no further, which it would without tuning', async () => {
+    const bytes = await run(`tuneMemory(); ${afterBurst}`);
+    assert.ok(bytes > SEMI_SPACE_BYTES_MAX / 2 && bytes <= SEMI_SPACE_BYTES_MAX, `${bytes} bytes`);
+    assert.ok((await run(afterBurst)) > SEMI_SPACE_BYTES_MAX);
+  });
+
+  it("follows the user's flag, on the command line or in NODE_OPTIONS", async () => {
+    const script = `tuneMemory(); ${afterBurst}`;
+    assert.ok((await run(script, ['--max-semi-space-size=16'])) > SEMI_SPACE_BYTES_MAX);
+    assert.ok((await run(script, [], '--max_semi_space_size=16')) > SEMI_SPACE_BYTES_MAX);
+  });
+
+  it(
+    'is returned after a burst, also from between buffers that stay',
+    { skip: process.platform !== 'linux' },
+    async () => {
+      const kept = await run(`
+      tuneMemory();
+      let buffers = Array.from({ length: 2000 }, () => new Uint8Array(64 * 1024).fill(1));
+      await burst();
+      const peakBytes = process.memoryUsage.rss();
+      buffers = buffers.filter((_, index) => index % 20 === 19);
+      while (process.memoryUsage.rss() > peakBytes - 100 * 1024 * 1024) await setTimeout(50);
+      console.log(buffers.length);`);
+      assert.equal(kept, 100);
+    },
+  );
+
+  it('is tuned without node:ffi too', async () => {
+    assert.ok((await run(`tuneMemory(); ${afterBurst}`, ['--no-experimental-ffi'])) <= SEMI_SPACE_BYTES_MAX);
+  });
+});

@@ -1,0 +1,12 @@
+import { HeapLimits } from './heap-limits.ts';
+import { MemoryRelease } from './memory-release.ts';
+
+/** Limits the heap of this process, and returns unused memory from now on. Does not keep the process alive. */
+export function tuneMemory(): void {
+  const limits = new HeapLimits([...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' '));
+  const release = new MemoryRelease();
+  new PerformanceObserver(() => {
+    limits.afterCollection();
+    release.afterCollection();
+  }).observe({ type: 'gc' });
+}
