@@ -1,4 +1,5 @@
 import { utf8LengthMax, writeUtf8 } from '../../../common/utf8.ts';
+import { copyBytes } from '../memory/copy-bytes.ts';
 
 export const SLASH = 0x2f;
 
@@ -45,7 +46,7 @@ export class PathKey {
   setBytes(source: Uint8Array, start: number, end: number): void {
     const length = end - start;
     if (length > this.bytes.length) this.bytes = new Uint8Array(length * 2);
-    this.bytes.set(source.subarray(start, end));
+    copyBytes(source, start, length, this.bytes, 0);
     this.length = length === 1 && this.bytes[0] === SLASH ? 0 : length;
     this.#hashPath();
   }

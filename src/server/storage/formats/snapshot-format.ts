@@ -106,7 +106,7 @@ export class SnapshotDecoder {
 
   /**
    * @param name The file name, for error messages.
-   * @param onBody Receives the bytes of the body in order.
+   * @param onBody Receives the bytes of the body in order, as views of those that are pushed.
    */
   constructor(name: string, onBody: (bytes: Uint8Array) => void) {
     this.#name = name;
@@ -118,14 +118,17 @@ export class SnapshotDecoder {
    * @throws CodedError ZK_SNAPSHOT_CORRUPT if the header is invalid.
    */
   push(bytes: Uint8Array): void {
-    const all = concatenate(this.#held, bytes);
+    // What is held cannot belong to the trailer if enough follows it. This saves copying the bytes.
+    const isHeldBody = this.#inBody && bytes.length >= TRAILER_BYTES_MAX;
+    if (isHeldBody) this.#take(this.#held);
+    const all = isHeldBody ? bytes : concatenate(this.#held, bytes);
     const ready = all.length - TRAILER_BYTES_MAX;
     if (ready < HEADER_BYTES) {
-      this.#held = all;
+      this.#held = new Uint8Array(all);
       return;
     }
     this.#take(all.subarray(0, ready));
-    this.#held = all.slice(ready);
+    this.#held = new Uint8Array(all.subarray(ready));
   }
 
   /**
