@@ -1,10 +1,11 @@
+import { IdSet } from '../memory/id-set.ts';
 import { ownerFromHalves, ownerKind } from './ephemeral-owner.ts';
 
 /** Finds the ephemeral znodes of a session, the containers and the TTL znodes. Holds the ids of their records. */
 export class OwnerIndex {
-  readonly containers = new Set<number>();
-  readonly ttlNodes = new Set<number>();
-  readonly #bySession = new Map<bigint, Set<number>>();
+  readonly containers = new IdSet();
+  readonly ttlNodes = new IdSet();
+  readonly #bySession = new Map<bigint, IdSet>();
   #ephemeralCount = 0;
 
   get ephemeralCount(): number {
@@ -12,7 +13,7 @@ export class OwnerIndex {
   }
 
   /** A session's ephemeral znodes, in the order of their creation. */
-  ephemerals(session: bigint): ReadonlySet<number> {
+  ephemerals(session: bigint): IdSet {
     return this.#bySession.get(session) ?? NO_NODES;
   }
 
@@ -34,9 +35,9 @@ export class OwnerIndex {
   }
 
   #addEphemeral(session: bigint, id: number): void {
-    const ids = this.#bySession.get(session);
-    if (ids === undefined) this.#bySession.set(session, new Set([id]));
-    else ids.add(id);
+    const ids = this.#bySession.get(session) ?? new IdSet();
+    if (ids.size === 0) this.#bySession.set(session, ids);
+    ids.add(id);
     this.#ephemeralCount++;
   }
 
@@ -48,4 +49,4 @@ export class OwnerIndex {
   }
 }
 
-const NO_NODES: ReadonlySet<number> = new Set();
+const NO_NODES = new IdSet();
