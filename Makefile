@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help linux install local up down clean test test-long package-test interop-core e2e-core-together e2e-core-alone \
-  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-quick bench-archive bench-console screenshot build \
+  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-archive bench-console screenshot build \
   e2e-long interop-full generate docs docs-dev format engine cluster image load deploy release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
@@ -122,9 +122,14 @@ bench_options = $(if $(ONLY),--only='$(ONLY)') $(addprefix --rounds=,$(ROUNDS)) 
   $(addprefix --warm-up-ms=,$(WARM_UP_MS))
 # Without the compile cache, as on a user's machine.
 bench: export NODE_COMPILE_CACHE =
-bench: install build ## compare the performance with Apache ZooKeeper [ONLY=part of a row's name]
-	@e2e/interop/install.sh
-	@BUNDLE=1 node e2e/bench/main.ts $(if $(ONLY),--only='$(ONLY)')
+bench: install build ## compare the performance with Apache ZooKeeper and etcd [ONLY=part of a row's name]
+	@e2e/interop/install.sh core
+	@e2e/bench/install.sh
+	@BUNDLE=1 node e2e/bench/main.ts $(bench_options)
+
+bench-curves: export NODE_COMPILE_CACHE =
+bench-curves: install build ## measure how the cost grows with voters, sessions, values and znodes [ONLY=curve]
+	@BUNDLE=1 node e2e/bench/curves.ts $(bench_options)
 
 bench-quick: export NODE_COMPILE_CACHE =
 bench-quick: install build ## compare the working tree with a commit [BASE=commit] [ONLY=text|text] [ROUNDS=n] [MEASURE_MS=n] [WARM_UP_MS=n]
@@ -136,7 +141,7 @@ bench-archive: install build ## measure what an archiver costs writers, and the 
 
 bench-console: export NODE_COMPILE_CACHE =
 bench-console: install build ## measure the console's first view of a million znodes, and what it costs clients
-	@BUNDLE=1 node e2e/bench/console.ts
+	@BUNDLE=1 node e2e/bench/console.ts $(bench_options)
 
 screenshot: install ## take the picture of the console in the README
 	@e2e/interop/install.sh core

@@ -1,5 +1,5 @@
 import { mkdtemp, rm } from 'node:fs/promises';
-import { cpus, tmpdir } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { archivedSettings, Archiver } from '../support/archiver.ts';
@@ -7,9 +7,9 @@ import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
-import { median, PERFORMANCE_PAGE, spread } from './report.ts';
+import { count, machineName, median, PERFORMANCE_PAGE, spread } from './figures.ts';
 import { runLoad, type LoadWindow } from './load.ts';
-import { serverSettings, targetOf } from './scenario.ts';
+import { serverSettings, targetOf } from './servers.ts';
 
 // `node e2e/bench/archive.ts` measures what an archiver costs writers, and how fast an archive is replayed. See README.md.
 
@@ -27,7 +27,6 @@ const { values: options } = parseArgs({
 const writes = { workload: { kind: 'mixed', readShare: 0 }, sessions: 30, outstanding: 10 } as const;
 const measureMs = Number(options['measure-ms']);
 const log = (text: string): boolean => process.stderr.write(`${text}\n`);
-const count = (value: number): string => Math.round(value).toLocaleString('en-US');
 
 /** Makes a Node program print its peak resident memory, in KiB, as its last line. */
 const PRINT_PEAK_MEMORY =
@@ -125,7 +124,7 @@ async function measureReplays(directory: string): Promise<string[]> {
 const directory = await mkdtemp(join(options.directory, 'zabkeeper-bench-'));
 try {
   const text = [
-    `Medians of ${options.rounds} rounds [lowest - highest] on ${cpus().length} cores (${cpus()[0]?.model ?? 'unknown'}), which three`,
+    `Medians of ${options.rounds} rounds [lowest - highest] on ${machineName()}, which three`,
     'members, the load generator and the archiver share. The archive is a directory on the disk of the members.',
     '',
     ...(await measureWriters(directory)),

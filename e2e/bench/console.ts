@@ -1,24 +1,27 @@
-import { cpus } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
+import type { Request } from 'playwright-core';
 import { ConsoleUnderTest, launchBrowser } from '../console/browser.ts';
-import { RawConnection } from '../interop/raw/connection.ts';
-import type { MultiPart } from '../interop/raw/operations.ts';
-import { worldAll } from '../interop/raw/records.ts';
 import { archivedSettings } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import { nodeCommand } from '../support/server-programs.ts';
-import { median, PERFORMANCE_PAGE } from './report.ts';
-import { runLoad } from './load.ts';
-import { serverSettings, targetOf } from './scenario.ts';
+import { createZnodes } from './create-znodes.ts';
+import { count, machineName, median, percent, PERFORMANCE_PAGE, round, spread, table } from './figures.ts';
+import { Load, type LoadWindow } from './load.ts';
+import { pairedChange, type Change } from './paired-change.ts';
+import { startCpuClock } from './process-usage.ts';
+import { log, saveResults } from './scenario.ts';
+import { serverSettings, targetOf } from './servers.ts';
+import { MOSTLY_READS, PIPELINED } from './workloads.ts';
 
 // `node e2e/bench/console.ts` measures how soon the console shows a large tree, and what it costs clients. See README.md.
 
 const { values: options } = parseArgs({
   options: {
     znodes: { type: 'string', default: '1000000' },
-    rounds: { type: 'string', default: '9' },
-    'measure-ms': { type: 'string', default: '3000' },
+    rounds: { type: 'string', default: '81' },
+    'measure-ms': { type: 'string', default: '500' },
     'print-only': { type: 'boolean', default: false },
   },
 });
@@ -26,41 +29,38 @@ const [znodes, rounds, measureMs] = [Number(options.znodes), Number(options.roun
 
 const FIRST_VIEW_MS_MAX = 1000;
 const P99_RISE_MAX = 0.1;
-/** Each round loads the page anew. The browser's work on that belongs to the first view, not to an open one. */
-const WARM_UP_MS = 2000;
-const PARTS = 500;
+/** How often the page polls in each of the open views. */
+const POLL_MS = 3000;
+/** Between two windows, so that a member has finished the last request of a console. */
+const SETTLE_MS = 30;
 
 /** Each with the text that shows that it is there. */
 const FIRST_VIEWS = { ensemble: '3 of 3 members serve', 'tree?path=/queue': 'item-0' };
-/** What stays open during the load. Sizes walks the tree all the time. */
-const OPEN_VIEWS = { ensemble: FIRST_VIEWS.ensemble, sessions: 'busiest first', sizes: 'Largest children' };
+/** What stays open during the load. Sizes also walks the tree all the time; the others cause work only when they poll. */
+const OPEN_VIEWS = [
+  { name: 'ensemble', text: FIRST_VIEWS.ensemble, onlyPolls: true },
+  { name: 'sessions', text: 'busiest first', onlyPolls: true },
+  { name: 'sizes', text: 'Largest children', onlyPolls: false },
+];
+/** The error of a view that only polls shrinks with its effect when it is spread over a period, so it needs fewer windows. */
+const POLLING_VIEW_EVERY_ROUNDS = 3;
 
-const log = (text: string): boolean => process.stderr.write(`${text}\n`);
-const spreadMs = (values: number[], digits: number): string =>
-  `${median(values).toFixed(digits)} [${Math.min(...values).toFixed(digits)} - ${Math.max(...values).toFixed(digits)}] ms`;
+/** A view, or none. */
+interface Condition {
+  readonly name: string;
+  /** By the number of the round. */
+  readonly windows: Map<number, LoadWindow>;
+  readonly view?: OpenView;
+  readonly onlyPolls?: boolean;
+}
 
-/** All below one parent, which is the worst case for a browser of znodes. */
-async function populate(port: number): Promise<void> {
-  const connection = await RawConnection.open({ port });
-  const create = (path: string): MultiPart => ({
-    op: 'create',
-    path,
-    data: Buffer.alloc(100),
-    acl: worldAll,
-    flags: 0,
-  });
-  await connection.do({ op: 'multi', parts: [create('/queue')] });
-  const starts = Array.from({ length: Math.ceil(znodes / PARTS) }, (_, batch) => batch * PARTS).values();
-  const createBatches = async (): Promise<void> => {
-    for (const start of starts) {
-      const parts = Array.from({ length: Math.min(PARTS, znodes - start) }, (_, at) =>
-        create(`/queue/item-${start + at}`),
-      );
-      await connection.do({ op: 'multi', parts });
-    }
-  };
-  await Promise.all(Array.from({ length: 4 }, createBatches));
-  await connection.close();
+/** A console whose tab is closed. It is frozen outside its windows, because a walk of the tree outlasts its view. */
+interface OpenView {
+  readonly ui: ConsoleUnderTest;
+  /** The requests that the tab has sent in each period. */
+  readonly polls: readonly { readonly url: string; readonly headers: Record<string, string> }[];
+  /** The share of a core that the browser has used for the tab. */
+  readonly browserShare: number;
 }
 
 const browser = await launchBrowser();
@@ -91,68 +91,139 @@ async function show({ page, url }: ConsoleUnderTest, view: string, text: string)
 }
 
 /** With a new console each time, so that nothing is cached. */
-async function measureFirstViews(): Promise<string[]> {
+async function measureFirstViews(): Promise<string> {
   const rows = [];
   for (const [view, text] of Object.entries(FIRST_VIEWS)) {
     const times = [];
-    for (let round = 0; round < Math.min(3, rounds); round++) {
+    for (let attempt = 0; attempt < Math.min(3, rounds); attempt++) {
       const ui = await ConsoleUnderTest.start(browser, command);
       times.push(await show(ui, view, text));
       await ui.stop();
     }
     if (median(times) >= FIRST_VIEW_MS_MAX) process.exitCode = 1;
-    rows.push(`| \`/${view}\` | ${spreadMs(times, 0)} |`);
+    rows.push([`\`/${view}\``, `${spread(times)} ms`]);
   }
-  return ['| first view | shown after |', '|---|---|', ...rows];
+  return table(['first view', 'shown after'], rows);
 }
 
-async function measureClients(): Promise<string[]> {
-  const spec = {
-    workload: { kind: 'mixed', readShare: 0.9 },
-    payloadBytes: 100,
-    sessions: 30,
-    outstanding: 10,
-  } as const;
-  const p99Ms = async (): Promise<number> =>
-    (await runLoad(await targetOf(ensemble), spec, { warmUpMs: WARM_UP_MS, measureMs })).p99Ms;
+/** Opens a view in the browser, and records for two periods what the page requests and what the browser uses. */
+async function recordView(view: string, text: string): Promise<OpenView> {
   const ui = await ConsoleUnderTest.start(browser, command);
-  const results = [['none', undefined], ...Object.entries(OPEN_VIEWS)].map(([view = '', text]) => ({
-    view,
-    text,
-    values: [] as number[],
-  }));
-  await p99Ms();
-  for (let round = 0; round < rounds; round++) {
-    for (const { view, text, values } of round % 2 === 0 ? results : results.toReversed()) {
-      if (text === undefined) await ui.page.goto('about:blank');
-      else await show(ui, view, text);
-      // The walk of the tree outlasts its view by some seconds, which must not count as a closed console.
-      if (text === undefined) ui.process.kill('SIGSTOP');
-      values.push(await p99Ms());
-      ui.process.kill('SIGCONT');
-      log(`round ${round + 1}, ${view}: p99 ${values.at(-1)?.toFixed(2)} ms`);
-    }
+  await show(ui, view, text);
+  await delay(POLL_MS / 2);
+  const { processInfo } = await (await browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
+  const requests: Request[] = [];
+  ui.page.on('request', (request) => requests.push(request));
+  const browserCpuMs = startCpuClock(processInfo.map(({ id }) => id));
+  await delay(2 * POLL_MS);
+  const browserShare = browserCpuMs() / (2 * POLL_MS);
+  const byUrl = Map.groupBy(requests, (request) => request.url());
+  if (byUrl.size === 0 || byUrl.values().some(({ length }) => length > 2)) {
+    throw new Error(`the view ${view} no longer polls every ${POLL_MS} ms; change POLL_MS`);
   }
-  await ui.stop();
-  const baseMs = median(results[0]?.values ?? []);
-  const rows = results.map(({ view, text, values }) => {
-    const rise = median(values) / baseMs - 1;
-    if (rise >= P99_RISE_MAX) process.exitCode = 1;
-    return `| ${view} | ${spreadMs(values, 1)} | ${text === undefined ? '' : `${(100 * rise).toFixed(1)} %`} |`;
+  const polls = [...byUrl].map(([url, [request]]) => ({ url, headers: request?.headers() ?? {} }));
+  await ui.page.context().close();
+  ui.process.kill('SIGSTOP');
+  return { ui, polls, browserShare };
+}
+
+/** What the view of sizes has said about its walk in each window. */
+const walkStates: string[] = [];
+
+/** Lets the console run for one window, and sends the polls of one period. */
+async function replay({ ui, polls }: OpenView): Promise<void> {
+  ui.process.kill('SIGCONT');
+  const answers = polls.map(async ({ url, headers }) => {
+    const response = await fetch(url, { headers: { authorization: headers['authorization'] ?? '' } });
+    const body = await response.text();
+    if (!response.ok) throw new Error(`${url} failed: ${body}`);
+    const { scan } = JSON.parse(body) as { scan?: { state: string } };
+    if (scan !== undefined) walkStates.push(scan.state);
   });
-  return ['| open view | p99 of 30 sessions x 10, 90 % reads | rise |', '|---|---|---|', ...rows];
+  await Promise.all([...answers, delay(measureMs)]);
+  ui.process.kill('SIGSTOP');
+}
+
+/** Under one continuous load, each round has a window for each of its conditions, in random order. */
+async function measureWindows(load: Load, conditions: readonly Condition[]): Promise<void> {
+  // Round 0 is a warm-up of the consoles, and of this process.
+  for (let number = 0; number <= rounds; number++) {
+    const order = conditions
+      .filter(({ onlyPolls }) => onlyPolls !== true || number % POLLING_VIEW_EVERY_ROUNDS === 0)
+      .map((condition) => ({ condition, rank: Math.random() }))
+      .sort((a, b) => a.rank - b.rank);
+    for (const { view, windows } of order.map(({ condition }) => condition)) {
+      await delay(SETTLE_MS);
+      const window = await load.window(view === undefined ? measureMs : () => replay(view));
+      if (number > 0) windows.set(number, window);
+    }
+    if (number % 10 === 0) log(`${number} of ${rounds} rounds`);
+  }
+}
+
+/** Compares each window of a condition with the geometric mean of the baselines in its round. */
+function rowOf({ name, windows, view, onlyPolls }: Condition, baselines: readonly Condition[]): string[] {
+  const change = (figure: keyof LoadWindow, timeShare = 1): Change => {
+    const before = (number: number): number =>
+      baselines.reduce((product, each) => product * (each.windows.get(number)?.[figure] ?? Number.NaN), 1) **
+      (1 / baselines.length);
+    return pairedChange([...windows].map(([number, window]) => (window[figure] / before(number)) ** timeShare));
+  };
+  const cell = ({ mean, low, high }: Change): string => `${percent(mean)} % [${percent(low)} to ${percent(high)}]`;
+  const inWindows = [name, String(windows.size), cell(change('serverCpuUs')), cell(change('p99Ms'))];
+  if (view === undefined) return [...inWindows, '', '', ''];
+  const whileOpen = change('p99Ms', onlyPolls === true ? Math.min(1, measureMs / POLL_MS) : 1);
+  const isMet = whileOpen.high < P99_RISE_MAX;
+  if (!isMet) process.exitCode = 1;
+  const verdict = isMet ? 'yes' : whileOpen.low > P99_RISE_MAX ? '**no**' : '**not shown**';
+  return [...inWindows, cell(whileOpen), verdict, `${round(100 * view.browserShare)} % of a core`];
+}
+
+async function measureClients(): Promise<string> {
+  const load = await Load.start(await targetOf(ensemble), { workload: MOSTLY_READS, payloadBytes: 100, ...PIPELINED });
+  const none: Condition = { name: 'none', windows: new Map() };
+  const control: Condition = { name: 'none (control)', windows: new Map() };
+  const open: Condition[] = [];
+  try {
+    for (const { name, text, onlyPolls } of OPEN_VIEWS)
+      open.push({ name, onlyPolls, windows: new Map(), view: await recordView(name, text) });
+    await browser.close();
+    await measureWindows(load, [none, control, ...open]);
+  } finally {
+    for (const { view } of open) view?.ui.process.kill('SIGKILL');
+    await load.stop();
+  }
+  await saveResults(
+    'console',
+    Object.fromEntries([none, control, ...open].map(({ name, windows }) => [name, [...windows]])),
+  );
+  const baseMs = median([...none.windows.values()].map(({ p99Ms }) => p99Ms));
+  const head = [
+    'open view',
+    'windows',
+    "members' CPU per operation in them",
+    'p99 in them',
+    'p99 while the view is open',
+    'below 10 %',
+    'CPU of the browser',
+  ];
+  return [
+    `Without a console, the clients' p99 is ${round(baseMs)} ms in windows of ${measureMs} ms. Changes against that [95 % confidence interval]:`,
+    table(head, [rowOf(control, [none]), ...open.map((condition) => rowOf(condition, [none, control]))]),
+    `The walk of the tree ran in ${count((100 * walkStates.filter((state) => state === 'running').length) / walkStates.length)} % of its windows.`,
+  ].join('\n\n');
 }
 
 try {
-  await populate((await ensemble.leader()).clientPort);
+  const { clientPort } = await ensemble.leader();
+  await createZnodes(clientPort, 1, () => '/queue');
+  // All below one parent, which is the worst case for a browser of znodes.
+  await createZnodes(clientPort, znodes, (index) => `/queue/item-${index}`);
   const text = [
-    `Medians [lowest - highest] with ${znodes.toLocaleString('en-US')} children of \`/queue\`, on ${cpus().length} cores (${cpus()[0]?.model ?? 'unknown'}),`,
-    'which three members, the load generator, the console and Chromium share.',
-    '',
-    ...(await measureFirstViews()),
-    '',
-    ...(await measureClients()),
-  ].join('\n');
+    `With ${count(znodes)} children of \`/queue\`, on ${machineName()}. Medians [lowest - highest]:`,
+    await measureFirstViews(),
+    await measureClients(),
+  ].join('\n\n');
   process.stdout.write(`${text}\n`);
   if (process.exitCode === 1) log('A goal is missed: a first view within a second, or a rise of less than 10 %.');
   if (!options['print-only']) await replaceSection(PERFORMANCE_PAGE, 'console', text);

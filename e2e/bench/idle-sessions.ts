@@ -1,5 +1,6 @@
 import { fork, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
+import { killOnExit } from '../support/kill-on-exit.ts';
 
 export interface IdleSessionsOptions {
   readonly ports: readonly number[];
@@ -24,6 +25,7 @@ export class IdleSessions {
 
   constructor(options: IdleSessionsOptions) {
     this.#options = options;
+    killOnExit(this.#process);
   }
 
   /** Runs one action. Returns how long it took, in milliseconds. */

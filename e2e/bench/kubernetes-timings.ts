@@ -2,7 +2,7 @@ import { readFile } from 'node:fs/promises';
 import { availableParallelism } from 'node:os';
 import { replaceSection } from '../support/markdown-section.ts';
 import { TARGETS_MS, TIMINGS_FILE, type Timing } from '../suites/support/timings.ts';
-import { PERFORMANCE_PAGE } from './report.ts';
+import { PERFORMANCE_PAGE } from './figures.ts';
 
 // `node e2e/bench/kubernetes-timings.ts` writes the measurements of the latest `make e2e-timed` runs to the page about performance.
 

@@ -5,8 +5,8 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { RawConnection } from '../interop/raw/connection.ts';
 import { worldAll } from '../interop/raw/records.ts';
 import { killOnExit } from '../support/kill-on-exit.ts';
-import { interopPaths, type Command } from '../support/server-programs.ts';
-import { startCpuClock } from './process-usage.ts';
+import { benchPrograms, type Command } from '../support/server-programs.ts';
+import { JAVA_COMPILER_THREAD, startCpuClock } from './process-usage.ts';
 
 /** The requests of a workload. The Go clients support `mixed` and `create`. */
 export type Workload =
@@ -57,13 +57,15 @@ export interface LoadReport {
 /** What happened in one measured window. */
 export interface LoadWindow extends LoadReport {
   readonly operationsPerSecond: number;
-  /** CPU time of all servers for one operation. */
+  /** CPU time of all servers for one operation, without that of Java's compilers. */
   readonly serverCpuUs: number;
   readonly clientCpuUs: number;
+  /** The share of a core that Java's compilers have used. */
+  readonly compilerShare: number;
 }
 
 export interface Timing {
-  /** The shortest warm-up. It goes on while the rate rises, up to `warmUpMsMax`. */
+  /** The shortest warm-up. It goes on until the rate is steady, up to `warmUpMsMax`. */
   readonly warmUpMs: number;
   /** Default: `warmUpMs`. */
   readonly warmUpMsMax?: number;
@@ -71,8 +73,9 @@ export interface Timing {
 }
 
 const REPORT_TIMEOUT_MS = 60_000;
-/** A rate is steady if it exceeds that of no earlier step of the warm-up by this factor. */
+const STALL_MS_MAX = 3000;
 const STEADY_RISE_MAX = 1.05;
+const STEADY_COMPILER_SHARE_MAX = 0.1;
 
 let loadCount = 0;
 
@@ -111,23 +114,14 @@ export class Load {
     const [serverCpuMs, clientCpuMs] = [startCpuClock(this.#pids), startCpuClock([this.#child.pid ?? 0])];
     await (typeof during === 'number' ? delay(during) : during());
     const report = await this.#report();
+    const [allMs, clientMs, compilerMs] = [serverCpuMs(), clientCpuMs(), serverCpuMs(JAVA_COMPILER_THREAD)];
     return {
       ...report,
       operationsPerSecond: report.operations / report.seconds,
-      serverCpuUs: (1000 * serverCpuMs()) / report.operations,
-      clientCpuUs: (1000 * clientCpuMs()) / report.operations,
+      serverCpuUs: (1000 * (allMs - compilerMs)) / report.operations,
+      clientCpuUs: (1000 * clientMs) / report.operations,
+      compilerShare: compilerMs / 1000 / report.seconds,
     };
-  }
-
-  /** Waits in steps of `stepMs` until the rate has not risen for `steadySteps`, or for `msMax`. Returns whether it is steady. */
-  async warmUp(stepMs: number, steadySteps: number, msMax: number): Promise<boolean> {
-    let [best, steady] = [0, 0];
-    for (let spentMs = 0; spentMs < msMax && steady < steadySteps; spentMs += stepMs) {
-      const { operationsPerSecond } = await this.window(stepMs);
-      steady = operationsPerSecond < best * STEADY_RISE_MAX ? steady + 1 : 0;
-      best = Math.max(best, operationsPerSecond);
-    }
-    return steady === steadySteps;
   }
 
   /** Freezes the generator, for less than the timeout of its sessions. */
@@ -158,14 +152,34 @@ export class Load {
   }
 }
 
+/**
+ * Repeats a step, which measures one or more loads, until their rates are steady or `msMax` has passed. Steady means that the geometric
+ * mean of the rates no longer rises. Java's compilers must be idle too, because the rate has plateaus while they work.
+ */
+export async function warmUp(step: () => Promise<readonly LoadWindow[]>, msMax: number): Promise<void> {
+  const endMs = performance.now() + msMax;
+  for (let bestRate = 0; performance.now() < endMs;) {
+    const windows = await step();
+    const mean = (figure: (window: LoadWindow) => number): number =>
+      windows.reduce((sum, window) => sum + figure(window), 0) / windows.length;
+    const rate = Math.exp(mean(({ operationsPerSecond }) => Math.log(operationsPerSecond)));
+    if (rate < bestRate * STEADY_RISE_MAX && mean(({ compilerShare }) => compilerShare) < STEADY_COMPILER_SHARE_MAX)
+      return;
+    bestRate = Math.max(bestRate, rate);
+  }
+}
+
 /** Starts a load, warms it up, and measures one window. */
 export async function runLoad(target: LoadTarget, shape: LoadShape, timing: Timing): Promise<LoadWindow> {
   const load = await Load.start(target, shape);
   try {
-    await load.warmUp(timing.warmUpMs / 2, 1, timing.warmUpMsMax ?? timing.warmUpMs);
+    await warmUp(async () => [await load.window(timing.warmUpMs / 2)], timing.warmUpMsMax ?? timing.warmUpMs);
     const window = await load.window(timing.measureMs);
-    if (window.operations === 0) throw new Error(`no request was answered within ${timing.measureMs} ms`);
-    return window;
+    if (window.operations > 0) return window;
+    // A stall, such as that of a cold JVM, is no result. If it outlasts another window, the row has failed.
+    const next = await load.window(STALL_MS_MAX);
+    if (next.operations === 0) throw new Error(`no request was answered within ${STALL_MS_MAX} ms`);
+    return next;
   } finally {
     await load.stop();
   }
@@ -174,7 +188,7 @@ export async function runLoad(target: LoadTarget, shape: LoadShape, timing: Timi
 function generatorCommand(client: Client): Command {
   return client === 'ours'
     ? { program: process.execPath, args: [join(import.meta.dirname, 'load-process.ts')] }
-    : { program: join(interopPaths.goPrograms, 'load'), args: [] };
+    : { program: join(benchPrograms, 'load'), args: [] };
 }
 
 /** Creates a znode, and waits until all members have it. */

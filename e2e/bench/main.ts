@@ -1,88 +1,129 @@
-import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { replaceSection } from '../support/markdown-section.ts';
-import type { ServerKind } from '../support/server-programs.ts';
+import { machineName, PERFORMANCE_PAGE } from './figures.ts';
 import { measureLimits } from './machine-limits.ts';
-import { PERFORMANCE_PAGE, renderResults } from './report.ts';
-import type { Measurement, Scenario } from './scenario.ts';
+import { renderResults, type Column, type Results, type RunResult } from './report.ts';
+import { loadResults, log, saveResults, ScenarioRun, type Scenario, type ScenarioOptions } from './scenario.ts';
 import { failover } from './scenarios/failover.ts';
-import { throughput, tlsThroughput } from './scenarios/throughput.ts';
 import { largeTree } from './scenarios/large-tree.ts';
 import { sessions } from './scenarios/sessions.ts';
 import { start } from './scenarios/start.ts';
+import { operatorThroughput, otherThroughput, throughput, tlsThroughput } from './scenarios/throughput.ts';
 
-// `node e2e/bench/main.ts` compares zabkeeper with Apache ZooKeeper in alternating runs. See README.md.
+// `node e2e/bench/main.ts` compares zabkeeper with Apache ZooKeeper and etcd in alternating runs. See README.md.
 
 const { values: options } = parseArgs({
   options: {
-    rounds: { type: 'string', default: '3' },
-    'measure-ms': { type: 'string', default: '4000' },
-    'warm-up-ms': { type: 'string', default: '1500' },
+    /** Default: three, but a scenario is repeated only if the time limit allows it. */
+    rounds: { type: 'string' },
+    'measure-ms': { type: 'string', default: '2500' },
+    'warm-up-ms': { type: 'string', default: '1000' },
     /** Runs one scenario, or the rows with this text in their names. Does not update the page. */
     only: { type: 'string', default: '' },
     /** Parent of the data directories. Choose a disk like that of a production server. */
     directory: { type: 'string', default: tmpdir() },
     /** `apache` compares Apache ZooKeeper with itself, which shows the noise of the measurement. */
     subject: { type: 'string', default: 'zabkeeper' },
-    /** Prints the table and does not update the page. */
+    /** Prints the tables and does not update the page. */
     'print-only': { type: 'boolean', default: false },
+    /** Updates the page from the saved results. With `--only=SCENARIO`, that scenario is measured again first. */
+    render: { type: 'boolean', default: false },
   },
 });
 
-const scenarios: readonly Scenario[] = [start, throughput, tlsThroughput, failover, sessions, largeTree];
-const batchBytes = 300 * 1100; // 30 sessions with 10 outstanding writes of 1 KiB each, and headers
-const rounds = Number(options.rounds);
+const SCENARIOS = [
+  throughput,
+  operatorThroughput,
+  otherThroughput,
+  tlsThroughput,
+  largeTree,
+  sessions,
+  failover,
+  start,
+];
+const TIME_LIMIT_MS = 19 * 60_000;
 
-const startedMs = performance.now();
-const log = (text: string): boolean =>
-  process.stderr.write(`${`${Math.round((performance.now() - startedMs) / 1000)} s`.padStart(6)}  ${text}\n`);
-
-const isScenarioName = scenarios.some(({ name }) => name === options.only);
+const [warmUpMs, measureMs] = [Number(options['warm-up-ms']), Number(options['measure-ms'])];
+const rounds = Number(options.rounds ?? 3);
+/** About twice what the slowest scenario needs. */
+const runTimeoutMs = 60_000 + 100 * warmUpMs + 24 * measureMs;
+const isScenarioName = SCENARIOS.some(({ name }) => name === options.only);
+const isForPage = !options['print-only'] && (options.only === '' || options.render);
+const resultsName = isForPage ? 'results' : 'printed';
 
 function isWanted({ name }: Scenario, row: string): boolean {
   return isScenarioName ? name === options.only : row.includes(options.only);
 }
 
-async function measure(scenario: Scenario, kind: ServerKind, directory: string): Promise<readonly Measurement[]> {
-  const measurements = await scenario.measure({
-    kind,
-    directory,
-    warmUpMs: Number(options['warm-up-ms']),
-    measureMs: Number(options['measure-ms']),
-    isWanted: (row) => isWanted(scenario, row),
-  });
-  for (const { row, value, unit, p99Ms } of measurements) {
-    log(`  ${row}: ${value.toFixed(1)} ${unit}${p99Ms === undefined ? '' : `, p99 ${p99Ms.toFixed(1)} ms`}`);
+/** One round of a scenario. The order of the servers alternates, so that none always runs first. */
+async function measureRound(scenario: Scenario, round: number): Promise<RunResult[]> {
+  const servers: [Column, ScenarioOptions['kind']][] = [
+    ['apache', 'apache'],
+    ['subject', options.subject === 'apache' ? 'apache' : 'zabkeeper'],
+  ];
+  if (scenario.hasEtcd === true) servers.push(['etcd', 'etcd']);
+  const runs = [];
+  for (const [column, kind] of round % 2 === 1 ? servers : servers.toReversed()) {
+    log(`round ${round}, ${scenario.name}: ${kind}`);
+    const { directory } = options;
+    const conditions = {
+      kind,
+      directory,
+      round,
+      warmUpMs,
+      measureMs,
+      isWanted: (row: string) => isWanted(scenario, row),
+    };
+    const { measurements, failures } = await ScenarioRun.of(scenario.measure, conditions, runTimeoutMs);
+    runs.push({ scenario: scenario.name, column, measurements, failures });
   }
-  return measurements;
+  return runs;
 }
 
-const directory = await mkdtemp(join(options.directory, 'zabkeeper-bench-'));
-try {
-  const selected = scenarios.filter((scenario) => scenario.rows.some((row) => isWanted(scenario, row)));
+/** Adds the selected scenarios to the results, and saves them after each. */
+async function measure(before: Results): Promise<Results> {
+  const selected = SCENARIOS.filter((scenario) => scenario.rows.some((row) => isWanted(scenario, row)));
   if (selected.length === 0) throw new Error(`--only='${options.only}' matches no scenario and no row`);
-  log('measuring the limits of this machine');
-  const limits = await measureLimits(directory, batchBytes);
-  const subject: Measurement[] = [];
-  const oracle: Measurement[] = [];
-  const servers = [
-    { kind: options.subject as ServerKind, measurements: subject },
-    { kind: 'apache' as ServerKind, measurements: oracle },
-  ];
+  const runs = before.runs.filter(({ scenario }) => !selected.some(({ name }) => name === scenario));
+  const durationsMs = new Map<Scenario, number>();
   for (let round = 1; round <= rounds; round++) {
     for (const scenario of selected.filter(({ roundsMax }) => round <= roundsMax)) {
-      // The order alternates, so that neither server always runs first.
-      for (const { kind, measurements } of round % 2 === 0 ? servers : servers.toReversed()) {
-        log(`round ${round} of ${rounds}, ${scenario.name}: ${kind}`);
-        measurements.push(...(await measure(scenario, kind, directory)));
+      const startedMs = performance.now();
+      if (round > 1 && options.rounds === undefined && startedMs + (durationsMs.get(scenario) ?? 0) > TIME_LIMIT_MS) {
+        log(`round ${round}, ${scenario.name}: no time left`);
+        continue;
       }
+      runs.push(...(await measureRound(scenario, round)));
+      durationsMs.set(scenario, performance.now() - startedMs);
+      await saveResults(resultsName, { ...before, runs });
     }
   }
-  const text = renderResults({ subject, oracle, rounds, limits, batchBytes });
-  process.stdout.write(`${text}\n`);
-  if (!options['print-only'] && options.only === '') await replaceSection(PERFORMANCE_PAGE, 'results', text);
-} finally {
-  await rm(directory, { recursive: true, force: true });
+  return { ...before, runs };
 }
+
+async function obtainResults(): Promise<Results> {
+  if (options.render) {
+    if (options.only !== '' && !isScenarioName) throw new Error('with --render, --only must name a scenario');
+    const saved = (await loadResults('results')) as Results;
+    return isScenarioName ? await measure(saved) : saved;
+  }
+  log('measuring the limits of this machine');
+  const limits = await measureLimits(options.directory);
+  const isBundle = Boolean(process.env['BUNDLE']);
+  return await measure({
+    machine: machineName(),
+    subject: options.subject,
+    isBundle,
+    warmUpMs,
+    measureMs,
+    limits,
+    runs: [],
+  });
+}
+
+if (!['zabkeeper', 'apache'].includes(options.subject)) throw new Error("--subject must be 'zabkeeper' or 'apache'");
+const text = renderResults(await obtainResults());
+if (isForPage) await replaceSection(PERFORMANCE_PAGE, 'results', text);
+// A scenario that has timed out may still have timers.
+process.stdout.write(`${text}\n`, () => process.exit());

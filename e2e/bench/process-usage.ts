@@ -1,27 +1,32 @@
 import { readdirSync, readFileSync } from 'node:fs';
 
-/** The time that each thread of the processes has run, in nanoseconds. /proc/PID/stat would count only in steps of 10 ms. */
-function threadTimesNs(pids: readonly number[]): Map<string, number> {
+export const JAVA_COMPILER_THREAD = /^C[12] Compiler/;
+
+/** Returns a function for the CPU time of the processes from now on, in milliseconds. A thread that ends meanwhile is not counted. */
+export function startCpuClock(pids: readonly number[]): (threadName?: RegExp) => number {
+  const before = threadTimes(pids);
+  return (threadName) => {
+    const changesNs = threadTimes(pids, threadName)
+      .entries()
+      .map(([thread, ns]) => ns - (before.get(thread) ?? 0));
+    return changesNs.reduce((sum, ns) => sum + ns, 0) / 1e6;
+  };
+}
+
+/** The time that each thread has run, in nanoseconds. /proc/PID/stat would count only in steps of 10 ms. */
+function threadTimes(pids: readonly number[], name?: RegExp): Map<string, number> {
   const times = new Map<string, number>();
   for (const pid of pids) {
     for (const thread of readdirSync(`/proc/${pid}/task`)) {
+      const read = (file: string): string => readFileSync(`/proc/${pid}/task/${thread}/${file}`, 'latin1');
       try {
-        times.set(thread, Number.parseInt(readFileSync(`/proc/${pid}/task/${thread}/schedstat`, 'latin1'), 10));
+        if (name?.test(read('comm')) !== false) times.set(thread, Number.parseInt(read('schedstat'), 10));
       } catch {
         // The thread has ended since the listing.
       }
     }
   }
   return times;
-}
-
-/** Returns a function for the CPU time of the processes from now on, in milliseconds. A thread that ends meanwhile is not counted. */
-export function startCpuClock(pids: readonly number[]): () => number {
-  const before = threadTimesNs(pids);
-  return () =>
-    threadTimesNs(pids)
-      .entries()
-      .reduce((sum, [thread, ns]) => sum + ns - (before.get(thread) ?? 0), 0) / 1e6;
 }
 
 /** The mean resident memory of the processes, in MiB. */

@@ -8,8 +8,8 @@ import { parseArgs } from 'node:util';
 import { Ensemble } from '../support/ensemble.ts';
 import { Load, type LoadWindow } from './load.ts';
 import { residentMib } from './process-usage.ts';
-import { median, round } from './report.ts';
-import { serverSettings, targetOf } from './scenario.ts';
+import { median, percent, RESULTS_FOLDER, round } from './figures.ts';
+import { pidsOf, serverSettings, targetOf } from './servers.ts';
 import { MAIN_LOADS, OTHER_LOADS, type NamedLoad } from './workloads.ts';
 
 // `node e2e/bench/quick.ts` compares the bundle in dist/ with that of a commit. See README.md.
@@ -30,13 +30,14 @@ const REPOSITORY = join(import.meta.dirname, '../..');
 /** After a change of sides, the other ensemble answers its last requests and this one fills its queues. */
 const SETTLE_MS = 100;
 
+const print = (line: string): boolean => process.stdout.write(`${line}\n`);
 const run = (cwd: string, program: string, ...args: string[]): string =>
   execFileSync(program, args, { cwd, encoding: 'utf8' }).trim();
 
 /** Builds a commit with the installed packages, unless .cache has its bundle. Returns the path of the server's bundle. */
 async function bundleOf(revision: string): Promise<string> {
   const commit = run(REPOSITORY, 'git', 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`);
-  const dist = join(REPOSITORY, '.cache/bench', commit);
+  const dist = join(RESULTS_FOLDER, commit);
   const bundle = join(dist, 'server.mjs');
   if (existsSync(bundle)) return bundle;
   const folder = await mkdtemp(join(tmpdir(), 'zabkeeper-base-'));
@@ -80,7 +81,6 @@ async function alternate(ensembles: readonly Ensemble[], shape: NamedLoad): Prom
 function compare([base = [], changed = []]: LoadWindow[][], figure: keyof LoadWindow): string {
   const [before, after] = [base.map((window) => window[figure]), changed.map((window) => window[figure])];
   const changes = after.map((value, index) => value / (before[index] ?? Number.NaN) - 1);
-  const percent = (share: number): string => `${share < 0 ? '' : '+'}${(100 * share).toFixed(0)}`;
   const range = `[${percent(Math.min(...changes))} to ${percent(Math.max(...changes))}]`;
   return `${round(median(before))} -> ${round(median(after))}, ${percent(median(changes))} % ${range}`;
 }
@@ -93,27 +93,26 @@ const loads =
 if (loads.length === 0) throw new Error(`--only='${options.only}' matches no row of workloads.ts`);
 
 const ensembles: Ensemble[] = [];
-const memory = (): string =>
-  ensembles.map(({ members }) => round(residentMib(members.map(({ pid }) => pid)))).join(' -> ');
+const memory = (): string => ensembles.map((ensemble) => round(residentMib(pidsOf(ensemble)))).join(' -> ');
 try {
   for (const bundle of [await bundleOf(options.base), join(REPOSITORY, 'dist/server.mjs')]) {
     ensembles.push(
       await Ensemble.start({ kind: 'zabkeeper', bundle, settings: serverSettings, directory: options.directory }),
     );
   }
-  console.log(
+  print(
     `${options.base} -> working tree: medians of ${options.rounds} rounds, and the change within a round [lowest to highest]`,
   );
-  console.log(`MiB of a member at the start: ${memory()}`);
+  print(`MiB of a member at the start: ${memory()}`);
   for (const load of loads) {
     const windows = await alternate(ensembles, load);
-    console.log(load.name);
-    console.log(`  server CPU, µs  ${compare(windows, 'serverCpuUs')}`);
-    console.log(`  client CPU, µs  ${compare(windows, 'clientCpuUs')}`);
-    console.log(`  operations/s    ${compare(windows, 'operationsPerSecond')}`);
-    console.log(`  p99, ms         ${compare(windows, 'p99Ms')}`);
+    print(load.name);
+    print(`  server CPU, µs  ${compare(windows, 'serverCpuUs')}`);
+    print(`  client CPU, µs  ${compare(windows, 'clientCpuUs')}`);
+    print(`  operations/s    ${compare(windows, 'operationsPerSecond')}`);
+    print(`  p99, ms         ${compare(windows, 'p99Ms')}`);
   }
-  console.log(`MiB of a member at the end: ${memory()}`);
+  print(`MiB of a member at the end: ${memory()}`);
 } finally {
   await Promise.all(ensembles.map((ensemble) => ensemble.stop()));
 }

@@ -1,8 +1,8 @@
-import { readFile } from 'node:fs/promises';
-import type { Ensemble } from '../support/ensemble.ts';
-import type { LoadTarget } from './load.ts';
-import type { Member } from '../support/member.ts';
+import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { ServerKind } from '../support/server-programs.ts';
+import { RESULTS_FOLDER, round } from './figures.ts';
+import type { LoadWindow } from './load.ts';
 
 /** For `ops/s`, higher is better. For all other units, lower is better. */
 export type Unit = 'ops/s' | 'ms' | 's' | 'MiB' | '% of a core';
@@ -13,15 +13,17 @@ export interface Measurement {
   readonly row: string;
   readonly value: number;
   readonly unit: Unit;
-  /** The 99th percentile of the latency, for throughputs. */
-  readonly p99Ms?: number;
+  /** The details of a rate. */
+  readonly window?: LoadWindow;
 }
 
 export interface ScenarioOptions {
-  readonly kind: ServerKind;
+  readonly kind: ServerKind | 'etcd';
   /** Parent of the data directories. */
   readonly directory: string;
-  /** How long a workload runs before the measurement. */
+  /** From 1. */
+  readonly round: number;
+  /** The shortest warm-up of a workload. The other waits are multiples of it. */
   readonly warmUpMs: number;
   /** How long a workload is measured. */
   readonly measureMs: number;
@@ -35,41 +37,69 @@ export interface Scenario {
   readonly rows: readonly string[];
   /** The largest useful number of rounds. Slow scenarios with stable results need fewer. */
   readonly roundsMax: number;
-  readonly measure: (conditions: ScenarioOptions) => Promise<readonly Measurement[]>;
+  /** Whether it can measure etcd too. */
+  readonly hasEtcd?: boolean;
+  readonly measure: (run: ScenarioRun) => Promise<void>;
 }
 
-/** The JVM flags of `zkServer.sh`, which sets only the heap size. */
-export const jvmFlags = ['-Xmx1g'];
-export const serverSettings = { tickTime: 2000, snapCount: 100_000 };
+/** How long servers are left alone before their memory is read again, in multiples of `warmUpMs`. */
+export const REST_FACTOR = 8;
 
-/** Total resident memory of the members, in MiB. */
-export async function residentMib(members: readonly Member[]): Promise<number> {
-  const each = await Promise.all(
-    members.map(async ({ pid }) =>
-      Number(/^VmRSS:\s+(\d+) kB$/m.exec(await readFile(`/proc/${pid}/status`, 'utf8'))?.[1]),
-    ),
-  );
-  return each.reduce((sum, kilobytes) => sum + kilobytes, 0) / 1024;
+export function log(text: string): void {
+  process.stderr.write(`${`${Math.round(performance.now() / 1000)} s`.padStart(6)}  ${text}\n`);
 }
 
-/** The unit of CPU times in `/proc/PID/stat`. */
-const CLOCK_TICK_MS = 10;
+/** One scenario with one server program. What it has recorded stays if it fails later. */
+export class ScenarioRun {
+  readonly options: ScenarioOptions;
+  readonly measurements: Measurement[] = [];
+  readonly failures: string[] = [];
+  /** Stops the processes of the run at its end, also if it fails or hangs. */
+  readonly cleanUp = new AsyncDisposableStack();
 
-/** Total CPU time of the members since their start, in milliseconds. */
-export async function cpuTimeMs(members: readonly Member[]): Promise<number> {
-  const each = await Promise.all(
-    members.map(async ({ pid }) => {
-      const text = await readFile(`/proc/${pid}/stat`, 'utf8');
-      // Fields 14 and 15 of proc_pid_stat(5) are utime and stime. The second one, the name, may contain spaces.
-      const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-      return (Number(fields[11]) + Number(fields[12])) * CLOCK_TICK_MS;
-    }),
-  );
-  return each.reduce((sum, ms) => sum + ms, 0);
+  private constructor(options: ScenarioOptions) {
+    this.options = options;
+  }
+
+  /** Runs `measure` with a directory of its own. An error or a timeout ends in `failures`. */
+  static async of(measure: Scenario['measure'], options: ScenarioOptions, timeoutMs: number): Promise<ScenarioRun> {
+    const directory = await mkdtemp(join(options.directory, 'zabkeeper-bench-'));
+    const run = new ScenarioRun({ ...options, directory });
+    run.cleanUp.defer(() => rm(directory, { recursive: true, force: true }));
+    const { promise: timeout, reject } = Promise.withResolvers<never>();
+    const timer = setTimeout(() => reject(new Error(`not finished within ${round(timeoutMs / 1000)} s`)), timeoutMs);
+    await Promise.race([measure(run), timeout]).catch((error: unknown) => run.fail(error));
+    clearTimeout(timer);
+    await run.cleanUp.disposeAsync().catch((error: unknown) => run.fail(error));
+    return run;
+  }
+
+  record(row: string, value: number, unit: Unit): void {
+    this.measurements.push({ row, value, unit });
+    log(`  ${row}: ${round(value)} ${unit}`);
+  }
+
+  recordRate(row: string, window: LoadWindow): void {
+    this.measurements.push({ row, value: window.operationsPerSecond, unit: 'ops/s', window });
+    log(
+      `  ${row}: ${round(window.operationsPerSecond)} ops/s, ${round(window.serverCpuUs)} µs, p99 ${round(window.p99Ms)} ms`,
+    );
+  }
+
+  fail(error: unknown): void {
+    const message = error instanceof Error ? error.message : String(error);
+    this.failures.push(message.split('\n')[0] ?? '');
+    log(`  FAILED: ${message}`);
+    process.exitCode = 1;
+  }
 }
 
-/** The members as the target of a load. The leader is last, so that a single client always uses a follower, as most clients do. */
-export async function targetOf(ensemble: Ensemble): Promise<LoadTarget> {
-  const members = [...(await ensemble.followers()), await ensemble.leader()];
-  return { ports: members.map(({ clientPort }) => clientPort), pids: members.map(({ pid }) => pid) };
+/** Writes raw results to .cache/bench/NAME.json. */
+export async function saveResults(name: string, results: object): Promise<void> {
+  await mkdir(RESULTS_FOLDER, { recursive: true });
+  await writeFile(join(RESULTS_FOLDER, `${name}.json`), `${JSON.stringify(results, undefined, 1)}\n`);
+}
+
+export async function loadResults(name: string): Promise<unknown> {
+  return JSON.parse(await readFile(join(RESULTS_FOLDER, `${name}.json`), 'utf8'));
 }

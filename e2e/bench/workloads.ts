@@ -17,8 +17,12 @@ export const PIPELINED = { sessions: 30, outstanding: 10 };
 export const ONE_CLIENT = { sessions: 1, outstanding: 1 };
 const MANY_CLIENTS = { sessions: 100, outstanding: 1 };
 
-/** Makes a runtime compile the code of reads and of writes. */
-export const WARM_UP: LoadShape = { workload: { kind: 'mixed', readShare: 0.5 }, payloadBytes: 1024, ...PIPELINED };
+/** Make a runtime compile its hot code. A JVM discards compiled code when a new kind of load takes a new branch, so they alternate. */
+export const WARM_UP_LOADS: readonly LoadShape[] = [
+  { workload: WRITES, payloadBytes: 1024, ...PIPELINED },
+  { workload: { kind: 'mixed', readShare: 0.5 }, payloadBytes: 100, ...MANY_CLIENTS },
+  { workload: MOSTLY_READS, payloadBytes: 1024, ...PIPELINED },
+];
 
 /** The rows that have a target. The creates are last, so that the other rows find a tree of the same size in every server. */
 export const MAIN_LOADS: readonly (NamedLoad & { readonly goal: LoadGoal })[] = [
@@ -49,3 +53,6 @@ export const OTHER_LOADS: readonly NamedLoad[] = [
   },
   { name: 'multi of 5 sets, 100 B, 30 x 10', workload: { kind: 'multi', parts: 5 }, payloadBytes: 100, ...PIPELINED },
 ];
+
+/** The rows with TLS for clients. */
+export const TLS_LOADS: readonly NamedLoad[] = MAIN_LOADS.filter(({ name }) => /^writes|^reads|one client$/.test(name));

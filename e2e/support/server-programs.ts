@@ -26,6 +26,9 @@ export const interopPaths = {
   sources: join(repository, 'e2e', 'interop'),
 } as const;
 
+/** The folder with etcd and the other programs that `e2e/bench/install.sh` compiles. */
+export const benchPrograms = join(cacheRoot, 'bench');
+
 /**
  * The server under test, from the environment variable SERVER_UNDER_TEST. Default: zabkeeper. With `apache`, a failing test is
  * itself wrong, because Apache ZooKeeper is the reference.

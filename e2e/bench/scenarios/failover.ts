@@ -1,9 +1,10 @@
 import { RawConnection } from '../../interop/raw/connection.ts';
 import { worldAll } from '../../interop/raw/records.ts';
-import { Ensemble } from '../../support/ensemble.ts';
+import type { Ensemble } from '../../support/ensemble.ts';
 import type { Member } from '../../support/member.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { jvmFlags, serverSettings, type Measurement, type Scenario } from '../scenario.ts';
+import type { Scenario } from '../scenario.ts';
+import { startEnsemble } from '../servers.ts';
 
 const ROW = 'leader killed: time to the next acknowledged write';
 const KILLS = 3;
@@ -45,20 +46,12 @@ async function killAndMeasure(ensemble: Ensemble): Promise<number> {
 export const failover: Scenario = {
   name: 'failover',
   rows: [ROW],
-  roundsMax: 2,
-  measure: async ({ kind, directory }) => {
-    const ensemble = await Ensemble.start({ kind, settings: serverSettings, jvm: jvmFlags, directory });
-    try {
-      const client = await RawConnection.open({ port: ensemble.member(1).clientPort });
-      await client.do({ op: 'create', path: PATH, data: null, acl: worldAll, flags: 0 });
-      await client.close();
-      const measurements: Measurement[] = [];
-      for (let kill = 0; kill < KILLS; kill++) {
-        measurements.push({ row: ROW, value: await killAndMeasure(ensemble), unit: 'ms' });
-      }
-      return measurements;
-    } finally {
-      await ensemble.stop();
-    }
+  roundsMax: 1,
+  measure: async (run) => {
+    const ensemble = await startEnsemble(run);
+    const client = await RawConnection.open({ port: ensemble.member(1).clientPort });
+    await client.do({ op: 'create', path: PATH, data: null, acl: worldAll, flags: 0 });
+    await client.close();
+    for (let kill = 0; kill < KILLS; kill++) run.record(ROW, await killAndMeasure(ensemble), 'ms');
   },
 };

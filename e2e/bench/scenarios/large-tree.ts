@@ -1,100 +1,125 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import { RawConnection } from '../../interop/raw/connection.ts';
-import type { MultiPart } from '../../interop/raw/operations.ts';
-import { worldAll } from '../../interop/raw/records.ts';
-import { Ensemble } from '../../support/ensemble.ts';
-import { fourLetterWord, serverMode } from '../../support/four-letter.ts';
-import type { Member } from '../../support/member.ts';
-import { waitFor } from '../../support/wait-for.ts';
-import { runLoad } from '../load.ts';
-import { jvmFlags, residentMib, serverSettings, targetOf, type Scenario } from '../scenario.ts';
+import type { Ensemble } from '../../support/ensemble.ts';
+import { fourLetterWord } from '../../support/four-letter.ts';
+import { createZnodes, ZNODES_PER_MULTI } from '../create-znodes.ts';
+import { count } from '../figures.ts';
+import { Load, type LoadWindow } from '../load.ts';
+import { residentMib } from '../process-usage.ts';
+import { REST_FACTOR, type Scenario, type ScenarioRun } from '../scenario.ts';
+import { pidsOf, startEnsemble, targetOf, timeStart } from '../servers.ts';
+import { PIPELINED, WRITES } from '../workloads.ts';
 
-const MEMORY = '1 M znodes of 100 B: resident memory';
-const WRITES = '1 M znodes: writes during a snapshot, 100 B, 30 sessions x 10';
-const SNAPSHOT = '1 M znodes: duration of a snapshot during these writes';
-const START = '1 M znodes: start from snapshot and log';
+const FIGURES = {
+  filled: 'memory just after filling',
+  rested: 'memory after a rest',
+  restarted: 'memory after a restart',
+  start: 'start from snapshot and log',
+  writes: 'writes, 100 B, 30 x 10',
+  pause: 'longest pause during writes',
+  snapshotWrites: 'writes during snapshots, 100 B, 30 x 10',
+  snapshotPause: 'longest pause during writes and snapshots',
+  snapshot: 'duration of a snapshot during writes',
+} as const;
+export type TreeFigure = keyof typeof FIGURES;
 
-const PARENTS = 1000;
 const CHILDREN = 1000;
-/** Znodes created by one multi. */
-const PARTS = 250;
-/** Outstanding multis. */
-const OUTSTANDING = 8;
+/** With this `snapCount`, writes cause one snapshot after another. */
+const SNAP_COUNT_MIN = 20_000;
+const SNAP_COUNT_NEVER = 1_000_000_000;
 
-/** More than the multis that create the tree, and few enough that the measured writes cause a snapshot. */
-const SNAP_COUNT = 20_000;
-
-async function populate(port: number): Promise<void> {
-  const connection = await RawConnection.open({ port });
-  const data = Buffer.alloc(100, 'x');
-  const create = (path: string): MultiPart => ({ op: 'create', path, data, acl: worldAll, flags: 0 });
-  let next = 0;
-  const createParents = async (): Promise<void> => {
-    while (next < PARENTS) {
-      const parent = `/p${next++}`;
-      for (let from = 0; from < CHILDREN; from += PARTS) {
-        const children = Array.from({ length: PARTS }, (_, at) => create(`${parent}/c${from + at}`));
-        await connection.do({ op: 'multi', parts: from === 0 ? [create(parent), ...children] : children });
-      }
-    }
-  };
-  await Promise.all(Array.from({ length: OUTSTANDING }, createParents));
-  await connection.close();
+export function treeRow(znodes: number, figure: TreeFigure): string {
+  return `${count(znodes)} znodes: ${FIGURES[figure]}`;
 }
 
-/** Waits for a snapshot of the whole tree. Returns how long it took. */
-async function snapshotMs({ clientPort }: Member): Promise<number> {
-  return await waitFor(
-    'the server has taken a snapshot',
-    async () => {
-      const [, durationMs] = /^zk_max_snapshottime\t([\d.]+)$/m.exec(await fourLetterWord(clientPort, 'mntr')) ?? [];
-      return Number(durationMs ?? 0) > 100 ? Number(durationMs) : undefined;
-    },
-    { intervalMs: 200, timeoutMs: 60_000 },
-  );
-}
-
-/** One standalone server with a large tree. */
+/** Standalone servers with large trees. */
 export const largeTree: Scenario = {
   name: 'large-tree',
-  rows: [MEMORY, WRITES, SNAPSHOT, START],
+  rows: [100_000, 1_000_000].flatMap((znodes) =>
+    Object.keys(FIGURES).map((figure) => treeRow(znodes, figure as TreeFigure)),
+  ),
   roundsMax: 1,
-  measure: async ({ kind, directory, measureMs }) => {
-    const ensemble = await Ensemble.prepare({
-      kind,
-      size: 1,
-      settings: { ...serverSettings, snapCount: SNAP_COUNT },
-      jvm: jvmFlags,
-      directory,
-    });
-    try {
-      const member = ensemble.member(1);
-      await member.start();
-      await member.untilServing();
-      await populate(member.clientPort);
-      const memoryMib = await residentMib([member]);
-      const load = await runLoad(
-        await targetOf(ensemble),
-        {
-          workload: { kind: 'mixed', readShare: 0 },
-          payloadBytes: 100,
-          sessions: 30,
-          outstanding: 10,
-        },
-        { warmUpMs: 0, measureMs: 2 * measureMs },
-      );
-      const tookMs = await snapshotMs(member);
-      await member.stop();
-      const startedMs = performance.now();
-      await member.start();
-      await waitFor('the server serves', () => serverMode(member.clientPort), { intervalMs: 20, timeoutMs: 120_000 });
-      return [
-        { row: MEMORY, value: memoryMib, unit: 'MiB' },
-        { row: WRITES, value: load.operationsPerSecond, unit: 'ops/s', p99Ms: load.p99Ms },
-        { row: SNAPSHOT, value: tookMs / 1000, unit: 's' },
-        { row: START, value: (performance.now() - startedMs) / 1000, unit: 's' },
-      ];
-    } finally {
-      await ensemble.stop();
-    }
+  measure: async (run) => {
+    const small = await fillTree(run, 100_000);
+    await restart(run, small, 100_000);
+    await small.stop();
+    const large = await fillTree(run, 1_000_000);
+    await delay(REST_FACTOR * run.options.warmUpMs);
+    run.record(treeRow(1_000_000, 'rested'), residentMib(pidsOf(large)), 'MiB');
+    await measureTree(run, large, 1_000_000);
   },
 };
+
+/** Starts a standalone server, and creates znodes of 100 B. */
+export async function fillTree(run: ScenarioRun, znodes: number): Promise<Ensemble> {
+  // A snapshot is due after half of snapCount at the earliest, so the filling causes none.
+  const snapCount = Math.max(SNAP_COUNT_MIN, Math.ceil((3 * znodes) / ZNODES_PER_MULTI));
+  const ensemble = await startEnsemble(run, { size: 1, settings: { snapCount } });
+  const { clientPort } = ensemble.member(1);
+  await createZnodes(clientPort, Math.ceil(znodes / CHILDREN), (index) => `/p${index}`);
+  await createZnodes(clientPort, znodes, (index) => `/p${Math.floor(index / CHILDREN)}/c${index % CHILDREN}`);
+  run.record(treeRow(znodes, 'filled'), residentMib(pidsOf(ensemble)), 'MiB');
+  return ensemble;
+}
+
+/** Writes during snapshots, a restart, and writes without snapshots. */
+export async function measureTree(run: ScenarioRun, ensemble: Ensemble, znodes: number): Promise<void> {
+  const { warmUpMs, measureMs } = run.options;
+  const { clientPort } = ensemble.member(1);
+  const metric = async (name: string): Promise<number> =>
+    Number(new RegExp(`^zk_${name}\t(.+)$`, 'm').exec(await fourLetterWord(clientPort, 'mntr', 30_000))?.[1]);
+  const snapshotsBefore = await metric('cnt_snapshottime');
+  // Without a warm-up, which would hide the start of the first snapshot.
+  const [snapshotWrites, snapshotPauseMs] = await writeAndProbe(ensemble, 0, async () => {
+    do await delay(2 * measureMs);
+    while ((await metric('cnt_snapshottime')) === snapshotsBefore);
+  });
+  run.recordRate(treeRow(znodes, 'snapshotWrites'), snapshotWrites);
+  run.record(treeRow(znodes, 'snapshotPause'), snapshotPauseMs, 'ms');
+  run.record(treeRow(znodes, 'snapshot'), (await metric('max_snapshottime')) / 1000, 's');
+  await restart(run, ensemble, znodes);
+  const [writes, pauseMs] = await writeAndProbe(ensemble, warmUpMs, () => delay(2 * measureMs));
+  run.recordRate(treeRow(znodes, 'writes'), writes);
+  run.record(treeRow(znodes, 'pause'), pauseMs, 'ms');
+}
+
+/** Afterwards the server takes no more snapshots. */
+async function restart(run: ScenarioRun, ensemble: Ensemble, znodes: number): Promise<void> {
+  await ensemble.member(1).kill();
+  const startMs = await timeStart(ensemble.configure(1, { snapCount: SNAP_COUNT_NEVER }));
+  run.record(treeRow(znodes, 'start'), startMs / 1000, 's');
+  run.record(treeRow(znodes, 'restarted'), residentMib(pidsOf(ensemble)), 'MiB');
+}
+
+/** Writes at full speed while another session reads once a millisecond. Returns the longest wait of that session too, in ms. */
+async function writeAndProbe(
+  ensemble: Ensemble,
+  warmUpMs: number,
+  during: () => Promise<void>,
+): Promise<[LoadWindow, number]> {
+  const probe = await RawConnection.open({ port: ensemble.member(1).clientPort });
+  const load = await Load.start(await targetOf(ensemble), { workload: WRITES, payloadBytes: 100, ...PIPELINED });
+  const over = new AbortController();
+  const longestWaitMs = async (): Promise<number> => {
+    let longestMs = 0;
+    while (!over.signal.aborted) {
+      const sentMs = performance.now();
+      await probe.do({ op: 'getData', path: '/p0', watch: false });
+      longestMs = Math.max(longestMs, performance.now() - sentMs);
+      await delay(1);
+    }
+    await probe.close();
+    return longestMs;
+  };
+  try {
+    await delay(warmUpMs);
+    // The probe runs only inside the window, because this process is busy with /proc at its ends.
+    let pauseMs = 0;
+    const window = await load.window(async () => {
+      [pauseMs] = await Promise.all([longestWaitMs(), during().finally(() => over.abort())]);
+    });
+    return [window, pauseMs];
+  } finally {
+    await load.stop();
+  }
+}

@@ -1,23 +1,16 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { RawConnection } from '../../interop/raw/connection.ts';
-import { worldAll } from '../../interop/raw/records.ts';
-import { Ensemble } from '../../support/ensemble.ts';
+import { createZnodes } from '../create-znodes.ts';
 import { IdleSessions } from '../idle-sessions.ts';
 import { runLoad } from '../load.ts';
-import {
-  jvmFlags,
-  cpuTimeMs,
-  residentMib,
-  serverSettings,
-  targetOf,
-  type Measurement,
-  type Scenario,
-} from '../scenario.ts';
+import { JAVA_COMPILER_THREAD, residentMib, startCpuClock } from '../process-usage.ts';
+import type { Scenario } from '../scenario.ts';
+import { startEnsemble, targetOf } from '../servers.ts';
+import { ONE_CLIENT, WRITES } from '../workloads.ts';
 
 const OPEN = 'open 10,000 sessions';
-const MEMORY = '10,000 idle sessions: resident memory of three members';
+const MEMORY = '10,000 idle sessions: memory of a member';
 const PROCESSOR = '10,000 idle sessions: CPU time of three members';
-const WRITES = '10,000 idle sessions: set, 100 B, one other client';
+const SETS = '10,000 idle sessions: set, 100 B, one other client';
 const WATCHES = '10,000 sessions watch one znode: from its change to the last event';
 
 const SESSIONS = 10_000;
@@ -27,48 +20,28 @@ const CHANGES = 5;
 /** The cost of idle sessions, and of a watch event for all of them. */
 export const sessions: Scenario = {
   name: 'sessions',
-  rows: [OPEN, MEMORY, PROCESSOR, WRITES, WATCHES],
-  roundsMax: 2,
-  measure: async ({ kind, directory, warmUpMs, measureMs }) => {
-    const ensemble = await Ensemble.start({ kind, settings: serverSettings, jvm: jvmFlags, directory });
-    const { members } = ensemble;
-    const ports = members.map((member) => member.clientPort);
+  rows: [OPEN, MEMORY, PROCESSOR, SETS, WATCHES],
+  roundsMax: 1,
+  measure: async (run) => {
+    const { warmUpMs, measureMs } = run.options;
+    const target = await targetOf(await startEnsemble(run));
+    const { ports, pids } = target;
+    await createZnodes(ports[0] ?? 0, 1, () => PATH);
     const idleSessions = new IdleSessions({ ports, sessions: SESSIONS, path: PATH });
-    try {
-      const client = await RawConnection.open({ port: ports[0] ?? 0 });
-      await client.do({ op: 'create', path: PATH, data: null, acl: worldAll, flags: 0 });
-      await client.close();
-      const openMs = await idleSessions.run('open');
-      await delay(warmUpMs);
-      const [startMs, startCpuMs] = [performance.now(), await cpuTimeMs(members)];
-      await delay(measureMs);
-      const cpuShare = ((await cpuTimeMs(members)) - startCpuMs) / (performance.now() - startMs);
-      const memoryMib = await residentMib(members);
-      const write = await runLoad(
-        await targetOf(ensemble),
-        {
-          workload: { kind: 'mixed', readShare: 0 },
-          payloadBytes: 100,
-          sessions: 1,
-          outstanding: 1,
-        },
-        { warmUpMs, measureMs },
-      );
-      const measurements: Measurement[] = [
-        { row: OPEN, value: openMs / 1000, unit: 's' },
-        { row: MEMORY, value: memoryMib, unit: 'MiB' },
-        { row: PROCESSOR, value: cpuShare * 100, unit: '% of a core' },
-        { row: WRITES, value: write.operationsPerSecond, unit: 'ops/s', p99Ms: write.p99Ms },
-      ];
-      // The first event is a warm-up.
-      await idleSessions.run('changeWatched');
-      for (let change = 0; change < CHANGES; change++) {
-        measurements.push({ row: WATCHES, value: await idleSessions.run('changeWatched'), unit: 'ms' });
-      }
-      return measurements;
-    } finally {
-      idleSessions.stop();
-      await ensemble.stop();
-    }
+    run.cleanUp.defer(() => idleSessions.stop());
+    run.record(OPEN, (await idleSessions.run('open')) / 1000, 's');
+    await delay(2 * warmUpMs);
+    const [startMs, cpuMs] = [performance.now(), startCpuClock(pids)];
+    await delay(measureMs);
+    run.record(
+      PROCESSOR,
+      (100 * (cpuMs() - cpuMs(JAVA_COMPILER_THREAD))) / (performance.now() - startMs),
+      '% of a core',
+    );
+    run.record(MEMORY, residentMib(pids), 'MiB');
+    run.recordRate(SETS, await runLoad(target, { workload: WRITES, payloadBytes: 100, ...ONE_CLIENT }, run.options));
+    // The first event is a warm-up.
+    await idleSessions.run('changeWatched');
+    for (let change = 0; change < CHANGES; change++) run.record(WATCHES, await idleSessions.run('changeWatched'), 'ms');
   },
 };

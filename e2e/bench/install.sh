@@ -1,0 +1,15 @@
+#!/bin/bash
+# Compiles etcd and the Go programs of the benchmark into a cache outside the repository. go/go.mod has the version of etcd;
+# Debian 12 and conda-forge have only 3.4. Takes a second if nothing has changed.
+# Usage: [ZABKEEPER_CACHE=folder] install.sh
+source "$(dirname "$0")/../kind/lib.sh"
+source "$project/src/tools/shell/go.sh"
+cd "$project/e2e/bench/go" || exit
+acquire_lock bench
+
+need_go_toolchain "$(awk '$1 == "go" {print $2}' go.mod)"
+# The flags of etcd's own releases.
+export CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false"
+go build -o "$cache/bench/etcd" go.etcd.io/etcd/server/v3
+go build -o "$cache/bench/" ./load ./loopback
+echo "bench: ready in $cache/bench"

@@ -1,0 +1,84 @@
+import { hash, randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { CertificateAuthority } from '../support/certificates.ts';
+import type { Settings } from '../support/member.ts';
+import type { LoadTarget } from './load.ts';
+import type { ScenarioOptions } from './scenario.ts';
+
+/** How the servers are configured beyond their defaults, and how the load reaches them. */
+export interface Setup {
+  readonly settings?: Settings;
+  readonly etcdFlags?: readonly string[];
+  readonly access?: Pick<LoadTarget, 'tls'>;
+}
+
+/** What the operator writes by default and what matters for speed, above all mutual TLS between the members. Clients use plaintext. */
+export function operatorSetup({ kind, directory }: ScenarioOptions): Setup {
+  const { keyStore, trustStore, stores } = issueCertificates(directory);
+  const secretFile = join(directory, 'session-secret');
+  writeFileSync(secretFile, randomBytes(32).toString('base64'));
+  return {
+    settings: {
+      ...stores('ssl.quorum'),
+      sslQuorum: true,
+      standaloneEnabled: false,
+      reconfigEnabled: true,
+      'autopurge.purgeInterval': 1,
+      'autopurge.snapRetainCount': 3,
+      'DigestAuthenticationProvider.superDigest': `super:${hash('sha1', randomBytes(32), 'base64')}`,
+      ...(kind === 'zabkeeper' && { 'sessionPassword.secretFile': secretFile, 'admin.forceHttps': true }),
+    },
+    etcdFlags: [
+      '--peer-client-cert-auth',
+      `--peer-cert-file=${keyStore}`,
+      `--peer-key-file=${keyStore}`,
+      `--peer-trusted-ca-file=${trustStore}`,
+    ],
+  };
+}
+
+/** Mutual TLS for the members and for the load generator. Both servers get the same protocol version and cipher. */
+export function tlsSetup({ directory }: ScenarioOptions): Setup {
+  const { tls, stores } = issueCertificates(directory);
+  const settingsOf = (prefix: string): Settings => ({
+    ...stores(prefix),
+    [`${prefix}.enabledProtocols`]: 'TLSv1.3',
+    [`${prefix}.ciphersuites`]: 'TLS_AES_128_GCM_SHA256',
+  });
+  return {
+    access: { tls },
+    settings: {
+      ...settingsOf('ssl'),
+      ...settingsOf('ssl.quorum'),
+      sslQuorum: true,
+      // The connections that prepare a workload are plaintext.
+      'client.portUnification': true,
+      serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
+      'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider',
+    },
+  };
+}
+
+interface Certificates {
+  /** The paths of the PEM files. */
+  readonly keyStore: string;
+  readonly trustStore: string;
+  /** The keys of zoo.cfg that name them. */
+  readonly stores: (prefix: string) => Settings;
+  readonly tls: LoadTarget['tls'];
+}
+
+function issueCertificates(directory: string): Certificates {
+  const authority = new CertificateAuthority('benchmark');
+  const { certificate, key } = authority.serverCertificate('localhost', '127.0.0.1');
+  const [keyStore, trustStore] = [join(directory, 'key-store.pem'), join(directory, 'trust-store.pem')];
+  writeFileSync(keyStore, key + certificate);
+  writeFileSync(trustStore, authority.certificate);
+  return {
+    keyStore,
+    trustStore,
+    stores: (prefix) => ({ [`${prefix}.keyStore.location`]: keyStore, [`${prefix}.trustStore.location`]: trustStore }),
+    tls: { ca: authority.certificate, cert: certificate, key },
+  };
+}
