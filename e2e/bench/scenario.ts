@@ -66,11 +66,13 @@ export class ScenarioRun {
     const directory = await mkdtemp(join(options.directory, 'zabkeeper-bench-'));
     const run = new ScenarioRun({ ...options, directory });
     run.cleanUp.defer(() => rm(directory, { recursive: true, force: true }));
-    const { promise: timeout, reject } = Promise.withResolvers<never>();
+    const { promise: aborted, reject } = Promise.withResolvers<never>();
     const timer = setTimeout(() => reject(new Error(`not finished within ${round(timeoutMs / 1000)} s`)), timeoutMs);
-    await Promise.race([measure(run), timeout]).catch((error: unknown) => run.fail(error));
+    process.on('uncaughtException', reject);
+    await Promise.race([measure(run), aborted]).catch((error: unknown) => run.fail(error));
     clearTimeout(timer);
     await run.cleanUp.disposeAsync().catch((error: unknown) => run.fail(error));
+    process.off('uncaughtException', reject);
     return run;
   }
 
