@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { FaultDisk } from './testing/fault-disk.ts';
 import { append, singleDisk, persistEach, range, recover, z } from './testing/test-disk.ts';
-import { TestStorage, snapshotOf } from './testing/test-storage.ts';
+import { TestStorage, entry, snapshotOf } from './testing/test-storage.ts';
 import type { StorageOperation } from './types.ts';
 
 describe('appending', () => {
@@ -14,6 +14,19 @@ describe('appending', () => {
       test.settle();
       assert.equal((test.failure as { code?: string } | undefined)?.code, 'ZK_ASSERTION');
     }
+  });
+
+  it('preallocates for small batches only, and recovers both kinds', () => {
+    const disk = new FaultDisk();
+    const test = new TestStorage(singleDisk(disk));
+    test.recover();
+    const isPadded = [20, 20_000, 20, 20_000].map((size, index) => {
+      test.storage.persist([{ type: 'append', entries: [entry(z(index + 1), size)] }], () => undefined);
+      test.settle();
+      return disk.size(disk.list().find((name) => name.startsWith('log.')) ?? '') % 2048 === 0;
+    });
+    assert.deepEqual(isPadded, [true, false, true, false]);
+    assert.deepEqual(recover(disk).receiver.history, range(1, 4));
   });
 
   it('syncs once for all requests that were queued together', () => {

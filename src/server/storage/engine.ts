@@ -21,7 +21,7 @@ import type { StorageDisks } from './types.ts';
 export interface StorageSettings {
   /** Whether to sync the log (`forceSync`). Without syncs, a crash of the machine loses acknowledged writes. */
   readonly forceSync: boolean;
-  /** The log file grows by this many bytes at a time (`preAllocSize`, in KiB there), so that most syncs change no metadata. */
+  /** The log file grows by this many bytes at a time (`preAllocSize`, in KiB there), so that small syncs change no metadata. */
   readonly preallocateBytes: number;
   /** How many snapshots a purge retains, with the log after the oldest of them (`autopurge.snapRetainCount`). */
   readonly snapshotsRetained: number;

@@ -26,6 +26,12 @@ export interface TransactionLogOptions {
   readonly nowMs: () => number;
 }
 
+/**
+ * A larger batch preallocates nothing. Zeros spare a sync the update of the file's size, but every byte is then written twice, which costs
+ * more under a load with such batches.
+ */
+const PADDED_BATCH_BYTES_MAX = 16 * 1024;
+
 const ZEROS = new Uint8Array(256 * 1024);
 
 /** Appends entries to the newest log file. {@link append} collects a batch, and {@link commit} makes it durable with one sync. */
@@ -78,7 +84,8 @@ export class TransactionLog {
     const end = this.#position + bytes;
     encodeMark(this.#batch, this.#batchView, bytes, { start: this.#position, end });
     const written = this.#batch.subarray(0, bytes + MARK_BYTES);
-    file.write(this.#position, [written, ...this.#padding(this.#position + written.length)]);
+    const padding = bytes < PADDED_BATCH_BYTES_MAX ? this.#padding(this.#position + written.length) : [];
+    file.write(this.#position, [written, ...padding]);
     this.#sync(file);
     this.#position = end;
     this.#batchBytes = 0;

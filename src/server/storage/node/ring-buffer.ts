@@ -82,11 +82,6 @@ export class RingWriter {
     }
   }
 
-  /** Blocks until the reader has completed more than `count` requests, for at most this time. */
-  waitForCompletion(count: number, timeoutMs: number): void {
-    Atomics.wait(this.#control, COMPLETED, count | 0, timeoutMs);
-  }
-
   /** Sends a signal to {@link onSignal}, so that its handler can end it. */
   wake(): void {
     Atomics.add(this.#control, SIGNAL, 1);
@@ -130,7 +125,7 @@ export class RingReader {
   /** Reports to the writer that `count` more requests are complete. */
   complete(count: number): void {
     Atomics.add(this.#control, COMPLETED, count);
-    if (Atomics.notify(this.#control, COMPLETED) === 0) this.#signal();
+    this.#signal();
   }
 
   /** Frees the bytes that were read. */
