@@ -3,6 +3,7 @@ import type { DigestAuth } from './auth/authenticate.ts';
 import type { LoginSettings } from './auth/login-settings.ts';
 import type { ConnectionThrottleConfig, LargeRequestConfig, RequestThrottleConfig } from './clients/throttle-config.ts';
 import type { ChangeMembership } from './prepare/prepare-context.ts';
+import type { BatchDelay } from './services/batch-pacer.ts';
 import type { ContainerSettings } from './services/container-reaper.ts';
 import type { SessionPasswords } from './sessions/session-password.ts';
 
@@ -73,6 +74,8 @@ export interface MemberConfig {
   readonly containers?: ContainerSettings;
   /** For simulation runs: reply bytes that a client may cause in one step. By default 1 MiB. */
   readonly replyBytesPerStep?: number;
+  /** Default: `DEFAULT_BATCH_DELAY`. */
+  readonly batchDelay?: BatchDelay;
   /** Whether to maintain a digest of the data tree (`digest.enabled`). See {@link Member.digests}. */
   readonly digestEnabled?: boolean;
   /**

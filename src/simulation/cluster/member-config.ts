@@ -76,5 +76,6 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
     zxidsPerEpoch,
     containers: { ...DEFAULT_CONTAINER_SETTINGS, checkIntervalMs: REAP_INTERVAL_MS },
     replyBytesPerStep: REPLY_BYTES_PER_STEP,
+    batchDelay: { outstandingMin: random.pick([1, 2, 8]), delayMs: random.pick([1, 20]) },
   };
 }

@@ -11,7 +11,7 @@ import type { LogEntry, Txn, TxnHeader } from '../../protocol/transactions.ts';
 const COPIED_BYTES_MAX = 1 << 20;
 
 /**
- * The log entries created in one step. They share their memory, which the committed log releases at about the same time anyway.
+ * The log entries that are prepared and not proposed yet. They share their memory, which the committed log releases at about the same time anyway.
  */
 export class EntryBatch {
   readonly #writer = new JuteWriter(64 * 1024);
@@ -23,6 +23,10 @@ export class EntryBatch {
     return this.#zxids.length;
   }
 
+  get bytes(): number {
+    return this.#writer.length;
+  }
+
   add(header: TxnHeader, txn: Txn): void {
     writeTxnHeader(this.#writer, header);
     writeTxn(this.#writer, txn);
@@ -32,7 +36,7 @@ export class EntryBatch {
 
   /** Returns the added entries in order, and empties the batch. */
   take(): LogEntry[] {
-    const bytes = this.#writer.length > COPIED_BYTES_MAX ? this.#writer.take() : this.#pool.copy(this.#writer.view());
+    const bytes = this.bytes > COPIED_BYTES_MAX ? this.#writer.take() : this.#pool.copy(this.#writer.view());
     this.#writer.reset();
     let start = 0;
     const entries = this.#zxids.map((zxid, i) => {

@@ -25,6 +25,7 @@ import { Preparer, type WriteRequest } from '../prepare/preparer.ts';
 import { LOCAL_OWNER, SessionTracker, type SessionOwner } from '../sessions/session-tracker.ts';
 import type { Step } from '../step.ts';
 import type { MemberConfig } from '../member-config.ts';
+import { BatchPacer, DEFAULT_BATCH_DELAY } from './batch-pacer.ts';
 import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS } from './container-reaper.ts';
 import { EntryBatch } from './entry-batch.ts';
 import { QuotaReporter, reportedDataSizeLimit } from './quota-reporter.ts';
@@ -76,6 +77,7 @@ export class LeaderService implements RequestService {
   readonly #syncs: SyncQueue;
   readonly #proposals = new Fifo<Proposal>();
   readonly #batch = new EntryBatch();
+  readonly #pacer: BatchPacer;
   #hasEnded = false;
   #isTransferringLeadership = false;
   #lastProposedZxid: Zxid;
@@ -120,6 +122,7 @@ export class LeaderService implements RequestService {
     const containers = config.containers ?? DEFAULT_CONTAINER_SETTINGS;
     this.#containerReaper = new ContainerReaper(database, extendedTypesEnabled, containers, step.nowMs);
     this.#syncs = new SyncQueue();
+    this.#pacer = new BatchPacer(config.batchDelay ?? DEFAULT_BATCH_DELAY);
   }
 
   touch(client: Client): boolean {
@@ -250,11 +253,18 @@ export class LeaderService implements RequestService {
 
   /** True if {@link finishStep} has to run again: replies can let further requests in. */
   get hasUnfinishedWork(): boolean {
-    return !this.#hasEnded && (this.#batch.length > 0 || this.#syncs.hasUnconfirmed);
+    return !this.#hasEnded && (this.#isBatchDue || this.#syncs.hasUnconfirmed);
+  }
+
+  get #isBatchDue(): boolean {
+    const batch = this.#batch;
+    if (batch.length === 0) return false;
+    const outstanding = this.#proposals.length - batch.length;
+    return this.#isTransferringLeadership || this.#pacer.isDue(batch, outstanding, this.#step.nowMs);
   }
 
   /**
-   * Ends a step: proposes all requests of the step in one batch, and expires sessions and container znodes.
+   * Ends a step: proposes the prepared requests in one batch when it is due, and expires sessions and container znodes.
    *
    * @param stepZab Passes an input to the ZAB peer.
    */
@@ -264,7 +274,7 @@ export class LeaderService implements RequestService {
       this.#deleteExpiredNodes();
     }
     while (this.hasUnfinishedWork) {
-      if (this.#batch.length > 0) stepZab({ type: 'propose', entries: this.#batch.take() });
+      if (this.#isBatchDue) stepZab({ type: 'propose', entries: this.#batch.take() });
       const token = this.#hasEnded ? undefined : this.#syncs.beginRound();
       if (token !== undefined) stepZab({ type: 'confirmLeadership', token });
     }
@@ -279,6 +289,7 @@ export class LeaderService implements RequestService {
     return Math.min(
       Math.max(this.#sessions.nextDeadlineMs(), this.#expiryPausedUntilMs),
       this.#containerReaper.nextCheckMs,
+      this.#batch.length > 0 ? this.#pacer.deadlineMs : Infinity,
     );
   }
 
@@ -329,6 +340,7 @@ export class LeaderService implements RequestService {
 
   #appendProposal(sessionId: SessionId, cxid: number, zxid: Zxid, txn: Txn, request: PendingRequest | undefined): void {
     const header: TxnHeader = { sessionId, cxid, zxid, timeMs: this.#step.wallMs, type: txn.type };
+    if (this.#batch.length === 0) this.#pacer.begin(this.#step.nowMs);
     this.#batch.add(header, txn);
     this.#proposals.push({ header, txn, request });
   }
