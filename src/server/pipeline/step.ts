@@ -1,3 +1,4 @@
+import { JuteWriter } from '../protocol/jute-writer.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 import type { Ticket } from '../zab/types.ts';
 import type { MemberCounts } from './member-status.ts';
@@ -15,6 +16,8 @@ export class Step {
   nowMs = 0;
   wallMs = 0;
   outputs: MemberOutput[] = [];
+  /** Memory for the bytes of outputs, which the next step overwrites. */
+  readonly scratch = new JuteWriter();
   /** Counted since the member started, not per step. */
   readonly counts: MemberCounts = {
     sessionsRenewed: 0,
@@ -37,6 +40,7 @@ export class Step {
     this.nowMs = now.monotonicMs;
     this.wallMs = now.wallMs;
     this.outputs = [];
+    this.scratch.recycle();
   }
 
   emit(output: MemberOutput): void {

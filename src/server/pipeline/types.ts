@@ -114,6 +114,7 @@ export type MemberOutput =
   | { readonly type: 'sendVote'; readonly to: ServerId; readonly notification: Notification }
   | { readonly type: 'connectLeader'; readonly leader: ServerId; readonly isObserverMaster: boolean }
   | { readonly type: 'disconnectLeader' }
+  /** The next step may overwrite the memory of the packet's data. */
   | { readonly type: 'sendToLeader'; readonly packet: QuorumPacket }
   | {
       readonly type: 'sendToLearners';

@@ -42,4 +42,4 @@ export class ByteQueue {
 }
 
 const NO_BYTES = new Uint8Array(0);
-const KEEP_BYTES_MAX = 512 * 1024;
+const KEEP_BYTES_MAX = 256 * 1024;

@@ -2,6 +2,7 @@ import { assert } from '../../common/errors.ts';
 import { utf8LengthMax, writeUtf8 } from '../../common/utf8.ts';
 
 const WORD = 0x1_0000_0000;
+const RECYCLED_BYTES_MAX = 1024 * 1024;
 
 /**
  * Writes jute, see `JuteReader`. The buffer grows as needed, and `reset` reuses it, so one writer can encode many
@@ -27,9 +28,10 @@ export class JuteWriter {
     this.#length = 0;
   }
 
-  /** The size of the buffer. */
-  get capacity(): number {
-    return this.#bytes.length;
+  /** Like {@link reset}, but releases a large buffer, which a burst has left behind. */
+  recycle(): void {
+    if (this.#bytes.length > RECYCLED_BYTES_MAX) this.take();
+    else this.reset();
   }
 
   /** The written bytes, or a part of them, as a view. Valid until something is written after {@link reset}. */

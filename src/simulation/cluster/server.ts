@@ -234,7 +234,7 @@ export class SimulatedServer {
         this.leader = undefined;
         return;
       case 'sendToLeader':
-        this.leader?.send(output.packet);
+        this.leader?.send({ ...output.packet, data: output.packet.data?.slice() ?? null });
         return;
       case 'sendToLearners':
         for (const connection of output.connections) this.learners.get(connection)?.send(output.packet);

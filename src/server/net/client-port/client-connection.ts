@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { BytePool } from '../../../common/byte-pool.ts';
 import type { ConnectionSecurity } from '../../pipeline/auth/login-settings.ts';
 import { FrameSplitter } from '../../protocol/client/framing.ts';
+import { int32At } from '../../protocol/jute-reader.ts';
 import { ConnectionLatency } from '../monitoring/request-latencies.ts';
 import { rejectionOf } from '../rejection-log.ts';
 import { DirectWriter, readDirectly } from '../tcp/direct-io.ts';
@@ -83,7 +84,7 @@ export class ClientConnection {
     this.#writer = new DirectWriter(socket);
     this.#events = events;
     this.#allPaused = allPaused;
-    // Node would join queued writes into one TLS record, see send().
+    // Node would join queued writes into one TLS record, see #writeRecords.
     if (this.isEncrypted) Object.assign(socket, { _writev: undefined });
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_AFTER_MS);
@@ -115,18 +116,7 @@ export class ClientConnection {
 
   /** Queues complete frames for the next {@link flush}, after which their memory may be reused. */
   send(frames: Uint8Array): void {
-    if (!this.isEncrypted) {
-      this.#unsent.push(frames);
-      return;
-    }
-    // Each frame needs a TLS record of its own. The C client and kazoo wait for the socket after each frame, and would
-    // not notice a second one that OpenSSL has already decrypted.
-    const view = new DataView(frames.buffer, frames.byteOffset, frames.length);
-    for (let start = 0; start < frames.length;) {
-      const end = start + Uint32Array.BYTES_PER_ELEMENT + view.getUint32(start);
-      this.#unsent.push(frames.subarray(start, end));
-      start = end;
-    }
+    this.#unsent.push(frames);
   }
 
   /** Sends all queued frames. */
@@ -135,7 +125,10 @@ export class ClientConnection {
     const unsent = this.#unsent;
     if (unsent.length === 0 || this.#closed) return;
     this.#unsent = [];
-    for (const bytes of unsent) this.#writer.write(bytes);
+    for (const frames of unsent) {
+      if (this.isEncrypted) this.#writeRecords(new Uint8Array(frames));
+      else this.#writer.write(frames);
+    }
     const buffered = socket.writableLength;
     if (buffered > UNSENT_BYTES_MAX) {
       const text = `the client does not read its responses: ${buffered} bytes are unsent, and ${UNSENT_BYTES_MAX} are allowed`;
@@ -173,6 +166,18 @@ export class ClientConnection {
   destroy(reason: ConnectionEnd): void {
     this.#socket.destroy();
     this.#end(reason);
+  }
+
+  /**
+   * Each frame needs a TLS record of its own. The C client and kazoo wait for the socket after each frame, and would
+   * not notice a second one that OpenSSL has already decrypted.
+   */
+  #writeRecords(frames: Uint8Array): void {
+    for (let start = 0; start < frames.length;) {
+      const end = start + Int32Array.BYTES_PER_ELEMENT + int32At(frames, start);
+      this.#socket.write(frames.subarray(start, end));
+      start = end;
+    }
   }
 
   #receive(splitter: FrameSplitter, chunk: Uint8Array): void {

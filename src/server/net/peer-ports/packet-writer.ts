@@ -23,7 +23,7 @@ export class PacketWriter {
   flush(): void {
     if (this.#writer.length === 0) return;
     const bytes = this.#writer.view();
-    this.#writer.reset();
+    this.#writer.recycle();
     this.#write(bytes);
   }
 }

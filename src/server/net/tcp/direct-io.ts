@@ -1,5 +1,6 @@
 import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { isEncrypted } from './sockets.ts';
 
 /*
  * Reads and writes that bypass a socket's stream, which allocates memory for each and costs as much as the system call. Node offers
@@ -12,8 +13,8 @@ interface Handle {
   useUserBuffer?(buffer: Uint8Array): void;
 }
 
-/** All sockets read into it. */
-const READ_BUFFER = new Uint8Array(256 * 1024);
+/** All sockets read into it. Node reads a socket up to 32 times in a turn, so a larger one lets one client delay the others more. */
+const READ_BUFFER = new Uint8Array(64 * 1024);
 
 function handleOf(socket: Socket): Handle | undefined {
   return (socket as { _handle?: Handle | null })._handle ?? undefined;
@@ -50,13 +51,16 @@ export class DirectWriter {
 
   constructor(socket: Socket) {
     this.#socket = socket;
-    this.#descriptor = 'encrypted' in socket ? -1 : (handleOf(socket)?.fd ?? -1);
+    this.#descriptor = isEncrypted(socket) ? -1 : (handleOf(socket)?.fd ?? -1);
   }
 
   /** What the kernel does not take at once is copied into the stream, so the caller may reuse the memory. */
   write(bytes: Uint8Array): void {
     const written = this.#tryWrite(bytes);
-    if (written < bytes.length) this.#socket.write(Buffer.from(bytes.subarray(written)));
+    if (written === bytes.length) return;
+    const rest = bytes.subarray(written);
+    // A Buffer comes from Node's pool, and would keep its slab alive if it had to wait for a slow reader.
+    this.#socket.write(this.#socket.writableLength === 0 ? Buffer.from(rest) : new Uint8Array(rest));
   }
 
   #tryWrite(bytes: Uint8Array): number {

@@ -9,9 +9,6 @@ import type { Client } from './client.ts';
 /** The size of the prefix of a frame. */
 const LENGTH_BYTES = 4;
 
-/** A larger buffer, left over from a burst, is released after the step. */
-const KEPT_BYTES_MAX = 1 << 20;
-
 /**
  * Collects the replies and events of one step in a single buffer. Each client has a list of its parts of the buffer,
  * and gets them as one output when the step ends. A hundred replies to a client cost one socket write, and an event for
@@ -89,8 +86,8 @@ export class ReplyBuffer {
       client.replyBytes = 0;
       this.flushClient(client, outputs);
     }
-    recycle(this.writer);
-    recycle(this.#joined);
+    this.writer.recycle();
+    this.#joined.recycle();
   }
 
   #join(segments: readonly number[]): Uint8Array {
@@ -99,9 +96,4 @@ export class ReplyBuffer {
     for (let i = 0; i < segments.length; i += 2) this.#joined.writeRaw(this.writer.view(segments[i], segments[i + 1]));
     return this.#joined.view(start);
   }
-}
-
-function recycle(writer: JuteWriter): void {
-  if (writer.capacity > KEPT_BYTES_MAX) writer.take();
-  else writer.reset();
 }

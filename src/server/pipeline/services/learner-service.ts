@@ -166,7 +166,10 @@ export class LearnerService implements RequestService {
 
   #forward(request: PendingRequest): void {
     const { sessionId, xid, type, frame, offset, identities } = request;
-    const data = encodeForwardedRequest({ sessionId, cxid: xid, type, body: frame.subarray(offset) });
+    const data = encodeForwardedRequest(
+      { sessionId, cxid: xid, type, body: frame.subarray(offset) },
+      this.#step.scratch,
+    );
     this.#send(PacketType.request, data, identities);
   }
 

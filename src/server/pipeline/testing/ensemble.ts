@@ -285,7 +285,8 @@ export class Ensemble {
       case 'sendToLeader':
         if (node.link !== undefined) {
           const { connection, leader } = node.link;
-          this.#node(leader).inbox.push({ type: 'learnerPacket', connection, packet: output.packet });
+          const packet = { ...output.packet, data: output.packet.data?.slice() ?? null };
+          this.#node(leader).inbox.push({ type: 'learnerPacket', connection, packet });
         }
         break;
       case 'sendToLearners':
@@ -389,6 +390,7 @@ export class Ensemble {
         initLimitTicks: 10,
         syncLimitTicks: 5,
         committedLogEntries: 500,
+        offersCumulativePackets: true,
         hasObserverMasters: this.#config.hasObserverMasters ?? false,
       },
     };

@@ -1,4 +1,3 @@
-import { BytePool } from '../../../common/byte-pool.ts';
 import type { ServerId, SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { JuteReader } from '../jute-reader.ts';
@@ -12,7 +11,6 @@ import type { LearnerInfo, QuorumPacket } from './messages.ts';
  */
 
 const scratch = new JuteWriter(4096);
-const pool = new BytePool();
 
 export function writeQuorumPacket(writer: JuteWriter, packet: QuorumPacket): void {
   writer.writeInt(packet.type);
@@ -31,7 +29,7 @@ export function readQuorumPacket(reader: JuteReader): QuorumPacket {
   };
 }
 
-/** Encodes a packet in newly allocated memory. The result can be sent to several learners. */
+/** Encodes a packet in newly allocated memory. */
 export function encodeQuorumPacket(packet: QuorumPacket): Uint8Array {
   return encode(() => writeQuorumPacket(scratch, packet));
 }
@@ -107,13 +105,14 @@ export interface ForwardedRequest {
   readonly body: Uint8Array;
 }
 
-export function encodeForwardedRequest(request: ForwardedRequest): Uint8Array {
-  return encode(() => {
-    scratch.writeLong(request.sessionId);
-    scratch.writeInt(request.cxid);
-    scratch.writeInt(request.type);
-    scratch.writeRaw(request.body);
-  });
+/** Appends the request to the writer, and returns that part of it as a view. */
+export function encodeForwardedRequest(request: ForwardedRequest, writer = new JuteWriter()): Uint8Array {
+  const start = writer.length;
+  writer.writeLong(request.sessionId);
+  writer.writeInt(request.cxid);
+  writer.writeInt(request.type);
+  writer.writeRaw(request.body);
+  return writer.view(start);
 }
 
 /** The body in the result is a view of the input. */
@@ -197,5 +196,5 @@ const NO_BYTES = new Uint8Array(0);
 function encode(write: () => void): Uint8Array {
   scratch.reset();
   write();
-  return pool.copy(scratch.view());
+  return scratch.copy();
 }
