@@ -6,6 +6,7 @@ import { basename, join } from 'node:path';
 import { describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { Ensemble } from '../support/ensemble.ts';
+import { serverMode } from '../support/four-letter.ts';
 import type { Member } from '../support/member.ts';
 import { serverUnderTest } from '../support/server-programs.ts';
 import { withBackgroundClients } from './support/background-clients.ts';
@@ -116,6 +117,37 @@ const faults = {
 };
 
 const skip = await mountError();
+
+it(
+  'a leader whose disk hangs answers reads, and commits writes with its followers',
+  { skip, timeout: 60_000 },
+  async () => {
+    const disk = await smallDisk(100 * megabyte);
+    const ensemble = await Ensemble.prepare({ kind: subject });
+    const leader = ensemble.member(3);
+    try {
+      await placeOnDisk(leader, disk);
+      await Promise.all([ensemble.member(2).start(), leader.start()]);
+      await ensemble.untilServing();
+      await ensemble.member(1).start();
+      await ensemble.untilServing();
+      assert.equal(await serverMode(leader.clientPort), 'leader');
+      const connection = await RawConnection.open({ port: leader.clientPort });
+      await connection.do({ op: 'create', path: '/before', data: null, acl: worldAll, flags: 0 });
+      await run('fsfreeze', ['--freeze', disk.mountPoint]);
+      for (const path of ['/first', '/second']) {
+        await connection.do({ op: 'create', path, data: null, acl: worldAll, flags: 0 });
+        await connection.do({ op: 'getData', path, watch: false });
+      }
+      assert.equal(await serverMode(leader.clientPort), 'leader');
+      await connection.drop();
+    } finally {
+      await run('fsfreeze', ['--unfreeze', disk.mountPoint]).catch(() => undefined);
+      await ensemble.stop();
+      await disk.remove();
+    }
+  },
+);
 
 describe(`the disk of one member fails (${subject})`, { skip }, () => {
   for (const [name, { makeDisk, error }] of Object.entries(faults)) {

@@ -1,4 +1,5 @@
 import { ARCHIVE_MUTANTS } from './archive-mutants.ts';
+import { BATCH_MUTANTS } from './batch-mutants.ts';
 import { DISK_MUTANTS } from './disk-mutants.ts';
 import { EXPIRY_MUTANTS } from './expiry-mutants.ts';
 import { HISTORY_MUTANTS } from './history-mutants.ts';
@@ -18,6 +19,7 @@ import { WATCH_MUTANTS } from './watch-mutants.ts';
 export const MUTANTS: readonly Mutant[] = [
   ...DISK_MUTANTS,
   ...HISTORY_MUTANTS,
+  ...BATCH_MUTANTS,
   ...MEMBERSHIP_MUTANTS,
   ...SESSION_MUTANTS,
   ...WATCH_MUTANTS,

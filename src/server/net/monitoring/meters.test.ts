@@ -1,8 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { retainedBytes } from '../../../common/testing/retained-bytes.ts';
+import { makeZxid } from '../../../common/zxid.ts';
 import { EventType, OpCode } from '../../protocol/opcodes.ts';
+import { PacketType } from '../../protocol/quorum/messages.ts';
+import { packet } from '../../zab/packets.ts';
 import { LearnerSyncMeter } from './learner-sync-meter.ts';
+import { MemberMeter } from './member-meter.ts';
 import { NamespaceMeter } from './namespace-meter.ts';
 import { RecoveryMeter } from './recovery-meter.ts';
 import { ConnectionLatency, RequestLatencies } from './request-latencies.ts';
@@ -36,6 +40,20 @@ test('the latency of the first pipelined request of a connection is recorded, by
   assert.deepEqual([first.minMs, first.maxMs, first.averageMs], [first.lastMs, first.lastMs, first.lastMs]);
   latencies.reset();
   assert.deepEqual([latencies.all.count, latencies.byName()[0]?.[1].count], [0, 0]);
+});
+
+test('a COMMIT for several proposals counts for each of them, on the leader and on a follower', () => {
+  const now = { monotonicMs: 1, wallMs: 1 };
+  const [leader, follower] = [new MemberMeter(0), new MemberMeter(0)];
+  leader.output({ type: 'role', role: { state: 'leading', serving: true, epoch: 7 } }, now);
+  const send = (type: number, counter: number) => {
+    leader.output({ type: 'sendToLearners', connections: [1], packet: packet(type, makeZxid(7, counter)) }, now);
+    follower.input({ type: 'leaderPacket', packet: packet(type, makeZxid(7, counter)) }, now);
+    return [leader.commits, follower.commitsReceived];
+  };
+  for (let counter = 1; counter <= 5; counter++) send(PacketType.proposal, counter);
+  assert.deepEqual(send(PacketType.commit, 3), [3, 3]);
+  assert.deepEqual(send(PacketType.commit, 5), [5, 5]);
 });
 
 test('synchronizations are counted while they are in progress, and timed until the learner is up to date', () => {

@@ -4,7 +4,7 @@ import { CodedError } from '../../../common/errors.ts';
 import { COUNTER_MAX, makeZxid } from '../../../common/zxid.ts';
 import { PacketType, PeerState } from '../../protocol/quorum/messages.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
-import { packet } from '../packets.ts';
+import { ackEpochPacket, packet } from '../packets.ts';
 import { configurationText } from '../testing/configurations.ts';
 import { fiveVoters, threeVotersAndAnObserver } from '../testing/memberships.ts';
 import { entry, hasLine, packets, PeerHarness } from '../testing/peer-harness.ts';
@@ -46,6 +46,22 @@ function advanceHalfTicks(peer: PeerHarness, halfTicks: number, answering: reado
     }
   }
 }
+
+test('a follower that has offered it gets one COMMIT for a batch, and one of Apache ZooKeeper a COMMIT for each proposal', () => {
+  const peer = new PeerHarness({ membership: threeVotersAndAnObserver, serverId: 3, offersCumulativePackets: true });
+  peer.receiveVote(2, PeerState.looking, 3, 0, 0, 1);
+  peer.advance(200);
+  synchronize(peer, 12, 2);
+  peer.connectLearner(11, 1, 0);
+  const offer = ackEpochPacket(0, { currentEpoch: 0, snapshotZxid: 0, acceptsCumulativeCommits: true });
+  peer.receiveFromLearner(11, offer, packets.ack(EPOCH));
+  peer.step('proposes', { type: 'propose', entries: [1, 2, 3].map((n) => entry(EPOCH + n, 'a')) });
+  peer.completeDiskWrites();
+  const lines = peer.traceOf(() => peer.receiveFromLearner(11, packets.ack(EPOCH + 3)));
+  const commitsOf = (connection: number) =>
+    lines.filter((line) => line.includes(`#${connection}: COMMIT`)).map((line) => line.split(' ').at(-1));
+  assert.deepEqual([commitsOf(11), commitsOf(12)], [['1.3'], ['1.1', '1.2', '1.3']]);
+});
 
 test('a leader disconnects a silent follower, and steps down without a quorum', () => {
   const peer = servingLeader();

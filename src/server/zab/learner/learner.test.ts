@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeZxid } from '../../../common/zxid.ts';
 import { PeerState, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { upToDatePacket } from '../packets.ts';
 import { threeVotersAndAnObserver } from '../testing/memberships.ts';
 import { entry, hasLine, packets, PeerHarness, type PeerHarnessOptions } from '../testing/peer-harness.ts';
 
@@ -32,6 +33,23 @@ function servingLearner(options: Partial<PeerHarnessOptions> = {}): PeerHarness 
   peer.receiveFromLeader(packets.upToDate());
   return peer;
 }
+
+test('a follower acknowledges a batch with one ACK only if its leader has announced that it accepts this', () => {
+  for (const [acceptsCumulativeAcks, expected] of [
+    [true, ['2.3']],
+    [false, ['2.1', '2.2', '2.3']],
+  ] as const) {
+    const peer = registeredLearner({ offersCumulativePackets: true });
+    peer.receiveFromLeader(packets.diff(0), packets.newLeader(EPOCH));
+    peer.completeDiskWrites();
+    peer.receiveFromLeader(upToDatePacket({ acceptsKeeperWrites: true, acceptsCumulativeAcks }));
+    peer.receiveFromLeader(...[1, 2, 3].map((n) => packets.proposal(entry(EPOCH + n, 'a'))));
+    assert.deepEqual(
+      peer.traceOf(() => peer.completeDiskWrites()).slice(1),
+      expected.map((zxid) => `to leader: ACK ${zxid}`),
+    );
+  }
+});
 
 test('a learner does not time out while it waits for its own disk', () => {
   const peer = registeredLearner();

@@ -25,6 +25,7 @@ export interface PeerHarnessOptions extends Partial<RecoveredState> {
   readonly serverId: ServerId;
   readonly mayVote?: boolean;
   readonly hasObserverMasters?: boolean;
+  readonly offersCumulativePackets?: boolean;
 }
 
 /** A log entry with this text in place of a transaction. */
@@ -47,12 +48,13 @@ export class PeerHarness {
   constructor(options: PeerHarnessOptions) {
     const { membership, serverId, mayVote = true, hasObserverMasters = false } = options;
     const { acceptedEpoch = 0, currentEpoch = 0, lastZxid = 0, recentEntries = [], snapshotZxid = 0 } = options;
-    const { configuration } = options;
+    const { configuration, offersCumulativePackets = false } = options;
     const config: ZabConfig = {
       membership,
       serverId,
       mayVote,
       hasObserverMasters,
+      offersCumulativePackets,
       tickTimeMs: 2000,
       initLimitTicks: 10,
       syncLimitTicks: 5,

@@ -1,0 +1,42 @@
+import { replace } from './mutant.ts';
+import type { Mutant } from './mutant.ts';
+
+/** Defects of what makes a batch cheap: packets for several proposals, and reused memory. */
+export const BATCH_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'a cumulative ACK includes proposals that are not durable',
+    killedBy: 'power failures',
+    replacements: [
+      replace(
+        'zab/learner/learner-log.ts',
+        'this.#isAckCumulative ? durable :',
+        'this.#isAckCumulative ? this.#context.history.lastLoggedZxid :',
+      ),
+    ],
+  },
+  {
+    name: 'a cumulative COMMIT includes proposals without a quorum',
+    killedBy: 'rotating majorities',
+    replacements: [
+      replace(
+        'zab/leader/broadcast.ts',
+        'const through = Math.min(committed,',
+        'const through = Math.min(history.lastLoggedZxid,',
+      ),
+    ],
+  },
+  {
+    name: 'a joined append loses the entries of the later ones',
+    killedBy: 'power failures',
+    replacements: [
+      replace('pipeline/step.ts', 'for (const entry of entries) last.operations[0].entries.push(entry);', ''),
+    ],
+  },
+  {
+    name: 'a forwarded request overwrites the one before it',
+    killedBy: 'client churn',
+    replacements: [
+      replace('protocol/quorum/packet-codec.ts', 'const start = writer.length;', 'writer.reset(); const start = 0;'),
+    ],
+  },
+];
