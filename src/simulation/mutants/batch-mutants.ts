@@ -5,7 +5,10 @@ import type { Mutant } from './mutant.ts';
 export const BATCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'a cumulative ACK includes proposals that are not durable',
-    killedBy: 'power failures',
+    killedBy: {
+      file: 'server/zab/learner/learner.test.ts',
+      name: 'a cumulative ACK ends at the last durable proposal',
+    },
     replacements: [
       replace(
         'zab/learner/learner-log.ts',

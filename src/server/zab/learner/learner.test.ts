@@ -51,6 +51,15 @@ test('a follower acknowledges a batch with one ACK only if its leader has announ
   }
 });
 
+test('a cumulative ACK ends at the last durable proposal', () => {
+  const peer = registeredLearner({ offersCumulativePackets: true });
+  peer.receiveFromLeader(packets.diff(0), packets.newLeader(EPOCH));
+  peer.completeDiskWrites();
+  peer.receiveFromLeader(upToDatePacket({ acceptsKeeperWrites: true, acceptsCumulativeAcks: true }));
+  peer.receiveFromLeader(...[1, 2, 3].map((n) => packets.proposal(entry(EPOCH + n, 'a'))));
+  assert.deepEqual(peer.traceOf(() => peer.completeDiskWrites(1)).slice(1), ['to leader: ACK 2.2']);
+});
+
 test('a learner does not time out while it waits for its own disk', () => {
   const peer = registeredLearner();
   peer.receiveFromLeader(packets.diff(0), packets.proposal(entry(makeZxid(2, 1), 'a')), packets.newLeader(EPOCH));

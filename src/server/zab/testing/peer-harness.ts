@@ -114,8 +114,9 @@ export class PeerHarness {
     this.step(`server ${from}: ${showVote(notification)}`, { type: 'vote', from, notification });
   }
 
-  completeDiskWrites(): void {
-    this.step('the disk is done', { type: 'persisted', ticket: this.#lastTicket });
+  /** @param unfinished How many of the last writes are not done yet. */
+  completeDiskWrites(unfinished = 0): void {
+    this.step('the disk is done', { type: 'persisted', ticket: this.#lastTicket - unfinished });
   }
 
   /* packets for a learner */
