@@ -1,31 +1,46 @@
+const { setFlagsFromString } = process.getBuiltinModule('node:v8');
+
 const INTERVAL_MS = 1000;
 
-/** A burst has caused at least this many garbage collections. Fewer leave too little garbage for a full collection to pay. */
-const BURST_COLLECTIONS_MIN = 8;
-/** A burst has ended when an interval has at most this many. */
-const CALM_COLLECTIONS_MAX = 1;
+/** An interval with more garbage collections than this belongs to a burst. */
+const CALM_COLLECTIONS_MAX = 4;
+
+/**
+ * The heap shrinks only after this many calm intervals, as in V8's own memory reducer. That collection also discards optimized code, which
+ * the next burst has to compile again.
+ */
+const CALM_INTERVALS_BEFORE_SHRINKING = 8;
+
+/** More than the 64 MiB of new buffers at which V8 starts a full collection. */
+const PRESSURE_BYTES = 80 * 1024 * 1024;
 
 /** A busy server soon needs trimmed memory again, which costs page faults. So it trims ever less often, down to once in this many intervals. */
 const BUSY_INTERVALS_PER_TRIM_MAX = 16;
 
 /**
- * Returns unused memory to the operating system. Garbage collections are its only sign of activity, so it never wakes an idle server.
+ * Returns unused memory to the operating system. Garbage collections are its only sign of activity, so it soon stops waking an idle server.
  *
  * - V8 frees a dead buffer, such as a page of deleted znodes, only in a full collection, and starts none unless the heap grows. So the
  *   end of a burst starts one.
+ * - V8 keeps the empty pages of its heap, unless a collection is one that saves memory.
  * - glibc returns freed memory only from the end of its heap. `malloc_trim` also returns the gaps.
  */
 export class MemoryRelease {
   readonly #trim = loadMallocTrim();
+  readonly #setsSaverMode: boolean;
   #isScheduled = false;
   #collectionsInInterval = 0;
   #busyIntervals = 0;
-  /** The start of the server counts as a burst. */
-  #collectionsInBurst = BURST_COLLECTIONS_MIN;
+  /** Since the last burst, or the start of the server. */
+  #calmIntervals = 0;
+
+  /** @param nodeFlags The flags with which Node was started. */
+  constructor(nodeFlags: string) {
+    this.#setsSaverMode = !/memory[-_]saver[-_]mode/.test(nodeFlags);
+  }
 
   afterCollection(): void {
     this.#collectionsInInterval++;
-    this.#collectionsInBurst++;
     this.#schedule();
   }
 
@@ -40,13 +55,17 @@ export class MemoryRelease {
     this.#isScheduled = false;
     this.#collectionsInInterval = 0;
     this.#busyIntervals = isCalm ? 0 : this.#busyIntervals + 1;
+    this.#calmIntervals = isCalm ? this.#calmIntervals + 1 : 0;
     if (isTrimDue(this.#busyIntervals)) this.#trim?.();
-    if (!isCalm) {
-      this.#schedule();
-    } else if (this.#collectionsInBurst >= BURST_COLLECTIONS_MIN) {
-      this.#collectionsInBurst = 0;
-      startFullCollection();
-    }
+    if (this.#calmIntervals === 1) startFullCollection();
+    if (this.#calmIntervals === CALM_INTERVALS_BEFORE_SHRINKING) this.#shrinkHeap();
+    if (this.#calmIntervals <= CALM_INTERVALS_BEFORE_SHRINKING) this.#schedule();
+  }
+
+  #shrinkHeap(): void {
+    if (this.#setsSaverMode) setFlagsFromString('--memory-saver-mode');
+    startFullCollection();
+    if (this.#setsSaverMode) setFlagsFromString('--no-memory-saver-mode');
   }
 }
 
@@ -54,28 +73,29 @@ function isTrimDue(busyIntervals: number): boolean {
   return busyIntervals % BUSY_INTERVALS_PER_TRIM_MAX === 0 || Number.isInteger(Math.log2(busyIntervals));
 }
 
-/** Unlike `gc()`, a measurement marks the heap in small steps and in other threads, so clients notice no pause. */
+/**
+ * Allocates a buffer that is never touched, and so takes no memory. V8 reacts by marking the heap in small steps and in other threads.
+ * `gc()` would stop the event loop for the whole collection.
+ */
 function startFullCollection(): void {
-  void withoutWarning(() => process.getBuiltinModule('node:vm').measureMemory({ execution: 'eager' }));
+  try {
+    void new ArrayBuffer(PRESSURE_BYTES);
+  } catch {
+    // The address space is limited. V8 has collected the garbage before it gave up.
+  }
 }
 
 /** Undefined with another C library than glibc, and if Node was started without `node:ffi`. */
 function loadMallocTrim(): (() => void) | undefined {
+  // Node's warning about an experimental module would be the only line of the log that is not JSON.
+  const emitWarning = process.emitWarning.bind(process);
+  process.emitWarning = () => undefined;
   try {
-    const { dlopen } = withoutWarning(() => process.getBuiltinModule('node:ffi'));
+    const { dlopen } = process.getBuiltinModule('node:ffi');
     const { functions } = dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
     return () => void functions.malloc_trim(0n);
   } catch {
     return undefined;
-  }
-}
-
-/** Node's warning about an experimental feature would be the only line of the log that is not JSON. */
-function withoutWarning<T>(action: () => T): T {
-  const emitWarning = process.emitWarning.bind(process);
-  process.emitWarning = () => undefined;
-  try {
-    return action();
   } finally {
     process.emitWarning = emitWarning;
   }

@@ -5,6 +5,7 @@ import { promisify } from 'node:util';
 import { SEMI_SPACE_BYTES_MAX } from './heap-limits.ts';
 
 const PRELUDE = `
+  import { constants } from 'node:perf_hooks';
   import { setImmediate, setTimeout } from 'node:timers/promises';
   import { semiSpaceBytes } from '${import.meta.resolve('./heap-limits.ts')}';
   import { tuneMemory } from '${import.meta.resolve('./memory-tuning.ts')}';
@@ -58,6 +59,29 @@ describe('the memory of the process', { concurrency: true }, () => {
       assert.equal(kept, 100);
     },
   );
+
+  it('has a heap that shrinks after a rest, without stopping the program for the collection', async () => {
+    // The flags turn off V8's own ways to shrink, which do not follow every burst. One collection may have begun before the count.
+    const atomicCollections = await run(
+      `
+      tuneMemory();
+      let objects = Array.from({ length: 1_000_000 }, (_, index) => ({ index }));
+      await burst();
+      const peakBytes = process.memoryUsage.rss();
+      objects = undefined;
+      let atomic = 0;
+      new PerformanceObserver((list) => {
+        for (const { detail } of list.getEntries()) {
+          if (detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR) atomic++;
+          if (detail.kind === constants.NODE_PERFORMANCE_GC_INCREMENTAL) atomic--;
+        }
+      }).observe({ type: 'gc' });
+      while (process.memoryUsage.rss() > peakBytes - 35 * 1024 * 1024) await setTimeout(200);
+      console.log(atomic);`,
+      ['--no-memory-reducer', '--memory-pool-timeout=1000'],
+    );
+    assert.ok(atomicCollections <= 1, `${atomicCollections} collections without incremental marking`);
+  });
 
   it('is tuned without node:ffi too', async () => {
     assert.ok((await run(`tuneMemory(); ${afterBurst}`, ['--no-experimental-ffi'])) <= SEMI_SPACE_BYTES_MAX);

@@ -3,8 +3,9 @@ import { MemoryRelease } from './memory-release.ts';
 
 /** Limits the heap of this process, and returns unused memory from now on. Does not keep the process alive. */
 export function tuneMemory(): void {
-  const limits = new HeapLimits([...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' '));
-  const release = new MemoryRelease();
+  const nodeFlags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
+  const limits = new HeapLimits(nodeFlags);
+  const release = new MemoryRelease(nodeFlags);
   new PerformanceObserver(() => {
     limits.afterCollection();
     release.afterCollection();
