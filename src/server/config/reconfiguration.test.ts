@@ -30,6 +30,13 @@ test('servers join, leave, and change their role or address', () => {
   assert.match(demoted, /^server\.2=elsewhere:2888:3888:observer;0\.0\.0\.0:2182$/m);
 });
 
+test('servers on different machines may have the same client address on their loopback interfaces', () => {
+  const local = text.replaceAll('0.0.0.0:2181', '127.0.0.1:12181');
+  assert.match(changed({ joiningServers: 'server.4=zk-4:2888:3888;2181' }, local), /^server\.4=/m);
+  const onOneMachine = 'server.4=127.0.0.1:1:2;127.0.0.1:3,server.5=127.0.0.1:4:5;127.0.0.1:3';
+  assert.throws(() => changed({ joiningServers: onOneMachine }), { code: 'ZK_CONFIG_INVALID' });
+});
+
 test('a whole new configuration may be separated by commas or lines, and may have groups', () => {
   const lines = [...three, 'group.1=1:2:3', 'weight.1=2'];
   for (const separator of [',', '\n']) {

@@ -42,6 +42,8 @@ const WHERE = 'the configuration';
  */
 const TEXT_LENGTH_MAX = 64 * 1024;
 
+const LOOPBACK = /^(localhost|127(\.\d+){3}|::1|(0:){7}1)$/;
+
 /** {@link membershipOf} only needs an id for an ensemble without servers, which no reconfiguration can create. */
 const NO_SERVER: ServerId = -1;
 
@@ -150,8 +152,10 @@ function rejectDuplicateClientAddresses({ servers }: Ensemble): void {
       for (const port of [quorumPort, electionPort]) owners.set(formatHostPort({ host, port }), id);
     }
   }
-  for (const { id, client } of servers) {
+  for (const { id, client, addresses } of servers) {
     if (client === undefined || isWildcard(client.host)) continue;
+    // Each machine has its own loopback interface. Under Strimzi, all servers have the same client address there.
+    if (LOOPBACK.test(client.host) && !addresses.some(({ host }) => LOOPBACK.test(host))) continue;
     const address = formatHostPort(client);
     const owner = owners.get(address);
     if (owner !== undefined) {
