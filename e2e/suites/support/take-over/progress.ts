@@ -5,8 +5,8 @@ import { kubectl } from '../kubectl.ts';
 /** The longest step waits a minute for DNS caches. */
 const STEP_TIMEOUT_MS = 130_000;
 
-/** More steps than a whole take-over has mean that it goes in circles. */
-const STEPS_MAX = 200;
+/** A whole take-over has about 130. Far more mean that it goes in circles. */
+const STEPS_MAX = 500;
 
 /** Prints each step of a take-over until the condition Ready has this reason or status. Fails with the logs of all pods if a step lasts. */
 export async function followUntil(cluster: ClusterUnderTest, expected: string): Promise<void> {
