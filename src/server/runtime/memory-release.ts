@@ -79,7 +79,8 @@ function isTrimDue(busyIntervals: number): boolean {
  */
 function startFullCollection(): void {
   try {
-    void new ArrayBuffer(PRESSURE_BYTES);
+    // Not an ArrayBuffer: if malloc has a gap of this size, as after a mass deletion, it would fill the gap with zeros.
+    Buffer.allocUnsafeSlow(PRESSURE_BYTES);
   } catch {
     // The address space is limited. V8 has collected the garbage before it gave up.
   }
