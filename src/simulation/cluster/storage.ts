@@ -70,6 +70,8 @@ export class SimulatedStorage {
   private readonly scheduler: Scheduler;
   private readonly random: SeededRandom;
   private readonly storage: SingleThreadStorage;
+  /** The callbacks of durable operations, in order. */
+  private readonly unreported: (() => void)[] = [];
   private isAbandoned = false;
   /** The operations that wait while the disk is stalled; undefined while it is not. */
   private stalledTasks: (() => void)[] | undefined;
@@ -102,7 +104,11 @@ export class SimulatedStorage {
   }
 
   persist(operations: readonly StorageOperation[], done: () => void): void {
-    this.storage.persist(operations, done);
+    this.storage.persist(operations, () => {
+      this.unreported.push(done);
+      // Entries that arrive meanwhile are not durable at the report, like those that arrive during a real sync.
+      this.schedule(() => this.unreported.shift()?.());
+    });
   }
 
   saveSnapshot(source: SnapshotSource, done: () => void): void {
