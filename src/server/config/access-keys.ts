@@ -49,6 +49,10 @@ export const ACCESS_KEYS = {
   'kerberos.removeHostFromPrincipal': boolean(false, 'Leave `/host` out of the name of a Kerberos user.'),
   'kerberos.removeRealmFromPrincipal': boolean(false, 'Leave `@REALM` out of the name of a Kerberos user.'),
   superUser: text(undefined, 'A SASL user that has all permissions. `superUser.1` and so on name further ones.'),
+  letAnySaslUserDoX: text(
+    undefined,
+    'A name, such as `anyone`, for which `sasl:NAME` in an ACL applies to every user that has logged in with SASL.',
+  ),
   allowSaslFailedClients: boolean(false, 'Keep serving a client whose SASL login has failed, without that identity.'),
   sessionRequireClientSASLAuth: boolean(false, 'Serve only clients that have logged in with SASL, and super users.'),
   'enforce.auth.enabled': boolean(

@@ -111,7 +111,6 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
   ],
   'no name of a SASL user has a special meaning here, use superUser instead': [
     'SASLAuthenticationProvider.superPassword',
-    'letAnySaslUserDoX',
   ],
   [EVENT_LOOP_BATCHES]: ['flushDelay', 'maxBatchSize', 'maxWriteQueuePollTime'],
   'a stopping server does not accept further requests': ['request_throttler.shutdownTimeout'],

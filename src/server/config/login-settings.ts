@@ -11,6 +11,8 @@ export interface LoginConfig {
   readonly kerberos: KerberosConfig;
   /** superUser, superUser.* */
   readonly saslSuperUsers: readonly string[];
+  /** letAnySaslUserDoX */
+  readonly anySaslUser: string | undefined;
   /** X509AuthenticationProvider.superUser */
   readonly x509SuperUser: string | undefined;
   /** allowSaslFailedClients */
@@ -62,6 +64,7 @@ export function readLogins(settings: Settings): LoginConfig {
       removesRealm: settings.boolean('kerberos.removeRealmFromPrincipal'),
     },
     saslSuperUsers: superUsers.filter((user) => user !== undefined),
+    anySaslUser: settings.text('letAnySaslUserDoX'),
     x509SuperUser: settings.text('X509AuthenticationProvider.superUser'),
     allowsFailedSasl: settings.boolean('allowSaslFailedClients'),
     requiredLogins: readRequiredLogins(settings),

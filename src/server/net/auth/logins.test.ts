@@ -62,6 +62,11 @@ for (const lines of [
   });
 }
 
+test('a server that requires SASL and has no users starts as Apache ZooKeeper does, and serves no client', async (t) => {
+  const { connect } = await startSecuredServer(t, 'sessionRequireClientSASLAuth=true');
+  await assert.rejects(connect().create('/a'), LOGIN_REQUIRED);
+});
+
 test('a server does not start with settings that protect less than they seem to', (t) => {
   const directory = directoryWith(t, { short: 'secret' });
   const cases: readonly (readonly [lines: string, message: RegExp])[] = [
@@ -74,7 +79,7 @@ test('a server does not start with settings that protect less than they seem to'
     ['admin.needClientAuth=true', /needs TLS/],
     ['admin.forceHttps=on', /true or false/],
     ['enforce.auth.enabled=true', /enforce.auth.schemes/],
-    ['sessionRequireClientSASLAuth=true', /has no users/],
+    ['listener.a.port=1\nlistener.a.requireAuth=sasl', /has no users/],
     [`sasl.usersDirectory=${directory}/missing`, /cannot be read/],
     [jaas(t, 'principal="zookeeper/host"'), /Kerberos/],
     ['sessionPassword.apache=reject', /needs a secret/],

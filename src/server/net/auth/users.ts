@@ -29,14 +29,15 @@ export function loadUsers(config: ZooConfig, logger: Logger): Users | undefined 
   if (passwords !== undefined || kerberos !== undefined) {
     return new FileUsers(passwords ?? new Map(), kerberos, config, logger);
   }
-  const required = [config.logins, ...config.clientPorts.listeners].flatMap<string>((each) => each.requiredLogins);
-  if (required.some((method) => method === 'sasl' || method === 'password')) {
-    throwInvalidConfig(
-      'zoo.cfg',
-      `requires a login, but has no users: set sasl.usersDirectory, kerberos.keytab, or java.security.auth.login.config to a file with the section ${config.logins.jaasSection}`,
-    );
-  }
+  const problem = `requires a login, but has no users: set sasl.usersDirectory, kerberos.keytab, or java.security.auth.login.config to a file with the section ${config.logins.jaasSection}`;
+  if (config.clientPorts.listeners.some(needsUsers)) throwInvalidConfig('zoo.cfg', problem);
+  // Apache ZooKeeper starts with these keys too, and rejects the clients.
+  if (needsUsers(config.logins)) logger.warn(`zoo.cfg ${problem}`);
   return undefined;
+}
+
+function needsUsers({ requiredLogins }: { readonly requiredLogins: readonly string[] }): boolean {
+  return requiredLogins.some((method) => method === 'sasl' || method === 'password');
 }
 
 class FileUsers implements Users {

@@ -2,6 +2,7 @@ import { checkAcl, resolveAcl } from '../../database/acl/acl.ts';
 import type { AclCheck } from '../../database/types.ts';
 import type { Acl, Identity } from '../../protocol/records.ts';
 import type { DigestAuth } from './authenticate.ts';
+import type { LoginSettings } from './login-settings.ts';
 
 /** ACL checks by ZooKeeper's rules, or without restrictions if `skipACL` is set. */
 export interface Access {
@@ -20,16 +21,26 @@ export interface AccessSettings {
   readonly skipAcl: boolean;
   /** Undefined if the `digest` scheme is disabled. New ACLs must not contain it then. */
   readonly digestAuth: DigestAuth | undefined;
+  readonly logins?: Pick<LoginSettings, 'anySaslUser'>;
 }
 
-export function createAccess({ skipAcl, digestAuth }: AccessSettings): Access {
+export function createAccess({ skipAcl, digestAuth, logins }: AccessSettings): Access {
   return {
-    allows: skipAcl ? () => true : checkAcl,
+    allows: skipAcl ? () => true : aclCheck(logins?.anySaslUser),
     resolve: (acl, identities) =>
       digestAuth === undefined && acl.some(({ scheme }) => scheme === 'digest')
         ? undefined
         : resolveAcl(acl, identities),
   };
+}
+
+/** The name is no identity of the client, because `auth` in a new ACL would then admit all SASL users. */
+function aclCheck(anySaslUser: string | undefined): AclCheck {
+  if (anySaslUser === undefined) return checkAcl;
+  const anyone = [{ scheme: 'sasl', id: anySaslUser }];
+  return (acl, perm, identities) =>
+    checkAcl(acl, perm, identities) ||
+    (identities.some(({ scheme }) => scheme === 'sasl') && checkAcl(acl, perm, anyone));
 }
 
 /** An entry without its password hash, for logs and for clients without the admin permission (ZOOKEEPER-1392). */

@@ -7,6 +7,7 @@ import { OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
 import { readAcl } from '../../protocol/record-codecs.ts';
 import { OPEN_ACL, send, statOf } from '../testing/requests.ts';
 import { errorOf, replyTo, startSingleMember } from '../testing/single-member.ts';
+import { createAccess } from './access.ts';
 
 test('ACLs restrict access, expand `auth`, and hide password hashes from clients without admin permission', () => {
   const { ensemble, client } = startSingleMember();
@@ -33,6 +34,19 @@ test('ACLs restrict access, expand `auth`, and hide password hashes from clients
   assert.equal(statOf(replyTo(ensemble, client, set)).aversion, 1);
   assert.equal(errorOf(ensemble, other, send.getData(other, '/own')), ReplyCode.ok);
   assert.equal(errorOf(ensemble, client, send.setAcl(client, '/own', OPEN_ACL, 0)), ReplyCode.badVersion);
+});
+
+test('with letAnySaslUserDoX, one name in an ACL stands for all SASL users, and for no other client', () => {
+  const acl = [{ perms: Perm.read, scheme: 'sasl', id: 'anyone' }];
+  const allows = (anySaslUser: string | undefined, perm: number, scheme: string) =>
+    createAccess({ skipAcl: false, digestAuth: undefined, logins: { anySaslUser } }).allows(acl, perm, [
+      { scheme, id: 'ann' },
+    ]);
+  assert.ok(allows('anyone', Perm.read, 'sasl'));
+  assert.ok(!allows('anyone', Perm.write, 'sasl'));
+  assert.ok(!allows('anyone', Perm.read, 'digest'));
+  assert.ok(!allows('all', Perm.read, 'sasl'));
+  assert.ok(!allows(undefined, Perm.read, 'sasl'));
 });
 
 test('the super user and skipACL bypass all ACLs', () => {

@@ -19,6 +19,8 @@ export interface LoginSettings {
   /** Undefined if SASL is not configured. */
   readonly users: Users | undefined;
   readonly saslSuperUsers: readonly string[];
+  /** The id in an ACL that stands for all SASL users. */
+  readonly anySaslUser?: string | undefined;
   /** The subject of the super user's certificate. */
   readonly x509SuperUser: string | undefined;
   /** Whether a client stays connected after a failed SASL login. */
