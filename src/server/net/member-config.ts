@@ -37,7 +37,8 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
       tickTimeMs: config.tickTimeMs,
       initLimitTicks: config.initLimitTicks,
       syncLimitTicks: config.syncLimitTicks,
-      committedLogEntries: config.committedLogEntries,
+      // Only learners need them, and large transactions would keep many MiB.
+      committedLogEntries: standalone ? 1 : config.committedLogEntries,
       hasObserverMasters: config.observerMasterPort !== undefined,
       offersCumulativePackets: true,
       readMembership: reconfigEnabled && !standalone ? readMembership : undefined,

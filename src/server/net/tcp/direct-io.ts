@@ -17,7 +17,7 @@ interface Handle {
 const READ_BUFFER = new Uint8Array(64 * 1024);
 
 function handleOf(socket: Socket): Handle | undefined {
-  return (socket as { _handle?: Handle | null })._handle ?? undefined;
+  return (Reflect.get(socket, '_handle') as Handle | null | undefined) ?? undefined;
 }
 
 /** Calls `receive` with each chunk that arrives. The next chunk of any socket overwrites its memory. */
