@@ -1,9 +1,9 @@
 import type { SnapshotLocation } from '../../../api/backup-destination.ts';
 import type { CoordinationBackup } from '../../../api/coordination-backup.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
-import { backupSnapshotAccess } from '../../resources/backup/backup-jobs.ts';
+import { backupUrl } from '../../resources/backup/backup-jobs.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';
-import { snapshotAccess } from '../../resources/backup/snapshot-access.ts';
+import { hasDestination, snapshotAccess } from '../../resources/backup/snapshot-access.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
 import { pendingRestore } from '../shared/recovery-requests.ts';
@@ -57,6 +57,7 @@ function isStoredAt(
   backup: CoordinationBackup,
   cluster: CoordinationCluster,
 ): boolean {
-  if (location === undefined || snapshotAccess(location).url !== backupSnapshotAccess(backup).url) return false;
+  if (location === undefined || !hasDestination(location)) return false;
+  if (snapshotAccess(location).url !== backupUrl(backup)) return false;
   return location.volume === undefined || namespaceOf(cluster) === namespaceOf(backup);
 }

@@ -1,5 +1,5 @@
 import type { CoordinationBackup, CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
-import { backupSnapshotAccess, removalJob } from '../../resources/backup/backup-jobs.ts';
+import { backupUrl, removalJob } from '../../resources/backup/backup-jobs.ts';
 import type { PodSettings } from '../../resources/backup/snapshot-job.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
 import { REQUEUE, type PlannedEvent, type Step } from '../model.ts';
@@ -54,7 +54,7 @@ export function planRemoval(
   }
   switch (jobProgress(removal, pods)) {
     case 'complete': {
-      const message = `Removed ${backupSnapshotAccess(backup).url}`;
+      const message = `Removed ${backupUrl(backup)}`;
       return release(backup, { type: 'Normal', reason: 'SnapshotRemoved', message });
     }
     case 'failed': {
@@ -113,5 +113,5 @@ function release(backup: CoordinationBackup, announce: PlannedEvent | undefined)
 
 function retained(backup: CoordinationBackup): PlannedEvent | undefined {
   if (backup.status?.phase !== 'Complete') return undefined;
-  return { type: 'Normal', reason: 'SnapshotRetained', message: `Retained ${backupSnapshotAccess(backup).url}` };
+  return { type: 'Normal', reason: 'SnapshotRetained', message: `Retained ${backupUrl(backup)}` };
 }

@@ -1,5 +1,6 @@
 import type { CoordinationBackup, CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
-import { backupJob, backupSnapshotAccess } from '../../resources/backup/backup-jobs.ts';
+import { backupJob, backupUrl } from '../../resources/backup/backup-jobs.ts';
+import { hasDestination } from '../../resources/backup/snapshot-access.ts';
 import { hasSameTemplate, type PodSettings } from '../../resources/backup/snapshot-job.ts';
 import type { Job } from '../../resources/kubernetes.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
@@ -17,6 +18,7 @@ import {
   type SnapshotResult,
 } from '../shared/job-progress.ts';
 import { isTerminating } from '../shared/objects.ts';
+import { explainPruned } from '../shared/pruned-field.ts';
 import { explain, explainBriefly, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { planRemoval } from './backup-removal.ts';
 import { backupEvents, backupStatus, type BackupFinding } from './backup-status.ts';
@@ -29,7 +31,10 @@ type BackupPlan = ResourcePlan<CoordinationBackupStatus>;
  * between any two steps finds the Job, its result, or what it stored.
  */
 export function planBackup(backup: CoordinationBackup, observed: ObservedBackup, settings: PlanSettings): BackupPlan {
-  const violation = destinationViolation(backup, backup.spec.destination, settings);
+  const { destination } = backup.spec;
+  const violation = hasDestination(destination)
+    ? destinationViolation(backup, destination, settings)
+    : explainPruned('spec.destination');
   if (isTerminating(backup)) return planRemoval(backup, observed, podSettings(observed, settings), violation);
   const { phase } = backup.status ?? {};
   const { job, pods } = observed;
@@ -227,7 +232,7 @@ function resultFields(
   const { zxid, znodes, digest, bytes, sha256, member, version } = result;
   return {
     completedAt: now,
-    location: backupSnapshotAccess(backup).url,
+    location: backupUrl(backup),
     zxid,
     znodes,
     digest,

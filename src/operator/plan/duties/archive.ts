@@ -1,10 +1,12 @@
 import { STATUS_RANGES_MAX } from '../../../api/archive.ts';
 import { ARCHIVER_PORT } from '../../../api/ports.ts';
 import { archiveAccess, ARCHIVER_CONTAINER } from '../../resources/backup/archiver.ts';
+import { hasDestination } from '../../resources/backup/snapshot-access.ts';
 import { archiverName } from '../../resources/names.ts';
 import type { Report } from '../model.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { diagnosePod, elapsedMs, explain, NOT_READY_TIMEOUT_MS } from '../shared/pod-diagnosis.ts';
+import { explainPruned } from '../shared/pruned-field.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 
@@ -17,13 +19,15 @@ export function checkArchive(state: ClusterState): DutyResult {
   // Without a member that serves there is nothing to archive, and another duty says why.
   if (cluster.spec.archive === undefined || isHibernated || !members.some(({ isServing }) => isServing))
     return NOTHING_TO_DO;
-  return { report: archiverProblem(state) };
+  const isPruned = !hasDestination(cluster.spec.archive.destination);
+  return { report: isPruned ? failing(explainPruned('spec.archive.destination')) : archiverProblem(state) };
 }
 
 /** What can be restored. It is needed most on a bad day, so the last report stays while the archiver does not answer. */
 export function archiveSummary({ cluster, observed }: ClusterState): StatusFields {
   const { archive } = cluster.spec;
   if (archive === undefined) return {};
+  if (!hasDestination(archive.destination)) return { archive: cluster.status?.archive };
   const location = archiveAccess(cluster, archive).url;
   const { ranges = [], lagMs = 0 } = observed.archiver?.report ?? {};
   const previous = cluster.status?.archive;

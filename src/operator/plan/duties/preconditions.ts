@@ -2,6 +2,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import { operatorSecretName } from '../../resources/names.ts';
 import type { Report } from '../model.ts';
 import { nameConflict } from '../shared/name-conflict.ts';
+import { explainPruned } from '../shared/pruned-field.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { adopt, adoptable } from './adoption.ts';
 import type { DutyResult } from './duty.ts';
@@ -18,10 +19,17 @@ export function checkPreconditions(state: ClusterState): DutyResult {
       state.cluster,
       objects.filter((object) => !own.includes(object)),
     ) ??
+    prunedBootstrap(state) ??
     serverIdConflict(state) ??
     damagedSecret(state) ??
     hibernationBlocker(state);
   return report === undefined ? adopt(state, own) : { report };
+}
+
+/** An empty ensemble must not form in place of one that was to be restored, joined or taken over. */
+function prunedBootstrap({ stage, cluster: { spec } }: ClusterState): Report | undefined {
+  if (stage !== 'New' || spec.bootstrap === undefined || Object.keys(spec.bootstrap).length > 0) return undefined;
+  return { reason: 'RestoreSourceUnavailable', message: explainPruned('spec.bootstrap') };
 }
 
 /** Their names are only needed with TLS. */

@@ -1,10 +1,11 @@
 import type { RestoreRequest, RestoreSource } from '../../../api/restore.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { backupLocation } from '../../resources/backup/backup-jobs.ts';
-import { archiveLocation } from '../../resources/backup/snapshot-access.ts';
+import { archiveLocation, hasDestination } from '../../resources/backup/snapshot-access.ts';
 import { namespaceOf, RESTORABLE_IN_ANNOTATION } from '../../resources/names.ts';
 import type { Observed, Report } from '../model.ts';
 import { isTerminating } from '../shared/objects.ts';
+import { explainPruned } from '../shared/pruned-field.ts';
 import { isRestorableIn } from '../shared/restore-permission.ts';
 import { pendingRestore, type PendingRestore } from '../shared/recovery-requests.ts';
 
@@ -26,6 +27,7 @@ export function restoreSource(cluster: CoordinationCluster, observed: Observed):
   const resolved = request.backup
     ? fromBackup(cluster, field, request.backup, observed)
     : fromLocation(cluster, request);
+  if ('source' in resolved && !hasDestination(resolved.source)) return { field, ...unavailable(explainPruned(field)) };
   return {
     field,
     ...(('source' in resolved ? volumeProblem(cluster, field, resolved.source, observed) : undefined) ?? resolved),
@@ -36,7 +38,6 @@ function fromLocation(cluster: CoordinationCluster, { s3, volume, sha256, archiv
   if (archive === undefined)
     return { source: { ...(s3 && { s3 }), ...(volume && { volume }), ...(sha256 && { sha256 }) } };
   const {
-    // The CRD requires one of the two.
     destination = cluster.spec.archive?.destination ?? {},
     clusterNamespace = namespaceOf(cluster),
     clusterName = cluster.metadata.name,

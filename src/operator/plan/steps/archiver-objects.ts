@@ -1,4 +1,5 @@
 import { archiver } from '../../resources/backup/archiver.ts';
+import { hasDestination } from '../../resources/backup/snapshot-access.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import type { Kind } from '../../resources/kubernetes.ts';
 import { archiverName } from '../../resources/names.ts';
@@ -16,6 +17,7 @@ export function archiverSteps(state: ClusterState, ensemble: Ensemble): readonly
       .filter((object) => object.kind === kind && object.metadata.name === archiverName(cluster))
       .flatMap((object) => deleteByUid(kind, object));
   if (archive === undefined) return [...remove('NetworkPolicy'), ...remove('Deployment')];
+  if (!hasDestination(archive.destination)) return [];
   // It stores the last transactions of members that are stopping, but no timeline that may still be cancelled.
   const isIdle = recovery === undefined ? hibernated && observed.pods.length === 0 : recovery.stoppedAt !== undefined;
   return [

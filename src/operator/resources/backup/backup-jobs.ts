@@ -4,7 +4,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Job } from '../kubernetes.ts';
 import { memberAddress, PORTS } from '../names.ts';
 import { adminTlsMount } from '../tls/mounts.ts';
-import { snapshotAccess, snapshotLocation, type SnapshotAccess } from './snapshot-access.ts';
+import { hasDestination, snapshotAccess, snapshotLocation, type SnapshotAccess } from './snapshot-access.ts';
 import { snapshotJob, superUserVariables, type PodSettings, type SnapshotTask } from './snapshot-job.ts';
 
 /** How often Kubernetes retries a failed pod, with exponential backoff. */
@@ -52,6 +52,11 @@ export function backupLocation({ metadata, spec, status }: CoordinationBackup): 
 /** How a pod gets access to the stored snapshot of a backup. */
 export function backupSnapshotAccess(backup: CoordinationBackup): SnapshotAccess {
   return snapshotAccess(backupLocation(backup));
+}
+
+/** Where the snapshot of a backup is, for the status and for messages. */
+export function backupUrl(backup: CoordinationBackup): string {
+  return hasDestination(backupLocation(backup)) ? backupSnapshotAccess(backup).url : 'an unknown destination';
 }
 
 /**

@@ -60,9 +60,18 @@ const ACCESS: { readonly [K in Kind]: (location: NonNullable<SnapshotLocation[K]
   },
 };
 
-/** How a pod gets access to a snapshot. The CRD guarantees that the location has exactly one kind. */
+/** The rules of the CRDs demand one. But CRDs of another version prune the fields that they lack, and so does this operator. */
+export function hasDestination(location: BackupDestination): boolean {
+  return kindOf(location) !== undefined;
+}
+
+function kindOf(location: BackupDestination): Kind | undefined {
+  return (Object.keys(ACCESS) as Kind[]).find((one) => location[one] !== undefined);
+}
+
+/** How a pod gets access to a snapshot. Requires {@link hasDestination}. */
 export function snapshotAccess(location: SnapshotLocation): SnapshotAccess {
-  const kind = (Object.keys(ACCESS) as Kind[]).find((one) => location[one] !== undefined);
+  const kind = kindOf(location);
   assert(kind !== undefined, 'a location must have a destination');
   return accessOf(kind, location);
 }
