@@ -3,7 +3,7 @@ import { copyFile, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { test, type TestContext } from 'node:test';
 import { makeZxid as z, type Zxid } from '../../common/zxid.ts';
 import { loadCatalog } from '../../history/archive/catalog.ts';
-import { FORMAT_KEY, segmentKey } from '../../history/archive/layout.ts';
+import { FORMAT_KEY, segmentKey, timelineKey } from '../../history/archive/layout.ts';
 import { contentsOf } from '../../history/archive/ranges.ts';
 import { LATEST, type Target } from '../../history/target.ts';
 import { readChanges } from '../follow-changes.ts';
@@ -160,6 +160,17 @@ test('verify finds a damaged segment just before a gap, which only shortens its 
   assert.match((await verifyArchive(archive)).problems.join(), /4\.zst is missing$/);
 });
 
+test('verify finds a description of a timeline that is damaged or missing', async (t) => {
+  const { objects, open } = await sample(t);
+  const file = `${objects.location}${timelineKey('initial')}`;
+  for (const text of ['{"id":"init', '{"id":"other","ensembleTimeline":"other"}']) {
+    await writeFile(file, text);
+    assert.match((await verifyArchive(await open())).problems.join(), /timeline\.json is truncated or altered/);
+  }
+  await rm(file);
+  assert.match((await verifyArchive(await open())).problems.join(), /timeline\.json is missing/);
+});
+
 test('verify finds a base that is damaged, or that differs from the replay', async (t) => {
   const { base, open } = await sample(t);
   const other = new MemoryObjects();
@@ -237,7 +248,7 @@ test('opening an archive and finding a time take few requests, however many segm
   objects.requests = 0;
   const { bytes } = contentsOf(await loadCatalog(new ArchiveStore(objects)));
   assert.ok(objects.requests <= 10, `${objects.requests} requests`);
-  assert.equal(bytes, objects.bytesBelow('timelines/'));
+  assert.equal(bytes, objects.bytesBelow('timelines/') - objects.bytesBelow(timelineKey('initial')));
   assert.equal((await (await ArchiveHistory.open(objects)).resolve(at(1_234_567))).zxid, z(1, 1234));
   assert.ok(objects.requests <= 35, `${objects.requests} requests`);
 });

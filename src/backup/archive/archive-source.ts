@@ -2,7 +2,14 @@ import type { SessionOrigin } from '../../common/change-stream.ts';
 import { CodedError } from '../../common/errors.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import { loadCatalog, type StoredBase, type TimelineCatalog } from '../../history/archive/catalog.ts';
-import { baseKey, holdKey, parseRestoreName, restoreKey, RESTORES_DIRECTORY } from '../../history/archive/layout.ts';
+import {
+  baseKey,
+  holdKey,
+  parseRestoreName,
+  restoreKey,
+  RESTORES_DIRECTORY,
+  timelineKey,
+} from '../../history/archive/layout.ts';
 import { rangesOf, type RestorableRange } from '../../history/archive/ranges.ts';
 import {
   baseBefore,
@@ -14,6 +21,7 @@ import {
   withNearestTargets,
 } from '../../history/archive/resolve.ts';
 import { SegmentChain } from '../../history/archive/segment-chain.ts';
+import { parseFields } from '../../history/archive/segment.ts';
 import {
   formatPoint,
   targetUnavailable,
@@ -153,6 +161,28 @@ export class ArchiveHistory implements HistorySource {
     }
     const reason = `the nearest valid target is ${formatZxid(reached)}`;
     throw new CodedError('ZK_ARCHIVE_CORRUPT', `${this.location} lacks ${formatZxid(point.zxid)}; ${reason}`);
+  }
+
+  /** The damage that shows without reading everything: at the ends of ranges, and segments that are missing within them. */
+  async findMissingSegments(): Promise<string[]> {
+    const found = this.timelines.flatMap(({ damagedTails }) => damagedTails);
+    for (const range of this.restorable) {
+      found.push(...(await this.#chainOf(range).findMissing(range.segments, range.from.zxid)));
+    }
+    return found;
+  }
+
+  /** The timelines whose description is lost. One without base snapshots may be half removed. */
+  async findDamagedDescriptions(): Promise<string[]> {
+    const found: string[] = [];
+    for (const { id } of this.timelines.filter(({ bases }) => bases.length > 0)) {
+      const bytes = await this.#store.read(timelineKey(id));
+      const fields = bytes && parseFields(bytes);
+      if (fields?.['id'] === id && typeof fields['ensembleTimeline'] === 'string') continue;
+      const damage = bytes === undefined ? 'is missing' : 'is truncated or altered';
+      found.push(`${this.location}${timelineKey(id)} ${damage}; a restore does not need it`);
+    }
+    return found;
   }
 
   async hold(point: HistoryPoint): Promise<void> {

@@ -33,6 +33,7 @@ export async function verifyArchive(
   onProgress?: (zxid: Zxid, transactions: number) => void,
 ): Promise<Verification> {
   const problems = archive.timelines.flatMap(({ damagedTails }) => damagedTails);
+  problems.push(...(await archive.findDamagedDescriptions()));
   const result: Verification = { bases: 0, transactions: 0, comparisons: 0, problems };
 
   async function verifyFrom(range: RestorableRange, base: BaseSnapshot, next: BaseSnapshot | undefined): Promise<void> {

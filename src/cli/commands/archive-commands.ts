@@ -80,7 +80,8 @@ ${examples(
 }
 
 function addStatusCommand(archive: Command): void {
-  const description = 'Print the ranges that an archive can restore, and its gaps. It needs no running archiver.';
+  const description =
+    'Print the ranges that an archive can restore, its gaps, and segments that are missing. It needs no running archiver.';
   storeCommand(archive, 'status [location]', 'print what an archive can restore', description)
     .addHelpText(
       'after',
@@ -90,8 +91,12 @@ function addStatusCommand(archive: Command): void {
       ),
     )
     .action(async (location: string | undefined, options: OutputArguments & S3Arguments) => {
-      const contents = contentsOf((await openExisting(location, options)).timelines);
-      await print(options.output === 'json' ? render({ ...contents }, 'json') : describeContents(contents));
+      const history = await openExisting(location, options);
+      const contents = contentsOf(history.timelines);
+      const damage = await history.findMissingSegments();
+      await print(
+        options.output === 'json' ? render({ ...contents, damage }, 'json') : describeContents(contents, damage),
+      );
     });
 }
 
@@ -128,7 +133,7 @@ async function openExisting(named: string | undefined, options: S3Arguments): Pr
   throw new CodedError('ZK_TARGET_UNAVAILABLE', `${history.location} contains no archive; ${remedy}`);
 }
 
-function describeContents({ ranges, gaps, ...summary }: ArchiveContents): string {
+function describeContents({ ranges, gaps, ...summary }: ArchiveContents, damage: readonly string[]): string {
   const describe = (kind: string, { timeline, fromTime, fromZxid, toTime, toZxid }: ArchiveRange): string =>
     `${kind} = ${fromTime} (${fromZxid}) to ${toTime} (${toZxid}), timeline ${timeline}`;
   const lines = ranges.flatMap((range) => [
@@ -137,5 +142,5 @@ function describeContents({ ranges, gaps, ...summary }: ArchiveContents): string
       .filter(({ timeline, fromZxid }) => timeline === range.timeline && fromZxid === range.toZxid)
       .map((gap) => describe('gap', gap)),
   ]);
-  return `${render(summary, 'text')}${asLines(lines)}`;
+  return `${render(summary, 'text')}${asLines([...lines, ...damage.map((text) => `damage = ${text}`)])}`;
 }

@@ -96,6 +96,22 @@ test('archive status prints ranges and gaps, and verify fails on a missing segme
   assert.match(empty.stderr, /^ZK_TARGET_UNAVAILABLE: .* contains no archive/);
 });
 
+test('archive status names segments that are missing in the middle of a range', async (t) => {
+  const directory = await temporaryDirectory(t);
+  const builder = new ArchiveBuilder(new DirectoryObjects(`${directory}/`));
+  await builder.beginRange(1000);
+  for (const timeMs of [2000, 3000, 4000, 5000]) {
+    builder.commit(timeMs);
+    await builder.sync(timeMs);
+  }
+  assert.match((await zabctl('archive', 'status', directory, '-o', 'json')).stdout, /"damage":\[\]/);
+  await Promise.all([2, 3].map((number) => rm(join(directory, segmentKey('initial', number)))));
+  assert.match(
+    (await zabctl('archive', 'status', directory)).stdout,
+    /\ndamage = the segment \S+2\.zst is missing, with the transactions after 0x100000001 up to 0x100000003\n$/,
+  );
+});
+
 test('a duration has units, and is above 0', () => {
   const parse = (text: string): number => parseDurationMs('--retention', text);
   assert.deepEqual(['90s', '30m', '1h30m', '7d'].map(parse), [90_000, 1_800_000, 5_400_000, 604_800_000]);

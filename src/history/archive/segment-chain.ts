@@ -1,6 +1,6 @@
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
-import { segmentKey } from './layout.ts';
+import { directoryOf, parseSegmentName, segmentKey } from './layout.ts';
 import { decodeSegment, type Segment, type SegmentHeader } from './segment.ts';
 
 /** An object, or a directory if the name ends with a slash. */
@@ -112,6 +112,35 @@ export class SegmentChain {
       yield segment;
     }
     if (damaged !== undefined) throw new BrokenChainError(this.describe(damaged), reached);
+  }
+
+  /**
+   * Says which transactions after `after` are lost with segments that are missing in a span. It lists the segments, and reads only those
+   * beside the missing ones, so it does not find altered ones.
+   */
+  async findMissing(span: SegmentSpan, after: Zxid): Promise<string[]> {
+    const stored = await this.#listNumbers();
+    const found: string[] = [];
+    for (let first = span.first; first < span.last; first++) {
+      if (stored.has(first)) continue;
+      const missing = { key: segmentKey(this.#timeline, first), damage: 'is missing' } as const;
+      const before = first === span.first ? undefined : await this.header(first - 1);
+      while (first < span.last && !stored.has(first)) first++;
+      const next = await this.header(first);
+      const reached = Math.max(after, before?.last.zxid ?? after);
+      if (next !== undefined && next.after > reached) found.push(this.#broken(missing, reached, next).message);
+    }
+    return found;
+  }
+
+  async #listNumbers(): Promise<ReadonlySet<number>> {
+    const directory = directoryOf(this.#timeline, 'segments');
+    const numbers: number[] = [];
+    for (const { name: group } of await this.#objects.list(directory)) {
+      const listed = group.endsWith('/') ? await this.#objects.list(`${directory}${group}`) : [];
+      numbers.push(...listed.flatMap(({ name }) => parseSegmentName(name) ?? []));
+    }
+    return new Set(numbers);
   }
 
   describe({ key, damage }: SegmentDamage): string {

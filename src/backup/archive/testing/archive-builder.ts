@@ -3,7 +3,14 @@ import { gzipSync } from 'node:zlib';
 import type { ChangeBatch } from '../../../common/change-stream.ts';
 import { makeZxid, type Zxid } from '../../../common/zxid.ts';
 import { Archiver } from '../../../history/archive/archiver.ts';
-import { ARCHIVE_FORMAT, baseKey, FORMAT_KEY, markKey, segmentKey } from '../../../history/archive/layout.ts';
+import {
+  ARCHIVE_FORMAT,
+  baseKey,
+  FORMAT_KEY,
+  markKey,
+  segmentKey,
+  timelineKey,
+} from '../../../history/archive/layout.ts';
 import { encodeSegment } from '../../../history/archive/segment.ts';
 import { streamSnapshotFile } from '../../../server/backup/snapshot-stream.ts';
 import { createDatabase } from '../../../server/database/database.ts';
@@ -53,6 +60,7 @@ export class ArchiveBuilder {
   /** Begins a range at the current state: the transactions since the last segment are lost. */
   async beginRange(timeMs: number): Promise<void> {
     await this.#store.createJson(FORMAT_KEY, { format: ARCHIVE_FORMAT });
+    await this.#store.createJson(timelineKey(this.#timeline), { id: this.#timeline, ensembleTimeline: this.#timeline });
     this.#entries = [];
     this.#storedZxid = this.database.lastZxid;
     await this.sync(timeMs);
