@@ -3,7 +3,7 @@ import type { Stat, ZooKeeper } from '../client/zookeeper.ts';
 import { isSameAcl } from '../history/tree-diff.ts';
 import { ancestorsOf, childPath, type TreeView, type ZnodeContent } from '../history/tree.ts';
 import type { LiveZnode } from '../history/write-plan.ts';
-import type { Acl } from '../server/protocol/records.ts';
+import { EMPTY_STAT, type Acl } from '../server/protocol/records.ts';
 
 export interface LiveTreeOptions {
   /** What the subtree is compared with. It supplies what ACLs hide: the names of children to ask for, and the hashes of digests. */
@@ -18,20 +18,6 @@ const READ_ATTEMPTS = 5;
 
 /** What ZooKeeper returns in place of a digest's hash to a client without the admin permission. */
 const MASKED_HASH = ':x';
-
-const HIDDEN_STAT: Stat = {
-  czxid: 0,
-  mzxid: 0,
-  pzxid: 0,
-  ctimeMs: 0,
-  mtimeMs: 0,
-  version: 0,
-  cversion: 0,
-  aversion: 0,
-  ephemeralOwner: 0n,
-  dataLength: 0,
-  numChildren: 0,
-};
 
 /**
  * Reads a subtree of a running ensemble, and its ancestors without their other children. It is not a snapshot: the tree can change while
@@ -86,7 +72,7 @@ export async function readLiveZnode(
     if (isFailure(error, 'noNode')) return undefined;
     if (!isFailure(error, 'noAuth')) throw error;
     const children = withChildren ? [...(expected?.children ?? [])] : [];
-    const unknown = { data: null, acl: [], stat: HIDDEN_STAT, storedCversion: 0, storedEphemeralOwner: 0n };
+    const unknown = { data: null, acl: [], stat: EMPTY_STAT, storedCversion: 0, storedEphemeralOwner: 0n };
     return { ...unknown, children, isHidden: true };
   }
 }

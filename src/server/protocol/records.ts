@@ -30,6 +30,21 @@ export interface Stat {
   readonly pzxid: Zxid;
 }
 
+/** For a znode that has no stat, or whose stat is unknown. */
+export const EMPTY_STAT: Stat = {
+  czxid: 0,
+  mzxid: 0,
+  ctimeMs: 0,
+  mtimeMs: 0,
+  version: 0,
+  cversion: 0,
+  aversion: 0,
+  ephemeralOwner: 0n,
+  dataLength: 0,
+  numChildren: 0,
+  pzxid: 0,
+};
+
 /**
  * A znode's stat in snapshots. Unlike in {@link Stat}, `cversion` counts only created children, not deleted ones, and
  * `ephemeralOwner` also marks container and TTL nodes (EphemeralType in ZooKeeper).

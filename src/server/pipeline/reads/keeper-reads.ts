@@ -13,7 +13,7 @@ import { writeGetDataResponse } from '../../protocol/client/responses.ts';
 import type { JuteReader } from '../../protocol/jute-reader.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import { OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
-import type { Identity, Stat } from '../../protocol/records.ts';
+import { EMPTY_STAT, type Identity } from '../../protocol/records.ts';
 import type { Access } from '../auth/access.ts';
 import type { Client } from '../clients/client.ts';
 import type { Dialect } from '../clients/dialect.ts';
@@ -26,20 +26,6 @@ const WRITE_FEATURES = KeeperFeature.checkNotExists | KeeperFeature.createIfNotE
 
 /** The version that stands for {@link READ_FEATURES}. */
 const API_VERSION = encodeUtf8('2');
-
-const EMPTY_STAT: Stat = {
-  czxid: 0,
-  mzxid: 0,
-  ctimeMs: 0,
-  mtimeMs: 0,
-  version: 0,
-  cversion: 0,
-  aversion: 0,
-  ephemeralOwner: 0n,
-  dataLength: 0,
-  numChildren: 0,
-  pzxid: 0,
-};
 
 /** The body of a reply, or the {@link ReplyCode} with which the read fails. */
 export type ReadOutcome = Uint8Array | number;
