@@ -7,6 +7,7 @@ import { parseCoordinationCluster, type CoordinationCluster } from '../../src/ap
 import { TLS_MODES, type TlsMode } from '../../src/api/tls.ts';
 import { probeServer } from '../../src/client/probe.ts';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
+import { readSourceAccess } from '../../src/operator/controllers/observe/source-access.ts';
 import { replacementSecurity, securityKeys } from '../../src/operator/resources/take-over/source-security.ts';
 import { zooCfgKeys } from '../../src/operator/resources/zoo-cfg.ts';
 import { issue, StoreFiles, testCa } from '../../src/server/net/testing/certificates.ts';
@@ -31,7 +32,7 @@ for (const [path, text] of Object.entries({
   'zabkeeper-source/zk/tls.crt': source.certificate,
   'zabkeeper-source/zk/tls.key': source.key,
   'zabkeeper-source/zk/ca.crt': sourceCa.certificate,
-  'zabkeeper-source/zk/jaas': `QuorumServer { ${login} user_zk="a"; }; QuorumLearner { ${login} username="zk" password="a"; };`,
+  'zabkeeper-source/zk/jaas': `QuorumServer { ${login} user_zk="a"; }; QuorumLearner { ${login} username="zk" password="a"; }; Server { ${login} user_app="b"; };`,
   'zabkeeper-tls/ca.crt': ownCa.certificate,
   [`zabkeeper-tls/${pod}.crt`]: own.certificate,
   [`zabkeeper-tls/${pod}.key`]: own.key,
@@ -39,6 +40,9 @@ for (const [path, text] of Object.entries({
   mkdirSync(dirname(inPod(path)), { recursive: true });
   writeFileSync(inPod(path), text);
 }
+
+const jaas = `-Djava.security.auth.login.config=${inPod('zabkeeper-source/zk/jaas')}`;
+const jvm = [...testJvmFlags, jaas, '-Dzookeeper.fips-mode=false'];
 
 const IDS = [1, 2, 3];
 const securePorts = await freePorts(IDS.length);
@@ -122,8 +126,7 @@ describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 
   }
 
   before(async () => {
-    const jaas = `-Djava.security.auth.login.config=${inPod('zabkeeper-source/zk/jaas')}`;
-    ensemble = await Ensemble.prepare({ kind: 'apache', jvm: [...testJvmFlags, jaas, '-Dzookeeper.fips-mode=false'] });
+    ensemble = await Ensemble.prepare({ kind: 'apache', jvm });
     for (const id of IDS) ensemble.configure(id, apache(id));
     await ensemble.startAll();
     client = new ZooKeeper(IDS.map(secureAddress).join(), { tls, sessionTimeoutMs: 40_000 });
@@ -169,4 +172,26 @@ describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 
     const asOperator = { timeoutMs: 5000, tls: { ca: ownCa.certificate } };
     assert.ok((await probeServer(`127.0.0.1:${operatorPorts[0]}`, asOperator))?.mode);
   });
+});
+
+it('the operator logs in to a source that requires SASL, as a user of usersSecret', async (t) => {
+  const settings = {
+    'authProvider.1': 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider',
+    sessionRequireClientSASLAuth: true,
+  };
+  const ensemble = await Ensemble.start({ kind: 'apache', size: 1, jvm, settings });
+  t.after(() => ensemble.stop());
+  const spec = {
+    listeners: [{ name: 'client', port: 2181, authentication: ['sasl'] }],
+    clientAuthentication: { usersSecret: { name: 'users' } },
+  };
+  const manifest = { ...clusterIn('Trial'), spec };
+  const secrets = { get: async () => ({ data: { app: btoa('b') } }) } as unknown as Parameters<
+    typeof readSourceAccess
+  >[2];
+  const access = await readSourceAccess(parseCoordinationCluster(manifest), 'zk-0', secrets);
+  assert.ok('pods' in access);
+  const probe = (how: object) => probeServer(ensemble.connectString, { ...how, timeoutMs: 2000 });
+  assert.equal((await probe({}))?.configuration, undefined);
+  assert.ok((await probe(access.pods))?.configuration);
 });

@@ -32,7 +32,11 @@ const PORTS = Object.entries({ 'tcp-clients': 2181, 'tcp-clustering': 2888, 'tcp
 const LOGIN = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
 const JAAS = `QuorumServer { ${LOGIN} user_zk="secret"; };\nQuorumLearner { ${LOGIN} username="zk" password="secret"; };\n`;
 const CONFIGURATION = [
-  ...['tickTime=2000', 'initLimit=5', 'syncLimit=2', 'autopurge.purgeInterval=1', 'admin.enableServer=false'],
+  'tickTime=2000',
+  'initLimit=5',
+  'syncLimit=2',
+  'autopurge.purgeInterval=1',
+  'admin.enableServer=false',
   ...['enableSasl', 'learnerRequireSasl', 'serverRequireSasl'].map((key) => `quorum.auth.${key}=true`),
 ];
 

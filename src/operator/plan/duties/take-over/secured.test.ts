@@ -203,6 +203,11 @@ for (const situation of ['statefulSet', 'servers'] as const) {
       assert.match(settings['ssl.keyStore.location'] ?? '', /zabkeeper-source/);
       assert.equal(settings['listener.operator.stores'], 'quorum');
     }
+
+    cluster.edit({ bootstrap: undefined, listeners: [{ ...PLAIN, tls: 'Required' }] });
+    cluster.run(40);
+    assert.equal(cluster.condition('Ready').status, 'True', cluster.status.message ?? '');
+    assert.doesNotMatch(JSON.stringify([...cluster.pods.values(), running()]), /zabkeeper-source/);
   });
 }
 
