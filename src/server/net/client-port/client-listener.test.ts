@@ -219,6 +219,13 @@ test('a paused client is not read from, and each time that it has caught up is r
   await until('the second request', () => events.includes('frame 1 second'));
 });
 
+test('the end of a paused client is noticed, so that its throttled requests can be dropped', async () => {
+  const { listener, events, socket } = await startWithClient();
+  listener.setClientPaused(1, true);
+  socket.end();
+  await until('the connection is closed', () => events.includes('closed 1'));
+});
+
 test('while all clients are paused no request is read, not even from new clients', async () => {
   const { listener, events, port, socket: early } = await startWithClient();
   listener.setAllPaused(true);

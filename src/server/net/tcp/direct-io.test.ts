@@ -46,6 +46,25 @@ test("Node's private fields still let a socket read into one buffer, and pause, 
   assert.equal(received.text.length, 3 + (32 << 20));
 });
 
+test('a paused socket buffers a limited amount, and passes it on before later bytes', async (t) => {
+  const { accepted, remote } = await socketPair(t);
+  const received = collect(accepted);
+  remote.write('a');
+  await until('a', () => received.text === 'a');
+  accepted.pause();
+  const sent = randomBytes(2 << 20).toString('hex');
+  remote.end(sent);
+  await until('the stream is full', () => accepted.readableLength >= accepted.readableHighWaterMark);
+  const buffered = accepted.readableLength;
+  accepted.write('x');
+  await once(remote, 'data');
+  assert.equal(accepted.readableLength, buffered);
+  assert.ok(buffered <= accepted.readableHighWaterMark + 64 * 1024);
+  accepted.resume();
+  await once(accepted, 'close');
+  assert.ok(received.text === `a${sent}`);
+});
+
 test('bytes that a handshake has left in the stream come first', async (t) => {
   const { accepted, remote } = await socketPair(t);
   remote.write('c');

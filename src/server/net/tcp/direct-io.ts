@@ -1,5 +1,6 @@
 import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
+import { Readable } from 'node:stream';
 import { isEncrypted } from './sockets.ts';
 
 /*
@@ -30,7 +31,7 @@ export function readDirectly(socket: Socket, receive: (chunk: Uint8Array) => voi
   });
 }
 
-/** Does what the option `onread` of `net.connect` does. */
+/** Does what the option `onread` of `net.connect` does. A paused socket still reads into its stream, until that is full. */
 function useReadBuffer(socket: Socket, receive: (chunk: Uint8Array) => void): void {
   const handle = handleOf(socket);
   const symbols = Object.getOwnPropertySymbols(socket);
@@ -39,7 +40,14 @@ function useReadBuffer(socket: Socket, receive: (chunk: Uint8Array) => void): vo
   if (handle?.useUserBuffer === undefined || buffer === undefined || callback === undefined) return;
   if (Reflect.get(socket, buffer) !== null) return;
   Reflect.set(socket, buffer, READ_BUFFER);
-  Reflect.set(socket, callback, (length: number) => receive(READ_BUFFER.subarray(0, length)));
+  Reflect.set(socket, callback, (length: number): boolean => {
+    const chunk = READ_BUFFER.subarray(0, length);
+    if (socket.isPaused() || socket.readableLength > 0) return socket.push(new Uint8Array(chunk));
+    receive(chunk);
+    return true;
+  });
+  // With a buffer of its own, a paused socket would stop reading at once, and not notice that its connection ends.
+  socket.pause = () => Readable.prototype.pause.call(socket) as Socket;
   handle.useUserBuffer(READ_BUFFER);
 }
 
