@@ -45,7 +45,8 @@ export interface Database {
   /** The paths of a session's ephemeral znodes. Transactions may be applied while they are read. */
   ephemerals(session: SessionId): Generator<string>;
   /**
-   * All containers, and all TTL znodes, for the leader to delete those that have expired. Valid until the next `apply`.
+   * All containers, and all TTL znodes, for the leader to delete those that have expired. Transactions may be applied
+   * while they are read, but each znode is only valid until the next `apply`.
    */
   containers(): Iterable<Znode>;
   ttlZnodes(): Iterable<Znode>;

@@ -4,7 +4,7 @@ import { createDatabase } from '../../database/database.ts';
 import type { Database, Znode } from '../../database/types.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
 import type { Txn } from '../../protocol/transactions.ts';
-import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS } from './container-reaper.ts';
+import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS, ZNODES_PER_STEP_MAX } from './container-reaper.ts';
 
 const ACL = [{ perms: 31, scheme: 'world', id: 'anyone' }];
 const CREATED_MS = 1_000_000;
@@ -73,4 +73,25 @@ test('a container that never had a child is deleted after the configured time', 
   const reaper = new ContainerReaper(databaseWithContainers(), false, settings, 0);
   assert.deepEqual(reaper.candidates(60_000, CREATED_MS + 10_000), ['/empty']);
   assert.deepEqual(reaper.candidates(120_000, CREATED_MS + 10_001), ['/new', '/empty']);
+});
+
+test('a check of many znodes takes several steps, between which the tree may change', () => {
+  const database = createDatabase({ watchSink: () => undefined });
+  const apply = (txn: Txn): unknown =>
+    database.apply({ sessionId: 1n, cxid: 1, zxid: database.lastZxid + 1, timeMs: CREATED_MS, type: txn.type }, txn);
+  const created = { data: null, acl: ACL, parentCVersion: -1 };
+  const paths = Array.from({ length: ZNODES_PER_STEP_MAX + 3 }, (_, i) => `/${i}`);
+  for (const path of paths) apply({ type: OpCode.createContainer, path, ...created });
+  apply({ type: OpCode.createTTL, path: '/ttl', ttlMs: TTL_MS, ...created });
+  const reaper = new ContainerReaper(database, true, { ...DEFAULT_CONTAINER_SETTINGS, neverUsedTimeoutMs: 1 }, 0);
+  const wallMs = CREATED_MS + TTL_MS + 1;
+
+  assert.deepEqual(reaper.candidates(60_000, wallMs), paths.slice(0, ZNODES_PER_STEP_MAX));
+  assert.equal(reaper.nextCheckMs, 60_000);
+  const [replaced = '', filled = '', unchanged] = paths.slice(ZNODES_PER_STEP_MAX);
+  apply({ type: OpCode.delete, path: replaced });
+  apply({ type: OpCode.create, path: replaced, ephemeral: false, ...created });
+  apply({ type: OpCode.create, path: `${filled}/child`, ephemeral: false, ...created });
+  assert.deepEqual(reaper.candidates(60_001, wallMs), [unchanged, '/ttl']);
+  assert.equal(reaper.nextCheckMs, 120_001);
 });

@@ -3,6 +3,9 @@ import type { Database, Znode } from '../../database/types.ts';
 
 const MINUTE_MS = 60_000;
 
+/** Znodes checked in one step. The limit keeps a million containers from delaying requests and heartbeats. */
+export const ZNODES_PER_STEP_MAX = 2000;
+
 /** When the leader deletes container and TTL znodes. */
 export interface ContainerSettings {
   /** Time between checks (`znode.container.checkIntervalMs`). */
@@ -23,6 +26,11 @@ export const DEFAULT_CONTAINER_SETTINGS: ContainerSettings = {
   neverUsedTimeoutMs: 0,
 };
 
+interface Candidate {
+  readonly znode: Znode;
+  readonly isContainer: boolean;
+}
+
 /**
  * Finds container znodes that have lost their last child, and TTL znodes that have expired. Runs on the leader.
  * Corresponds to ZooKeeper's ContainerManager.
@@ -35,6 +43,8 @@ export class ContainerReaper {
   /** When the current minute began, and how many znodes are deleted in it. */
   #minuteStartMs = -Infinity;
   #deletedInMinute = 0;
+  /** The znodes that an unfinished check has not reached yet. */
+  #unchecked: Iterator<Candidate, undefined> | undefined;
 
   /**
    * @param extendedTypesEnabled If false, there are no TTL znodes, whatever the stored owner of a znode looks like.
@@ -52,8 +62,8 @@ export class ContainerReaper {
   }
 
   /**
-   * Returns the paths of the znodes to delete. Paths are only built for these: there can be a million containers in
-   * use.
+   * Begins or continues a check, and returns the paths of the znodes to delete. Paths are only built for these: there
+   * can be a million containers in use.
    */
   candidates(nowMs: number, wallMs: number): string[] {
     const { checkIntervalMs, deletionsPerMinuteMax } = this.#settings;
@@ -65,26 +75,40 @@ export class ContainerReaper {
     this.#deletedInMinute += paths.length;
     // At the limit, more znodes may have expired. They wait for the next minute, however long the interval is.
     const isAtLimit = this.#deletedInMinute >= deletionsPerMinuteMax;
-    this.#nextCheckMs = isAtLimit ? this.#minuteStartMs + MINUTE_MS : nowMs + checkIntervalMs;
+    if (isAtLimit) {
+      this.#unchecked = undefined;
+      this.#nextCheckMs = this.#minuteStartMs + MINUTE_MS;
+    } else {
+      this.#nextCheckMs = this.#unchecked === undefined ? nowMs + checkIntervalMs : nowMs;
+    }
     return paths;
   }
 
   #expired(wallMs: number, countMax: number): string[] {
     const paths: string[] = [];
-    for (const znode of this.#database.containers()) {
-      if (paths.length >= countMax) break;
-      // A container that never had a child is kept at first, because its first child may be created soon.
-      if (znode.children.size === 0 && (znode.storedCversion > 0 || this.#isNeverUsed(znode, wallMs))) {
-        paths.push(znode.path);
+    const unchecked = (this.#unchecked ??= this.#all());
+    for (let checked = 0; checked < ZNODES_PER_STEP_MAX && paths.length < countMax; checked++) {
+      const { value: candidate } = unchecked.next();
+      if (candidate === undefined) {
+        this.#unchecked = undefined;
+        break;
       }
-    }
-    if (!this.#extendedTypesEnabled) return paths;
-    for (const znode of this.#database.ttlZnodes()) {
-      if (paths.length >= countMax) break;
-      if (znode.children.size > 0) continue;
-      if (wallMs - znode.mtimeMs > ttlMsOf(znode.storedEphemeralOwner)) paths.push(znode.path);
+      if (this.#isExpired(candidate, wallMs)) paths.push(candidate.znode.path);
     }
     return paths;
+  }
+
+  *#all(): Generator<Candidate, undefined> {
+    for (const znode of this.#database.containers()) yield { znode, isContainer: true };
+    if (!this.#extendedTypesEnabled) return;
+    for (const znode of this.#database.ttlZnodes()) yield { znode, isContainer: false };
+  }
+
+  #isExpired({ znode, isContainer }: Candidate, wallMs: number): boolean {
+    if (znode.children.size > 0) return false;
+    // A container that never had a child is kept at first, because its first child may be created soon.
+    if (isContainer) return znode.storedCversion > 0 || this.#isNeverUsed(znode, wallMs);
+    return wallMs - znode.mtimeMs > ttlMsOf(znode.storedEphemeralOwner);
   }
 
   /** For a container without a child: true if it has waited too long for the first one. */
