@@ -7,7 +7,11 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
     name: 'a container is removed although it has children',
     killedBy: 'container and TTL znodes',
     replacements: [
-      replace('pipeline/services/container-reaper.ts', 'znode.children.size === 0 && (znode', '(znode'),
+      replace(
+        'pipeline/services/container-reaper.ts',
+        'znode.children.size > 0',
+        '!isContainer && znode.children.size > 0',
+      ),
       replace(
         'pipeline/prepare/preparer.ts',
         'if (record.childCount > 0) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
@@ -47,7 +51,11 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
     name: 'a TTL znode is removed although it has children',
     killedBy: 'container and TTL znodes',
     replacements: [
-      replace('pipeline/services/container-reaper.ts', 'if (znode.children.size > 0) continue;', ''),
+      replace(
+        'pipeline/services/container-reaper.ts',
+        'znode.children.size > 0',
+        'isContainer && znode.children.size > 0',
+      ),
       replace(
         'pipeline/prepare/preparer.ts',
         'if (record.childCount > 0) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
@@ -61,8 +69,8 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'pipeline/services/container-reaper.ts',
-        'for (const znode of this.#database.containers()) {',
-        'for (const znode of []) {',
+        'for (const znode of this.#database.containers())',
+        'for (const znode of [])',
       ),
     ],
   },
