@@ -13,8 +13,8 @@ const SOFTWARE = join(interopPaths.fullSuites, 'junit');
 const PATCHED_CLASSES = join(SOFTWARE, 'patched');
 const JVM_TIMEOUT_MS = 1_800_000;
 
-/** ZooKeeper's PortAssignment divides its ports into ranges. Each JVM gets the next one. */
-const PORT_RANGES = 200;
+/** ZooKeeper's PortAssignment divides its ports into ranges. Each JVM gets the next one, and a test of TLS needs 144 ports. */
+const PORT_RANGES = 120;
 let nextPortRange = randomInt(PORT_RANGES);
 
 const testResults = z.array(

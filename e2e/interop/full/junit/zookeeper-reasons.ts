@@ -23,7 +23,7 @@ export const knownFailures: readonly KnownFailure[] = [
     ],
     error: thrownAt({
       ACLTest: [124, 318],
-      CreateContainerTest: [136, 147],
+      CreateContainerTest: [139, 150],
       JMXEnv: [85],
       QuorumTest: [160],
       ReconfigTest: [592, 697, 881],
@@ -56,7 +56,7 @@ export const knownFailures: readonly KnownFailure[] = [
       'CreateTTLTest.testModifying',
       'CreateTTLTest.testMulti',
     ],
-    error: thrownAt({ CreateContainerTest: [125, 184, 198, 219, 289], CreateTTLTest: [93, 141, 158, 181, 214] }),
+    error: thrownAt({ CreateContainerTest: [128, 187, 201, 222, 292], CreateTTLTest: [93, 141, 158, 181, 214] }),
     reason:
       "The test expires znodes with a `ContainerManager` of its own, on the Java server's tree. Curator's tests cover the expiry.",
   },
@@ -67,15 +67,10 @@ export const knownFailures: readonly KnownFailure[] = [
       "The test needs the log configuration of ZooKeeper's build, and then suspends a member through a Java method.",
   },
   {
-    tests: ['SaslAuthDesignatedClientTest.testReadAccessUser'],
-    error: thrownAt({ SaslAuthDesignatedClientTest: [143] }),
-    reason: 'The test needs `letAnySaslUserDoX`, which this server ignores.',
-  },
-  {
-    tests: ['SaslAuthRequiredFailNoSASLTest.testClientOpWithoutSASLConfigured'],
-    error: /the server exited with code 2/,
+    tests: ['CreateContainerTest.testDeleteContainerShouldBeRejected'],
+    error: /expected: <-4> but was: <-6>/,
     reason:
-      'The test requires SASL of a server that has no users. This server does not start then, because no client could log in.',
+      'Both servers reject the request and close the connection. This one replies `Unimplemented` before it does.',
   },
   {
     tests: ['BufferSizeTest.testStartupFailure*'],
@@ -113,11 +108,6 @@ export const exclusions: readonly ExplainedTests[] = [
   {
     tests: ['KeyAuthClientTest.*', 'ClientSSLTest.testSecureStandaloneServerAuthFail'],
     reason: 'They load a Java class into the server, as an authentication plugin.',
-  },
-  {
-    tests: ['ClientSSLTest.testClientServerSSL_positive', 'ClientSSLTest.testClientServerSSL_negative'],
-    reason:
-      "They vary the TLS provider and the host name check of the client, and connect to the machine's own name instead of loopback.",
   },
   {
     tests: ['DataTreeTest.*', 'FLETest.*', 'QuorumPeerMainTest.*', 'ThrottledOp*'],

@@ -1,4 +1,5 @@
-import { mkdir } from 'node:fs/promises';
+import { mkdir, writeFile } from 'node:fs/promises';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { interopPaths } from '../../../support/server-programs.ts';
 import { buildIfChanged, runInstaller } from '../install.ts';
@@ -39,6 +40,8 @@ const classes = Object.entries(CLASSES_BY_PACKAGE).flatMap(([javaPackage, names]
 /** The other tests of this class are excluded. */
 const CLIENT_SSL_TESTS = [
   'testClientServerSSLWithCnxnClassName',
+  'testClientServerSSL_positive',
+  'testClientServerSSL_negative',
   'testClientServerSSL_withPasswordFromFile',
   'testClientServerUnifiedPort',
   'testClientServerUnifiedPortWithCnxnClassName',
@@ -46,6 +49,8 @@ const CLIENT_SSL_TESTS = [
 ].map((method) => `org.apache.zookeeper.test.ClientSSLTest#${method}`);
 
 const TEST_DATA = join(interopPaths.fullSuites, 'zookeeper-data');
+/** Tests of host name verification connect to the machine's own name, which this file maps to a loopback address that no certificate has. */
+const HOSTS_FILE = join(TEST_DATA, 'hosts');
 
 /** The stores that the tests of TLS expect. They are in ZooKeeper's source tree, but not in its jar. */
 async function createStores(): Promise<void> {
@@ -66,8 +71,10 @@ function jvmFlagsOf(name: string): string[] {
     // The digest of `super:test`, as in ZooKeeper's build.
     '-Dzookeeper.DigestAuthenticationProvider.superDigest=super:D/InIHSb7yEEbrWz8b9l71RjZJU=',
     `-Dtest.data.dir=${TEST_DATA}`,
-    // The class sets this itself, but only after its first server has started.
+    // The classes set these two themselves, but only after their first server has started.
     ...(name === 'BufferSizeTest' ? ['-Djute.maxbuffer=100'] : []),
+    ...(name === 'SaslAuthDesignatedClientTest' ? ['-Dzookeeper.letAnySaslUserDoX=anyone'] : []),
+    ...(name.startsWith('ClientSSLTest') ? [`-Djdk.net.hosts.file=${HOSTS_FILE}`] : []),
   ];
 }
 
@@ -75,7 +82,7 @@ function jvmFlagsOf(name: string): string[] {
 export const zookeeper: Suite = {
   name: 'zookeeper',
   title: 'Apache ZooKeeper',
-  version: '3.9.5',
+  version: '3.9.6',
   description:
     `${classes.length + 1} JUnit classes that use a server through its ports. They expect it in their own JVM. Here, each standalone ` +
     'server and each member of an ensemble is a process of this server, and the checks of JMX beans in the base classes are disabled.',
@@ -85,6 +92,7 @@ export const zookeeper: Suite = {
   async install() {
     await installJunitTests();
     await buildIfChanged(TEST_DATA, [import.meta.filename], createStores);
+    await writeFile(HOSTS_FILE, `127.0.0.1 localhost\n127.0.0.2 ${hostname()}\n`);
   },
   run: ({ cache }) => runClasses([...classes, ...CLIENT_SSL_TESTS], cache, races, jvmFlagsOf),
 };

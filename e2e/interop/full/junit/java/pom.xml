@@ -11,10 +11,16 @@
   <artifactId>junit-suites</artifactId>
   <packaging>pom</packaging>
   <dependencies>
+    <!-- With the native TLS libraries, which the parent excludes. -->
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.5</version>
+      <version>3.9.6</version>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.zookeeper</groupId>
+      <artifactId>zookeeper</artifactId>
+      <version>3.9.6</version>
       <classifier>tests</classifier>
       <exclusions>
         <exclusion>
