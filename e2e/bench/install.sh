@@ -11,5 +11,7 @@ need_go_toolchain "$(awk '$1 == "go" {print $2}' go.mod)"
 # The flags of etcd's own releases.
 export CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false"
 go build -o "$cache/bench/etcd" go.etcd.io/etcd/server/v3
+# Here and not in `make check`, which must not need etcd.
+go vet ./...
 go build -o "$cache/bench/" ./load ./loopback
 echo "bench: ready in $cache/bench"

@@ -148,7 +148,8 @@ export class Load {
     clearTimeout(timer);
     if (line !== undefined) return JSON.parse(line) as LoadReport;
     await this.#closed;
-    throw new Error(`the load generator failed:\n${this.#errors}`);
+    const reason = /^\w*Error: (.*)$/m.exec(this.#errors)?.[1] ?? this.#errors.trim().split('\n').at(-1);
+    throw new Error(`the load generator failed: ${reason}\n${this.#errors}`);
   }
 }
 
