@@ -20,7 +20,7 @@ import { MOSTLY_READS, PIPELINED } from './workloads.ts';
 const { values: options } = parseArgs({
   options: {
     znodes: { type: 'string', default: '1000000' },
-    rounds: { type: 'string', default: '81' },
+    rounds: { type: 'string', default: '162' },
     'measure-ms': { type: 'string', default: '500' },
     'print-only': { type: 'boolean', default: false },
   },
@@ -42,8 +42,8 @@ const OPEN_VIEWS = [
   { name: 'sessions', text: 'busiest first', onlyPolls: true },
   { name: 'sizes', text: 'Largest children', onlyPolls: false },
 ];
-/** The error of a view that only polls shrinks with its effect when it is spread over a period, so it needs fewer windows. */
-const POLLING_VIEW_EVERY_ROUNDS = 3;
+/** A view polls in these rounds, often enough to keep a walk running. One that only polls has no windows in the others. */
+const POLL_EVERY_ROUNDS = 3;
 
 /** A view, or none. */
 interface Condition {
@@ -127,13 +127,17 @@ async function recordView(view: string, text: string): Promise<OpenView> {
   return { ui, polls, browserShare };
 }
 
-/** What the view of sizes has said about its walk in each window. */
+/** What the view of sizes has said about its walk at each poll. */
 const walkStates: string[] = [];
 
-/** Lets the console run for one window, and sends the polls of one period. */
-async function replay({ ui, polls }: OpenView): Promise<void> {
+function hasPolls(roundNumber: number): boolean {
+  return roundNumber % POLL_EVERY_ROUNDS === 0;
+}
+
+/** Lets the console run for one window, and sends the polls of one period if they are due. */
+async function replay({ ui, polls }: OpenView, roundNumber: number): Promise<void> {
   ui.process.kill('SIGCONT');
-  const answers = polls.map(async ({ url, headers }) => {
+  const answers = (hasPolls(roundNumber) ? polls : []).map(async ({ url, headers }) => {
     const response = await fetch(url, { headers: { authorization: headers['authorization'] ?? '' } });
     const body = await response.text();
     if (!response.ok) throw new Error(`${url} failed: ${body}`);
@@ -149,12 +153,12 @@ async function measureWindows(load: Load, conditions: readonly Condition[]): Pro
   // Round 0 is a warm-up of the consoles, and of this process.
   for (let number = 0; number <= rounds; number++) {
     const order = conditions
-      .filter(({ onlyPolls }) => onlyPolls !== true || number % POLLING_VIEW_EVERY_ROUNDS === 0)
+      .filter(({ onlyPolls }) => onlyPolls !== true || hasPolls(number))
       .map((condition) => ({ condition, rank: Math.random() }))
       .sort((a, b) => a.rank - b.rank);
     for (const { view, windows } of order.map(({ condition }) => condition)) {
       await delay(SETTLE_MS);
-      const window = await load.window(view === undefined ? measureMs : () => replay(view));
+      const window = await load.window(view === undefined ? measureMs : () => replay(view, number));
       if (number > 0) windows.set(number, window);
     }
     if (number % 10 === 0) log(`${number} of ${rounds} rounds`);
@@ -163,16 +167,21 @@ async function measureWindows(load: Load, conditions: readonly Condition[]): Pro
 
 /** Compares each window of a condition with the geometric mean of the baselines in its round. */
 function rowOf({ name, windows, view, onlyPolls }: Condition, baselines: readonly Condition[]): string[] {
-  const change = (figure: keyof LoadWindow, timeShare = 1): Change => {
+  const change = (figure: keyof LoadWindow, weightOf: (number: number) => number = () => 1): Change => {
     const before = (number: number): number =>
       baselines.reduce((product, each) => product * (each.windows.get(number)?.[figure] ?? Number.NaN), 1) **
       (1 / baselines.length);
-    return pairedChange([...windows].map(([number, window]) => (window[figure] / before(number)) ** timeShare));
+    return pairedChange([...windows].map(([number, window]) => (window[figure] / before(number)) ** weightOf(number)));
   };
   const cell = ({ mean, low, high }: Change): string => `${percent(mean)} % [${percent(low)} to ${percent(high)}]`;
   const inWindows = [name, String(windows.size), cell(change('serverCpuUs')), cell(change('p99Ms'))];
   if (view === undefined) return [...inWindows, '', '', ''];
-  const whileOpen = change('p99Ms', onlyPolls === true ? Math.min(1, measureMs / POLL_MS) : 1);
+  // Windows with and without polls count by their share of the time, not by their number here.
+  const pollShare = Math.min(1, measureMs / POLL_MS);
+  const polledShare = onlyPolls === true ? 1 : 1 / POLL_EVERY_ROUNDS;
+  const whileOpen = change('p99Ms', (number) =>
+    hasPolls(number) ? pollShare / polledShare : (1 - pollShare) / (1 - polledShare),
+  );
   const isMet = whileOpen.high < P99_RISE_MAX;
   if (!isMet) process.exitCode = 1;
   const verdict = isMet ? 'yes' : whileOpen.low > P99_RISE_MAX ? '**no**' : '**not shown**';
@@ -210,7 +219,7 @@ async function measureClients(): Promise<string> {
   return [
     `Without a console, the clients' p99 is ${round(baseMs)} ms in windows of ${measureMs} ms. Changes against that [95 % confidence interval]:`,
     table(head, [rowOf(control, [none]), ...open.map((condition) => rowOf(condition, [none, control]))]),
-    `The walk of the tree ran in ${count((100 * walkStates.filter((state) => state === 'running').length) / walkStates.length)} % of its windows.`,
+    `The walk of the tree was running at ${count((100 * walkStates.filter((state) => state === 'running').length) / walkStates.length)} % of its polls.`,
   ].join('\n\n');
 }
 

@@ -49,6 +49,8 @@ export class Member {
   /** Ends the requests for lists when the member is found to be lost, long before their own timeout. */
   #lost = new AbortController();
   #adminRejectedAtMs = -Infinity;
+  /** By the last status, so that a walk does not ask for a new one between its pages. */
+  #hasAdminStatus = false;
 
   constructor(endpoints: MemberEndpoints, auth: string | undefined) {
     this.name = endpoints.name;
@@ -111,7 +113,8 @@ export class Member {
 
   async #command<T extends CommandResponse>(name: string, query: Record<string, string>): Promise<T | undefined> {
     const mayTry = ADMIN_SCHEMES.test(this.#auth ?? '') && performance.now() - this.#adminRejectedAtMs > ADMIN_RETRY_MS;
-    if (!mayTry || (await this.status.get()).admin === undefined) return undefined;
+    if (!mayTry) return undefined;
+    if (!this.#hasAdminStatus && (await this.status.get()).admin === undefined) return undefined;
     try {
       const admin = await this.#admin(LIST_TIMEOUT_MS, this.#auth);
       const answer = await admin?.command(`${name}?${new URLSearchParams(query).toString()}`);
@@ -142,6 +145,7 @@ export class Member {
     const { name } = this;
     try {
       const admin = await this.#adminStatus();
+      this.#hasAdminStatus = typeof admin === 'object';
       if (typeof admin === 'object') return { admin, view: { name, ...viewOf(admin) } };
       const summary = await this.#word('srvr', STATUS_TIMEOUT_MS);
       const metrics = await this.#word('mntr', STATUS_TIMEOUT_MS).catch(() => '');
@@ -149,6 +153,7 @@ export class Member {
     } catch (error) {
       // A new session connects at once when the member is back, and also accepts restored data with a lower zxid.
       void this.close();
+      this.#hasAdminStatus = false;
       this.#lost.abort();
       this.#lost = new AbortController();
       if (error instanceof Outage) return { view: { name, role: 'looking' } };

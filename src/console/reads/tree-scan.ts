@@ -5,6 +5,7 @@ import { childPath, parentOf } from '../../history/tree.ts';
 import type { ScanProgress } from '../api.ts';
 import { isOutage, Outage, reasonOf } from '../failures.ts';
 import type { Ensemble } from './ensemble.ts';
+import type { Member } from './member.ts';
 import { TreeIndex } from './tree-index.ts';
 import { readEntries } from './znodes.ts';
 
@@ -15,6 +16,8 @@ const CLIENT_ZNODES_MAX = 200_000;
 const CLIENT_BATCH = 100;
 /** After each request the walk rests this many times as long as the request took, so it yields to a busy member. */
 const REST_FACTOR = 8;
+/** The time beyond the fastest request is spent in the member's queue, and counts this many times more. */
+const QUEUE_REST_FACTOR = 48;
 const REST_MS_MIN = 10;
 const REST_MS_MAX = 1000;
 /** The walk pauses if no viewer has asked for this long. */
@@ -29,6 +32,9 @@ class Walk {
   endedAtMs: number | undefined;
   askedAtMs = Date.now();
   readonly #ensemble: Ensemble;
+  /** Kept until an outage: choosing one asks all members for their status. */
+  #reader: Member | undefined;
+  #fastestMs = Infinity;
   #waitReason: string | undefined;
   #omission: string | undefined;
 
@@ -63,7 +69,7 @@ class Walk {
     for (let after = cursors.pop(); after !== undefined; after = cursors.pop()) {
       const query = { path: '/', after };
       const page = await this.#paced(async () => {
-        const answer = await (await this.#ensemble.reader()).member.subtree(query);
+        const answer = await (await this.#member()).subtree(query);
         if (answer === undefined && recent.size > 0) throw new Outage('the admin port does not answer');
         return answer;
       });
@@ -86,7 +92,7 @@ class Walk {
   }
 
   async #walkAsClient(): Promise<void> {
-    const client = async () => await (await this.#ensemble.reader()).member.client();
+    const client = async () => await (await this.#member()).client();
     const parents: SubtreeEntry[] = [['/', 0, 0]];
     // Breadth first, so that the limit cuts off the depths and not whole applications.
     for (const [parent, , numChildren] of parents) {
@@ -110,6 +116,16 @@ class Walk {
     }
   }
 
+  async #member(): Promise<Member> {
+    return (this.#reader ??= (await this.#ensemble.reader()).member);
+  }
+
+  #restMsAfter(tookMs: number): number {
+    this.#fastestMs = Math.min(this.#fastestMs, tookMs);
+    const restMs = REST_FACTOR * tookMs + QUEUE_REST_FACTOR * (tookMs - this.#fastestMs);
+    return Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, restMs));
+  }
+
   /** Sends a request when it is its turn, and repeats it through an outage. */
   async #paced<T>(request: () => Promise<T>): Promise<T> {
     for (;;) {
@@ -118,12 +134,13 @@ class Walk {
       try {
         const answer = await request();
         this.#waitReason = undefined;
-        const restMs = Math.min(REST_MS_MAX, REST_FACTOR * (performance.now() - startedMs));
+        const restMs = this.#restMsAfter(performance.now() - startedMs);
         // A small tree is read at once.
-        if (this.index.znodes > 1000) await delay(Math.max(REST_MS_MIN, restMs), undefined, { ref: false });
+        if (this.index.znodes > 1000) await delay(restMs, undefined, { ref: false });
         return answer;
       } catch (error) {
         if (!isOutage(error)) throw error;
+        this.#reader = undefined;
         this.#waitReason = `The walk waits: ${reasonOf(error)}`;
         await delay(REST_MS_MAX, undefined, { ref: false });
       }
