@@ -53,8 +53,9 @@ async function killServer(): Promise<KilledServer> {
   const owner = await openOwnerSession(member.clientPort);
   await createSampleTree(owner);
   await owner.do({ op: 'create', path: '/after', data: null, acl: worldAll, flags: 0 });
-  const last = (await storedFiles(member.dataDir, 'snapshot')).length + 2;
-  while ((await storedFiles(member.dataDir, 'snapshot')).length < last) {
+  // Two further snapshots. The number of files does not show them, because old ones are purged.
+  const snapshots = new Set<string>();
+  while (snapshots.add((await newest(member.dataDir, 'snapshot')).path).size < 3) {
     await owner.do({ op: 'setData', path: '/after', data: null, version: -1 });
   }
   // The newest log must contain transactions that no snapshot contains.
