@@ -10,7 +10,7 @@
     <dependency>
       <groupId>org.apache.zookeeper</groupId>
       <artifactId>zookeeper</artifactId>
-      <version>3.9.5</version>
+      <version>3.9.7</version>
       <exclusions>
         <!-- Native TLS libraries for five platforms (20 MB), which no test uses. -->
         <exclusion>

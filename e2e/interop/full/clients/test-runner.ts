@@ -5,7 +5,7 @@ import { interopPaths, javaClassPath, testJvmFlags } from '../../../support/serv
 import type { TestResult } from '../suite.ts';
 
 /** The version of Apache ZooKeeper from which the suites decide what they test. */
-export const ZOOKEEPER_VERSION = '3.9.5';
+export const ZOOKEEPER_VERSION = '3.9.7';
 
 /** A program such as pytest, and how to read its output. */
 export interface TestRunner extends ProgramRun {

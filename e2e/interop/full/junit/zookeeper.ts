@@ -82,7 +82,7 @@ function jvmFlagsOf(name: string): string[] {
 export const zookeeper: Suite = {
   name: 'zookeeper',
   title: 'Apache ZooKeeper',
-  version: '3.9.6',
+  version: '3.9.7',
   description:
     `${classes.length + 1} JUnit classes that use a server through its ports. They expect it in their own JVM. Here, each standalone ` +
     'server and each member of an ensemble is a process of this server, and the checks of JMX beans in the base classes are disabled.',
