@@ -91,13 +91,12 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'observerMaster.sizeLimit',
     'request.timeout',
   ],
-  'this server does not look up the host names of clients': ['ssl.hostnameVerification'],
+  'the reply to a multiRead has a fixed limit of 64 MiB, and the number of its operations has none': [
+    'multiRead.maxOps',
+    'multiRead.maxResponseBytes',
+  ],
   'this server has no FIPS mode': ['fips-mode'],
   [JAVA_TLS]: ['ssl.sslProvider', 'ssl.quorum.sslProvider'],
-  'this server never looks up the names of addresses': [
-    'ssl.allowReverseDnsLookup',
-    'ssl.quorum.allowReverseDnsLookup',
-  ],
   'members do not log in to each other with Kerberos': [
     'quorum.auth.kerberos.servicePrincipal',
     'kerberos.canonicalizeHostNames',
@@ -157,9 +156,6 @@ const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
     'ssl.ocsp',
     'ssl.quorum.crl',
     'ssl.quorum.ocsp',
-  ],
-  'this server does not look up the host names of clients. Remove the key, and name their certificates in ACLs': [
-    'ssl.clientHostnameVerification',
   ],
   'this server has no quorum oracle, and servers that disagree on what a quorum is can lose data. Remove the key': [
     'oraclePath',

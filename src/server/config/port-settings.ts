@@ -11,6 +11,8 @@ export interface PortTls {
   readonly stores: TlsConfig;
   readonly allowsPlaintext: boolean;
   readonly clientAuth: ClientAuth;
+  /** Whether the certificate of a client must be valid for its IP address. */
+  readonly verifiesAddress: boolean;
 }
 
 /** What a client port demands of its clients. */
@@ -35,7 +37,7 @@ export interface ClientPortsConfig {
 }
 
 /** TLS at the admin port. */
-export interface AdminTls extends PortTls {
+export interface AdminTls extends Omit<PortTls, 'verifiesAddress'> {
   /** admin.allowedClientNames; undefined for any. */
   readonly allowedNames: readonly string[] | undefined;
 }
@@ -116,7 +118,11 @@ function readClientTls(
       `cannot verify client certificates: add ${prefix}.trustStore.location, or set clientAuth to none`,
     );
   }
-  return { storeName, stores, allowsPlaintext, clientAuth };
+  const verifiesAddress =
+    storeName === 'client' &&
+    settings.boolean('ssl.hostnameVerification') &&
+    settings.boolean('ssl.clientHostnameVerification');
+  return { storeName, stores, allowsPlaintext, clientAuth, verifiesAddress };
 }
 
 /**

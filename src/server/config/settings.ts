@@ -29,6 +29,7 @@ const STRICT_KEYS: ReadonlySet<UsedKey> = new Set<UsedKey>([
   'quorumListenOnAllIPs',
   'multiAddress.enabled',
   'electionAlg',
+  'ssl.clientHostnameVerification',
   'sslQuorum',
   'portUnification',
   'quorum.auth.enableSasl',

@@ -1,4 +1,4 @@
-import { integer, text } from './key-info.ts';
+import { boolean, integer, text } from './key-info.ts';
 
 /** The keys that exist once for clients and once for members, without their prefix. */
 function storeKeys(remote: string) {
@@ -27,11 +27,19 @@ function storeKeys(remote: string) {
       'A PEM file with more CAs to trust, while moving from one CA to another. It may be missing. Only in zabkeeper.',
     ),
     clientAuth: text('need', `Whether ${remote} that connect present a certificate: \`need\`, \`want\` or \`none\`.`),
+    allowReverseDnsLookup: boolean(
+      false,
+      `Where the certificate of one of the ${remote} must be valid for an IP address, also accept one for the name of that address in DNS.`,
+    ),
     protocol: text('TLSv1.3', 'The newest version of TLS, unless `enabledProtocols` is set.'),
     enabledProtocols: text(undefined, '`TLSv1.2`, `TLSv1.3`, or both with a comma.', { defaultText: 'both' }),
-    ciphersuites: text(undefined, 'The cipher suites by their IANA names, with commas.', {
-      defaultText: 'ECDHE with AES-GCM or ChaCha20',
-    }),
+    ciphersuites: text(
+      undefined,
+      'The cipher suites by their IANA names, with commas. A version of TLS without any of them is disabled.',
+      {
+        defaultText: 'ECDHE with AES-GCM or ChaCha20',
+      },
+    ),
     handshakeDetectionTimeoutMillis: integer(5000, 'The time limit for an incoming TLS handshake, in milliseconds.', {
       min: 1,
     }),
@@ -48,5 +56,10 @@ function withPrefix<Prefix extends string, Keys extends object>(prefix: Prefix, 
 /** The keys for certificates and for the parameters of TLS. */
 export const TLS_KEYS = {
   ...withPrefix('ssl', storeKeys('clients')),
+  'ssl.clientHostnameVerification': boolean(
+    false,
+    'The certificate of a client must be valid for the IP address from which it connects. `localhost` counts for a loopback address.',
+  ),
+  'ssl.hostnameVerification': boolean(true, 'With `false`, `ssl.clientHostnameVerification` has no effect.'),
   ...withPrefix('ssl.quorum', storeKeys('members')),
 };

@@ -23,6 +23,8 @@ export interface TlsConfig {
   /** A PEM file with more CAs, which need not exist. */
   readonly extraTrustLocation: string | undefined;
   readonly clientAuth: ClientAuth;
+  /** Whether the name of an IP address in DNS counts where a certificate must be valid for that address. */
+  readonly allowsReverseLookup: boolean;
   /** In ascending order, and not empty. */
   readonly versions: readonly (typeof VERSIONS)[number][];
   /** By OpenSSL's names. */
@@ -48,13 +50,15 @@ export function readTls(settings: Settings, prefix: Prefix, neededBy: string): T
   const keyStore =
     readStore(settings, `${prefix}.keyStore`) ??
     throwInvalidConfig(neededBy, `needs a TLS certificate: write ${prefix}.keyStore.location=FILE`);
+  const ciphers = settings.list(`${prefix}.ciphersuites`)?.map(openSslName) ?? DEFAULT_CIPHERS;
   return {
     keyStore: { ...keyStore, keyLocation: settings.text(`${prefix}.keyStore.keyLocation`) },
     trustStore: readStore(settings, `${prefix}.trustStore`),
     extraTrustLocation: settings.text(`${prefix}.trustStore.extraLocation`),
     clientAuth: parseClientAuth(settings.text(`${prefix}.clientAuth`), settings.where(`${prefix}.clientAuth`)),
-    versions: versions(settings, prefix),
-    ciphers: settings.list(`${prefix}.ciphersuites`)?.map(openSslName) ?? DEFAULT_CIPHERS,
+    allowsReverseLookup: settings.boolean(`${prefix}.allowReverseDnsLookup`),
+    versions: usableVersions(settings, prefix, ciphers),
+    ciphers,
     handshakeTimeoutMs: settings.integer(`${prefix}.handshakeDetectionTimeoutMillis`),
   };
 }
@@ -83,10 +87,30 @@ function readStore(settings: Settings, store: `${Prefix}.${'keyStore' | 'trustSt
   };
 }
 
-function versions(settings: Settings, prefix: Prefix): TlsConfig['versions'] {
+/** Without this, OpenSSL would use its default suites for TLS 1.3 if the list has none of that version. */
+function usableVersions(settings: Settings, prefix: Prefix, ciphers: readonly string[]): TlsConfig['versions'] {
+  const enabled = enabledVersions(settings, prefix);
+  const usable = enabled.filter((version) =>
+    ciphers.some((name) => name.startsWith('TLS_') === (version === 'TLSv1.3')),
+  );
+  if (usable.length === 0) {
+    throwInvalidConfig(settings.where(`${prefix}.ciphersuites`), `has no suite of ${enabled.join(',')}: add one`);
+  }
+  return usable;
+}
+
+function versionsUpTo(settings: Settings, key: `${Prefix}.protocol`): TlsConfig['versions'] {
+  const newest = settings.text(key);
+  if (/^(SSLv3|TLSv1|TLSv1\.1)$/i.test(newest)) {
+    throwInvalidConfig(settings.where(key), `is '${newest}', which is not supported: write ${VERSIONS.join(' or ')}`);
+  }
+  return newest === 'TLSv1.2' ? ['TLSv1.2'] : VERSIONS;
+}
+
+function enabledVersions(settings: Settings, prefix: Prefix): TlsConfig['versions'] {
   const key = `${prefix}.enabledProtocols` as const;
   const wanted = settings.list(key);
-  if (wanted === undefined) return settings.text(`${prefix}.protocol`) === 'TLSv1.2' ? ['TLSv1.2'] : VERSIONS;
+  if (wanted === undefined) return versionsUpTo(settings, `${prefix}.protocol`);
   const enabled = VERSIONS.filter((version) => wanted.includes(version));
   if (enabled.length === 0)
     throwInvalidConfig(settings.where(key), `has no supported version: write ${VERSIONS.join(',')}`);

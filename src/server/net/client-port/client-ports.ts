@@ -73,10 +73,16 @@ export class ClientPorts {
       const security = { subject: undefined, requiredLogins };
       return (socket) => this.#clients.accept(socket, security);
     }
-    const { storeName, stores, allowsPlaintext, clientAuth } = tls;
+    const { storeName, stores, allowsPlaintext, clientAuth, verifiesAddress } = tls;
     const acceptor = new TlsAcceptor(
       this.#tls.context(storeName, stores),
-      { port: 'client', allowsPlaintext, clientAuth },
+      {
+        port: 'client',
+        allowsPlaintext,
+        clientAuth,
+        verifiesAddress,
+        looksUpName: verifiesAddress && stores.allowsReverseLookup,
+      },
       (socket, certificate) =>
         this.#clients.accept(socket, { subject: certificate && this.#subjectOf?.(certificate), requiredLogins }),
     );

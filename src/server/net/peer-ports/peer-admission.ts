@@ -46,9 +46,9 @@ export class PeerAdmission implements Acceptor {
       timeoutMs,
       exceeded: (limit, address) => rejections.add({ of: PEER_NAMES[port], address, ...reasons[limit] }),
     });
-    this.#acceptor = options.security.acceptor(port, (socket, certificate) => {
+    this.#acceptor = options.security.acceptor(port, (socket, certificate, matchesReverseDns = false) => {
       this.#unidentified.add(socket.pause());
-      const peer = { socket, certificate, address: remoteAddressOf(socket) };
+      const peer = { socket, certificate, matchesReverseDns, address: remoteAddressOf(socket) };
       open(peer).catch((error: unknown) => this.reject(socket, rejectionOf(error)));
     });
   }

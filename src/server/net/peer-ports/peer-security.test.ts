@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { lookupService } from 'node:dns/promises';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -6,6 +7,8 @@ import { days, issue, issueWithOpenSsl, StoreFiles } from '../testing/certificat
 import { freePorts } from '../testing/free-ports.ts';
 import { followerInfo, handshake, isAnswered, send, vote } from './testing/attacker.ts';
 import { CA, hostOf, localEnsemble, memberCredentials, withTls } from './testing/local-ensemble.ts';
+
+const REVERSE_DNS = 'ssl.quorum.allowReverseDnsLookup=true';
 
 const BAD_CERTIFICATES = [
   ['certificateExpired', await memberCredentials(2, days(-2, -1))],
@@ -56,6 +59,28 @@ test('without hostnameVerification, any certificate of the CA is a member', asyn
   const lines = withTls(await issue(CA, { names: ['other.example.com'] }));
   for (const id of [1, 2]) await start(id, `${lines}ssl.quorum.hostnameVerification=false`);
   await untilServing(1);
+});
+
+test('a certificate for the name of an address counts only with allowReverseDnsLookup', async (t) => {
+  const { hostname } = await lookupService(hostOf(1), 0);
+  const first = withTls(await issue(CA, { names: [hostname] }));
+  const second = withTls(await memberCredentials(2));
+  const strict = await localEnsemble(t);
+  await strict.start(2, second);
+  await strict.start(1, first);
+  for (const direction of ['in', 'out'] as const) await strict.untilFailure(2, direction, 'wrongName');
+  const lenient = await localEnsemble(t);
+  await lenient.start(2, second + REVERSE_DNS);
+  await lenient.start(1, first);
+  await lenient.untilServing(1);
+});
+
+test('with allowReverseDnsLookup, the name of an address does not prove the id of a member at another one', async (t) => {
+  const { start, untilFailure } = await localEnsemble(t);
+  const { hostname } = await lookupService(hostOf(1), 0);
+  await start(2, withTls(await memberCredentials(2)) + REVERSE_DNS);
+  await start(3, withTls(await issue(CA, { names: [hostname] })));
+  await untilFailure(2, 'in', 'wrongName');
 });
 
 test('a member with TLS and one without both log what is wrong', async (t) => {

@@ -28,6 +28,8 @@ export interface IncomingPeer {
   readonly address: string;
   /** Undefined without mutual TLS. */
   readonly certificate: X509Certificate | undefined;
+  /** True with `ssl.quorum.allowReverseDnsLookup`, if the certificate is valid for the name of the address. */
+  readonly matchesReverseDns: boolean;
 }
 
 /** Takes the new TCP connections of a port. */
@@ -68,9 +70,10 @@ export class PeerSecurity {
     if (this.#context === undefined) {
       return { accept: (socket) => accepted(this.#rejectingTls(port, socket), undefined), stop: () => undefined };
     }
-    const { clientAuth } = this.#context.config;
+    const { clientAuth, allowsReverseLookup } = this.#context.config;
+    const looksUpName = allowsReverseLookup && this.#config.verifiesNames.in;
     const allowsPlaintext = this.#config.portUnification;
-    const options = { port, allowsPlaintext, clientAuth, pendingMax: UNIDENTIFIED_CONNECTIONS_MAX };
+    const options = { port, allowsPlaintext, clientAuth, looksUpName, pendingMax: UNIDENTIFIED_CONNECTIONS_MAX };
     return new TlsAcceptor(this.#context, options, accepted);
   }
 
@@ -78,11 +81,12 @@ export class PeerSecurity {
    * Whether the certificate of a connection permits the server id that it claims. Reports it if not. ZooKeeper compares the
    * certificate with the reverse DNS name of the connection instead, so any host with a certificate can claim any id.
    */
-  verifyServerId(port: PeerPort, { certificate, address }: IncomingPeer, id: ServerId): boolean {
+  verifyServerId(port: PeerPort, peer: IncomingPeer, id: ServerId): boolean {
+    const { certificate, address } = peer;
     if (certificate === undefined || !this.#config.verifiesNames.in) return true;
     const hosts = this.#directory.hostsOf(id);
     const isJoining = hosts.length === 0;
-    if ((isJoining ? this.#directory.hosts : hosts).some((host) => coversHost(certificate, host))) return true;
+    if ((isJoining ? this.#directory.hosts : hosts).some((host) => isHostOf(peer, host))) return true;
     if (isJoining && namesOf(certificate).some((name) => this.#mayJoin(name))) return true;
     const expected = isJoining
       ? `server ${id}, which is not in the configuration: if it is a new member, add its host to ssl.quorum.joiningHosts`
@@ -92,9 +96,10 @@ export class PeerSecurity {
   }
 
   /** The advertised addresses to which this server may connect. A peer must not be able to direct it to other hosts. */
-  permittedAddresses({ certificate, address }: IncomingPeer, advertised: readonly HostPort[]): HostPort[] {
+  permittedAddresses(peer: IncomingPeer, advertised: readonly HostPort[]): HostPort[] {
+    const { certificate, address } = peer;
     if (certificate !== undefined && this.#config.verifiesNames.in) {
-      return advertised.filter(({ host }) => coversHost(certificate, host));
+      return advertised.filter(({ host }) => isHostOf(peer, host));
     }
     return advertised.map(({ host, port }) => ({ host: this.#mayJoin(host) ? host : address, port }));
   }
@@ -113,4 +118,9 @@ export class PeerSecurity {
       socket.destroy();
     });
   }
+}
+
+/** Whether the certificate of a connection proves this host. */
+function isHostOf({ certificate, address, matchesReverseDns }: IncomingPeer, host: string): boolean {
+  return (certificate !== undefined && coversHost(certificate, host)) || (matchesReverseDns && host === address);
 }

@@ -128,6 +128,39 @@ test('versions and cipher suites are configured by their names in Java', async (
   }
 });
 
+test('a version without a configured cipher suite is disabled', async (t) => {
+  for (const [suite, otherVersion] of [
+    ['TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384', { minVersion: 'TLSv1.3' }],
+    ['TLS_AES_128_GCM_SHA256', { maxVersion: 'TLSv1.2' }],
+  ] as const) {
+    const port = await startEchoPort(t, `${zooCfg}ssl.ciphersuites=${suite}`);
+    const socket = port.connect(alice);
+    assert.ok(await echoes(socket));
+    assert.equal(socket.getCipher().standardName, suite);
+    assert.ok(!(await echoes(port.connect(alice, otherVersion))));
+  }
+});
+
+test('settings that leave no supported version are invalid', async (t) => {
+  await assert.rejects(startEchoPort(t, `${zooCfg}ssl.protocol=TLSv1.1`), /ssl\.protocol is 'TLSv1\.1'/);
+  await assert.rejects(
+    startEchoPort(t, `${zooCfg}ssl.protocol=TLSv1.2\nssl.ciphersuites=TLS_AES_128_GCM_SHA256`),
+    /has no suite of TLSv1\.2/,
+  );
+});
+
+test('a port that verifies addresses admits only certificates for the address of the connection', async (t) => {
+  for (const looksUpName of [false, true]) {
+    const port = await startEchoPort(t, zooCfg, { verifiesAddress: true, looksUpName });
+    const admits = async (name: string): Promise<boolean> => echoes(port.connect(await issue(ca, { names: [name] })));
+    assert.ok(await admits('127.0.0.1'));
+    assert.ok(await admits('localhost'));
+    assert.ok(!(await admits('127.0.0.2')));
+    assert.ok(!(await admits('other.example.com')));
+    assert.equal((await port.failure('wrongName')).count, 2);
+  }
+});
+
 test('a handshake that keeps sending single bytes times out, and established connections do not', async (t) => {
   const port = await startEchoPort(t, `${zooCfg}ssl.handshakeDetectionTimeoutMillis=2000`);
   const established = port.connect(alice);

@@ -4,10 +4,12 @@ import type { Server, TLSSocket } from 'node:tls';
 import type { ClientAuth } from '../../config/tls-settings.ts';
 import { PendingConnections } from '../tcp/pending-connections.ts';
 import { remoteAddressOf } from '../tcp/sockets.ts';
+import { coversHost } from './certificates.ts';
 import type { TlsContext } from './context.ts';
 import type { Remote } from './failures.ts';
 import { nodeTls } from './node-tls.ts';
-import { problemOf, type TlsProblem } from './problems.ts';
+import { problemOf, wrongName, type TlsProblem } from './problems.ts';
+import { coversNameOf } from './reverse-dns.ts';
 import type { Stores } from './stores.ts';
 
 /** The first byte of TLS (RFC 8446, section 5.1). No plaintext protocol of this server starts with it. */
@@ -23,12 +25,19 @@ export interface AcceptorOptions {
   /** True for a unified port. */
   readonly allowsPlaintext: boolean;
   readonly clientAuth: ClientAuth;
+  /** Whether a certificate must be valid for the address from which it connects. */
+  readonly verifiesAddress?: boolean;
+  /** Whether to compare a certificate with the name of that address in DNS. The lookup counts as part of the handshake. */
+  readonly looksUpName?: boolean;
   /** The most unfinished handshakes. */
   readonly pendingMax?: number;
 }
 
-/** Takes over a connection, and must start to read or pause it before it returns. The certificate is verified, except for its names. */
-export type Accepted = (socket: Socket, certificate: X509Certificate | undefined) => void;
+/**
+ * Takes over a connection, and must start to read or pause it before it returns. The certificate is verified, except for its names.
+ * @param matchesReverseDns True if the port looks up names, and the certificate is valid for that of the remote address.
+ */
+export type Accepted = (socket: Socket, certificate: X509Certificate | undefined, matchesReverseDns?: boolean) => void;
 
 /** Performs the TLS handshakes of one port. */
 export class TlsAcceptor {
@@ -113,8 +122,32 @@ export class TlsAcceptor {
       this.#reject(socket, admission.problem);
       return;
     }
-    this.#pending.remove(tcp);
-    this.#accepted(socket, admission.certificate);
+    const { certificate } = admission;
+    if (certificate === undefined || this.#options.looksUpName !== true || coversHost(certificate, remote.address)) {
+      this.#passOn(socket, remote.address, certificate, false);
+      return;
+    }
+    void coversNameOf(certificate, remote.address).then((matches) => {
+      if (!tcp.destroyed && !socket.destroyed) this.#passOn(socket, remote.address, certificate, matches);
+    });
+  }
+
+  #passOn(
+    socket: TLSSocket,
+    address: string,
+    certificate: X509Certificate | undefined,
+    matchesReverseDns: boolean,
+  ): void {
+    const needsAddress = this.#options.verifiesAddress === true && !matchesReverseDns;
+    if (needsAddress && certificate !== undefined && !coversAddress(certificate, address)) {
+      this.#reject(
+        socket,
+        wrongName(certificate, `${address}: issue it for that address, or for its name with ssl.allowReverseDnsLookup`),
+      );
+      return;
+    }
+    this.#pending.remove(tcpSocketOf(socket));
+    this.#accepted(socket, certificate, matchesReverseDns);
   }
 
   #reject(socket: Socket, problem: TlsProblem | undefined): void {
@@ -125,6 +158,12 @@ export class TlsAcceptor {
   #remote(address: string): Remote {
     return { port: this.#options.port, direction: 'in', address };
   }
+}
+
+/** A loopback address has the name `localhost` without DNS (RFC 6761, section 6.3). */
+function coversAddress(certificate: X509Certificate, address: string): boolean {
+  const isLoopback = address === '::1' || address.startsWith('127.');
+  return coversHost(certificate, address) || (isLoopback && coversHost(certificate, 'localhost'));
 }
 
 /** Node's server drops the option of this name when it creates its context, and has no public way to reach that context. */

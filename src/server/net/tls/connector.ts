@@ -5,6 +5,7 @@ import { coversHost } from './certificates.ts';
 import type { TlsContext } from './context.ts';
 import { nodeTls } from './node-tls.ts';
 import { problemOf, wrongName, type TlsProblem } from './problems.ts';
+import { coversNameOf } from './reverse-dns.ts';
 
 const CLOSED: TlsProblem = {
   reason: 'handshakeFailed',
@@ -35,9 +36,11 @@ export async function startTls(context: TlsContext, tcp: Socket, target: TlsTarg
     checkServerIdentity: () => undefined,
   });
   socket.on('error', () => undefined);
-  const verify = (): TlsProblem | undefined => {
+  const verify = async (): Promise<TlsProblem | undefined> => {
     const { problem, certificate } = context.admit(socket, remote, true);
     if (certificate === undefined || !verifiesName || coversHost(certificate, host)) return problem;
+    const mayLookUp = context.config.allowsReverseLookup && isIP(host) !== 0;
+    if (mayLookUp && (await coversNameOf(certificate, host))) return socket.destroyed ? CLOSED : undefined;
     return wrongName(certificate, `${host}: issue it for the host of its server.N line`);
   };
   const problem = await once(socket, 'secureConnect').then(verify, (error: unknown) => problemOf(error) ?? CLOSED);
