@@ -65,6 +65,8 @@ export async function runJunit(
       ...jvmFlags,
       '-enableassertions',
       `-Djava.io.tmpdir=${data}`,
+      // ZooKeeper's tests write this path into zoo.cfg, and each server has a working directory of its own.
+      `-Dbuild.test.dir=${data}`,
       `-Dlogback.configurationFile=${join(interopPaths.sources, 'java', 'logback.xml')}`,
       '-Djunit.jupiter.execution.timeout.default=10m',
       `-Dtest.junit.threads=${PORT_RANGES}`,

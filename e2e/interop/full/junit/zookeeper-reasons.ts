@@ -36,11 +36,18 @@ export const knownFailures: readonly KnownFailure[] = [
       'ChrootClientTest.testPathValidation',
       'ClientSkipACLTest.testPathValidation',
       'ClientTest.testPathValidation',
+      'MultiOperationTest.testMultiReadOpCountLimitRejected',
+      'MultiOperationTest.testMultiReadResponseByteLimitRejected',
       'SaslSuperUserTest.testOtherSuperIsSuper',
       'SessionTest.testMaximumCnxnPerIP',
       'SessionTest.testMinMaxSessionTimeout',
     ],
-    error: thrownAt({ ClientTest: [665], SaslSuperUserTest: [154], SessionTest: [353, 386] }),
+    error: thrownAt({
+      ClientTest: [665],
+      MultiOperationTest: [982, 1041],
+      SaslSuperUserTest: [154],
+      SessionTest: [353, 386],
+    }),
     reason: 'The test calls Java methods of the running server, to change a setting or to inject a fault.',
   },
   {
@@ -96,14 +103,68 @@ export const races: readonly ExplainedTests[] = [
     reason:
       'A race in the test, after its server has stopped: the watcher wakes the test before it records the event `Expired`.',
   },
+  {
+    tests: ['ClientSSLReloadTest.certficateReloadTest', 'ZookeeperServerSslEmbeddedTest.testStart'],
+    reason: 'The test allows ten seconds for the first TLS connection of its JVM, which a busy machine can exceed.',
+  },
+];
+
+/** Tests that are left out of classes that run. Their names are exact, without `*`. */
+export const omittedTests: readonly ExplainedTests[] = [
+  {
+    tests: [
+      'ClientSSLRevocationTest.testRevocationInServerUsingCrldp',
+      'ClientSSLRevocationTest.testRevocationInServerUsingOCSP',
+      'QuorumSSLTest.testCertificateRevocationList',
+      'QuorumSSLTest.testOCSP',
+    ],
+    reason: 'This server checks neither revocation lists nor OCSP, and does not start with the keys that ask for them.',
+  },
+  {
+    tests: ['SSLHostnameVerificationTest.testServerHostnameVerificationFipsMode'],
+    reason:
+      'It expects that a server in FIPS mode rejects a client whose certificate has the right name. This server has no FIPS mode.',
+  },
+  {
+    tests: [
+      'JettyAdminServerTest.testCipherMismatchFails',
+      'JettyAdminServerTest.testForceHttpsPortUnificationDisabled',
+      'JettyAdminServerTest.testForceHttpsPortUnificationEnabled',
+      'JettyAdminServerTest.testForceHttps_withWrongPasswordFromFile',
+      'JettyAdminServerTest.testHandshakeWithSupportedProtocol',
+      'JettyAdminServerTest.testHandshakeWithUnsupportedProtocolFails',
+      'JettyAdminServerTest.testJettyAdminServer',
+    ],
+    reason: 'They create the Java object of the admin port, without a server.',
+  },
 ];
 
 /** Why tests of Apache ZooKeeper do not run. */
 export const exclusions: readonly ExplainedTests[] = [
+  ...omittedTests,
   {
-    tests: ['QuorumSSLTest.*', 'Quorum*Auth*', 'ClientSSLRe*', 'SSLHostnameVerificationTest.*', 'X509*'],
-    reason:
-      'They configure or read the embedded server through Java objects, or need revocation lists and reverse DNS, which this server does not use. `make interop` tests TLS and SASL between members.',
+    tests: ['QuorumKerberosAuthTest.*', 'QuorumKerberosHostBasedAuthTest.*'],
+    reason: 'Members of this server cannot log in to each other with Kerberos.',
+  },
+  {
+    tests: ['CommandAuthTest.*', 'NettyServerCnxnFactoryTest.*', 'NettyServerCnxnTest.*', 'X509AuthFailureTest.*'],
+    reason: 'Their tests of TLS read or change Java objects of the running server.',
+  },
+  {
+    tests: [
+      '*FileLoaderTest.*',
+      'KerberosTicketRenewalTest.*',
+      'MiniKdcTest.*',
+      'PemReaderTest.*',
+      'SaslClientTest.*',
+      'SaslServerCallbackHandlerTest.*',
+      'UnifiedServerSocket*',
+      'X509AuthTest.*',
+      'X509UtilTest.*',
+      'ZKHostnameVerifierTest.*',
+      'ZKTrustManagerTest.*',
+    ],
+    reason: 'They test Java classes for TLS and SASL, and start no server.',
   },
   {
     tests: ['KeyAuthClientTest.*', 'ClientSSLTest.testSecureStandaloneServerAuthFail'],

@@ -1,9 +1,13 @@
 package dev.zabkeeper;
 
 import java.util.List;
+import javassist.CannotCompileException;
 import javassist.ClassPool;
 import javassist.CtClass;
 import javassist.CtMethod;
+import javassist.expr.ExprEditor;
+import javassist.expr.MethodCall;
+import javassist.expr.NewExpr;
 
 /**
  * Writes changed copies of a few classes of Apache ZooKeeper into a folder. With it first on the class path, ZooKeeper's tests start processes
@@ -23,6 +27,12 @@ public final class PatchZooKeeper {
     peer.getDeclaredMethod("shutdown").setBody("PeerProcesses.stop(this);");
     peer.getDeclaredMethod("enableLocalSessions").insertAfter("PeerProcesses.applySettings(this);");
     peer.getDeclaredMethod("getPeerState").setBody("return PeerProcesses.state(this);");
+
+    CtClass peerMain = pool.get("org.apache.zookeeper.server.quorum.QuorumPeerMain");
+    CtClass testPeerMain = pool.get("org.apache.zookeeper.server.quorum.QuorumPeerTestBase$TestQPMain");
+    CtClass serverMain = pool.get("org.apache.zookeeper.server.ZooKeeperServerMain");
+    for (CtClass main : List.of(peerMain, serverMain)) main.getDeclaredMethod("initializeAndRun").setBody("MainProcesses.run(this, $1[0]);");
+    for (CtClass main : List.of(testPeerMain, serverMain)) main.getDeclaredMethod("shutdown").setBody("MainProcesses.stop(this);");
 
     CtClass testBase = pool.get("org.apache.zookeeper.test.ClientBase");
     for (CtMethod method : testBase.getDeclaredMethods("waitForServerUp")) method.insertAfter("PeerProcesses.markLeader();");
@@ -44,6 +54,39 @@ public final class PatchZooKeeper {
     watchTest.getDeclaredMethod("isServerSessionWatcher")
         .setBody("return org.apache.zookeeper.ServerWatches.contains(zk1.getSessionId() == $1 ? zk1 : zk2, $2, $3);");
 
-    for (CtClass patched : List.of(factory, peer, testBase, quorum, metrics, jmx, watchTest)) patched.writeFile(args[0]);
+    // Each of its tests generates two RSA keys, which takes many seconds with the original 4,096 bits.
+    CtClass tlsTest = pool.get("org.apache.zookeeper.server.quorum.QuorumSSLTest");
+    replaceArgument(tlsTest.getDeclaredMethod("createKeyPair"), "initialize", "2048");
+
+    // It takes a client that has not connected within one second for rejected. The first TLS connection of a JVM needs longer.
+    CtClass nameTest = pool.get("org.apache.zookeeper.server.SSLHostnameVerificationTest");
+    replaceArgument(nameTest.getDeclaredMethod("checkConnectState"), "ofSeconds", "8L");
+
+    for (CtClass patched : List.of(
+        factory, peer, peerMain, testPeerMain, serverMain, testBase, quorum, metrics, jmx, watchTest, tlsTest, nameTest)) {
+      patched.writeFile(args[0]);
+    }
+
+    // These name files of ZooKeeper's source tree, for which zookeeper.ts creates substitutes.
+    for (String name : List.of("ZookeeperServerSslEmbeddedTest", "ZookeeperServerClusterMutualAuthTest")) {
+      CtClass test = pool.get("org.apache.zookeeper.server.embedded." + name);
+      test.instrument(new ExprEditor() {
+        @Override
+        public void edit(NewExpr creation) throws CannotCompileException {
+          if (!creation.getClassName().equals("java.io.File")) return;
+          creation.replace("$_ = $proceed($1.replace(\"src/test/resources/embedded\", System.getProperty(\"test.data.dir\") + \"/ssl\"));");
+        }
+      });
+      test.writeFile(args[0]);
+    }
+  }
+
+  private static void replaceArgument(CtMethod caller, String callee, String argument) throws CannotCompileException {
+    caller.instrument(new ExprEditor() {
+      @Override
+      public void edit(MethodCall call) throws CannotCompileException {
+        if (call.getMethodName().equals(callee)) call.replace("$_ = $proceed(" + argument + ");");
+      }
+    });
   }
 }

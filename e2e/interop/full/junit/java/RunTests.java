@@ -11,15 +11,20 @@ import org.junit.platform.commons.support.HierarchyTraversalMode;
 import org.junit.platform.commons.support.ReflectionSupport;
 import org.junit.platform.commons.util.ExceptionUtils;
 import org.junit.platform.engine.DiscoverySelector;
+import org.junit.platform.engine.FilterResult;
 import org.junit.platform.engine.TestExecutionResult;
 import org.junit.platform.engine.discovery.DiscoverySelectors;
 import org.junit.platform.engine.support.descriptor.MethodSource;
+import org.junit.platform.launcher.PostDiscoveryFilter;
 import org.junit.platform.launcher.TestExecutionListener;
 import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** Runs JUnit tests and writes their results as JSON. Usage: RunTests RESULT_FILE TIMEOUT_MS CLASS[#METHOD]... */
+/**
+ * Runs JUnit tests and writes their results as JSON.
+ * Usage: java [-DexcludedTests=ClientTest.testPing,...] RunTests RESULT_FILE TIMEOUT_MS CLASS[#METHOD]...
+ */
 public final class RunTests implements TestExecutionListener {
   /** `TestResult` of suite.ts. */
   public record Result(String name, String outcome, String detail) {}
@@ -36,6 +41,9 @@ public final class RunTests implements TestExecutionListener {
     for (String test : Arrays.copyOfRange(args, 2, args.length)) {
       request.selectors(select(test.split("#")));
     }
+    List<String> excluded = List.of(System.getProperty("excludedTests", "").split(","));
+    request.filters((PostDiscoveryFilter) test -> FilterResult.includedIf(
+        !(test.getSource().orElse(null) instanceof MethodSource method && excluded.contains(classOf(method) + "." + method.getMethodName()))));
     RunTests listener = new RunTests();
     LauncherFactory.create().execute(request.build(), listener);
     new ObjectMapper().writeValue(new File(args[0]), listener.results);
@@ -77,6 +85,10 @@ public final class RunTests implements TestExecutionListener {
   /** Such as `ClientTest.testPing`, or `RemoveWatchesTest.testChRootRemoveWatcher[1]` with parameters. */
   private static String nameOf(TestIdentifier test) {
     if (!(test.getSource().orElse(null) instanceof MethodSource method)) return test.getDisplayName();
-    return method.getClassName().replaceFirst(".*\\.", "") + "." + test.getLegacyReportingName().replaceFirst("\\(.*\\)", "");
+    return classOf(method) + "." + test.getLegacyReportingName().replaceFirst("\\(.*\\)", "");
+  }
+
+  private static String classOf(MethodSource method) {
+    return method.getClassName().replaceFirst(".*\\.", "");
   }
 }

@@ -28,14 +28,23 @@ public final class ServerProcess {
   }
 
   private final Process process;
-  final ClientPort clientPort;
+  public final ClientPort clientPort;
 
   /** Starts the server with these keys of zoo.cfg. Waits until it serves, or as a member of an ensemble until it listens. */
   public ServerProcess(Map<?, ?> settings) throws IOException, InterruptedException {
+    process = launch(settings);
+    Object host = settings.get("clientPortAddress");
+    clientPort = new ClientPort(host == null ? "127.0.0.1" : host.toString(), Integer.parseInt(settings.get("clientPort").toString()));
+    boolean isMember = settings.keySet().stream().anyMatch(key -> key.toString().startsWith("server."));
+    waitUntil(isMember ? clientPort::isOpen : clientPort::isServing);
+  }
+
+  /** Starts the server with these keys of zoo.cfg, and does not wait for it. */
+  static Process launch(Map<?, ?> settings) throws IOException {
     Map<String, String> properties = serverProperties();
     Map<Object, Object> config = new TreeMap<>();
     properties.forEach((key, value) -> config.put(key.replaceFirst("^zookeeper\\.", ""), value));
-    config.put("admin.enableServer", false);
+    config.putIfAbsent("admin.enableServer", false);
     config.put("reconfigEnabled", QuorumPeerConfig.isReconfigEnabled());
     config.putAll(settings);
     Path file = Files.createTempDirectory("server").resolve("zoo.cfg");
@@ -50,12 +59,7 @@ public final class ServerProcess {
     // For SERVER_UNDER_TEST=apache, which reads some of the settings only from system properties.
     String flags = properties.entrySet().stream().map(entry -> "\"-D" + entry + "\"").collect(Collectors.joining(" "));
     builder.environment().put("JDK_JAVA_OPTIONS", flags);
-    process = builder.start();
-
-    String host = config.getOrDefault("clientPortAddress", "127.0.0.1").toString();
-    clientPort = new ClientPort(host, Integer.parseInt(config.get("clientPort").toString()));
-    boolean isMember = config.keySet().stream().anyMatch(key -> key.toString().startsWith("server."));
-    waitUntil(isMember ? clientPort::isOpen : clientPort::isServing);
+    return builder.start();
   }
 
   /** Waits for a condition while the server runs. The timeout of the test interrupts it. */

@@ -137,5 +137,10 @@
       <artifactId>kerb-simplekdc</artifactId>
       <version>2.0.0</version>
     </dependency>
+    <dependency>
+      <groupId>org.burningwave</groupId>
+      <artifactId>tools</artifactId>
+      <version>0.25.4</version>
+    </dependency>
   </dependencies>
 </project>
