@@ -34,6 +34,7 @@ export function createDatabase(options: DatabaseOptions): Database {
 
 class TreeDatabase implements Database {
   readonly watches: ClientWatches;
+  readonly hashSeed: number;
   readonly #options: TreeOptions;
   readonly #applier: TransactionApplier;
   /** For lookups, see {@link PathKey}. */
@@ -41,6 +42,7 @@ class TreeDatabase implements Database {
   #state: State;
 
   constructor({ watchSink, keepDigest = false, hashSeed = 0 }: DatabaseOptions) {
+    this.hashSeed = hashSeed;
     this.#options = { keepDigest, hashSeed };
     this.#state = initialState(this.#options);
     this.#key = new PathKey(hashSeed);

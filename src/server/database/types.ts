@@ -23,6 +23,8 @@ export interface Database {
   /** Session id -> negotiated timeout in milliseconds. */
   readonly sessions: ReadonlyMap<SessionId, number>;
   readonly watches: Watches;
+  /** See `DatabaseOptions`. Other tables of paths can use it too. */
+  readonly hashSeed: number;
 
   /**
    * Applies a committed transaction. An error, or a multi that contains one, changes no znodes, and the result contains

@@ -5,6 +5,7 @@ import type { Database } from '../../database/types.ts';
 import type { Acl } from '../../protocol/records.ts';
 import { ChildIndex } from './child-index.ts';
 import { OutstandingQuotaUsage } from './outstanding-quota-usage.ts';
+import { PathTable } from './path-table.ts';
 
 /**
  * The state of a znode after all outstanding proposals, as far as preparing a request needs it. Corresponds to
@@ -43,7 +44,7 @@ export class OutstandingChanges {
   /** What the changes add to the usage of quotas. */
   readonly quotaUsage: OutstandingQuotaUsage;
   readonly #database: Database;
-  readonly #records = new Map<string, ChangeRecord>();
+  readonly #records: PathTable<ChangeRecord>;
   readonly #changes = new Fifo<Change>();
   /**
    * Ephemeral znodes created by outstanding proposals, by session. closeSession must delete them although the database
@@ -63,6 +64,7 @@ export class OutstandingChanges {
 
   constructor(database: Database) {
     this.#database = database;
+    this.#records = new PathTable(database.hashSeed);
     this.quotaUsage = new OutstandingQuotaUsage(database);
   }
 
@@ -98,7 +100,7 @@ export class OutstandingChanges {
       const child = `${path}/${name}`;
       if (!this.#records.has(child)) yield child;
     }
-    this.#childIndex ??= new ChildIndex(this.#records.keys());
+    this.#childIndex ??= new ChildIndex(this.#records.paths());
     yield* this.#childIndex.childrenOf(path);
   }
 
@@ -118,7 +120,7 @@ export class OutstandingChanges {
     }
     record.zxid = zxid;
     if (known === undefined) {
-      this.#records.set(record.path, record);
+      this.#records.add(record);
       this.#childIndex?.add(record.path);
     }
     this.#changes.push({ record, zxid });
