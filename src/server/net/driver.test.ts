@@ -54,6 +54,7 @@ function createDriver(react: Reaction) {
       },
       learners: {
         send: note('learner.send'),
+        sendProposals: note('learner.sendProposals'),
         sendSnapshot: note('learner.snapshot'),
         close: note('learner.close'),
         flush: note('learner.flush'),

@@ -14,7 +14,7 @@ import type { MemberMeter } from './monitoring/member-meter.ts';
 /** The network connections through which the driver carries out the member's outputs. */
 export interface Transports {
   readonly clients: Pick<ClientListener, 'send' | 'close' | 'setAllPaused' | 'setClientPaused' | 'flush'>;
-  readonly learners: Pick<LearnerListener, 'send' | 'sendSnapshot' | 'close' | 'flush'>;
+  readonly learners: Pick<LearnerListener, 'send' | 'sendProposals' | 'sendSnapshot' | 'close' | 'flush'>;
   readonly leader: Pick<LeaderLink, 'send' | 'disconnect' | 'flush'>;
   readonly election: Pick<ElectionTransport, 'send'>;
   /** Opens the connection to the leader or observer master with this id. */
@@ -163,6 +163,8 @@ export class Driver {
         return leader.send(output.packet);
       case 'sendToLearners':
         return learners.send(output.connections, output.packet);
+      case 'sendProposals':
+        return learners.sendProposals(output.connections, output.batch);
       case 'sendSnapshot':
         return learners.sendSnapshot(output.connection, output.source);
       case 'closeLearner':

@@ -165,6 +165,7 @@ export class ZooServer {
       {
         connected: () => this.#driver.push({ type: 'leaderConnected' }),
         packet: (packet) => this.#driver.push({ type: 'leaderPacket', packet }),
+        proposals: (batch) => this.#driver.push({ type: 'leaderProposals', batch }),
         snapshot: (bytes, end) => this.#driver.push({ type: 'leaderSnapshot', bytes, end }),
         closed: (reason) => this.#driver.push({ type: 'leaderClosed', reason }),
       },

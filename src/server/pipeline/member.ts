@@ -280,6 +280,7 @@ class ZabMember implements Member {
       case 'learnerProgress':
       case 'leaderConnected':
       case 'leaderPacket':
+      case 'leaderProposals':
       case 'persisted':
         this.#stepZab(input);
         break;
@@ -345,6 +346,7 @@ class ZabMember implements Member {
       case 'sendVote':
       case 'connectLeader':
       case 'sendToLeader':
+      case 'sendProposals':
       case 'closeLearner':
       case 'truncateAndReload':
       case 'log':
@@ -355,7 +357,7 @@ class ZabMember implements Member {
 
   #persist(ticket: Ticket, operations: readonly PersistOperation[]): void {
     const only = operations.length === 1 ? operations[0] : undefined;
-    if (only?.type === 'append') this.#step.append(ticket, only.entries);
+    if (only?.type === 'append') this.#step.append(ticket, only);
     else
       this.#step.emit({ type: 'persist', ticket, operations: operations.map((one) => this.#withSnapshotSource(one)) });
   }

@@ -1,14 +1,15 @@
 import { JuteWriter } from '../protocol/jute-writer.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
 import type { Ticket } from '../zab/types.ts';
 import type { MemberCounts } from './member-status.ts';
 import { NamespaceMap, QUOTA_NAMESPACES_MAX } from './services/namespaces.ts';
-import type { MemberOutput, Now } from './types.ts';
+import type { MemberOutput, MemberPersistOperation, Now } from './types.ts';
+
+type Append = Extract<MemberPersistOperation, { type: 'append' }>;
 
 interface AppendOutput {
   readonly type: 'persist';
   ticket: Ticket;
-  readonly operations: readonly [{ readonly type: 'append'; readonly entries: LogEntry[] }];
+  readonly operations: Append[];
 }
 
 /** The time and the outputs of the current step, shared by all parts of a member. */
@@ -47,14 +48,14 @@ export class Step {
     this.outputs.push(output);
   }
 
-  /** Appends that follow each other become one output. A learner has one for each proposal, and a ticket stands for all before it. */
-  append(ticket: Ticket, entries: readonly LogEntry[]): void {
+  /** Appends that follow each other become one output. A ticket stands for all before it. */
+  append(ticket: Ticket, operation: Append): void {
     const last = this.#lastAppend;
     if (last !== undefined && last === this.outputs.at(-1)) {
       last.ticket = ticket;
-      for (const entry of entries) last.operations[0].entries.push(entry);
+      last.operations.push(operation);
     } else {
-      this.#lastAppend = { type: 'persist', ticket, operations: [{ type: 'append', entries: entries.slice() }] };
+      this.#lastAppend = { type: 'persist', ticket, operations: [operation] };
       this.outputs.push(this.#lastAppend);
     }
   }

@@ -2,6 +2,7 @@ import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import type { DatabaseSnapshot } from '../database/types.ts';
 import type { Notification, QuorumPacket } from '../protocol/quorum/messages.ts';
+import type { LogEntries, ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 import type { LearnerConnection, LearnerStatus, Ticket, ZabRole } from '../zab/types.ts';
 import type { AdminAccess } from './auth/admin-access.ts';
@@ -52,6 +53,8 @@ export type MemberInput =
   | { readonly type: 'learnerProgress'; readonly connection: LearnerConnection }
   | { readonly type: 'leaderConnected' }
   | { readonly type: 'leaderPacket'; readonly packet: QuorumPacket }
+  /** Several PROPOSAL packets. */
+  | { readonly type: 'leaderProposals'; readonly batch: ProposalBatch }
   /**
    * A part of the snapshot that follows a SNAP packet. `end` is true when the driver has read the signature after the
    * last part.
@@ -91,7 +94,7 @@ export interface StateSnapshot {
  * StorageOperation of the storage.
  */
 export type MemberPersistOperation =
-  | { readonly type: 'append'; readonly entries: readonly LogEntry[] }
+  | { readonly type: 'append'; readonly entries: LogEntries }
   | { readonly type: 'acceptedEpoch'; readonly epoch: number }
   | { readonly type: 'currentEpoch'; readonly epoch: number }
   | { readonly type: 'installSnapshot'; readonly source: StateSnapshot };
@@ -120,6 +123,11 @@ export type MemberOutput =
       readonly type: 'sendToLearners';
       readonly connections: readonly LearnerConnection[];
       readonly packet: QuorumPacket;
+    }
+  | {
+      readonly type: 'sendProposals';
+      readonly connections: readonly LearnerConnection[];
+      readonly batch: ProposalBatch;
     }
   /** Stream this snapshot and its signature to the learner, before any later packet. */
   | { readonly type: 'sendSnapshot'; readonly connection: LearnerConnection; readonly source: StateSnapshot }

@@ -68,7 +68,7 @@ class Oracle {
   #addStates(operation: StorageOperation, installed: readonly Zxid[]): void {
     const { history, epoch } = this.newest;
     if (operation.type === 'append') {
-      const zxids = operation.entries.map(({ zxid }) => zxid);
+      const zxids = [...operation.entries].map(({ zxid }) => zxid);
       for (let count = 1; count <= zxids.length; count++) {
         this.#states.push({ history: [...history, ...zxids.slice(0, count)], epoch });
       }

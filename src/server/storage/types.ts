@@ -1,5 +1,6 @@
 import type { CodedError } from '../../common/errors.ts';
 import type { Zxid } from '../../common/zxid.ts';
+import type { LogEntries } from '../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 import type { StorageMetrics } from './counters.ts';
 
@@ -60,7 +61,7 @@ export interface SnapshotSource {
 
 /** An operation to make durable. The operations of the ZAB core are the same, except that they have no snapshot source. */
 export type StorageOperation =
-  | { readonly type: 'append'; readonly entries: readonly LogEntry[] }
+  | { readonly type: 'append'; readonly entries: LogEntries }
   | { readonly type: 'acceptedEpoch'; readonly epoch: number }
   | { readonly type: 'currentEpoch'; readonly epoch: number }
   | { readonly type: 'installSnapshot'; readonly source: SnapshotSource }

@@ -2,10 +2,11 @@ import { dataEpoch } from '../../common/timeline.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { ServerId } from '../../common/types.ts';
 import { PeerState, type Notification, type QuorumPacket } from '../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 import { History } from './history.ts';
 import { throwViolation } from './protocol-violation.ts';
-import { parseReconfigEntry } from './reconfig-entry.ts';
+import { hasReconfigEntry, parseReconfigEntry } from './reconfig-entry.ts';
 import { isVoter, votersOf } from './membership.ts';
 import { TimelineFence } from './timeline-fence.ts';
 import { NO_PROPOSAL, type Vote } from './vote.ts';
@@ -227,6 +228,17 @@ export class PeerContext {
   append(entry: LogEntry): void {
     this.checkZxid(entry.zxid);
     this.history.append(entry);
+    this.#noteReconfiguration(entry);
+  }
+
+  /** Like {@link append}. */
+  appendBatch(batch: ProposalBatch): void {
+    this.checkZxid(batch.lastZxid);
+    this.history.append(batch);
+    if (hasReconfigEntry(batch)) for (const entry of batch) this.#noteReconfiguration(entry);
+  }
+
+  #noteReconfiguration(entry: LogEntry): void {
     const text = parseReconfigEntry(entry);
     const membership = text === undefined ? undefined : this.readMembership(text);
     if (membership === undefined) return;

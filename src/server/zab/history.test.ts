@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { COUNTER_MAX, makeZxid, type Zxid } from '../../common/zxid.ts';
+import { ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 import { isContiguous, History, HISTORY_BYTES_MAX, newestEntries } from './history.ts';
 import { emptyEntry, logZxids } from './testing/logs.ts';
@@ -65,6 +66,36 @@ test('the history keeps at least the configured number of entries and drops olde
       for (const zxid of zxids) {
         const floor = zxid < history.baseZxid ? undefined : Math.min(zxid, Math.max(through, history.baseZxid));
         assert.equal(history.floor(zxid), floor);
+      }
+    }),
+  );
+});
+
+test('a history of batches answers like one of single entries', () => {
+  const cuts = fc.infiniteStream(fc.boolean());
+  fc.assert(
+    fc.property(logZxids, cuts, fc.integer({ min: 0, max: 6 }), fc.nat(40), (zxids, cuts, keep, delivered) => {
+      const entries = zxids.map((zxid, index) => ({ zxid, bytes: new Uint8Array(index % 5).fill(index) }));
+      const [single, batched] = [new History(100, 0, []), new History(keep, 0, [])];
+      let part: LogEntry[] = [];
+      for (const [index, entry] of entries.entries()) {
+        single.append(entry);
+        part.push(entry);
+        if (zxids[index + 1] === entry.zxid + 1 && cuts.next().value === false) continue;
+        batched.append(ProposalBatch.of(part));
+        part = [];
+      }
+      for (const through of zxids.slice(0, delivered)) {
+        assert.deepEqual(batched.deliverNext(through), single.deliverNext(through));
+        assert.equal(batched.deliverNext(through), undefined);
+      }
+      const { baseZxid, lastDeliveredZxid } = batched;
+      assert.deepEqual([lastDeliveredZxid, batched.lastLoggedZxid], [single.lastDeliveredZxid, single.lastLoggedZxid]);
+      assert.ok(batched.between(baseZxid, lastDeliveredZxid).length >= Math.min(keep, delivered, zxids.length));
+      for (const zxid of zxids.flatMap((each) => [each, each + 1]).filter((each) => each >= baseZxid)) {
+        assert.equal(batched.floor(zxid), single.floor(zxid));
+        assert.deepEqual(batched.between(zxid, zxid + 2), single.between(zxid, zxid + 2));
+        assert.deepEqual(batched.between(baseZxid, zxid), single.between(baseZxid, zxid));
       }
     }),
   );

@@ -1,5 +1,6 @@
 import { assert } from '../../common/errors.ts';
 import { counterOf, epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
+import { PROPOSAL_OVERHEAD_BYTES, ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 import { throwViolation } from './protocol-violation.ts';
 
@@ -31,13 +32,20 @@ export function newestEntries(entries: readonly LogEntry[], count: number): LogE
   return entries.slice(first);
 }
 
+/** The entries that were appended together. A batch stays encoded, so that the garbage collector has one object to keep for it. */
+type Segment = LogEntry | ProposalBatch;
+
 /**
  * The end of this server's log, in memory: the newest delivered entries, from which learners synchronize by DIFF, and
  * all entries that are logged but not delivered yet.
  */
 export class History {
   readonly #entriesMin: number;
-  #entries: LogEntry[] = [];
+  #segments: Segment[] = [];
+  /** The segment with the next entry to deliver, and in a batch the offset of its packet. */
+  #nextSegment = 0;
+  #nextOffset = 0;
+  /** Of the entries in the segments before that one. */
   #deliveredCount = 0;
   #deliveredBytes = 0;
   #baseZxid: Zxid = 0;
@@ -45,8 +53,8 @@ export class History {
   #lastDeliveredZxid: Zxid = 0;
 
   /**
-   * @param entriesMin How many delivered entries to keep at least. Up to twice as many stay, because they are dropped
-   *   in batches. If they are large, fewer stay (see {@link HISTORY_BYTES_MAX}).
+   * @param entriesMin How many delivered entries to keep at least. About twice as many stay, because they are dropped
+   *   in groups. If they are large, fewer stay (see {@link HISTORY_BYTES_MAX}).
    */
   constructor(entriesMin: number, lastZxid: Zxid, recentEntries: readonly LogEntry[]) {
     this.#entriesMin = entriesMin;
@@ -74,76 +82,117 @@ export class History {
    */
   reset(lastZxid: Zxid, recentEntries: readonly LogEntry[]): void {
     const usable = recentEntries.at(-1)?.zxid === lastZxid;
-    this.#entries = usable ? newestEntries(recentEntries, this.#entriesMin) : [];
-    this.#entries.forEach((entry, index) => {
-      const previous = this.#entries[index - 1];
+    const entries = usable ? newestEntries(recentEntries, this.#entriesMin) : [];
+    entries.forEach((entry, index) => {
+      const previous = entries[index - 1];
       assert(
         previous === undefined || isContiguous(previous.zxid, entry.zxid),
         `the recovered log has a gap before ${formatZxid(entry.zxid)}`,
       );
     });
-    this.#deliveredCount = this.#entries.length;
-    this.#deliveredBytes = bytesOf(this.#entries);
-    this.#baseZxid = (this.#entries[0]?.zxid ?? lastZxid + 1) - 1;
+    this.#segments = entries;
+    this.#nextSegment = entries.length;
+    this.#nextOffset = 0;
+    this.#deliveredCount = entries.length;
+    this.#deliveredBytes = entries.reduce((sum, entry) => sum + bytesOf(entry), 0);
+    this.#baseZxid = (entries[0]?.zxid ?? lastZxid + 1) - 1;
     this.#lastLoggedZxid = lastZxid;
     this.#lastDeliveredZxid = lastZxid;
   }
 
-  /** @throws CodedError ZK_PROTOCOL_VIOLATION if the entry does not continue the log. */
-  append(entry: LogEntry): void {
-    if (!isContiguous(this.#lastLoggedZxid, entry.zxid)) {
+  /** @throws CodedError ZK_PROTOCOL_VIOLATION if the entries do not continue the log. */
+  append(segment: Segment): void {
+    const zxid = firstZxidOf(segment);
+    if (!isContiguous(this.#lastLoggedZxid, zxid)) {
       throwViolation(
-        `received entry ${formatZxid(entry.zxid)} after ${formatZxid(this.#lastLoggedZxid)}: entries are missing`,
+        `received entry ${formatZxid(zxid)} after ${formatZxid(this.#lastLoggedZxid)}: entries are missing`,
       );
     }
-    this.#entries.push(entry);
-    this.#lastLoggedZxid = entry.zxid;
+    this.#segments.push(segment);
+    this.#lastLoggedZxid = lastZxidOf(segment);
   }
 
   /** Marks the next entry as delivered and returns it; undefined if it is beyond `through` or not logged yet. */
   deliverNext(through: Zxid): LogEntry | undefined {
-    const entry = this.#entries[this.#deliveredCount];
-    if (entry === undefined || entry.zxid > through) return undefined;
-    this.#deliveredCount++;
-    this.#deliveredBytes += entry.bytes.length;
-    this.#lastDeliveredZxid = entry.zxid;
-    if (this.#deliveredCount > this.#entriesMin * 2 || this.#deliveredBytes > HISTORY_BYTES_MAX * 2) this.#trim();
+    const segment = this.#segments[this.#nextSegment];
+    if (segment === undefined) return undefined;
+    const zxid = this.#nextOffset === 0 ? firstZxidOf(segment) : this.#lastDeliveredZxid + 1;
+    if (zxid > through) return undefined;
+    const entry = segment instanceof ProposalBatch ? segment.entryAt(this.#nextOffset, zxid) : segment;
+    this.#lastDeliveredZxid = zxid;
+    if (zxid === lastZxidOf(segment)) this.#completeSegment(segment);
+    else this.#nextOffset += PROPOSAL_OVERHEAD_BYTES + entry.bytes.length;
     return entry;
   }
 
   /** The newest delivered zxid in memory that is not greater than the given one; undefined if there is none. */
   floor(zxid: Zxid): Zxid | undefined {
     if (zxid < this.#baseZxid) return undefined;
-    const index = this.#indexAfter(Math.min(zxid, this.#lastDeliveredZxid));
-    return this.#entries[index - 1]?.zxid ?? this.#baseZxid;
+    const limit = Math.min(zxid, this.#lastDeliveredZxid);
+    const segment = this.#segments[this.#indexAfter(limit) - 1];
+    return segment === undefined ? this.#baseZxid : Math.min(limit, lastZxidOf(segment));
   }
 
   /** The entries with `after < zxid <= through`. */
   between(after: Zxid, through: Zxid): readonly LogEntry[] {
-    return this.#entries.slice(this.#indexAfter(after), this.#indexAfter(through));
+    const entries: LogEntry[] = [];
+    for (const segment of this.#segments.slice(Math.max(0, this.#indexAfter(after) - 1), this.#indexAfter(through))) {
+      for (const entry of segment instanceof ProposalBatch ? segment : [segment]) {
+        if (entry.zxid > after && entry.zxid <= through) entries.push(entry);
+      }
+    }
+    return entries;
   }
 
-  /** The index of the first entry with a greater zxid (binary search). */
+  /** The index of the first segment that begins with a greater zxid (binary search). */
   #indexAfter(zxid: Zxid): number {
     let low = 0;
-    let high = this.#entries.length;
+    let high = this.#segments.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      if ((this.#entries[middle]?.zxid ?? 0) > zxid) high = middle;
+      const segment = this.#segments[middle];
+      if (segment !== undefined && firstZxidOf(segment) > zxid) high = middle;
       else low = middle + 1;
     }
     return low;
   }
 
+  #completeSegment(segment: Segment): void {
+    this.#nextSegment++;
+    this.#nextOffset = 0;
+    this.#deliveredCount += countOf(segment);
+    this.#deliveredBytes += bytesOf(segment);
+    if (this.#deliveredCount > this.#entriesMin * 2 || this.#deliveredBytes > HISTORY_BYTES_MAX * 2) this.#trim();
+  }
+
   #trim(): void {
-    const kept = newestEntries(this.#entries.slice(0, this.#deliveredCount), this.#entriesMin);
-    const dropped = this.#entries.splice(0, this.#deliveredCount - kept.length);
-    this.#deliveredCount = kept.length;
-    this.#deliveredBytes = bytesOf(kept);
-    this.#baseZxid = dropped.at(-1)?.zxid ?? this.#baseZxid;
+    let dropped = 0;
+    for (const segment of this.#segments) {
+      const count = this.#deliveredCount - countOf(segment);
+      const isNeeded = count < this.#entriesMin && this.#deliveredBytes <= HISTORY_BYTES_MAX;
+      if (isNeeded || dropped === this.#nextSegment) break;
+      dropped++;
+      this.#deliveredCount = count;
+      this.#deliveredBytes -= bytesOf(segment);
+      this.#baseZxid = lastZxidOf(segment);
+    }
+    this.#segments.splice(0, dropped);
+    this.#nextSegment -= dropped;
   }
 }
 
-function bytesOf(entries: readonly LogEntry[]): number {
-  return entries.reduce((sum, { bytes }) => sum + bytes.length, 0);
+function firstZxidOf(segment: Segment): Zxid {
+  return segment instanceof ProposalBatch ? segment.firstZxid : segment.zxid;
+}
+
+function lastZxidOf(segment: Segment): Zxid {
+  return segment instanceof ProposalBatch ? segment.lastZxid : segment.zxid;
+}
+
+function countOf(segment: Segment): number {
+  return segment instanceof ProposalBatch ? segment.length : 1;
+}
+
+function bytesOf(segment: Segment): number {
+  return segment instanceof ProposalBatch ? segment.entryBytes : segment.bytes.length;
 }

@@ -147,6 +147,7 @@ class Peer implements ZabPeer {
         return;
       case 'leaderConnected':
       case 'leaderPacket':
+      case 'leaderProposals':
       case 'leaderClosed':
       case 'snapshotProgress':
       case 'snapshotReceived':
@@ -161,7 +162,7 @@ class Peer implements ZabPeer {
         this.#role?.persisted(input.ticket);
         return;
       case 'propose':
-        this.#asLeader(input.type).propose(input.entries);
+        this.#asLeader(input.type).propose(input.batch);
         return;
       case 'confirmLeadership':
         this.#asLeader(input.type).confirmLeadership(input.token);
@@ -225,6 +226,9 @@ class Peer implements ZabPeer {
         return;
       case 'leaderPacket':
         this.#role.received(input.packet);
+        return;
+      case 'leaderProposals':
+        this.#role.received(input.batch);
         return;
       case 'leaderClosed':
         this.#role.closed(input.reason);

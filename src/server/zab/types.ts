@@ -1,6 +1,7 @@
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import type { Notification, QuorumPacket } from '../protocol/quorum/messages.ts';
+import type { LogEntries, ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../protocol/transactions.ts';
 
 /*
@@ -136,6 +137,8 @@ export type ZabInput =
   | { readonly type: 'leaderConnected' }
   | { readonly type: 'leaderPacket'; readonly packet: QuorumPacket }
   | { readonly type: 'leaderClosed'; readonly reason: string }
+  /** On a learner: the leader sent several PROPOSAL packets. */
+  | { readonly type: 'leaderProposals'; readonly batch: ProposalBatch }
   /** On a learner: part of the snapshot arrived. Keeps a slow transfer from timing out. */
   | { readonly type: 'snapshotProgress' }
   /** On a learner: the snapshot is complete and has replaced the state. Its zxid is that of the SNAP packet. */
@@ -159,7 +162,7 @@ export type ZabInput =
       readonly configuration?: string | undefined;
     }
   /** Serving leader only: replicate these entries. Their zxids continue those proposed before, without gaps. */
-  | { readonly type: 'propose'; readonly entries: readonly LogEntry[] }
+  | { readonly type: 'propose'; readonly batch: ProposalBatch }
   /**
    * Serving leader only: verify that no other leader has taken over, for a linearizable read. `leadershipConfirmed`
    * follows when a quorum has answered a ping sent after this input (Raft calls this ReadIndex). If the leadership ends
@@ -178,7 +181,7 @@ export type ZabInput =
 
 /** A write to the disk. */
 export type PersistOperation =
-  | { readonly type: 'append'; readonly entries: readonly LogEntry[] }
+  | { readonly type: 'append'; readonly entries: LogEntries }
   | { readonly type: 'acceptedEpoch'; readonly epoch: number }
   | { readonly type: 'currentEpoch'; readonly epoch: number }
   /**
@@ -205,6 +208,12 @@ export type ZabOutput =
       readonly type: 'sendToLearners';
       readonly connections: readonly LearnerConnection[];
       readonly packet: QuorumPacket;
+    }
+  /** Send the PROPOSAL packets of the batch to each of these learners. */
+  | {
+      readonly type: 'sendProposals';
+      readonly connections: readonly LearnerConnection[];
+      readonly batch: ProposalBatch;
     }
   /**
    * Send a snapshot of the current state, which contains all entries delivered so far and no others. It follows the

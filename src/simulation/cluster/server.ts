@@ -2,7 +2,10 @@ import type { ServerId } from '../../common/types.ts';
 import { createMember } from '../../server/pipeline/member.ts';
 import type { MemberConfig } from '../../server/pipeline/member-config.ts';
 import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../../server/pipeline/types.ts';
+import { PacketType } from '../../server/protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../server/protocol/quorum/proposal-batch.ts';
 import type { Recovery } from '../../server/storage/types.ts';
+import { entryPacket } from '../../server/zab/packets.ts';
 import { CommitRecorder } from '../history/commit-recorder.ts';
 import { SimulatedFeed } from './change-feed.ts';
 import type { ElectionLinks } from './election-links.ts';
@@ -239,6 +242,9 @@ export class SimulatedServer {
       case 'sendToLearners':
         for (const connection of output.connections) this.learners.get(connection)?.send(output.packet);
         return;
+      case 'sendProposals':
+        for (const connection of output.connections) this.sendProposals(this.learners.get(connection), output.batch);
+        return;
       case 'sendSnapshot':
         this.sendSnapshot(this.learners.get(output.connection), output.source);
         return;
@@ -317,6 +323,15 @@ export class SimulatedServer {
     );
   }
 
+  /** In parts, because a socket may deliver it so. As in `QuorumPacketStream`, a part of one entry is a plain packet. */
+  private sendProposals(stream: Stream | undefined, batch: ProposalBatch): void {
+    const entries = [...batch];
+    for (let [first] = entries; first !== undefined; [first] = entries) {
+      const part = entries.splice(0, 1 + Math.floor(this.dependencies.random.next() * 2 * entries.length));
+      stream?.send(part.length === 1 ? entryPacket(PacketType.proposal, first) : ProposalBatch.of(part));
+    }
+  }
+
   private sendSnapshot(stream: Stream | undefined, source: StateSnapshot): void {
     if (stream === undefined) return;
     let bytes = source.next(SNAPSHOT_CHUNK_BYTES);
@@ -349,6 +364,7 @@ export class SimulatedServer {
 }
 
 function fromLeader(message: unknown): MemberInput {
+  if (message instanceof ProposalBatch) return { type: 'leaderProposals', batch: message };
   const { snapshot, end } = message as Partial<SnapshotChunk>;
   if (snapshot !== undefined) return { type: 'leaderSnapshot', bytes: snapshot, end: end === true };
   return { type: 'leaderPacket', packet: message as never };

@@ -31,9 +31,29 @@ export const BATCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'a joined append loses the entries of the later ones',
     killedBy: 'power failures',
+    replacements: [replace('pipeline/step.ts', 'last.operations.push(operation);', '')],
+  },
+  {
+    name: 'the history delivers the whole of a batch that is committed in part',
+    killedBy: { file: 'server/zab/history.test.ts', name: 'a history of batches answers like one of single entries' },
     replacements: [
-      replace('pipeline/step.ts', 'for (const entry of entries) last.operations[0].entries.push(entry);', ''),
+      replace('zab/history.ts', 'if (zxid > through) return', 'if (firstZxidOf(segment) > through) return'),
     ],
+  },
+  {
+    name: 'a follower does not log a batch that it acknowledges',
+    killedBy: 'power failures',
+    replacements: [
+      replace('zab/learner/learner-log.ts', "persist([{ type: 'append', entries: batch }])", 'persist([])'),
+    ],
+  },
+  {
+    name: 'a reconfiguration within a batch goes unnoticed',
+    killedBy: {
+      file: 'server/zab/learner/learner.test.ts',
+      name: 'a reconfiguration within a batch is activated by its commit',
+    },
+    replacements: [replace('zab/reconfig-entry.ts', 'isFound ||= isReconfig', 'isFound = isReconfig')],
   },
   {
     name: 'a forwarded request overwrites the one before it',

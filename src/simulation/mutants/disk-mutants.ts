@@ -20,8 +20,8 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'zab/leader/broadcast.ts',
-        'this.#pendingAppends.push({ ticket, zxid: last.zxid, sinceMs: nowMs });',
-        'this.#acks.acknowledge(this.#context.serverId, last.zxid); this.#pendingAppends.push({ ticket, zxid: last.zxid, sinceMs: nowMs });',
+        'this.#pendingAppends.push({ ticket, zxid: lastZxid, sinceMs: nowMs });',
+        'this.#acks.acknowledge(this.#context.serverId, lastZxid); this.#pendingAppends.push({ ticket, zxid: lastZxid, sinceMs: nowMs });',
       ),
     ],
   },

@@ -4,19 +4,33 @@ import type { CloseCode } from '../../pipeline/client-connection.ts';
 import type { MemberInput, MemberOutput, MemberPersistOperation, Now } from '../../pipeline/types.ts';
 import { int32At } from '../../protocol/jute-reader.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LearnerConnection, Ticket, ZabRole } from '../../zab/types.ts';
 import { LearnerSyncMeter } from './learner-sync-meter.ts';
 import { Summary } from './summary.ts';
 
-/** How many batches are remembered. Acknowledgements of older ones, from learners that are far behind, are not measured. */
+/** How many batches are remembered for a learner. If it is further behind, its ACKs of older ones are not measured. */
 const BATCHES_MAX = 1024;
 
 /** The offset of the leader's wall clock time in the header of a transaction, after session id (8 bytes), cxid (4) and zxid (8). */
 const HEADER_TIME_OFFSET = 20;
 
+/** A batch that the leader has sent. */
+interface SentBatch {
+  readonly lastZxid: Zxid;
+  readonly sentMs: number;
+}
+
+/** A request to the log that is not durable yet. */
+interface PendingAppend {
+  readonly ticket: Ticket;
+  readonly sinceMs: number;
+  /** When the leader created its last transaction. */
+  readonly createdMs: number | undefined;
+}
+
 /**
- * Derives metrics from the inputs and outputs of a member. To keep the cost low, it measures batches instead of single proposals:
- * the proposals of one event loop turn are one batch, identified by its last zxid.
+ * Derives metrics from the inputs and outputs of a member. To keep the cost low, it measures batches instead of single proposals.
  */
 export class MemberMeter {
   /* turns of the event loop */
@@ -64,19 +78,14 @@ export class MemberMeter {
   #lookingSinceMs: number | undefined;
   #unavailableSinceMs: number | undefined;
   #synchronizingSinceMs = 0;
-  /** The batches passed to the log that are not durable yet, each with its last transaction. */
-  readonly #persisting = new Map<Ticket, { readonly sinceMs: number; readonly newest: Uint8Array | undefined }>();
-  /** The time at which each batch was proposed, oldest first. */
-  readonly #batches = new Map<Zxid, number>();
-  /** The batches without a commit, oldest first. */
-  #uncommitted: Zxid[] = [];
-  #lastProposed: Zxid = 0;
-  /** When the batch that is still being proposed started; undefined if there is none. */
-  #batchStartedAtMs: number | undefined;
+  readonly #persisting = new Fifo<PendingAppend>();
+  /** The batches without a commit, and those without the ACK of a learner. Oldest first. */
+  readonly #uncommitted = new Fifo<SentBatch>();
+  readonly #unacknowledged = new Map<LearnerConnection, Fifo<SentBatch>>();
   #lastCommitted: Zxid = 0;
   #proposalTimedAtMs = 0;
-  /** On a follower: the proposals without a COMMIT. */
-  readonly #awaitingCommit = new Fifo<Zxid>();
+  /** On a follower: the zxids of the proposals without a COMMIT. */
+  readonly #awaitingCommit = new Fifo<{ first: Zxid; readonly last: Zxid }>();
 
   constructor(nowMs: number) {
     this.#lookingSinceMs = nowMs;
@@ -108,6 +117,11 @@ export class MemberMeter {
       case 'leaderPacket':
         this.#onLeaderPacket(input.packet, nowMs, wallMs);
         break;
+      case 'leaderProposals': {
+        const { batch } = input;
+        this.#received(batch.firstZxid, batch.lastZxid, batch.entryAt(0, batch.firstZxid).bytes, nowMs, wallMs);
+        break;
+      }
       default:
     }
   }
@@ -117,6 +131,9 @@ export class MemberMeter {
     switch (output.type) {
       case 'sendToLearners':
         this.#onSendToLearners(output.connections, output.packet, nowMs);
+        break;
+      case 'sendProposals':
+        this.#proposed(output.connections, output.batch, nowMs);
         break;
       case 'sendSnapshot':
         this.syncs.started(output.connection, 'snapshot');
@@ -132,7 +149,7 @@ export class MemberMeter {
           (sum, operation) => sum + (operation.type === 'append' ? operation.entries.length : 0),
           0,
         );
-        if (entries > 0) this.#queued(output.ticket, entries, newestBytes(output.operations), nowMs);
+        if (entries > 0) this.#queued(output.ticket, entries, newestCreatedMs(output.operations), nowMs);
         break;
       }
       case 'pauseClients':
@@ -145,54 +162,43 @@ export class MemberMeter {
     }
   }
 
-  #queued(ticket: Ticket, entries: number, newest: Uint8Array | undefined, nowMs: number): void {
+  #queued(ticket: Ticket, entries: number, createdMs: number | undefined, nowMs: number): void {
     this.entriesQueued += entries;
     this.batchEntries.record(entries);
-    this.queueLength.record(this.#persisting.size);
-    this.#persisting.set(ticket, { sinceMs: nowMs, newest });
+    this.queueLength.record(this.#persisting.length);
+    this.#persisting.push({ ticket, sinceMs: nowMs, createdMs });
   }
 
   #persisted(ticket: Ticket, nowMs: number, wallMs: number): void {
-    const batch = this.#persisting.get(ticket);
-    if (batch === undefined) return;
-    this.#persisting.delete(ticket);
-    this.persistMs.record(nowMs - batch.sinceMs);
-    recordAge(this.ackCreationMs, batch.newest, wallMs);
+    for (let next = this.#persisting.peek(); next && next.ticket <= ticket; next = this.#persisting.peek()) {
+      this.#persisting.shift();
+      this.persistMs.record(nowMs - next.sinceMs);
+      recordAge(this.ackCreationMs, next.createdMs, wallMs);
+    }
   }
 
   #forgetLearner(connection: LearnerConnection): void {
     this.ackMs.delete(connection);
+    this.#unacknowledged.delete(connection);
     this.syncs.closed(connection);
   }
 
-  #onSendToLearners(
-    connections: readonly LearnerConnection[],
-    { type, zxid, data }: QuorumPacket,
-    nowMs: number,
-  ): void {
-    if (type === PacketType.proposal) this.#proposed(zxid, data?.length ?? 0, nowMs);
-    else if (type === PacketType.commit || type === PacketType.inform) this.#committed(zxid, nowMs);
+  #onSendToLearners(connections: readonly LearnerConnection[], { type, zxid }: QuorumPacket, nowMs: number): void {
+    if (type === PacketType.commit || type === PacketType.inform) this.#committed(zxid, nowMs);
     else if (type === PacketType.diff) for (const connection of connections) this.syncs.started(connection, 'diff');
     else if (type === PacketType.upToDate) for (const connection of connections) this.syncs.upToDate(connection, nowMs);
   }
 
-  /** Ignores proposals of old transactions, with which a learner is synchronized. */
-  #proposed(zxid: Zxid, bytes: number, nowMs: number): void {
-    if (zxid <= this.#lastProposed || !this.#isOfOwnEpoch(zxid)) return;
-    this.proposals++;
-    this.proposalBytes.record(bytes);
-    if (nowMs !== this.#batchStartedAtMs) this.#endBatch();
-    this.#lastProposed = zxid;
-    this.#batchStartedAtMs = nowMs;
-  }
-
-  /** Completes the batch that is being proposed. Called at the first event after its last proposal. */
-  #endBatch(): void {
-    if (this.#batchStartedAtMs === undefined) return;
-    this.#batches.set(this.#lastProposed, this.#batchStartedAtMs);
-    this.#uncommitted.push(this.#lastProposed);
-    this.#batchStartedAtMs = undefined;
-    if (this.#batches.size > BATCHES_MAX) this.#forgetOldest();
+  #proposed(connections: readonly LearnerConnection[], batch: ProposalBatch, nowMs: number): void {
+    this.proposals += batch.length;
+    batch.forEachRange((start, end) => this.proposalBytes.record(end - start));
+    const sent = { lastZxid: batch.lastZxid, sentMs: nowMs };
+    remember(this.#uncommitted, sent);
+    for (const connection of connections) {
+      let batches = this.#unacknowledged.get(connection);
+      if (batches === undefined) this.#unacknowledged.set(connection, (batches = new Fifo()));
+      remember(batches, sent);
+    }
   }
 
   #committed(zxid: Zxid, nowMs: number): void {
@@ -200,30 +206,15 @@ export class MemberMeter {
     // One COMMIT can stand for several proposals.
     this.commits += Math.min(zxid - this.#lastCommitted, counterOf(zxid));
     this.#lastCommitted = zxid;
-    this.#endBatch();
-    let [oldest] = this.#uncommitted;
-    while (oldest !== undefined && oldest <= zxid) {
-      const sentMs = this.#batches.get(oldest);
-      if (sentMs !== undefined) this.quorumAckMs.record(nowMs - sentMs);
-      this.#uncommitted.shift();
-      [oldest] = this.#uncommitted;
-    }
+    recordThrough(this.quorumAckMs, this.#uncommitted, zxid, nowMs);
   }
 
   #acknowledged(connection: LearnerConnection, zxid: Zxid, nowMs: number): void {
-    this.#endBatch();
-    const sentMs = this.#batches.get(zxid);
-    if (sentMs === undefined) return;
+    const batches = this.#unacknowledged.get(connection);
+    if (batches === undefined) return;
     let summary = this.ackMs.get(connection);
     if (summary === undefined) this.ackMs.set(connection, (summary = new Summary()));
-    summary.record(nowMs - sentMs);
-  }
-
-  #forgetOldest(): void {
-    for (const zxid of this.#batches.keys()) {
-      this.#batches.delete(zxid);
-      return;
-    }
+    recordThrough(summary, batches, zxid, nowMs);
   }
 
   #isOfOwnEpoch(zxid: Zxid): boolean {
@@ -234,18 +225,25 @@ export class MemberMeter {
     if (type === PacketType.inform) this.commitsReceived++;
     if (type === PacketType.commit) this.commitsReceived += this.#takeProposalsThrough(zxid);
     if (type === PacketType.commitAndActivate) this.#takeProposalsThrough(zxid);
-    if (type !== PacketType.proposal) return;
-    this.#awaitingCommit.push(zxid);
-    this.proposalsReceived++;
-    if (nowMs === this.#proposalTimedAtMs || data === null) return;
+    if (type === PacketType.proposal) this.#received(zxid, zxid, data, nowMs, wallMs);
+  }
+
+  #received(first: Zxid, last: Zxid, firstEntry: Uint8Array | null, nowMs: number, wallMs: number): void {
+    this.#awaitingCommit.push({ first, last });
+    this.proposalsReceived += last - first + 1;
+    if (nowMs === this.#proposalTimedAtMs || firstEntry === null) return;
     this.#proposalTimedAtMs = nowMs;
-    recordAge(this.proposalLatencyMs, data, wallMs);
+    recordAge(this.proposalLatencyMs, createdMsOf(firstEntry, 0, firstEntry.length), wallMs);
   }
 
   /** How many proposals a COMMIT stands for. */
   #takeProposalsThrough(zxid: Zxid): number {
     let count = 0;
-    for (; (this.#awaitingCommit.peek() ?? Infinity) <= zxid; count++) this.#awaitingCommit.shift();
+    for (let next = this.#awaitingCommit.peek(); next && next.first <= zxid; next = this.#awaitingCommit.peek()) {
+      count += Math.min(next.last, zxid) - next.first + 1;
+      if (next.last <= zxid) this.#awaitingCommit.shift();
+      else next.first = zxid + 1;
+    }
     return Math.max(count, 1);
   }
 
@@ -254,6 +252,7 @@ export class MemberMeter {
     this.leadingSinceMs = undefined;
     if (role.state === 'looking') {
       this.#awaitingCommit.clear();
+      this.#uncommitted.clear();
       this.lookingCount++;
       this.#lookingSinceMs = nowMs;
       this.#unavailableSinceMs ??= nowMs;
@@ -284,17 +283,39 @@ function isClosedWithoutQuorum(code: CloseCode): boolean {
   return code === 'notServing' || code === 'notReadOnlyClient';
 }
 
-function newestBytes(operations: readonly MemberPersistOperation[]): Uint8Array | undefined {
-  const last = operations.at(-1);
-  return last?.type === 'append' ? last.entries.at(-1)?.bytes : undefined;
+function remember(batches: Fifo<SentBatch>, batch: SentBatch): void {
+  batches.push(batch);
+  if (batches.length > BATCHES_MAX) batches.shift();
 }
 
-/** Records the time since a transaction was created, according to the clock of its leader. */
-function recordAge(summary: Summary, transaction: Uint8Array | undefined, wallMs: number): void {
-  if (transaction === undefined || transaction.length < HEADER_TIME_OFFSET + 8) return;
-  const createdMs =
-    int32At(transaction, HEADER_TIME_OFFSET) * 2 ** 32 + (int32At(transaction, HEADER_TIME_OFFSET + 4) >>> 0);
-  const ageMs = wallMs - createdMs;
-  // Negative if this server's clock is behind that of the leader: the age is unknown.
-  if (ageMs >= 0) summary.record(ageMs);
+/** Removes the batches that end at or before a zxid, and records their ages. One ACK or COMMIT can stand for several. */
+function recordThrough(summary: Summary, batches: Fifo<SentBatch>, zxid: Zxid, nowMs: number): void {
+  for (let next = batches.peek(); next && next.lastZxid <= zxid; next = batches.peek()) {
+    batches.shift();
+    summary.record(nowMs - next.sentMs);
+  }
+}
+
+function newestCreatedMs(operations: readonly MemberPersistOperation[]): number | undefined {
+  const last = operations.at(-1);
+  if (last?.type !== 'append') return undefined;
+  const { entries } = last;
+  if (!(entries instanceof ProposalBatch)) {
+    const bytes = entries.at(-1)?.bytes;
+    return bytes && createdMsOf(bytes, 0, bytes.length);
+  }
+  let createdMs: number | undefined;
+  entries.forEachRange((start, end) => (createdMs = createdMsOf(entries.packets, start, end)));
+  return createdMs;
+}
+
+/** When the transaction in this range was created, according to the clock of its leader. */
+function createdMsOf(bytes: Uint8Array, start: number, end: number): number | undefined {
+  const at = start + HEADER_TIME_OFFSET;
+  return at + 8 > end ? undefined : int32At(bytes, at) * 2 ** 32 + (int32At(bytes, at + 4) >>> 0);
+}
+
+function recordAge(summary: Summary, createdMs: number | undefined, wallMs: number): void {
+  // If this server's clock is behind that of the leader, the age is unknown.
+  if (createdMs !== undefined && createdMs <= wallMs) summary.record(wallMs - createdMs);
 }

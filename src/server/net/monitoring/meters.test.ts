@@ -4,6 +4,7 @@ import { retainedBytes } from '../../../common/testing/retained-bytes.ts';
 import { makeZxid } from '../../../common/zxid.ts';
 import { EventType, OpCode } from '../../protocol/opcodes.ts';
 import { PacketType } from '../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { packet } from '../../zab/packets.ts';
 import { LearnerSyncMeter } from './learner-sync-meter.ts';
 import { MemberMeter } from './member-meter.ts';
@@ -51,7 +52,12 @@ test('a COMMIT for several proposals counts for each of them, on the leader and 
     follower.input({ type: 'leaderPacket', packet: packet(type, makeZxid(7, counter)) }, now);
     return [leader.commits, follower.commitsReceived];
   };
-  for (let counter = 1; counter <= 5; counter++) send(PacketType.proposal, counter);
+  const batch = ProposalBatch.of(
+    [1, 2, 3, 4].map((counter) => ({ zxid: makeZxid(7, counter), bytes: Uint8Array.of(1) })),
+  );
+  follower.input({ type: 'leaderProposals', batch }, now);
+  send(PacketType.proposal, 5);
+  assert.equal(follower.proposalsReceived, 5);
   assert.deepEqual(send(PacketType.commit, 3), [3, 3]);
   assert.deepEqual(send(PacketType.commit, 5), [5, 5]);
 });

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { makeZxid } from '../../../common/zxid.ts';
 import type { MemberInput, MemberOutput } from '../../pipeline/types.ts';
 import { PacketType } from '../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { MemberMeter } from './member-meter.ts';
 import { MetricList } from './metric.ts';
 import { monitorText } from './monitor-values.ts';
@@ -109,6 +110,11 @@ function toLearners(type: number, zxid: number): MemberOutput {
   };
 }
 
+function proposals(...zxids: number[]): MemberOutput {
+  const batch = ProposalBatch.of(zxids.map((zxid) => ({ zxid, bytes: new Uint8Array(40) })));
+  return { type: 'sendProposals', connections: [1, 2], batch };
+}
+
 function fromLearner(connection: number, type: number, zxid: number): MemberInput {
   return { type: 'learnerPacket', connection, packet: { type, zxid, data: null, authinfo: null } };
 }
@@ -117,8 +123,8 @@ test('a batch of proposals is timed until its commit, and until each learner ack
   const { meter, input, output } = metering();
   const zxid = (counter: number): number => makeZxid(3, counter);
   output(5, { type: 'role', role: { state: 'leading', serving: true, epoch: 3 } });
-  for (const counter of [1, 2, 3]) output(10, toLearners(PacketType.proposal, zxid(counter)));
-  output(11, toLearners(PacketType.proposal, zxid(4)));
+  output(10, proposals(zxid(1), zxid(2), zxid(3)));
+  output(11, proposals(zxid(4)));
   input(14, fromLearner(1, PacketType.ack, zxid(3)));
   for (const counter of [1, 2, 3]) output(14, toLearners(PacketType.commit, zxid(counter)));
   input(30, fromLearner(2, PacketType.ack, zxid(3)));
@@ -134,13 +140,22 @@ test('a batch of proposals is timed until its commit, and until each learner ack
   assert.deepEqual([meter.proposalBytes.count, meter.proposalBytes.last], [4, 40]);
 });
 
+test('an ACK for several batches is timed for each of them', () => {
+  const { meter, input, output } = metering();
+  output(10, proposals(1, 2));
+  output(12, proposals(3));
+  output(13, proposals(4, 5));
+  input(20, fromLearner(1, PacketType.ack, 4));
+  assert.deepEqual([meter.ackMs.get(1)?.count, meter.ackMs.get(1)?.sum], [2, 18]);
+});
+
 test('old transactions sent to a learner are not counted as proposals', () => {
   const { meter, output } = metering();
   output(5, { type: 'role', role: { state: 'leading', serving: false, epoch: 3 } });
   output(6, toLearners(PacketType.diff, makeZxid(2, 9)));
   output(6, toLearners(PacketType.proposal, makeZxid(2, 9)));
   output(6, toLearners(PacketType.commit, makeZxid(2, 9)));
-  output(7, toLearners(PacketType.proposal, makeZxid(3, 1)));
+  output(7, proposals(makeZxid(3, 1)));
   output(8, toLearners(PacketType.proposal, makeZxid(3, 1)));
   assert.deepEqual([meter.proposals, meter.commits, meter.syncs.startedCount.diff], [1, 0, 2]);
 });

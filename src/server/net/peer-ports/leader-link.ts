@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import type { HostPort } from '../../config/servers.ts';
 import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
 import { QuorumPacketStream } from '../../protocol/quorum/packet-stream.ts';
+import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { dial } from '../tcp/dial.ts';
 import { DirectWriter, readDirectly } from '../tcp/direct-io.ts';
 import { closeGracefully } from '../tcp/sockets.ts';
@@ -12,6 +13,7 @@ import type { PeerPortOptions } from './peer-admission.ts';
 export interface LeaderEvents {
   connected(): void;
   packet(packet: QuorumPacket): void;
+  proposals(batch: ProposalBatch): void;
   /** A chunk of the snapshot that follows a SNAP packet. After the last chunk, `end` is true and `bytes` is empty. */
   snapshot(bytes: Uint8Array, end: boolean): void;
   /** The connection attempt failed or the connection ended. Not called after {@link LeaderLink.disconnect}. */
@@ -76,6 +78,7 @@ export class LeaderLink {
     const stream = new QuorumPacketStream(
       {
         packet: (packet) => isCurrent() && this.#events.packet(packet),
+        proposals: (batch) => isCurrent() && this.#events.proposals(batch),
         snapshotBytes: (bytes) => isCurrent() && this.#events.snapshot(bytes, false),
         snapshotEnd: () => isCurrent() && this.#events.snapshot(NO_BYTES, true),
       },

@@ -6,6 +6,7 @@ import { throwMalformed } from '../../protocol/jute-reader.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
 import { decodeLearnerInfo } from '../../protocol/quorum/packet-codec.ts';
 import { QuorumPacketStream } from '../../protocol/quorum/packet-stream.ts';
+import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
 import { rejectionOf, type RejectionLog } from '../rejection-log.ts';
 import type { LearnerConnectionInfo } from '../server-view.ts';
@@ -82,6 +83,15 @@ export class LearnerListener {
       learner.packetsSent++;
       if (packet.type === PacketType.upToDate) learner.stage = 'upToDate';
       learner.sender.send(packet);
+    }
+  }
+
+  sendProposals(connections: readonly LearnerConnection[], batch: ProposalBatch): void {
+    for (const connection of connections) {
+      const learner = this.#learners.get(connection);
+      if (learner === undefined) continue;
+      learner.packetsSent += batch.length;
+      learner.sender.sendProposals(batch);
     }
   }
 

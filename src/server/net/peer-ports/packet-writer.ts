@@ -20,6 +20,12 @@ export class PacketWriter {
     if (this.#writer.length >= WRITE_BYTES) this.flush();
   }
 
+  addEncoded(packets: Uint8Array): void {
+    if (this.#writer.length + packets.length < WRITE_BYTES) return this.#writer.writeRaw(packets);
+    this.flush();
+    this.#write(packets);
+  }
+
   flush(): void {
     if (this.#writer.length === 0) return;
     const bytes = this.#writer.view();

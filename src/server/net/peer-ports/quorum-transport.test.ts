@@ -5,6 +5,7 @@ import type { StateSnapshot } from '../../pipeline/types.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import { PacketType } from '../../protocol/quorum/messages.ts';
 import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { encodeQuorumPacket } from '../../protocol/quorum/packet-codec.ts';
 import { packets } from '../../zab/testing/peer-harness.ts';
 import { LeaderLink } from './leader-link.ts';
@@ -85,6 +86,7 @@ async function leaderAndLearner() {
         leader.flush();
       },
       packet: ({ zxid }) => void atLearner.push(`packet ${zxid}`),
+      proposals: (batch) => void atLearner.push(...[...batch].map(({ zxid }) => `packet ${zxid}`)),
       snapshot: (bytes, end) => {
         snapshotBytes += bytes.length;
         if (end) atLearner.push(`snapshot of ${snapshotBytes}`);
@@ -114,6 +116,22 @@ test('packets arrive in order in both directions', async () => {
   await until('all packets', () => atLeader.length === 3 && atLearner.length === 3);
   assert.deepEqual(atLeader, ['connected 1', 'packet 1 1', 'packet 1 2']);
   assert.deepEqual(atLearner, ['connected', 'packet 3', 'packet 4']);
+});
+
+test('short and long batches arrive in order with other packets', async () => {
+  const { learners, leader, atLeader, atLearner, addresses } = await leaderAndLearner();
+  leader.connect(addresses);
+  await until('the connection', () => atLeader.length === 1);
+  const batch = (bytes: number, ...zxids: number[]) =>
+    ProposalBatch.of(zxids.map((zxid) => ({ zxid, bytes: new Uint8Array(bytes) })));
+  learners.sendProposals([1, 99], batch(10, 1, 2));
+  learners.send([1], packet(3, PacketType.commit));
+  learners.sendProposals([1], batch(200_000, 4, 5));
+  learners.send([1], packet(6, PacketType.commit));
+  learners.flush();
+  await until('all packets', () => atLearner.length === 7);
+  assert.deepEqual(atLearner, ['connected', ...[1, 2, 3, 4, 5, 6].map((zxid) => `packet ${zxid}`)]);
+  assert.equal(learners.get(1)?.packetsSent, 6);
 });
 
 test('a snapshot arrives between the packets sent before and after it, and its progress is reported', async () => {

@@ -1,8 +1,8 @@
 import { BytePool } from '../../../common/byte-pool.ts';
-import type { Zxid } from '../../../common/zxid.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
+import { beginProposal, endProposal, ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { writeTxn, writeTxnHeader } from '../../protocol/transaction-codec.ts';
-import type { LogEntry, Txn, TxnHeader } from '../../protocol/transactions.ts';
+import type { Txn, TxnHeader } from '../../protocol/transactions.ts';
 
 /**
  * A larger batch takes over the writer's memory instead of being copied, so that the writer does not keep that much
@@ -10,17 +10,14 @@ import type { LogEntry, Txn, TxnHeader } from '../../protocol/transactions.ts';
  */
 const COPIED_BYTES_MAX = 1 << 20;
 
-/**
- * The log entries that are prepared and not proposed yet. They share their memory, which the committed log releases at about the same time anyway.
- */
+/** Encodes the transactions that are prepared and not proposed yet. */
 export class EntryBatch {
   readonly #writer = new JuteWriter(64 * 1024);
   readonly #pool = new BytePool();
-  #zxids: Zxid[] = [];
-  #ends: number[] = [];
+  #length = 0;
 
   get length(): number {
-    return this.#zxids.length;
+    return this.#length;
   }
 
   get bytes(): number {
@@ -28,25 +25,19 @@ export class EntryBatch {
   }
 
   add(header: TxnHeader, txn: Txn): void {
+    const mark = beginProposal(this.#writer, header.zxid);
     writeTxnHeader(this.#writer, header);
     writeTxn(this.#writer, txn);
-    this.#zxids.push(header.zxid);
-    this.#ends.push(this.#writer.length);
+    endProposal(this.#writer, mark);
+    this.#length++;
   }
 
-  /** Returns the added entries in order, and empties the batch. */
-  take(): LogEntry[] {
+  /** Returns the added entries, of which there must be some, and empties the batch. */
+  take(): ProposalBatch {
     const bytes = this.bytes > COPIED_BYTES_MAX ? this.#writer.take() : this.#pool.copy(this.#writer.view());
+    const batch = new ProposalBatch(bytes, this.#length);
     this.#writer.reset();
-    let start = 0;
-    const entries = this.#zxids.map((zxid, i) => {
-      const end = this.#ends[i] ?? start;
-      const entry = { zxid, bytes: bytes.subarray(start, end) };
-      start = end;
-      return entry;
-    });
-    this.#zxids = [];
-    this.#ends = [];
-    return entries;
+    this.#length = 0;
+    return batch;
   }
 }

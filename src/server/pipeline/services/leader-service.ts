@@ -274,7 +274,7 @@ export class LeaderService implements RequestService {
       this.#deleteExpiredNodes();
     }
     while (this.hasUnfinishedWork) {
-      if (this.#isBatchDue) stepZab({ type: 'propose', entries: this.#batch.take() });
+      if (this.#isBatchDue) stepZab({ type: 'propose', batch: this.#batch.take() });
       const token = this.#hasEnded ? undefined : this.#syncs.beginRound();
       if (token !== undefined) stepZab({ type: 'confirmLeadership', token });
     }

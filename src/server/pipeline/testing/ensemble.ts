@@ -295,6 +295,12 @@ export class Ensemble {
           if (link !== undefined) this.#node(link.learner).inbox.push({ type: 'leaderPacket', packet: output.packet });
         }
         break;
+      case 'sendProposals':
+        for (const connection of output.connections) {
+          const link = this.#links.get(connection);
+          if (link !== undefined) this.#node(link.learner).inbox.push({ type: 'leaderProposals', batch: output.batch });
+        }
+        break;
       case 'sendSnapshot': {
         const link = this.#links.get(output.connection);
         const chunks = readAll(output.source);

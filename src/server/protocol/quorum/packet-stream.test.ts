@@ -8,6 +8,7 @@ import { PacketType, SNAPSHOT_SIGNATURE } from './messages.ts';
 import type { QuorumPacket } from './messages.ts';
 import { writeQuorumPacket } from './packet-codec.ts';
 import { QuorumPacketStream } from './packet-stream.ts';
+import { ProposalBatch } from './proposal-batch.ts';
 
 interface SnapshotShape {
   readonly sessions: number;
@@ -127,6 +128,56 @@ test('the packet stream finds packets and snapshots regardless of how the bytes 
       assert.deepEqual(seen, expected);
     }),
     { numRuns: 500 },
+  );
+});
+
+const proposal = (zxid: number, data: Uint8Array | null = Uint8Array.of(7)): QuorumPacket => ({
+  type: PacketType.proposal,
+  zxid,
+  data,
+  authinfo: null,
+});
+
+/** Returns what the stream finds, with batches as their packets, and the lengths of the batches. */
+function findBatches(parts: readonly Uint8Array[]) {
+  const { seen, sink } = recorder();
+  const batches: number[] = [];
+  const proposals = (batch: ProposalBatch) => {
+    batches.push(batch.length);
+    for (const { zxid, bytes } of batch) sink.packet(proposal(zxid, bytes));
+  };
+  const stream = new QuorumPacketStream({ ...sink, proposals }, true);
+  for (const part of parts) stream.push(part);
+  return { seen, batches };
+}
+
+test('batches contain the same proposals as the bytes, regardless of how these are split', () => {
+  const next = fc.oneof(packet, fc.uint8Array({ maxLength: 60 }), fc.uint8Array({ maxLength: 2 }));
+  fc.assert(
+    fc.property(fc.array(next, { maxLength: 12 }), fc.array(fc.nat(), { maxLength: 4 }), (items, cuts) => {
+      const packets = items.map((each, at) =>
+        each instanceof Uint8Array ? proposal(at, each) : { ...each, zxid: at },
+      );
+      const { bytes, expected } = encode(packets);
+      assert.deepEqual(findBatches(chunks(bytes, cuts)).seen, expected);
+    }),
+    { numRuns: 500 },
+  );
+});
+
+test('a batch ends at a gap, at the end of an epoch, and at a proposal without an entry', () => {
+  const lengths = (...packets: QuorumPacket[]) => findBatches([encode(packets).bytes]).batches;
+  const run = (...zxids: number[]) => zxids.map((zxid) => proposal(zxid));
+  assert.deepEqual(lengths(...run(1, 2, 3, 5, 6, 8)), [3, 2]);
+  assert.deepEqual(lengths(...run(2 ** 33 - 2, 2 ** 33 - 1, 2 ** 33)), [2]);
+  assert.deepEqual(lengths(...run(1, 2), proposal(3, null), ...run(4, 5)), [2, 2]);
+});
+
+test('a batch has the bytes of its PROPOSAL packets', () => {
+  const entries = [1, 2].map((n) => ({ zxid: 2 ** 40 + n, bytes: new Uint8Array(n).fill(n) }));
+  assert.deepEqual(
+    ProposalBatch.of(entries).packets,
+    encode(entries.map(({ zxid, bytes }) => proposal(zxid, bytes))).bytes,
   );
 });
 

@@ -1,15 +1,19 @@
 import { BytePool } from '../../../common/byte-pool.ts';
 import { decodeUtf8 } from '../../../common/utf8.ts';
+import { COUNTER_MAX, counterOf, type Zxid } from '../../../common/zxid.ts';
 import { ByteQueue } from '../byte-queue.ts';
 import { int32At, JuteReader, throwMalformed } from '../jute-reader.ts';
 import { PacketType, SNAPSHOT_SIGNATURE } from './messages.ts';
 import type { QuorumPacket } from './messages.ts';
 import { readQuorumPacket } from './packet-codec.ts';
+import { ProposalBatch, proposalEnd } from './proposal-batch.ts';
 import { SnapshotScanner } from './snapshot-scanner.ts';
 
 /** Receives what a {@link QuorumPacketStream} finds, in the order of the bytes. Nothing is a view of a chunk. */
 export interface QuorumStreamSink {
   packet(packet: QuorumPacket): void;
+  /** If present, it receives two or more PROPOSAL packets that follow each other, instead of {@link packet}. */
+  proposals?(batch: ProposalBatch): void;
   /** Receives part of the snapshot that follows a SNAP packet. */
   snapshotBytes(bytes: Uint8Array): void;
   /** The snapshot is complete, including its signature. */
@@ -87,6 +91,8 @@ export class QuorumPacketStream {
     const length = packetLength(bytes, at);
     if (length === -1) return 0;
     const { type, zxid, data, authinfo } = readQuorumPacket(new JuteReader(bytes, at, at + length));
+    const batchBytes = type === PacketType.proposal ? this.#consumeBatch(bytes, at, zxid) : 0;
+    if (batchBytes > 0) return batchBytes;
     const packet = { type, zxid, data: data && this.#pool.copy(data), authinfo };
     if (packet.type === PacketType.snap) {
       if (!this.#allowsSnapshots) throwMalformed('a learner sent a snapshot');
@@ -95,6 +101,22 @@ export class QuorumPacketStream {
     }
     this.#sink.packet(packet);
     return length;
+  }
+
+  #consumeBatch(bytes: Uint8Array, start: number, firstZxid: Zxid): number {
+    if (this.#sink.proposals === undefined) return 0;
+    // The number after the last zxid of an epoch is no entry, which the check of a single proposal reports.
+    const countMax = COUNTER_MAX - counterOf(firstZxid) + 1;
+    let count = 0;
+    let end = start;
+    for (; count < countMax; count++) {
+      const next = proposalEnd(bytes, end, firstZxid + count);
+      if (next === -1) break;
+      end = next;
+    }
+    if (count < 2) return 0;
+    this.#sink.proposals(new ProposalBatch(this.#pool.copy(bytes.subarray(start, end)), count));
+    return end - start;
   }
 
   #consumeSnapshot(bytes: Uint8Array, at: number): number {

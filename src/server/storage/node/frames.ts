@@ -1,5 +1,6 @@
 import { unreachable } from '../../../common/errors.ts';
 import type { Zxid } from '../../../common/zxid.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { SnapshotSource, StorageOperation } from '../types.ts';
 
 /*
@@ -35,6 +36,8 @@ export const FrameType = {
   /** The end of a request. The worker reports the request complete when everything before is durable. */
   end: 11,
   close: 12,
+  /** Number: how many entries. Payload: the packets of a `ProposalBatch`. */
+  appendBatch: 13,
 } as const;
 
 export type FrameType = (typeof FrameType)[keyof typeof FrameType];
@@ -49,6 +52,9 @@ export interface Frame {
 const EMPTY = new Uint8Array(0);
 /** Much smaller than the ring, so that other requests fit beside the chunks of a snapshot. */
 const INSTALL_CHUNK_BYTES = 64 * 1024;
+
+/** A longer batch travels entry by entry, because both threads keep a buffer for the longest frame. */
+const BATCH_FRAME_BYTES_MAX = 128 * 1024;
 
 /** Creates a frame. */
 export function frame(type: FrameType, number = 0, payload: Uint8Array = EMPTY): Frame {
@@ -85,7 +91,11 @@ export function* framesOf(operations: readonly StorageOperation[]): Generator<Fr
   for (const operation of operations) {
     switch (operation.type) {
       case 'append':
-        for (const { zxid, bytes } of operation.entries) yield frame(FrameType.append, zxid, bytes);
+        if (operation.entries instanceof ProposalBatch && operation.entries.packets.length <= BATCH_FRAME_BYTES_MAX) {
+          yield frame(FrameType.appendBatch, operation.entries.length, operation.entries.packets);
+        } else {
+          for (const { zxid, bytes } of operation.entries) yield frame(FrameType.append, zxid, bytes);
+        }
         break;
       case 'acceptedEpoch':
       case 'currentEpoch':

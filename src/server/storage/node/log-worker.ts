@@ -1,6 +1,7 @@
 import { parentPort, workerData } from 'node:worker_threads';
 import { CodedError, assert } from '../../../common/errors.ts';
 import type { Zxid } from '../../../common/zxid.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { StorageCounters } from '../counters.ts';
 import { StorageEngine } from '../engine.ts';
 import { FrameReceiver } from './frame-receiver.ts';
@@ -64,6 +65,7 @@ function openEngine(lastZxid: Zxid): StorageEngine {
 
 function execute(engine: StorageEngine, type: number, number: number, payload: Uint8Array): void {
   if (type === FrameType.append) engine.append({ zxid: number, bytes: payload });
+  else if (type === FrameType.appendBatch) for (const entry of new ProposalBatch(payload, number)) engine.append(entry);
   else if (type === FrameType.acceptedEpoch) engine.writeEpoch('acceptedEpoch', number);
   else if (type === FrameType.currentEpoch) engine.writeEpoch('currentEpoch', number);
   else if (type === FrameType.truncate) engine.truncate(number);

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { after, describe, it } from 'node:test';
 import type { CodedError } from '../../../common/errors.ts';
 import { makeZxid } from '../../../common/zxid.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { savingName } from '../formats/file-names.ts';
 import { openStorage, type OpenStorageOptions } from './open.ts';
 import { HistoryReceiver, entry, snapshotOf } from '../testing/test-storage.ts';
@@ -84,6 +85,25 @@ describe('the storage of a real server', () => {
     );
     assert.deepEqual([recovery.acceptedEpoch, recovery.currentEpoch, recovery.lastZxid], [2, 1, makeZxid(1, 5)]);
     assert.equal(recovery.isEmpty, false);
+    await second.close();
+  });
+
+  it('logs the entries of short and long batches', async () => {
+    const dataDir = newDirectory();
+    const first = open(dataDir).storage;
+    recover(first);
+    const batches = [zxids(1, 3), zxids(4, 100), zxids(101, 400)].map((each) => each.map((zxid) => entry(zxid, 1001)));
+    await persist(
+      first,
+      ...batches.map((entries) => ({ type: 'append', entries: ProposalBatch.of(entries) }) as const),
+    );
+    await first.close();
+
+    const second = open(dataDir).storage;
+    assert.deepEqual(
+      recover(second).entries.map(({ bytes }) => bytes),
+      batches.flat().map(({ bytes }) => bytes),
+    );
     await second.close();
   });
 

@@ -3,6 +3,7 @@ import { COUNTER_MAX, counterOf, formatZxid, makeZxid, type Zxid } from '../../.
 import type { ServerId } from '../../../common/types.ts';
 import { encodeDesignatedLeader } from '../../protocol/quorum/packet-codec.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 import type { PeerContext } from '../context.ts';
 import { entryPacket, packet } from '../packets.ts';
@@ -48,27 +49,23 @@ export class Broadcast {
    * Replicates entries that continue the log. They are sent to followers while they are being written to this server's
    * disk. This server counts in the quorum only after that write.
    */
-  propose(entries: readonly LogEntry[]): void {
+  propose(batch: ProposalBatch): void {
     const { currentEpoch, nowMs, quorumMemberships } = this.#context;
-    const last = entries.at(-1);
-    if (last === undefined) return;
-    if (counterOf(last.zxid) === COUNTER_MAX) {
+    const { firstZxid, lastZxid } = batch;
+    if (counterOf(lastZxid) === COUNTER_MAX) {
       this.#context.startElection(`the zxid counter of epoch ${currentEpoch} is exhausted`);
       return;
     }
-    let expected = this.#lastProposedZxid + 1;
-    for (const entry of entries) {
-      // Hot path: format the message only if the check fails.
-      if (entry.zxid !== expected) {
-        assert(false, `entry ${formatZxid(entry.zxid)} was proposed instead of ${formatZxid(expected)}`);
-      }
-      expected++;
-      this.#context.append(entry);
-      this.#learners.sendToFollowers(entryPacket(PacketType.proposal, entry));
+    const expected = this.#lastProposedZxid + 1;
+    // Hot path: format the message only if the check fails.
+    if (firstZxid !== expected) {
+      assert(false, `entry ${formatZxid(firstZxid)} was proposed instead of ${formatZxid(expected)}`);
     }
+    this.#context.appendBatch(batch);
+    this.#learners.sendProposals(batch);
     if (this.#context.quorumMemberships.length !== quorumMemberships.length) this.#learners.updateVoters();
-    const ticket = this.#context.persist([{ type: 'append', entries }]);
-    this.#pendingAppends.push({ ticket, zxid: last.zxid, sinceMs: nowMs });
+    const ticket = this.#context.persist([{ type: 'append', entries: batch }]);
+    this.#pendingAppends.push({ ticket, zxid: lastZxid, sinceMs: nowMs });
   }
 
   persisted(ticket: Ticket): void {

@@ -4,6 +4,7 @@ import { CodedError } from '../../../common/errors.ts';
 import { COUNTER_MAX, makeZxid } from '../../../common/zxid.ts';
 import { PacketType, PeerState } from '../../protocol/quorum/messages.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { ackEpochPacket, packet } from '../packets.ts';
 import { configurationText } from '../testing/configurations.ts';
 import { fiveVoters, threeVotersAndAnObserver } from '../testing/memberships.ts';
@@ -55,7 +56,7 @@ test('a follower that has offered it gets one COMMIT for a batch, and one of Apa
   peer.connectLearner(11, 1, 0);
   const offer = ackEpochPacket(0, { currentEpoch: 0, snapshotZxid: 0, acceptsCumulativeCommits: true });
   peer.receiveFromLearner(11, offer, packets.ack(EPOCH));
-  peer.step('proposes', { type: 'propose', entries: [1, 2, 3].map((n) => entry(EPOCH + n, 'a')) });
+  peer.step('proposes', { type: 'propose', batch: ProposalBatch.of([1, 2, 3].map((n) => entry(EPOCH + n, 'a'))) });
   peer.completeDiskWrites();
   const lines = peer.traceOf(() => peer.receiveFromLearner(11, packets.ack(EPOCH + 3)));
   const commitsOf = (connection: number) =>
@@ -97,7 +98,7 @@ test('a leader keeps leading while its followers answer pings', () => {
 test('a leader disconnects a follower that answers pings but acknowledges no proposals', () => {
   const peer = servingLeader();
   synchronize(peer, 11, 1);
-  peer.step('proposes', { type: 'propose', entries: [entry(makeZxid(1, 1), 'a')] });
+  peer.step('proposes', { type: 'propose', batch: ProposalBatch.of([entry(makeZxid(1, 1), 'a')]) });
   peer.completeDiskWrites();
   peer.receiveFromLearner(12, packets.ack(makeZxid(1, 1)));
   advanceHalfTicks(peer, 12, [11, 12]);
@@ -129,7 +130,7 @@ test('the ACK of NEWLEADER acknowledges the whole history', () => {
 
 test('a leader steps down if its own disk completes no writes', () => {
   const peer = servingLeader();
-  peer.step('proposes', { type: 'propose', entries: [entry(makeZxid(1, 1), 'a')] });
+  peer.step('proposes', { type: 'propose', batch: ProposalBatch.of([entry(makeZxid(1, 1), 'a')]) });
   peer.receiveFromLearner(12, packets.ack(makeZxid(1, 1)));
   advanceHalfTicks(peer, 11, [12]);
   assert.ok(hasLine(peer.trace, 'the disk of this server has not completed a write'));
@@ -146,7 +147,10 @@ test('a leader without a quorum steps down when a voter starts another election'
 
 test('a leader starts a new epoch instead of using the last zxid', () => {
   const peer = servingLeader();
-  peer.step('proposes', { type: 'propose', entries: [entry(makeZxid(1, COUNTER_MAX), 'one too many')] });
+  peer.step('proposes', {
+    type: 'propose',
+    batch: ProposalBatch.of([entry(makeZxid(1, COUNTER_MAX), 'one too many')]),
+  });
   assert.ok(hasLine(peer.trace, 'the zxid counter of epoch 1 is exhausted'));
   assert.ok(!hasLine(peer.trace, 'one too many'));
 });
@@ -155,11 +159,14 @@ test('invalid inputs of the layer above are assertion failures', () => {
   const peer = electedLeader();
   const first = entry(makeZxid(1, 1), 'a');
   const second = entry(makeZxid(1, 2), 'b');
-  assert.throws(() => peer.step('too early', { type: 'propose', entries: [first] }), isAssertion);
+  assert.throws(() => peer.step('too early', { type: 'propose', batch: ProposalBatch.of([first]) }), isAssertion);
   assert.throws(() => peer.step('too early', { type: 'confirmLeadership', token: 1 }), isAssertion);
-  assert.throws(() => servingLeader().step('a gap', { type: 'propose', entries: [second] }), isAssertion);
+  assert.throws(
+    () => servingLeader().step('a gap', { type: 'propose', batch: ProposalBatch.of([second]) }),
+    isAssertion,
+  );
   const looking = new PeerHarness({ membership: threeVotersAndAnObserver, serverId: 3 });
-  assert.throws(() => looking.step('not a leader', { type: 'propose', entries: [first] }), isAssertion);
+  assert.throws(() => looking.step('not a leader', { type: 'propose', batch: ProposalBatch.of([first]) }), isAssertion);
   assert.throws(() => looking.step('a second start', { type: 'start' }), isAssertion);
 });
 
@@ -177,7 +184,7 @@ test('a new connection of a learner replaces its old one', () => {
 test('acknowledgements of a disconnected follower do not count', () => {
   const peer = servingLeader();
   synchronize(peer, 11, 1);
-  peer.step('proposes', { type: 'propose', entries: [entry(makeZxid(1, 1), 'a')] });
+  peer.step('proposes', { type: 'propose', batch: ProposalBatch.of([entry(makeZxid(1, 1), 'a')]) });
   peer.receiveFromLearner(12, packets.ack(makeZxid(1, 1)));
   peer.step('#12 closes', { type: 'learnerClosed', connection: 12 });
   peer.completeDiskWrites();
@@ -298,7 +305,7 @@ test('a follower that reconnects with uncommitted proposals gets a DIFF after th
   const peer = servingLeader();
   synchronize(peer, 11, 1);
   const entries = [entry(makeZxid(1, 1), 'a'), entry(makeZxid(1, 2), 'b')];
-  peer.step('proposes', { type: 'propose', entries });
+  peer.step('proposes', { type: 'propose', batch: ProposalBatch.of(entries) });
   peer.step('#11 closes', { type: 'learnerClosed', connection: 11 });
   peer.connectLearner(21, 1, 1);
   const early = peer.traceOf(() => peer.receiveFromLearner(21, packets.ackEpoch(makeZxid(1, 2), -1)));
@@ -310,7 +317,10 @@ test('a follower that reconnects with uncommitted proposals gets a DIFF after th
 
 test('a follower that is needed for the commit is synchronized before it', () => {
   const peer = servingLeader();
-  peer.step('proposes', { type: 'propose', entries: [entry(makeZxid(1, 1), 'a'), entry(makeZxid(1, 2), 'b')] });
+  peer.step('proposes', {
+    type: 'propose',
+    batch: ProposalBatch.of([entry(makeZxid(1, 1), 'a'), entry(makeZxid(1, 2), 'b')]),
+  });
   peer.completeDiskWrites();
   peer.receiveFromLearner(12, packets.ack(makeZxid(1, 1)));
   peer.step('#12 closes', { type: 'learnerClosed', connection: 12 });

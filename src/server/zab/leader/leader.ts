@@ -2,7 +2,7 @@ import { assert } from '../../../common/errors.ts';
 import type { ServerId } from '../../../common/types.ts';
 import { formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
 import { PacketType, PeerState, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LearnerMaster, PeerContext, Role } from '../context.ts';
 import { leaderInfoPacket, packet, upToDatePacket } from '../packets.ts';
 import { throwViolation } from '../protocol-violation.ts';
@@ -133,9 +133,9 @@ export class Leader implements Role, LearnerMaster {
   }
 
   /** See the input `propose`. */
-  propose(entries: readonly LogEntry[]): void {
+  propose(batch: ProposalBatch): void {
     this.#assertServing('propose');
-    this.#broadcast.propose(entries);
+    this.#broadcast.propose(batch);
   }
 
   /** See the input `transferLeadership`. */

@@ -1,6 +1,7 @@
 import type { ServerId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { PeerContext } from '../context.ts';
 import { maxWeightOf } from '../membership.ts';
 import { packet } from '../packets.ts';
@@ -152,6 +153,10 @@ export class LearnerTable {
 
   sendToFollowers(packet: QuorumPacket): void {
     this.#sendTo(this.#followers, packet);
+  }
+
+  sendProposals(batch: ProposalBatch): void {
+    if (this.#followers.length > 0) this.#context.emit({ type: 'sendProposals', connections: this.#followers, batch });
   }
 
   /** Sends COMMIT to the followers that need one for each proposal. */

@@ -2,6 +2,7 @@ import { Fifo } from '../../../common/fifo.ts';
 import { formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
 import { decodeDesignatedLeader } from '../../protocol/quorum/packet-codec.ts';
 import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 import type { PeerContext } from '../context.ts';
 import { packet } from '../packets.ts';
@@ -64,6 +65,13 @@ export class LearnerLog {
   /** Logs a PROPOSAL. Observers ignore proposals and log what INFORM contains. */
   propose(packet: QuorumPacket): void {
     if (!this.#isObserver) this.#append(entryOf(packet));
+  }
+
+  /** Like {@link propose}. */
+  proposeBatch(batch: ProposalBatch): void {
+    if (this.#isObserver) return;
+    this.#context.appendBatch(batch);
+    this.#expectAck(this.#context.persist([{ type: 'append', entries: batch }]), batch.lastZxid);
   }
 
   /** Commits this proposal and all before it. */

@@ -1,8 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeZxid } from '../../../common/zxid.ts';
+import { readMembership } from '../../config/reconfiguration.ts';
 import { PeerState, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { upToDatePacket } from '../packets.ts';
+import { configurationText, reconfigEntry } from '../testing/configurations.ts';
 import { threeVotersAndAnObserver } from '../testing/memberships.ts';
 import { entry, hasLine, packets, PeerHarness, type PeerHarnessOptions } from '../testing/peer-harness.ts';
 
@@ -58,6 +61,44 @@ test('a cumulative ACK ends at the last durable proposal', () => {
   peer.receiveFromLeader(upToDatePacket({ acceptsKeeperWrites: true, acceptsCumulativeAcks: true }));
   peer.receiveFromLeader(...[1, 2, 3].map((n) => packets.proposal(entry(EPOCH + n, 'a'))));
   assert.deepEqual(peer.traceOf(() => peer.completeDiskWrites(1)).slice(1), ['to leader: ACK 2.2']);
+});
+
+test('a batch is logged at once, acknowledged for each proposal, and delivered as far as it is committed', () => {
+  const peer = servingLearner();
+  const batch = ProposalBatch.of(['a', 'b', 'c'].map((text, at) => entry(EPOCH + at + 1, text)));
+  const lines = peer.traceOf(() => {
+    peer.step('batch', { type: 'leaderProposals', batch });
+    peer.completeDiskWrites();
+    peer.receiveFromLeader(packets.commit(EPOCH + 2));
+  });
+  assert.deepEqual(
+    lines.filter((line) => !line.startsWith('0 ')),
+    [
+      'persists log 2.1=a 2.2=b 2.3=c',
+      ...[1, 2, 3].map((n) => `to leader: ACK 2.${n}`),
+      'delivers 2.1=a',
+      'delivers 2.2=b',
+    ],
+  );
+});
+
+test('a batch after a gap, or of a later epoch, is not logged', () => {
+  for (const first of [EPOCH + 2, makeZxid(3, 1)]) {
+    const peer = servingLearner();
+    const batch = ProposalBatch.of([entry(first, 'a'), entry(first + 1, 'b')]);
+    const lines = peer.traceOf(() => peer.step('batch', { type: 'leaderProposals', batch }));
+    assert.ok(hasLine(lines, 'is LOOKING') && !hasLine(lines, 'persists'), lines.join('\n'));
+  }
+});
+
+test('a reconfiguration within a batch is activated by its commit', () => {
+  const peer = servingLearner({ membership: readMembership(configurationText([1, 2, 3], 0)) });
+  const batch = ProposalBatch.of([entry(EPOCH + 1, 'a'), reconfigEntry([1, 3], EPOCH + 2), entry(EPOCH + 3, 'b')]);
+  peer.step('batch', { type: 'leaderProposals', batch });
+  peer.receiveFromLeader(packets.commit(EPOCH + 1));
+  assert.ok(!hasLine(peer.trace, 'activates'));
+  peer.receiveFromLeader(packets.commit(EPOCH + 2));
+  assert.ok(hasLine(peer.trace, 'activates the configuration {1 3}'));
 });
 
 test('a learner does not time out while it waits for its own disk', () => {

@@ -2,10 +2,11 @@ import type { ServerId } from '../../../common/types.ts';
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import { epochOf, formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
 import { PacketType, PeerState, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { PeerContext, Role } from '../context.ts';
 import { isPlausibleLeaderEpoch } from '../epoch-bounds.ts';
 import { votersOf } from '../membership.ts';
-import { ackEpochPacket, leaderFeaturesOf, learnerInfoPacket, packet } from '../packets.ts';
+import { ackEpochPacket, entryPacket, leaderFeaturesOf, learnerInfoPacket, packet } from '../packets.ts';
 import type { Membership, Ticket, ZabInput } from '../types.ts';
 import { isProtocolError, throwViolation } from '../protocol-violation.ts';
 import { NON_VOTING_ZXID } from '../vote.ts';
@@ -166,10 +167,11 @@ export class Learner implements Role {
     this.#context.startElection(`leader ${this.#leader} has stopped leading`);
   }
 
-  received(packet: QuorumPacket): void {
+  received(message: QuorumPacket | ProposalBatch): void {
     this.#lastReceivedAtMs = this.#context.nowMs;
     try {
-      this.#receive(packet);
+      if (message instanceof ProposalBatch) this.#receiveBatch(message);
+      else this.#receive(message);
       if (this.#phase === 'serving') this.#checkConfiguration();
     } catch (error) {
       if (!isProtocolError(error)) throw error;
@@ -257,6 +259,12 @@ export class Learner implements Role {
       default:
         throwViolation(`unexpected packet of type ${packet.type} (phase ${this.#phase})`);
     }
+  }
+
+  #receiveBatch(batch: ProposalBatch): void {
+    // An observer master takes each entry from the history when it is committed, which would decode a batch again and again.
+    if (this.#phase === 'serving' && this.observerMaster === undefined) this.#log.proposeBatch(batch);
+    else for (const entry of batch) this.#receive(entryPacket(PacketType.proposal, entry));
   }
 
   /* discovery */

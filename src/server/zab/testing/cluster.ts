@@ -4,8 +4,9 @@ import { encodeUtf8 } from '../../../common/utf8.ts';
 import { counterOf, makeZxid, type Zxid } from '../../../common/zxid.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
 import { PacketType } from '../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
-import { packet } from '../packets.ts';
+import { entryPacket, packet } from '../packets.ts';
 import { createZabPeer } from '../peer.ts';
 import type { Membership, ZabConfig, ZabInput, ZabOutput, ZabRole } from '../types.ts';
 import { newestConfiguration, reconfigEntry } from './configurations.ts';
@@ -149,7 +150,7 @@ export class TestCluster {
     const entries = payloads.map((payload, index) => ({ zxid: first + index, bytes: encodeUtf8(payload) }));
     this.note(`server ${id} proposes ${showEntries(entries)}`);
     server.proposed = entries.at(-1)?.zxid ?? first;
-    this.step(server, { type: 'propose', entries });
+    this.step(server, { type: 'propose', batch: ProposalBatch.of(entries) });
     return entries.map((entry) => entry.zxid);
   }
 
@@ -161,7 +162,7 @@ export class TestCluster {
     const entry = reconfigEntry(voters, zxid);
     this.note(`server ${id} proposes ${showEntry(entry)}`);
     server.proposed = zxid;
-    this.step(server, { type: 'propose', entries: [entry] });
+    this.step(server, { type: 'propose', batch: ProposalBatch.of([entry]) });
   }
 
   transferLeadership(id: ServerId, to?: ServerId): void {
@@ -256,6 +257,12 @@ export class TestCluster {
         return;
       case 'sendToLearners':
         for (const id of output.connections) this.#network.sendToLearner(server, id, { packet: output.packet });
+        return;
+      case 'sendProposals':
+        for (const entry of output.batch) {
+          const message = { packet: entryPacket(PacketType.proposal, entry) };
+          for (const id of output.connections) this.#network.sendToLearner(server, id, message);
+        }
         return;
       case 'sendSnapshot':
         this.#network.sendToLearner(server, output.connection, { snapshot: [...server.state] });

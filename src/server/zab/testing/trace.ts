@@ -69,7 +69,7 @@ export function showPacket({ type, zxid, data }: QuorumPacket): string {
 export function showOperation(operation: PersistOperation): string {
   switch (operation.type) {
     case 'append':
-      return `log ${showEntries(operation.entries)}`;
+      return `log ${showEntries([...operation.entries])}`;
     case 'acceptedEpoch':
       return `accepted epoch ${operation.epoch}`;
     case 'currentEpoch':
@@ -86,6 +86,10 @@ export function showRole(role: ZabRole): string {
   return `${role.state.toUpperCase()}${leader}, epoch ${role.epoch}${serving}`;
 }
 
+function showLearners(connections: readonly number[]): string {
+  return connections.map((id) => `learner #${id}`).join(', ');
+}
+
 /** The line for an output; undefined for outputs that traces omit. */
 export function showOutput(output: ZabOutput): string | undefined {
   switch (output.type) {
@@ -98,7 +102,9 @@ export function showOutput(output: ZabOutput): string | undefined {
     case 'sendToLeader':
       return `to leader: ${showPacket(output.packet)}`;
     case 'sendToLearners':
-      return `to ${output.connections.map((id) => `learner #${id}`).join(', ')}: ${showPacket(output.packet)}`;
+      return `to ${showLearners(output.connections)}: ${showPacket(output.packet)}`;
+    case 'sendProposals':
+      return `to ${showLearners(output.connections)}: PROPOSAL ${showEntries([...output.batch])}`;
     case 'sendSnapshot':
       return `to learner #${output.connection}: snapshot`;
     case 'closeLearner':

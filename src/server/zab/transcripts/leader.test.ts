@@ -1,5 +1,6 @@
 import { makeZxid } from '../../../common/zxid.ts';
 import { PeerState } from '../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import { threeVoters, threeVotersAndAnObserver } from '../testing/memberships.ts';
 import { entry, packets, PeerHarness } from '../testing/peer-harness.ts';
 import { transcriptsIn } from '../testing/transcript.ts';
@@ -36,7 +37,7 @@ transcript('ZooKeeper followers and an observer', () => {
   peer.receiveFromLearner(14, packets.ackEpoch(0, 0));
   peer.receiveFromLearner(14, packets.ack(makeZxid(7, 0)));
   const entries = [entry(makeZxid(7, 1), 'c'), entry(makeZxid(7, 2), 'd')];
-  peer.step('proposes two', { type: 'propose', entries });
+  peer.step('proposes two', { type: 'propose', batch: ProposalBatch.of(entries) });
   peer.connectLearner(11, 1, 6);
   peer.receiveFromLearner(11, packets.ackEpoch(makeZxid(1, 1), 1));
   peer.receiveFromLearner(12, packets.ack(makeZxid(7, 1)));
