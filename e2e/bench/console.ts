@@ -1,6 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Request } from 'playwright-core';
+import { REST_MS_MAX } from '../../src/console/reads/walk-pace.ts';
 import { ConsoleUnderTest, launchBrowser } from '../console/browser.ts';
 import { archivedSettings } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
@@ -134,9 +135,14 @@ function hasPolls(roundNumber: number): boolean {
   return roundNumber % POLL_EVERY_ROUNDS === 0;
 }
 
+/** The rest of a walk ends while its console is frozen. Without a random lead, every window would begin with a page. */
+async function thaw({ ui }: OpenView, isWalking: boolean): Promise<void> {
+  ui.process.kill('SIGCONT');
+  if (isWalking) await delay(Math.random() * REST_MS_MAX);
+}
+
 /** Lets the console run for one window, and sends the polls of one period if they are due. */
 async function replay({ ui, polls }: OpenView, roundNumber: number): Promise<void> {
-  ui.process.kill('SIGCONT');
   const answers = (hasPolls(roundNumber) ? polls : []).map(async ({ url, headers }) => {
     const response = await fetch(url, { headers: { authorization: headers['authorization'] ?? '' } });
     const body = await response.text();
@@ -156,7 +162,8 @@ async function measureWindows(load: Load, conditions: readonly Condition[]): Pro
       .filter(({ onlyPolls }) => onlyPolls !== true || hasPolls(number))
       .map((condition) => ({ condition, rank: Math.random() }))
       .sort((a, b) => a.rank - b.rank);
-    for (const { view, windows } of order.map(({ condition }) => condition)) {
+    for (const { view, windows, onlyPolls } of order.map(({ condition }) => condition)) {
+      if (view !== undefined) await thaw(view, onlyPolls === false);
       await delay(SETTLE_MS);
       const window = await load.window(view === undefined ? measureMs : () => replay(view, number));
       if (number > 0) windows.set(number, window);

@@ -185,6 +185,14 @@ export interface ConnectedSession {
 export interface SubtreeResponse extends CommandResponse {
   /** Absent if `path` or `after` does not exist. Empty after the last page. */
   readonly znodes?: readonly SubtreeEntry[];
+  /** From the difference between two pages, a reader can tell how busy the member is. */
+  readonly eventLoop?: EventLoopTimes;
+}
+
+/** How long the main thread of a member has worked and waited since its start. */
+export interface EventLoopTimes {
+  readonly activeMs: number;
+  readonly idleMs: number;
 }
 
 /** `owner` is the session of an ephemeral znode. */

@@ -1,12 +1,13 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isFailure } from '../../client/errors.ts';
-import type { SubtreeEntry } from '../../common/admin-api.ts';
+import type { EventLoopTimes, SubtreeEntry } from '../../common/admin-api.ts';
 import { childPath, parentOf } from '../../history/tree.ts';
 import type { ScanProgress } from '../api.ts';
 import { isOutage, Outage, reasonOf } from '../failures.ts';
 import type { Ensemble } from './ensemble.ts';
 import type { Member } from './member.ts';
 import { TreeIndex } from './tree-index.ts';
+import { REST_MS_MAX, WalkPace } from './walk-pace.ts';
 import { readEntries } from './znodes.ts';
 
 /** Bounds the memory of the console. */
@@ -14,12 +15,6 @@ const ZNODES_MAX = 5_000_000;
 /** Without the admin port, each znode is a request, and all names of a parent are one reply. */
 const CLIENT_ZNODES_MAX = 200_000;
 const CLIENT_BATCH = 100;
-/** After each request the walk rests this many times as long as the request took, so it yields to a busy member. */
-const REST_FACTOR = 8;
-/** The time beyond the fastest request is spent in the member's queue, and counts this many times more. */
-const QUEUE_REST_FACTOR = 48;
-const REST_MS_MIN = 10;
-const REST_MS_MAX = 1000;
 /** The walk pauses if no viewer has asked for this long. */
 const IDLE_MS = 10_000;
 /** A finished walk is repeated on demand after ten times its duration, or this. */
@@ -34,7 +29,7 @@ class Walk {
   readonly #ensemble: Ensemble;
   /** Kept until an outage: choosing one asks all members for their status. */
   #reader: Member | undefined;
-  #fastestMs = Infinity;
+  readonly #pace = new WalkPace();
   #waitReason: string | undefined;
   #omission: string | undefined;
 
@@ -68,11 +63,14 @@ class Walk {
     let recent = new Set<string>();
     for (let after = cursors.pop(); after !== undefined; after = cursors.pop()) {
       const query = { path: '/', after };
-      const page = await this.#paced(async () => {
-        const answer = await (await this.#member()).subtree(query);
-        if (answer === undefined && recent.size > 0) throw new Outage('the admin port does not answer');
-        return answer;
-      });
+      const page = await this.#paced(
+        async () => {
+          const answer = await (await this.#member()).subtree(query);
+          if (answer === undefined && recent.size > 0) throw new Outage('the admin port does not answer');
+          return answer;
+        },
+        (answer) => answer?.eventLoop,
+      );
       if (page === undefined) return false;
       if (page.znodes === undefined) {
         // The znode was deleted meanwhile. Go back to an earlier one, and at last to its parent.
@@ -120,21 +118,15 @@ class Walk {
     return (this.#reader ??= (await this.#ensemble.reader()).member);
   }
 
-  #restMsAfter(tookMs: number): number {
-    this.#fastestMs = Math.min(this.#fastestMs, tookMs);
-    const restMs = REST_FACTOR * tookMs + QUEUE_REST_FACTOR * (tookMs - this.#fastestMs);
-    return Math.min(REST_MS_MAX, Math.max(REST_MS_MIN, restMs));
-  }
-
   /** Sends a request when it is its turn, and repeats it through an outage. */
-  async #paced<T>(request: () => Promise<T>): Promise<T> {
+  async #paced<T>(request: () => Promise<T>, timesOf?: (answer: T) => EventLoopTimes | undefined): Promise<T> {
     for (;;) {
       while (Date.now() - this.askedAtMs > IDLE_MS) await delay(REST_MS_MAX, undefined, { ref: false });
       const startedMs = performance.now();
       try {
         const answer = await request();
         this.#waitReason = undefined;
-        const restMs = this.#restMsAfter(performance.now() - startedMs);
+        const restMs = this.#pace.restMsAfter(performance.now() - startedMs, timesOf?.(answer));
         // A small tree is read at once.
         if (this.index.znodes > 1000) await delay(restMs, undefined, { ref: false });
         return answer;

@@ -21,6 +21,10 @@ test('subtree returns each znode once, in bounded pages, and only to an administ
   };
   assert.deepEqual(await readAll('path=/a'), paths.slice(1, -1));
   assert.deepEqual(await readAll('path=/a&children'), children);
+  const [before, after] = [(await ask('path=/a')).eventLoop, (await ask('path=/a')).eventLoop];
+  assert.ok(
+    before !== undefined && after !== undefined && after.activeMs > before.activeMs && after.idleMs >= before.idleMs,
+  );
   assert.equal((await ask('path=/a&after=/a/deleted')).znodes, undefined);
   for (const query of ['path=a', 'path=/a&after=/b']) assert.match((await ask(query)).error ?? '', /must be/);
   for (const command of ['subtree', 'sessions']) await assert.rejects(new AdminClient(admin).command(command), /401/);

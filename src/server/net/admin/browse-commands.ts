@@ -51,7 +51,9 @@ export function subtreeFields(view: ServerView, query: URLSearchParams): Record<
   }
   const tree = view.inspect();
   if (tree.znode(after) === undefined) return {};
-  return { znodes: firstPage(entriesAfter(tree, root, after, isRecursive), ([path]) => path.length) };
+  const znodes = firstPage(entriesAfter(tree, root, after, isRecursive), ([path]) => path.length);
+  const { active, idle } = performance.eventLoopUtilization();
+  return { znodes, eventLoop: { activeMs: active, idleMs: idle } };
 }
 
 function* entriesAfter(
