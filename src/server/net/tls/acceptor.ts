@@ -127,9 +127,13 @@ export class TlsAcceptor {
       this.#passOn(socket, remote.address, certificate, false);
       return;
     }
-    void coversNameOf(certificate, remote.address).then((matches) => {
-      if (!tcp.destroyed && !socket.destroyed) this.#passOn(socket, remote.address, certificate, matches);
-    });
+    void this.#passOnAfterLookup(socket, remote.address, certificate);
+  }
+
+  async #passOnAfterLookup(socket: TLSSocket, address: string, certificate: X509Certificate): Promise<void> {
+    const tcp = tcpSocketOf(socket);
+    const matches = await coversNameOf(certificate, address);
+    if (!tcp.destroyed && !socket.destroyed) this.#passOn(socket, address, certificate, matches);
   }
 
   #passOn(
