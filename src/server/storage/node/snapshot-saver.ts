@@ -8,7 +8,7 @@ import { createCompressor, type Compressor } from './compression.ts';
 import { diskError } from './node-disk.ts';
 
 /** Producing a chunk of this size takes less than a millisecond of the event loop. */
-const CHUNK_BYTES = 128 * 1024;
+const CHUNK_BYTES = 64 * 1024;
 
 interface SnapshotSaverEvents {
   /** The file is complete and durable, under its temporary name. */
