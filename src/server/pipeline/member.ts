@@ -83,7 +83,7 @@ class ZabMember implements Member {
       hashSeed: Math.floor(random.next() * 2 ** 32),
     });
     const watchQuota = new WatchQuota(this.#database.watches, config.watchBytesMax ?? Infinity, step);
-    const watchRequests = new WatchRequests(this.#database, replies, watchQuota);
+    const watchRequests = new WatchRequests(this.#database, this.#access, replies, watchQuota);
     const reads = new ReadResponder(
       this.#database,
       this.#access,

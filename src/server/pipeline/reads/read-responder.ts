@@ -104,9 +104,9 @@ export class ReadResponder implements ReadService {
         return this.#end();
       }
       case OpCode.setWatches:
-        return this.#setWatches(client, xid, requests.readSetWatchesRequest(reader));
+        return this.#setWatches(client, xid, requests.readSetWatchesRequest(reader), identities);
       case OpCode.setWatches2:
-        return this.#setWatches(client, xid, requests.readSetWatches2Request(reader));
+        return this.#setWatches(client, xid, requests.readSetWatches2Request(reader), identities);
       case OpCode.removeWatches: {
         const code = this.#watchRequests.remove(client, requests.readWatchRequest(reader));
         return code === ReplyCode.ok ? this.#replyHeader(client, xid) : code;
@@ -224,8 +224,13 @@ export class ReadResponder implements ReadService {
     return this.#end();
   }
 
-  #setWatches(client: Client, xid: number, request: requests.SetWatchesRequest): number {
-    if (this.#watchRequests.restore(client, request)) return this.#replyHeader(client, xid);
+  #setWatches(
+    client: Client,
+    xid: number,
+    request: requests.SetWatchesRequest,
+    identities: readonly Identity[],
+  ): number {
+    if (this.#watchRequests.restore(client, request, identities)) return this.#replyHeader(client, xid);
     const text =
       'there is not enough memory to restore the watches of this reconnected client: raise watchMebibytesMax';
     this.#close(client, { code: 'tooManyWatches', text });

@@ -1,7 +1,9 @@
 import type { Database, WatchKind, WatcherType } from '../../database/types.ts';
 import type { SetWatchesRequest, WatchRequest } from '../../protocol/client/requests.ts';
 import { writeWatcherEvent } from '../../protocol/client/responses.ts';
-import { EventType, KeeperState, ReplyCode, SpecialXid } from '../../protocol/opcodes.ts';
+import { EventType, KeeperState, Perm, ReplyCode, SpecialXid } from '../../protocol/opcodes.ts';
+import type { Acl, Identity } from '../../protocol/records.ts';
+import type { Access } from '../auth/access.ts';
 import type { Client } from '../clients/client.ts';
 import type { ReplyBuffer } from '../clients/reply-buffer.ts';
 import type { WatchQuota } from './watch-quota.ts';
@@ -22,11 +24,13 @@ const NO_ZXID = -1;
 /** Adds, removes and restores watches for clients. */
 export class WatchRequests {
   readonly #database: Database;
+  readonly #access: Access;
   readonly #replies: ReplyBuffer;
   readonly #quota: WatchQuota;
 
-  constructor(database: Database, replies: ReplyBuffer, quota: WatchQuota) {
+  constructor(database: Database, access: Access, replies: ReplyBuffer, quota: WatchQuota) {
     this.#database = database;
+    this.#access = access;
     this.#replies = replies;
     this.#quota = quota;
   }
@@ -59,25 +63,30 @@ export class WatchRequests {
 
   /**
    * Restores the watches of a reconnected client (DataTree.setWatches). If a znode has changed since the last zxid that
-   * the client has seen, the event is sent immediately instead.
+   * the client has seen, the event is sent immediately instead. Like any event, it is dropped if the client may not
+   * read the znode: otherwise this request would tell when any znode has changed.
    *
    * Returns false if the quota does not allow all of the watches.
    */
-  restore(client: Client, request: SetWatchesRequest): boolean {
+  restore(client: Client, request: SetWatchesRequest, identities: readonly Identity[]): boolean {
+    const fireIfReadable = (type: number, path: string, acl: readonly Acl[]): void => {
+      if (this.#access.allows(acl, Perm.read, identities)) this.#fire(client, type, path);
+    };
     for (const path of request.dataWatches) {
       const znode = this.#database.znode(path);
       if (znode === undefined) this.#fire(client, EventType.nodeDeleted, path);
-      else if (znode.mzxid > request.relativeZxid) this.#fire(client, EventType.nodeDataChanged, path);
+      else if (znode.mzxid > request.relativeZxid) fireIfReadable(EventType.nodeDataChanged, path, znode.acl);
       else if (!this.#restoreWatch(client, 'data', path)) return false;
     }
     for (const path of request.existWatches) {
-      if (this.#database.znode(path) !== undefined) this.#fire(client, EventType.nodeCreated, path);
+      const znode = this.#database.znode(path);
+      if (znode !== undefined) fireIfReadable(EventType.nodeCreated, path, znode.acl);
       else if (!this.#restoreWatch(client, 'data', path)) return false;
     }
     for (const path of request.childWatches) {
       const znode = this.#database.znode(path);
       if (znode === undefined) this.#fire(client, EventType.nodeDeleted, path);
-      else if (znode.pzxid > request.relativeZxid) this.#fire(client, EventType.nodeChildrenChanged, path);
+      else if (znode.pzxid > request.relativeZxid) fireIfReadable(EventType.nodeChildrenChanged, path, znode.acl);
       else if (!this.#restoreWatch(client, 'children', path)) return false;
     }
     return (

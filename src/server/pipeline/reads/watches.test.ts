@@ -103,3 +103,26 @@ test('setWatches sends events for missed changes immediately, and restores the o
     ],
   );
 });
+
+test('setWatches sends no event for a znode that the client may not read', () => {
+  const { ensemble, client } = startSingleMember();
+  send.create(client, '/secret', { acl: [{ perms: Perm.write, scheme: 'world', id: 'anyone' }] });
+  send.create(client, '/open');
+  ensemble.run();
+  const paths = ['/secret', '/open'];
+  client.send(-8, OpCode.setWatches, (writer) =>
+    requests.writeSetWatchesRequest(writer, {
+      relativeZxid: 0,
+      dataWatches: paths,
+      existWatches: paths,
+      childWatches: paths,
+      persistentWatches: [],
+      persistentRecursiveWatches: [],
+    }),
+  );
+  ensemble.run();
+  assert.deepEqual(
+    client.events.map(({ path }) => path),
+    ['/open', '/open', '/open'],
+  );
+});
