@@ -5,7 +5,7 @@ import { inspect, parseArgs } from 'node:util';
 import { interopPaths, serverUnderTest } from '../../support/server-programs.ts';
 import { loadSummary, saveSummary, updatePage } from './report.ts';
 import type { Suite, SuiteFolders } from './suite.ts';
-import { suites } from './suites.ts';
+import { junitSuites, suites } from './suites.ts';
 import { findProblems } from './verdict.ts';
 
 // `make interop-full` runs the test suites and applications of other projects. See README.md.
@@ -58,16 +58,26 @@ async function runSuite(suite: Suite, folders: SuiteFolders): Promise<boolean> {
   return problems.length === 0;
 }
 
-const selected = options['page-only'] ? [] : (options.only?.split(',').map(findSuite) ?? suites);
-for (const suite of selected) {
-  const cache = join(interopPaths.fullSuites, suite.name);
-  const scratch = await mkdtemp(join(tmpdir(), `zabkeeper-${suite.name}-`));
-  print(`${suite.name} ${suite.version}: running in ${scratch}`);
-  const succeeded = await runSuite(suite, { cache, scratch }).catch((error: unknown) => {
-    print(`✖ ${suite.name} did not run to its end: ${inspect(error)}`);
-    return false;
-  });
-  if (!succeeded) process.exitCode = 1;
-  else if (process.env['KEEP_DATA'] === undefined) await rm(scratch, { recursive: true, force: true });
+async function runInTurn(lane: readonly Suite[]): Promise<void> {
+  for (const suite of lane) {
+    const cache = join(interopPaths.fullSuites, suite.name);
+    const scratch = await mkdtemp(join(tmpdir(), `zabkeeper-${suite.name}-`));
+    print(`${suite.name} ${suite.version}: running in ${scratch}`);
+    const succeeded = await runSuite(suite, { cache, scratch }).catch((error: unknown) => {
+      print(`✖ ${suite.name} did not run to its end: ${inspect(error)}`);
+      return false;
+    });
+    if (!succeeded) process.exitCode = 1;
+    else if (process.env['KEEP_DATA'] === undefined) await rm(scratch, { recursive: true, force: true });
+  }
 }
+
+/** The other suites run from last to first, so that Curator's short timeouts meet the client libraries and not the applications. */
+function twoLanes(all: readonly Suite[]): Suite[][] {
+  const isJunit = (suite: Suite): boolean => junitSuites.includes(suite);
+  return [all.filter(isJunit), all.filter((suite) => !isJunit(suite)).toReversed()];
+}
+
+const selected = options['page-only'] ? [] : (options.only?.split(',').map(findSuite) ?? suites);
+await Promise.all((process.env['PARALLEL'] === '1' ? twoLanes(selected) : [selected]).map(runInTurn));
 await updatePage(suites);

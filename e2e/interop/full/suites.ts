@@ -10,10 +10,11 @@ import { zookeeper } from './junit/zookeeper.ts';
 import type { Suite } from './suite.ts';
 import { takeOverSuites } from './take-over/suites.ts';
 
+export const junitSuites: readonly Suite[] = [zookeeper, curator];
+
 /** All suites, in the order of the table. */
 export const suites: readonly Suite[] = [
-  zookeeper,
-  curator,
+  ...junitSuites,
   kazoo,
   goZookeeper,
   zookeeperAsync,
