@@ -1,7 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import type { Request } from 'playwright-core';
-import { REST_MS_MAX } from '../../src/console/reads/walk-pace.ts';
 import { ConsoleUnderTest, launchBrowser } from '../console/browser.ts';
 import { archivedSettings } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
@@ -32,6 +31,8 @@ const FIRST_VIEW_MS_MAX = 1000;
 const P99_RISE_MAX = 0.1;
 /** How often the page polls in each of the open views. */
 const POLL_MS = 3000;
+/** As in the console's `walk-pace.ts`. */
+const WALK_REST_MS_MAX = 1000;
 /** Between two windows, so that a member has finished the last request of a console. */
 const SETTLE_MS = 30;
 
@@ -138,7 +139,7 @@ function hasPolls(roundNumber: number): boolean {
 /** The rest of a walk ends while its console is frozen. Without a random lead, every window would begin with a page. */
 async function thaw({ ui }: OpenView, isWalking: boolean): Promise<void> {
   ui.process.kill('SIGCONT');
-  if (isWalking) await delay(Math.random() * REST_MS_MAX);
+  if (isWalking) await delay(Math.random() * WALK_REST_MS_MAX);
 }
 
 /** Lets the console run for one window, and sends the polls of one period if they are due. */
