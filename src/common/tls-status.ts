@@ -6,6 +6,8 @@ export const TLS_FAILURE_REASONS = [
   'certificateNotYetValid',
   'certificateUntrusted',
   'certificateMissing',
+  'certificateRevoked',
+  'revocationUnknown',
   'wrongName',
   'rejectedByPeer',
   'plaintext',

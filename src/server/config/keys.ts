@@ -151,12 +151,6 @@ const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
   'ZooKeeper ignores this key and serves every client. Write sessionRequireClientSASLAuth=true, or remove the key': [
     'requireClientAuthScheme',
   ],
-  'this server does not check whether certificates are revoked. Remove the key, and revoke by replacing the CA': [
-    'ssl.crl',
-    'ssl.ocsp',
-    'ssl.quorum.crl',
-    'ssl.quorum.ocsp',
-  ],
   'this server has no quorum oracle, and servers that disagree on what a quorum is can lose data. Remove the key': [
     'oraclePath',
   ],

@@ -31,6 +31,11 @@ function storeKeys(remote: string) {
       false,
       `Where the certificate of one of the ${remote} must be valid for an IP address, also accept one for the name of that address in DNS.`,
     ),
+    crl: boolean(
+      false,
+      `Reject ${remote} whose certificate is revoked according to the CRL that it names, or whose status is unknown.`,
+    ),
+    ocsp: boolean(false, 'Like `crl`, which it implies, but first ask the OCSP responder that the certificate names.'),
     protocol: text('TLSv1.3', 'The newest version of TLS, unless `enabledProtocols` is set.'),
     enabledProtocols: text(undefined, '`TLSv1.2`, `TLSv1.3`, or both with a comma.', { defaultText: 'both' }),
     ciphersuites: text(

@@ -25,6 +25,8 @@ export interface TlsConfig {
   readonly clientAuth: ClientAuth;
   /** Whether the name of an IP address in DNS counts where a certificate must be valid for that address. */
   readonly allowsReverseLookup: boolean;
+  /** How certificates are checked for revocation. `ocsp` falls back to CRLs. */
+  readonly revocation: 'none' | 'crl' | 'ocsp';
   /** In ascending order, and not empty. */
   readonly versions: readonly (typeof VERSIONS)[number][];
   /** By OpenSSL's names. */
@@ -57,6 +59,7 @@ export function readTls(settings: Settings, prefix: Prefix, neededBy: string): T
     extraTrustLocation: settings.text(`${prefix}.trustStore.extraLocation`),
     clientAuth: parseClientAuth(settings.text(`${prefix}.clientAuth`), settings.where(`${prefix}.clientAuth`)),
     allowsReverseLookup: settings.boolean(`${prefix}.allowReverseDnsLookup`),
+    revocation: readRevocation(settings, prefix),
     versions: usableVersions(settings, prefix, ciphers),
     ciphers,
     handshakeTimeoutMs: settings.integer(`${prefix}.handshakeDetectionTimeoutMillis`),
@@ -68,6 +71,13 @@ export function parseClientAuth(text: string, where: string): ClientAuth {
   const value = text.toLowerCase();
   if (value === 'none' || value === 'want' || value === 'need') return value;
   return throwInvalidConfig(where, `is '${text}': write need, want or none`);
+}
+
+/** As in ZooKeeper 3.9, `ocsp` implies `crl`. */
+function readRevocation(settings: Settings, prefix: Prefix): TlsConfig['revocation'] {
+  const usesCrls = settings.boolean(`${prefix}.crl`);
+  if (settings.boolean(`${prefix}.ocsp`)) return 'ocsp';
+  return usesCrls ? 'crl' : 'none';
 }
 
 function readStore(settings: Settings, store: `${Prefix}.${'keyStore' | 'trustStore'}`): StoreConfig | undefined {

@@ -59,6 +59,8 @@ export const IMAGE_PROGRAMS = {
   'log-worker': 'server/storage/node/log-worker.ts',
   // Apart, so that a server without TLS does not read its library.
   subject: 'server/net/auth/subject.ts',
+  // Apart, so that only a server with `crl` or `ocsp` reads it.
+  revocation: 'server/net/tls/revocation/checker.ts',
   'root-acl': 'server/image/root-acl.ts',
   health: 'server/image/health.ts',
   ...CONSOLE_PAGE,

@@ -112,18 +112,9 @@ export const races: readonly ExplainedTests[] = [
 /** Tests that are left out of classes that run. Their names are exact, without `*`. */
 export const omittedTests: readonly ExplainedTests[] = [
   {
-    tests: [
-      'ClientSSLRevocationTest.testRevocationInServerUsingCrldp',
-      'ClientSSLRevocationTest.testRevocationInServerUsingOCSP',
-      'QuorumSSLTest.testCertificateRevocationList',
-      'QuorumSSLTest.testOCSP',
-    ],
-    reason: 'This server checks neither revocation lists nor OCSP, and does not start with the keys that ask for them.',
-  },
-  {
     tests: ['SSLHostnameVerificationTest.testServerHostnameVerificationFipsMode'],
     reason:
-      'It expects that a server in FIPS mode rejects a client whose certificate has the right name. This server has no FIPS mode.',
+      'It expects that a client whose certificate has the right name is rejected, because ZooKeeper cannot verify the names of clients with `fips-mode=true`. This server ignores `fips-mode`, verifies the name, and accepts the client.',
   },
   {
     tests: [

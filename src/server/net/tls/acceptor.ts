@@ -122,12 +122,32 @@ export class TlsAcceptor {
       this.#reject(socket, admission.problem);
       return;
     }
-    const { certificate } = admission;
-    if (certificate === undefined || this.#options.looksUpName !== true || coversHost(certificate, remote.address)) {
-      this.#passOn(socket, remote.address, certificate, false);
+    const { certificate, revocation } = admission;
+    if (revocation === undefined) this.#onTrusted(socket, remote.address, certificate);
+    else void this.#awaitRevocation(socket, revocation, () => this.#onTrusted(socket, remote.address, certificate));
+  }
+
+  /** The connection stays pending meanwhile, so the limits for handshakes apply. */
+  async #awaitRevocation(
+    socket: TLSSocket,
+    revocation: Promise<TlsProblem | undefined>,
+    next: () => void,
+  ): Promise<void> {
+    const tcp = tcpSocketOf(socket);
+    const remote = this.#remote(remoteAddressOf(tcp));
+    const problem = await revocation;
+    if (problem !== undefined) {
+      this.#context.failures.add(remote, problem);
+      socket.destroy();
+    } else if (!tcp.destroyed && !socket.destroyed) next();
+  }
+
+  #onTrusted(socket: TLSSocket, address: string, certificate: X509Certificate | undefined): void {
+    if (certificate === undefined || this.#options.looksUpName !== true || coversHost(certificate, address)) {
+      this.#passOn(socket, address, certificate, false);
       return;
     }
-    void this.#passOnAfterLookup(socket, remote.address, certificate);
+    void this.#passOnAfterLookup(socket, address, certificate);
   }
 
   async #passOnAfterLookup(socket: TLSSocket, address: string, certificate: X509Certificate): Promise<void> {

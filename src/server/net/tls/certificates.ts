@@ -65,14 +65,16 @@ export function peerChain(socket: TLSSocket): X509Certificate[] {
   return chain;
 }
 
-/** The trusted CA to which the signatures of a chain lead. It adds to OpenSSL's validation of the path, and does not replace it. */
-export function anchorOf(
-  chain: readonly X509Certificate[],
-  trusted: readonly X509Certificate[],
-): X509Certificate | undefined {
+/**
+ * The certificates of a chain as far as their signatures lead to a trusted one, which is the last. It adds to OpenSSL's validation of the
+ * path, and does not replace it. Empty if they lead to none.
+ */
+export function trustedPath(chain: readonly X509Certificate[], trusted: readonly X509Certificate[]): X509Certificate[] {
   const [first, ...issuers] = chain;
-  if (first === undefined) return undefined;
+  if (first === undefined) return [];
   const hasSigned = (issuer: X509Certificate): boolean => first.checkIssued(issuer) && first.verify(issuer.publicKey);
   const anchor = trusted.find((ca) => ca.raw.equals(first.raw) || hasSigned(ca));
-  return anchor ?? (issuers[0] !== undefined && hasSigned(issuers[0]) ? anchorOf(issuers, trusted) : undefined);
+  if (anchor !== undefined) return anchor.raw.equals(first.raw) ? [anchor] : [first, anchor];
+  const rest = issuers[0] !== undefined && hasSigned(issuers[0]) ? trustedPath(issuers, trusted) : [];
+  return rest.length === 0 ? [] : [first, ...rest];
 }

@@ -37,7 +37,12 @@ export async function startTls(context: TlsContext, tcp: Socket, target: TlsTarg
   });
   socket.on('error', () => undefined);
   const verify = async (): Promise<TlsProblem | undefined> => {
-    const { problem, certificate } = context.admit(socket, remote, true);
+    const { problem, certificate, revocation } = context.admit(socket, remote, true);
+    if (revocation !== undefined) {
+      const revoked = await revocation;
+      if (revoked !== undefined) return revoked;
+      if (tcp.destroyed || socket.destroyed) return CLOSED;
+    }
     if (certificate === undefined || !verifiesName || coversHost(certificate, host)) return problem;
     const mayLookUp = context.config.allowsReverseLookup && isIP(host) !== 0;
     if (mayLookUp && (await coversNameOf(certificate, host))) return socket.destroyed ? CLOSED : undefined;

@@ -4,9 +4,10 @@ import { CodedError } from '../../../common/errors.ts';
 import type { TlsStoreStatus } from '../../../common/tls-status.ts';
 import type { Logger } from '../../../common/types.ts';
 import type { TlsConfig } from '../../config/tls-settings.ts';
-import { anchorOf, certificateInfo, peerChain } from './certificates.ts';
+import { certificateInfo, peerChain, trustedPath } from './certificates.ts';
 import type { Remote, TlsFailures } from './failures.ts';
 import { problemOf, untrusted, validityProblem, type TlsProblem } from './problems.ts';
+import type { RevocationChecker } from './revocation/checker.ts';
 import { loadStores, storesVersion, type Stores } from './stores.ts';
 
 /** An open connection whose certificate was verified. */
@@ -18,8 +19,13 @@ interface Authenticated {
 
 /** The result of {@link TlsContext.admit}. */
 type Admission =
-  | { readonly problem: TlsProblem; readonly certificate?: undefined }
-  | { readonly problem?: undefined; readonly certificate: X509Certificate | undefined };
+  | { readonly problem: TlsProblem; readonly certificate?: undefined; readonly revocation?: undefined }
+  | {
+      readonly problem?: undefined;
+      readonly certificate: X509Certificate | undefined;
+      /** Present with `crl` or `ocsp`. The connection must not be used until this resolves without a problem. */
+      readonly revocation?: Promise<TlsProblem | undefined> | undefined;
+    };
 
 /** A key store and a trust store that can be reloaded, and the connections that they have authenticated. */
 export class TlsContext {
@@ -28,6 +34,7 @@ export class TlsContext {
   readonly #name: string;
   readonly #logger: Logger;
   readonly #authenticated = new Map<TLSSocket, Authenticated>();
+  readonly #revocation: Promise<RevocationChecker> | undefined;
   #stores: Stores;
   #version: string | undefined;
   #reloadError: string | undefined;
@@ -40,6 +47,7 @@ export class TlsContext {
     this.failures = failures;
     this.#logger = logger;
     this.#stores = loadStores(config);
+    this.#revocation = config.revocation === 'none' ? undefined : loadRevocationChecker(config);
     this.#logLoaded();
     this.#checkValidity();
   }
@@ -90,11 +98,12 @@ export class TlsContext {
       return { problem: outdated ?? untrusted(certificate, String(socket.authorizationError)) };
     }
     // OpenSSL used the trust store from the start of the handshake.
-    const anchor = anchorOf(chain, this.#stores.trusted);
+    const path = trustedPath(chain, this.#stores.trusted);
+    const anchor = path.at(-1);
     if (anchor === undefined) return { problem: untrusted(certificate, 'its CA is not in the trust store') };
     this.#authenticated.set(socket, { remote, certificate, anchor });
     socket.once('close', () => this.#authenticated.delete(socket));
-    return { certificate };
+    return { certificate, revocation: this.#revocation?.then((checker) => checker.check(path)) };
   }
 
   /** Loads the files if they have changed. If they cannot be used, the previous ones stay in use, and the next call tries again. */
@@ -130,7 +139,7 @@ export class TlsContext {
     return undefined;
   }
 
-  /** Removing a CA is the only way to revoke a stolen key, so it must also end the connections of that key. */
+  /** Removing a CA revokes a stolen key, so it must also end the connections of that key. */
   #closeUntrusted(): void {
     for (const [socket, { remote, certificate, anchor }] of this.#authenticated) {
       // A renewed CA has a new certificate for the same key.
@@ -157,6 +166,12 @@ export class TlsContext {
     this.#logger.info('loaded TLS certificates', { store: this.#name, subject, serialNumber, notAfter, trustedCas });
     for (const warning of this.#stores.warnings) this.#logger.warn(warning);
   }
+}
+
+/** On demand, so that other servers do not spend memory on it. */
+async function loadRevocationChecker({ revocation, handshakeTimeoutMs }: TlsConfig): Promise<RevocationChecker> {
+  const { RevocationChecker } = await import('./revocation/checker.ts');
+  return new RevocationChecker(revocation === 'ocsp', handshakeTimeoutMs);
 }
 
 function fingerprints({ certificate, trusted }: Stores): string {

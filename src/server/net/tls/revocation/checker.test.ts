@@ -1,0 +1,160 @@
+import assert from 'node:assert/strict';
+import { X509Certificate } from 'node:crypto';
+import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { freePorts } from '../../testing/free-ports.ts';
+import { issue, issueWithOpenSsl, StoreFiles, testCa, type Credentials } from '../../testing/certificates.ts';
+import { startTls } from '../connector.ts';
+import { echoes, startEchoPort } from '../testing.ts';
+import { RevocationChecker } from './checker.ts';
+import { crlOf, issueWith, ocspResponseOf, startSource } from './testing.ts';
+
+const ca = await testCa();
+/** It has the same name. */
+const forger = await testCa();
+const own = await issue(ca);
+const HOUR_MS = 3_600_000;
+const TIMEOUT_MS = 60_000;
+
+const withCrl = (url: string, issuer = ca): Credentials => issueWith(issuer, `crlDistributionPoints=URI:${url}`);
+const withOcsp = (url: string): Credentials => issueWith(ca, `authorityInfoAccess=OCSP;URI:${url}`);
+
+/** Returns `good`, or the reason and the text of the problem. */
+async function check(path: readonly Credentials[], checker = new RevocationChecker(true, TIMEOUT_MS)): Promise<string> {
+  const problem = await checker.check(path.map(({ certificate }) => new X509Certificate(certificate)));
+  return problem === undefined ? 'good' : `${problem.reason}: ${problem.detail}`;
+}
+
+function startPort(t: TestContext, zooCfg: string, certificate = own) {
+  const stores = new StoreFiles(certificate, [ca]).zooCfg('ssl');
+  return startEchoPort(t, `${stores}ssl.handshakeDetectionTimeoutMillis=${TIMEOUT_MS}\n${zooCfg}`);
+}
+
+test('a CRL counts only if it is authentic, complete and current', async (t) => {
+  const source = await startSource(t);
+  const subject = withCrl(source.url);
+  const scoped = (fields: string): Buffer =>
+    crlOf(ca, [], `issuingDistributionPoint=critical,@scope\n[scope]\n${fields}`);
+  const empty = crlOf(ca, []);
+  for (const [answer, expected] of [
+    [crlOf(ca, [own]), /^good/],
+    [Buffer.from(String(empty).replaceAll(/-----.*-----/g, ''), 'base64'), /^good/],
+    [scoped(`fullname=URI:${source.url}\nonlyuser=TRUE`), /^good/],
+    [crlOf(ca, [own, subject]), /^certificateRevoked/],
+    [crlOf(forger, []), /^revocationUnknown.*not signed by the CA/],
+    [scoped(`fullname=URI:${source.url}other`), /covers other certificates/],
+    [scoped('onlyCA=TRUE'), /covers other certificates/],
+    [scoped('onlysomereasons=keyCompromise'), /only some reasons/],
+    [crlOf(ca, [], '1.2.3.4=critical,ASN1:NULL'), /critical extension 1\.2\.3\.4/],
+    [Buffer.from('<html>'), /not a CRL/],
+    [Buffer.from('3005', 'hex'), /malformed/],
+    [Buffer.alloc(256 * 1024 + 1), /larger than/],
+    [302, /HTTP status 302/],
+  ] as const) {
+    source.answer = () => answer;
+    assert.match(await check([subject, ca]), expected);
+  }
+  source.answer = () => empty;
+  const now = Date.now();
+  t.mock.timers.enable({ apis: ['Date'], now: now + 2 * HOUR_MS });
+  assert.match(await check([subject, ca]), /^revocationUnknown.*expired at/);
+  t.mock.timers.setTime(now - HOUR_MS);
+  assert.match(await check([subject, ca]), /^revocationUnknown.*not valid before/);
+});
+
+test('an OCSP response counts only from the CA or its responder, for this certificate, and while it is current', async (t) => {
+  const source = await startSource(t);
+  const subject = withOcsp(source.url);
+  const signing = 'extendedKeyUsage=OCSPSigning';
+  let last: Buffer | undefined;
+  for (const [status, signer, expected] of [
+    ['revoked', ca, /^certificateRevoked/],
+    ['unknown', ca, /^revocationUnknown.*does not know/],
+    ['good', forger, /^revocationUnknown.*signed neither/],
+    ['good', own, /signed neither/],
+    ['good', subject, /signed neither/],
+    ['good', issueWith(forger, signing), /signed neither/],
+    ['good', issueWith(ca, signing), /^good/],
+    ['good', ca, /^good/],
+  ] as const) {
+    source.answer = (request) => (last = ocspResponseOf(request, { ca, subject, status, signer }));
+    assert.match(await check([subject, ca]), expected);
+  }
+  source.answer = () => last;
+  assert.match(await check([withOcsp(source.url), ca]), /about another certificate/);
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() + HOUR_MS });
+  assert.match(await check([subject, ca]), /^revocationUnknown.*expired at/);
+  source.answer = () => Buffer.from('30030a0103', 'hex');
+  assert.match(await check([subject, ca]), /OCSP error 3/);
+});
+
+test('a certificate without a source that answers is rejected', async (t) => {
+  const source = await startSource(t);
+  source.answer = () => undefined;
+  const [closed] = await freePorts(1);
+  assert.match(await check([withOcsp(source.url), ca], new RevocationChecker(true, 100)), /no answer within 40 ms/);
+  assert.match(await check([withOcsp(`http://127.0.0.1:${closed}`), ca]), /^revocationUnknown.*ECONNREFUSED/);
+  assert.match(await check([withCrl(`ldap://127.0.0.1:${closed}`), ca]), /ldap: URLs are not supported/);
+  assert.match(await check([withCrl(`file://${new StoreFiles(own, []).directory}`), ca]), /not a regular file/);
+  assert.match(await check([own, ca]), /^revocationUnknown.*names no usable/);
+  assert.match(await check([withOcsp(source.url), ca], new RevocationChecker(false, 100)), /names no usable CRL/);
+  assert.equal(await check([own]), 'good');
+});
+
+test('concurrent checks share an answer, which is kept for 30 seconds', async (t) => {
+  const source = await startSource(t);
+  const subject = withOcsp(source.url);
+  const checker = new RevocationChecker(true, TIMEOUT_MS);
+  source.answer = (request) => ocspResponseOf(request, { ca, subject, status: 'good', minutes: 60 });
+  await Promise.all([check([subject, ca], checker), check([subject, ca], checker)]);
+  source.answer = (request) => ocspResponseOf(request, { ca, subject, status: 'revoked' });
+  assert.equal(await check([subject, ca], checker), 'good');
+  assert.equal(source.requests, 1);
+  t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 30_000 });
+  assert.match(await check([subject, ca], checker), /^certificateRevoked/);
+});
+
+test('the issuers are checked first, and must be CAs', async (t) => {
+  const source = await startSource(t);
+  const root = issueWithOpenSsl(undefined, '/CN=root', 'basicConstraints=CA:TRUE');
+  const intermediate = issueWith(root, 'basicConstraints=CA:TRUE', 'intermediate');
+  assert.match(await check([withCrl(source.url, intermediate), intermediate, root]), /'CN=intermediate'.*names no/);
+  const notCa = issueWith(root, `crlDistributionPoints=URI:${source.url}`, 'not a CA');
+  assert.match(await check([withCrl(source.url, notCa), notCa, root]), /^certificateUntrusted/);
+  assert.equal(source.requests, 0);
+});
+
+test('a port rejects a revoked client that offers its TLS session, and fetches nothing for an untrusted one', async (t) => {
+  const source = await startSource(t);
+  const subject = withOcsp(source.url);
+  const port = await startPort(t, 'ssl.ocsp=true');
+  assert.ok(!(await echoes(port.connect(withCrl(source.url, forger)))));
+  assert.ok(await echoes((await startPort(t, '')).connect(subject)));
+  assert.equal(source.requests, 0);
+  for (const maxVersion of ['TLSv1.2', 'TLSv1.3'] as const) {
+    source.answer = (request) => ocspResponseOf(request, { ca, subject, status: 'good' });
+    const first = port.connect(subject, { maxVersion });
+    assert.ok(await echoes(first));
+    source.answer = (request) => ocspResponseOf(request, { ca, subject, status: 'revoked' });
+    assert.ok(!(await echoes(port.connect(subject, { maxVersion, session: first.getSession() }))));
+  }
+  assert.equal((await port.failure('certificateRevoked')).count, 2);
+});
+
+test('a member does not connect to one that a CRL in a file revokes', async (t) => {
+  const file = join(new StoreFiles(own, []).directory, 'crl.pem');
+  const [good, revoked] = [withCrl(`file://${file}`), withCrl(`file://${file}`)];
+  writeFileSync(file, crlOf(ca, [revoked]));
+  const { context } = await startPort(t, 'ssl.crl=true');
+  const connectTo = async (certificate: Credentials) => {
+    const tcp = connect((await startPort(t, '', certificate)).address);
+    t.after(() => tcp.destroy());
+    await once(tcp, 'connect');
+    return await startTls(context, tcp, { port: 'quorum', host: '127.0.0.1', verifiesName: false });
+  };
+  assert.ok(await echoes(await connectTo(good)));
+  await assert.rejects(connectTo(revoked), { code: 'ZK_PEER_NOT_AUTHENTICATED', message: /is revoked/ });
+});
