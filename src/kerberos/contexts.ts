@@ -2,6 +2,7 @@ import type { GssContext } from '../server/sasl/gssapi.ts';
 import { gssLibrary, newHandle, pointerIn, type GssLibrary } from './library.ts';
 
 const CONTINUE_NEEDED = 1;
+const USAGE_INITIATE = 1;
 const USAGE_ACCEPT = 2;
 /** Mutual authentication, sequence numbers and integrity (RFC 4752, section 3.1). */
 const INITIATOR_FLAGS = 2 | 8 | 32;
@@ -10,10 +11,18 @@ const INITIATOR_FLAGS = 2 | 8 | 32;
 export interface AcceptorOptions {
   /** Undefined for the default keytab of the machine. */
   readonly keytab: string | undefined;
-  /** The first part of the principals to accept logins for, on any host; undefined for all in the keytab. */
+  /** The first part of the principals to accept logins for, on any host, or one whole principal; undefined for all in the keytab. */
   readonly service: string | undefined;
   /** A file in which the library records the tokens that it has accepted. */
   readonly replayCache: string;
+}
+
+/** A client that gets its own tickets. The library replaces them after half of their lifetime. */
+export interface KeytabLogin {
+  readonly principal: string;
+  readonly keytab: string;
+  /** A file, which the library creates. */
+  readonly ticketCache: string;
 }
 
 /** What both sides do with an established context. */
@@ -109,23 +118,35 @@ export class Acceptor extends Context {
   }
 }
 
-/** The client's side, with the ticket of `kinit` or the keytab in KRB5_CLIENT_KTNAME. Its first step may wait for the KDC. */
+/** The client's side, whose first step may wait for the KDC. */
 export class Initiator extends Context {
   readonly #server: string;
+  readonly #login: KeytabLogin | undefined;
+  readonly #credential = newHandle();
 
-  /** @param server `service@host`, or a principal such as `zookeeper/host@REALM`. */
-  constructor(server: string) {
+  /**
+   * @param server `service@host`, or a principal such as `zookeeper/host@REALM`.
+   * @param login By default the ticket of `kinit`, or the keytab in KRB5_CLIENT_KTNAME.
+   */
+  constructor(server: string, login?: KeytabLogin) {
     super();
     this.#server = server;
+    this.#login = login;
+  }
+
+  override release(): void {
+    super.release();
+    this.library.release('gss_release_cred', this.#credential);
   }
 
   protected advance(input: Buffer, output: Buffer): number {
     const { library, handle, peer } = this;
     if (pointerIn(peer) === 0n) importName(library, this.#server, peer);
+    if (this.#login !== undefined && pointerIn(this.#credential) === 0n) this.#acquire(this.#login);
     const target = [pointerIn(peer), library.constant('gss_mech_krb5')];
     return library.call(
       'gss_init_sec_context',
-      null,
+      pointerIn(this.#credential),
       handle,
       ...target,
       INITIATOR_FLAGS,
@@ -138,9 +159,32 @@ export class Initiator extends Context {
       null,
     );
   }
+
+  #acquire({ principal, keytab, ticketCache }: KeytabLogin): void {
+    const { library } = this;
+    const store = library.keyValueSet({ client_keytab: `FILE:${keytab}`, ccache: `FILE:${ticketCache}` });
+    const name = newHandle();
+    try {
+      importName(library, principal, name, true);
+      const mechanisms = library.constant('gss_mech_set_krb5');
+      library.call(
+        'gss_acquire_cred_from',
+        pointerIn(name),
+        0,
+        mechanisms,
+        USAGE_INITIATE,
+        store,
+        this.#credential,
+        null,
+        null,
+      );
+    } finally {
+      library.release('gss_release_name', name);
+    }
+  }
 }
 
-function importName(library: GssLibrary, name: string, handle: Buffer): void {
-  const type = library.constant(name.includes('/') ? 'GSS_KRB5_NT_PRINCIPAL_NAME' : 'GSS_C_NT_HOSTBASED_SERVICE');
+function importName(library: GssLibrary, name: string, handle: Buffer, isPrincipal = name.includes('/')): void {
+  const type = library.constant(isPrincipal ? 'GSS_KRB5_NT_PRINCIPAL_NAME' : 'GSS_C_NT_HOSTBASED_SERVICE');
   library.call('gss_import_name', library.input(Buffer.from(name)), type, handle);
 }

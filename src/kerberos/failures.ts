@@ -7,6 +7,7 @@ const BASE = -1_765_328_384;
 const FAILURES: readonly (readonly [KerberosFailure, codes: readonly number[], remedy: string])[] = [
   ['kerberosTicketExpired', [32], 'renew the ticket of the client, for example with kinit'],
   ['kerberosFailed', [141, 195], 'get a ticket with kinit'],
+  ['kerberosKdcUnreachable', [154, 156, 220], 'check the KDC, and its address in krb5.conf'],
   ['kerberosClockSkew', [33, 37], 'synchronize the clocks of client, server and KDC'],
   ['kerberosReplay', [34], 'the token was used before; find out who sent it again'],
   [

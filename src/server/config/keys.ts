@@ -97,11 +97,10 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
   ],
   'this server has no FIPS mode': ['fips-mode'],
   [JAVA_TLS]: ['ssl.sslProvider', 'ssl.quorum.sslProvider'],
-  'members do not log in to each other with Kerberos': [
-    'quorum.auth.kerberos.servicePrincipal',
+  'the Kerberos principals of members have the hosts exactly as the server.N lines do': [
     'kerberos.canonicalizeHostNames',
   ],
-  'this server needs only its keytab, and never contacts the KDC': [
+  'the Kerberos library gets and replaces tickets by itself, with the keytab and krb5.conf': [
     'jaasLoginRenew',
     'java.security.krb5.kdc',
     'kinit',

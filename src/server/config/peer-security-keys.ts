@@ -17,15 +17,19 @@ export const PEER_SECURITY_KEYS = {
     'The hosts that may connect before they are in the configuration, with commas; `*.DOMAIN` for all hosts of a domain. Only in zabkeeper.',
     { defaultText: 'the hosts of members, with any number at the end of the first label' },
   ),
-  'quorum.auth.enableSasl': boolean(false, 'Accept logins of other members with SASL DIGEST-MD5.'),
+  'quorum.auth.enableSasl': boolean(false, 'Accept logins of other members with SASL: DIGEST-MD5 or Kerberos.'),
   'quorum.auth.learnerRequireSasl': boolean(false, 'Log in to other members with SASL.'),
   'quorum.auth.serverRequireSasl': boolean(false, 'Reject members that do not log in with SASL.'),
   'quorum.auth.learner.saslLoginContext': text(
     'QuorumLearner',
-    'The section of the JAAS file with the `username` and `password` of this member.',
+    'The section of the JAAS file with the `username` and `password` of this member, or the `principal` and `keyTab` with which it logs in.',
   ),
   'quorum.auth.server.saslLoginContext': text(
     'QuorumServer',
-    'The section of the JAAS file with the passwords of the other members, as `user_NAME`.',
+    'The section of the JAAS file with the passwords of the other members, as `user_NAME`, or the `principal` and `keyTab` to which they log in.',
+  ),
+  'quorum.auth.kerberos.servicePrincipal': text(
+    'zkquorum/localhost',
+    'The Kerberos principal of the other members. `_HOST` after the slash stands for the host in their `server.N` lines.',
   ),
 };

@@ -21,6 +21,8 @@ export interface PeerSaslConfig {
   readonly serverSection: string;
   /** Undefined if this server does not log in to others. */
   readonly learnerSection: string | undefined;
+  /** The Kerberos principal of the other members, in which `_HOST` stands for the host. */
+  readonly servicePrincipal: string;
   /** Whether others must log in. */
   readonly isRequired: boolean;
 }
@@ -74,9 +76,20 @@ function readSasl(settings: Settings, jaas: JaasConfig | undefined): PeerSaslCon
   return {
     jaas:
       jaas ??
-      throwInvalidConfig(settings.where('quorum.auth.enableSasl'), `needs passwords for SASL: write ${jaasKey}=FILE`),
+      throwInvalidConfig(
+        settings.where('quorum.auth.enableSasl'),
+        `needs passwords or a keytab for SASL: write ${jaasKey}=FILE`,
+      ),
     serverSection: settings.text('quorum.auth.server.saslLoginContext'),
     learnerSection: logsIn ? settings.text('quorum.auth.learner.saslLoginContext') : undefined,
+    servicePrincipal: readServicePrincipal(settings),
     isRequired: settings.boolean('quorum.auth.serverRequireSasl'),
   };
+}
+
+function readServicePrincipal(settings: Settings): string {
+  const key = 'quorum.auth.kerberos.servicePrincipal';
+  const principal = settings.text(key);
+  if (/^[^/@]+\/[^/@]+(@[^/@]+)?$/.test(principal)) return principal;
+  return throwInvalidConfig(settings.where(key), 'is not the principal of a service: write NAME/_HOST or NAME/HOST');
 }

@@ -48,6 +48,11 @@ export class PeerDirectory {
     return hostsIn([...this.#members, ...this.#configured.servers]);
   }
 
+  /** The hosts of the members, including those of a reconfiguration that is not committed yet. */
+  get memberHosts(): string[] {
+    return hostsIn(this.#members);
+  }
+
   /** The hosts of a member; empty for a server that joins or was removed. */
   hostsOf(server: ServerId): string[] {
     return hostsIn(this.#members.filter(({ id }) => id === server));

@@ -81,6 +81,7 @@ export class ZooServer {
   readonly #leader: LeaderLink;
   readonly #election: ElectionTransport;
   readonly #peers: PeerDirectory;
+  readonly #peerSecurity: PeerSecurity;
   readonly #listenAddresses: ListenAddresses;
   readonly #locks: readonly InstanceLock[];
   readonly #rejections: RejectionLog;
@@ -123,9 +124,10 @@ export class ZooServer {
     this.#tls = new ServerTls(logger, this.#rejections);
     this.#setAside = new SetAsideKeeper(config, logger);
     this.#peers = new PeerDirectory(config.ensemble);
+    this.#peerSecurity = new PeerSecurity(config, this.#tls, this.#peers, logger);
     const peerPorts = {
       serverId: own.id,
-      security: new PeerSecurity(config.peerSecurity, this.#tls, this.#peers),
+      security: this.#peerSecurity,
       connectTimeoutMs: config.peerConnectTimeoutMs,
     };
     this.#member = createMember(memberConfig(config, own, logger), random, this.#stateMeter, options.auditLog);
@@ -240,6 +242,7 @@ export class ZooServer {
     clearTimeout(timeout);
     this.#leader.disconnect();
     this.#tls.stop();
+    this.#peerSecurity.sasl?.stop();
     this.#setAside.stop();
     // Otherwise stopListening would wait until running snapshot downloads are complete.
     for (const server of this.#httpServers.values()) server.closeAllConnections();

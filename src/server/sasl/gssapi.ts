@@ -25,7 +25,7 @@ export interface GssContext {
 }
 
 /** Active Directory's tickets, which list the groups of the user, have up to 64 KiB. */
-const TOKEN_BYTES_MAX = 65_536;
+export const GSSAPI_TOKEN_BYTES_MAX = 65_536;
 
 /** The bit for "no security layer", and the size of its buffer. */
 const NO_LAYER = Uint8Array.of(1, 0, 0, 0);
@@ -47,7 +47,8 @@ abstract class Gssapi implements SaslMechanism {
   step(token: Uint8Array): SaslStep {
     if (this.#hasEnded) return { state: 'failed', reason: 'the exchange has already ended' };
     try {
-      if (token.length > TOKEN_BYTES_MAX) throw malformed(`the token has more than ${TOKEN_BYTES_MAX} bytes`);
+      if (token.length > GSSAPI_TOKEN_BYTES_MAX)
+        throw malformed(`the token has more than ${GSSAPI_TOKEN_BYTES_MAX} bytes`);
       const step = this.advance(token);
       if (step.state === 'done') this.release();
       return step;

@@ -7,6 +7,7 @@ export type KerberosFailure =
   | 'kerberosReplay'
   | 'kerberosMalformedToken'
   | 'kerberosUnmappedName'
+  | 'kerberosKdcUnreachable'
   | 'kerberosBusy'
   | 'kerberosFailed';
 

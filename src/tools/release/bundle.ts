@@ -57,6 +57,8 @@ export const IMAGE_PROGRAMS = {
   zabctl: 'cli/main.ts',
   // A worker thread. The server expects its file next to its own.
   'log-worker': 'server/storage/node/log-worker.ts',
+  // A child process for Kerberos between members, also next to the server's file.
+  'initiator-main': 'kerberos/initiator-main.ts',
   // Apart, so that a server without TLS does not read its library.
   subject: 'server/net/auth/subject.ts',
   // Apart, so that only a server with `crl` or `ocsp` reads it.

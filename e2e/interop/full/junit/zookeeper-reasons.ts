@@ -134,10 +134,6 @@ export const omittedTests: readonly ExplainedTests[] = [
 export const exclusions: readonly ExplainedTests[] = [
   ...omittedTests,
   {
-    tests: ['QuorumKerberosAuthTest.*', 'QuorumKerberosHostBasedAuthTest.*'],
-    reason: 'Members of this server cannot log in to each other with Kerberos.',
-  },
-  {
     tests: ['CommandAuthTest.*', 'NettyServerCnxnFactoryTest.*', 'NettyServerCnxnTest.*', 'X509AuthFailureTest.*'],
     reason: 'Their tests of TLS read or change Java objects of the running server.',
   },

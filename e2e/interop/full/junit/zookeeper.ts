@@ -29,7 +29,8 @@ const CLASSES_BY_PACKAGE = {
     GetAllChildrenNumberTest GetEphemeralsTest RemoveWatchesCmdTest RemoveWatchesTest SaslAuthTest ZKUtilTest ZooKeeperTest`,
   'org.apache.zookeeper.server': `
     ClientSSLReloadTest ClientSSLRevocationTest CreateContainerTest CreateTTLTest SSLHostnameVerificationTest`,
-  'org.apache.zookeeper.server.quorum.auth': 'QuorumAuthObserverTest QuorumAuthUpgradeTest QuorumDigestAuthTest',
+  'org.apache.zookeeper.server.quorum.auth': `
+    QuorumAuthObserverTest QuorumAuthUpgradeTest QuorumDigestAuthTest QuorumKerberosAuthTest QuorumKerberosHostBasedAuthTest`,
   'org.apache.zookeeper.server.embedded': 'ZookeeperServerClusterMutualAuthTest ZookeeperServerSslEmbeddedTest',
   'org.apache.zookeeper.server.admin': 'JettyAdminServerTest',
 };

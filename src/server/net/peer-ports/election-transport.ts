@@ -218,7 +218,7 @@ export class ElectionTransport {
     const { socket, address } = incoming;
     const handshake = await readMessage(socket, decodeElectionHandshake);
     if (handshake === undefined) return;
-    await security.sasl?.verifyLogin(socket);
+    await security.sasl?.verifyLogin(socket, { mayBeSilent: true });
     const id = handshake.serverId;
     if (this.#stopped || !this.#admission.identify(incoming, id)) return;
     const peer = this.#peer(id);

@@ -57,7 +57,7 @@ export class LearnerListener {
     this.#events = events;
     this.#logger = logger;
     this.#admission = new PeerAdmission('quorum', options, rejections, async (peer) => {
-      await options.security.sasl?.verifyLogin(peer.socket);
+      await options.security.sasl?.verifyLogin(peer.socket, { mayBeSilent: false });
       if (!peer.socket.destroyed) this.#open(peer);
     });
     this.#ports = new PeerListener('learners', this.#admission, logger);

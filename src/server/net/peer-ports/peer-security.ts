@@ -1,8 +1,9 @@
 import type { X509Certificate } from 'node:crypto';
 import type { Socket } from 'node:net';
-import type { ServerId } from '../../../common/types.ts';
+import type { Logger, ServerId } from '../../../common/types.ts';
 import type { PeerSecurityConfig } from '../../config/peer-security-settings.ts';
 import type { HostPort } from '../../config/servers.ts';
+import type { ZooConfig } from '../../config/zoo-cfg.ts';
 import type { PeerDirectory } from '../peer-directory.ts';
 import { remoteAddressOf } from '../tcp/sockets.ts';
 import { startsTls, TlsAcceptor, type Accepted } from '../tls/acceptor.ts';
@@ -43,13 +44,19 @@ export class PeerSecurity {
   readonly #failures: TlsFailures;
   readonly #directory: PeerDirectory;
 
-  /** @throws CodedError ZK_CONFIG_INVALID if certificates or passwords cannot be read. */
-  constructor(config: PeerSecurityConfig, tls: ServerTls, directory: PeerDirectory) {
+  /** @throws CodedError ZK_CONFIG_INVALID if certificates or passwords cannot be read, ZK_KERBEROS_UNAVAILABLE */
+  constructor(
+    { peerSecurity: config, logins, dataDir }: ZooConfig,
+    tls: ServerTls,
+    directory: PeerDirectory,
+    logger: Logger,
+  ) {
     this.#config = config;
     this.#context = config.tls && tls.context('quorum', config.tls);
     this.#failures = tls.failures;
     this.#directory = directory;
-    this.sasl = config.sasl && new PeerSasl(config.sasl);
+    const memberHosts = (): string[] => directory.memberHosts;
+    this.sasl = config.sasl && new PeerSasl(config.sasl, { kerberos: logins.kerberos, dataDir, logger, memberHosts });
   }
 
   /**
@@ -61,8 +68,8 @@ export class PeerSecurity {
     const { sslQuorum, verifiesNames } = this.#config;
     const target = { port, host, verifiesName: verifiesNames.out };
     const socket = sslQuorum && this.#context !== undefined ? await startTls(this.#context, tcp, target) : tcp;
-    if (handshake !== undefined) socket.write(handshake);
-    await this.sasl?.logIn(socket);
+    if (this.sasl !== undefined) await this.sasl.logIn(socket, host, handshake);
+    else if (handshake !== undefined) socket.write(handshake);
     return socket;
   }
 

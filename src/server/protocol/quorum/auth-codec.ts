@@ -37,13 +37,16 @@ export function encodeAuthPacket({ status, token }: AuthPacket): Uint8Array {
  * undefined and no bytes are used.
  * @throws CodedError ZK_FRAME_MALFORMED
  */
-export function decodeAuthPacket(bytes: Uint8Array): Decoded<AuthPacket | undefined> | undefined {
+export function decodeAuthPacket(
+  bytes: Uint8Array,
+  tokenBytesMax = TOKEN_BYTES_MAX,
+): Decoded<AuthPacket | undefined> | undefined {
   if (bytes.length < HEADER_BYTES) return undefined;
   const reader = new JuteReader(bytes);
   if (reader.readLong() !== MAGIC) return { value: undefined, length: 0 };
   const status = reader.readInt();
   const tokenBytes = Math.max(reader.readInt(), 0);
-  if (tokenBytes > TOKEN_BYTES_MAX) throwMalformed(`a SASL token has the invalid length ${tokenBytes}`);
+  if (tokenBytes > tokenBytesMax) throwMalformed(`a SASL token has the invalid length ${tokenBytes}`);
   if (reader.remaining < tokenBytes) return undefined;
   return { value: { status, token: reader.readRaw(tokenBytes) }, length: HEADER_BYTES + tokenBytes };
 }

@@ -7,6 +7,11 @@ import { PeerSecurity } from '../peer-security.ts';
 
 /** Neither TLS nor SASL. */
 export function plainSecurity(): PeerSecurity {
-  const { peerSecurity, ensemble } = parseZooCfg('dataDir=/data', 'zoo.cfg', () => '').config;
-  return new PeerSecurity(peerSecurity, new ServerTls(SILENT, new RejectionLog(SILENT)), new PeerDirectory(ensemble));
+  const { config } = parseZooCfg('dataDir=/data', 'zoo.cfg', () => '');
+  return new PeerSecurity(
+    config,
+    new ServerTls(SILENT, new RejectionLog(SILENT)),
+    new PeerDirectory(config.ensemble),
+    SILENT,
+  );
 }
