@@ -5,6 +5,8 @@ import { AdminClient } from '../../client/admin-client.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import type { ArchiveStatus } from '../../common/archive-status.ts';
 import { CodedError } from '../../common/errors.ts';
+import { counterOf } from '../../common/zxid.ts';
+import { SegmentChain } from '../../history/archive/segment-chain.ts';
 import { LATEST } from '../../history/target.ts';
 import { decodeLogEntry } from '../../server/protocol/transaction-codec.ts';
 import { freePorts } from '../../server/net/testing/free-ports.ts';
@@ -21,6 +23,7 @@ import { FakeS3 } from '../testing/fake-s3.ts';
 import { temporaryDirectory } from '../testing/temporary-directory.ts';
 import { ArchiveService, type ArchiveSettings } from './archive-service.ts';
 import { ArchiveHistory } from './archive-source.ts';
+import { ArchiveStore } from './archive-store.ts';
 import { startStatusServer } from './status-server.ts';
 import { verifyArchive } from './verify.ts';
 
@@ -168,7 +171,21 @@ void describe('an archiver', { concurrency: true }, () => {
     await world.create('/once');
     await archiver.stop();
     assert.deepEqual(await world.archivedNames(undefined, bucket), ['once']);
-    assert.equal([...s3.objects.keys()].filter((key) => key.includes('/segments/')).length, 2);
+    // The session's start, its write and its end. How many segments they fill depends on when they happen.
+    const chain = new SegmentChain(new ArchiveStore(bucket), 'initial');
+    const keys = [...s3.objects.keys()].filter((key) => key.includes('/segments/'));
+    const headers = await Promise.all(keys.map((_key, number) => chain.header(number)));
+    const counts = headers.map((header) =>
+      header === undefined ? NaN : counterOf(header.last.zxid) - counterOf(header.after),
+    );
+    assert.equal(
+      counts.reduce((sum, count) => sum + count),
+      3,
+    );
+    assert.deepEqual(
+      counts.map((count) => count > 0),
+      keys.map((_key, number) => number > 0),
+    );
   });
 
   void it('starts with a full store, so that retention can free it', async (t) => {
