@@ -227,19 +227,21 @@ export class PeerContext {
   /** @throws CodedError ZK_PROTOCOL_VIOLATION if the entry does not continue the log. */
   append(entry: LogEntry): void {
     this.checkZxid(entry.zxid);
+    // Parsed first, so that a malformed entry is neither logged nor delivered.
+    const text = parseReconfigEntry(entry);
     this.history.append(entry);
-    this.#noteReconfiguration(entry);
+    this.#noteReconfiguration(text);
   }
 
   /** Like {@link append}. */
   appendBatch(batch: ProposalBatch): void {
     this.checkZxid(batch.lastZxid);
+    const texts = hasReconfigEntry(batch) ? Array.from(batch, parseReconfigEntry) : [];
     this.history.append(batch);
-    if (hasReconfigEntry(batch)) for (const entry of batch) this.#noteReconfiguration(entry);
+    for (const text of texts) this.#noteReconfiguration(text);
   }
 
-  #noteReconfiguration(entry: LogEntry): void {
-    const text = parseReconfigEntry(entry);
+  #noteReconfiguration(text: string | undefined): void {
     const membership = text === undefined ? undefined : this.readMembership(text);
     if (membership === undefined) return;
     const previous = this.nextMembership;

@@ -91,6 +91,17 @@ test('a batch after a gap, or of a later epoch, is not logged', () => {
   }
 });
 
+test('nothing of a batch with a malformed reconfiguration is logged or delivered', () => {
+  const peer = servingLearner();
+  const { zxid, bytes } = reconfigEntry([1, 3], EPOCH + 2);
+  const batch = ProposalBatch.of([entry(EPOCH + 1, 'a'), { zxid, bytes: bytes.subarray(0, 40) }]);
+  const lines = peer.traceOf(() => peer.step('batch', { type: 'leaderProposals', batch }));
+  assert.ok(
+    hasLine(lines, 'is LOOKING') && !hasLine(lines, 'persists') && !hasLine(lines, 'delivers'),
+    lines.join('\n'),
+  );
+});
+
 test('a reconfiguration within a batch is activated by its commit', () => {
   const peer = servingLearner({ membership: readMembership(configurationText([1, 2, 3], 0)) });
   const batch = ProposalBatch.of([entry(EPOCH + 1, 'a'), reconfigEntry([1, 3], EPOCH + 2), entry(EPOCH + 3, 'b')]);
