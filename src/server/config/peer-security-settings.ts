@@ -82,14 +82,7 @@ function readSasl(settings: Settings, jaas: JaasConfig | undefined): PeerSaslCon
       ),
     serverSection: settings.text('quorum.auth.server.saslLoginContext'),
     learnerSection: logsIn ? settings.text('quorum.auth.learner.saslLoginContext') : undefined,
-    servicePrincipal: readServicePrincipal(settings),
+    servicePrincipal: settings.text('quorum.auth.kerberos.servicePrincipal'),
     isRequired: settings.boolean('quorum.auth.serverRequireSasl'),
   };
-}
-
-function readServicePrincipal(settings: Settings): string {
-  const key = 'quorum.auth.kerberos.servicePrincipal';
-  const principal = settings.text(key);
-  if (/^[^/@]+\/[^/@]+(@[^/@]+)?$/.test(principal)) return principal;
-  return throwInvalidConfig(settings.where(key), 'is not the principal of a service: write NAME/_HOST or NAME/HOST');
 }

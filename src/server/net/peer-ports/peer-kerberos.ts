@@ -7,7 +7,7 @@ import { gssLibrary } from '../../../kerberos/library.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { KerberosConfig } from '../../config/login-settings.ts';
 import { GssapiServer, GssError } from '../../sasl/gssapi.ts';
-import type { JaasSection } from '../../sasl/jaas.ts';
+import { usersOf, type JaasSection } from '../../sasl/jaas.ts';
 import type { KerberosFailure } from '../../sasl/mechanism.ts';
 import { pathOf } from '../auth/jaas-file.ts';
 import { isMemberPrincipal, servicePrincipalOf } from './member-principals.ts';
@@ -50,6 +50,8 @@ export function loadIdentity(
   if (principal === undefined && location === undefined) return undefined;
   const invalid = (problem: string): never => throwInvalidConfig(`the JAAS section ${name}`, problem);
   if (!principal || !location || section.get('useKeyTab')?.toLowerCase() !== 'true') {
+    // Without a keytab, a section that has passwords is for DIGEST-MD5, whatever else it contains.
+    if (section.has('password') || usersOf(section).size > 0) return undefined;
     return invalid('is incomplete for Kerberos: write useKeyTab=true keyTab="FILE" principal="NAME/HOST@REALM"');
   }
   if (libdefaultsFile !== undefined) {
@@ -105,7 +107,14 @@ export class KerberosInitiator implements PeerInitiator {
   readonly #warnedAtMs = new Map<KerberosFailure, number>();
   #isStopped = false;
 
+  /** @throws CodedError ZK_CONFIG_INVALID */
   constructor(identity: KerberosIdentity, options: PeerKerberosOptions, kdcTimeoutMs = KDC_TIMEOUT_MS) {
+    if (!/^[^/@]+\/[^/@]+(@[^/@]+)?$/.test(options.servicePrincipal)) {
+      throwInvalidConfig(
+        'quorum.auth.kerberos.servicePrincipal',
+        'is not the principal of a service: write NAME/_HOST or NAME/HOST',
+      );
+    }
     this.#identity = identity;
     this.#options = options;
     this.#kdcTimeoutMs = kdcTimeoutMs;
