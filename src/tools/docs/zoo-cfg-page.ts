@@ -75,7 +75,7 @@ function kubernetesNote(key: string): string {
   const fields: Readonly<Record<string, string>> = KEYS_WITH_A_FIELD;
   const field = fields[key];
   if (field !== undefined) return `<br>On Kubernetes: ${code(`spec.${field}`)}`;
-  return `<br>On Kubernetes: ${key === SUPER_DIGEST_KEY ? 'from the Secret `NAME-operator`' : 'set by the operator'}`;
+  return `<br>On Kubernetes: ${key === SUPER_DIGEST_KEY ? 'from the Secret `NAME-operator`' : 'only the operator can set it'}`;
 }
 
 /** The keys with one effect, by reason. */
