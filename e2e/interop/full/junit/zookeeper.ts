@@ -11,6 +11,8 @@ import { exclusions, knownFailures, omittedTests, races } from './zookeeper-reas
 /** The classes that use a server through its ports, by package. The slowest are first, so that they do not run alone at the end. */
 const CLASSES_BY_PACKAGE = {
   'org.apache.zookeeper.server.quorum': 'QuorumSSLTest QuorumRequestPipelineTest',
+  'org.apache.zookeeper.server': `
+    ClientSSLReloadTest ClientSSLRevocationTest CreateContainerTest CreateTTLTest SSLHostnameVerificationTest`,
   'org.apache.zookeeper.test': `
     ReconfigTest QuorumTest DisconnectedWatcherTest QuorumZxidSyncTest ReadOnlyModeTest
     ACLRootTest ACLTest AsyncHammerTest AsyncOpsTest AsyncTest AuthSHA2Test AuthSHA3Test AuthTest BufferSizeTest CheckTest
@@ -27,8 +29,6 @@ const CLASSES_BY_PACKAGE = {
     SaslDigestAuthOverSSLTest SaslKerberosAuthOverSSLTest SaslSuperUserTest`,
   'org.apache.zookeeper': `
     GetAllChildrenNumberTest GetEphemeralsTest RemoveWatchesCmdTest RemoveWatchesTest SaslAuthTest ZKUtilTest ZooKeeperTest`,
-  'org.apache.zookeeper.server': `
-    ClientSSLReloadTest ClientSSLRevocationTest CreateContainerTest CreateTTLTest SSLHostnameVerificationTest`,
   'org.apache.zookeeper.server.quorum.auth': `
     QuorumAuthObserverTest QuorumAuthUpgradeTest QuorumDigestAuthTest QuorumKerberosAuthTest QuorumKerberosHostBasedAuthTest`,
   'org.apache.zookeeper.server.embedded': 'ZookeeperServerClusterMutualAuthTest ZookeeperServerSslEmbeddedTest',
