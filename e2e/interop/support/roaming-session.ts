@@ -6,6 +6,8 @@ import { EventType, worldAll } from '../raw/records.ts';
 
 const ephemeralPath = '/roaming-session';
 const watchedPath = '/watched';
+/** The session sends no pings. Each reconnect negotiates its timeout again. */
+const TIMEOUT_MS = 60_000;
 
 /** A session with an ephemeral znode and a data watch that reconnects to other members and checks that both survive. */
 export class RoamingSession {
@@ -17,7 +19,7 @@ export class RoamingSession {
   }
 
   static async open(port: number): Promise<RoamingSession> {
-    const session = new RoamingSession(await RawConnection.open({ port, timeoutMs: 60_000 }));
+    const session = new RoamingSession(await RawConnection.open({ port, timeoutMs: TIMEOUT_MS }));
     for (const [path, flags] of [[ephemeralPath, 1] as const, [watchedPath, 0] as const]) {
       await session.#do({ op: 'create', path, data: null, acl: worldAll, flags });
     }
@@ -34,7 +36,7 @@ export class RoamingSession {
     const { session } = this.#connection;
     await this.#connection.drop();
     await whileDisconnected?.();
-    const options = { port, session, lastZxidSeen: this.#lastZxid };
+    const options = { port, session, timeoutMs: TIMEOUT_MS, lastZxidSeen: this.#lastZxid };
     // A member closes the connection while its last zxid is behind the one that the session has seen.
     this.#connection = await waitFor(`the member at port ${port} accepts the session`, () =>
       RawConnection.open(options),
