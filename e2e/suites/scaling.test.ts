@@ -149,9 +149,9 @@ test('the status explains why a new member cannot join', async () => {
     await scale(5);
     await cluster.waitForCondition('AtDesiredScale', { reason: 'JoinBlocked', message }, 60_000);
     assert.equal((await cluster.condition('Available'))?.status, 'True');
-    await kubectl(['-n', cluster.namespace, 'delete', 'resourcequota', quota.metadata.name]);
     await scale(3);
     await waitForScale(3);
+    await kubectl(['-n', cluster.namespace, 'delete', 'resourcequota', quota.metadata.name]);
   });
   assert.match(await eventMessages(cluster.namespace, 'JoinBlocked'), message);
 });

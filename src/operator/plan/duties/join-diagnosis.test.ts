@@ -85,6 +85,27 @@ test('a new member without a pod is reported with the message of Kubernetes', ()
   assert.match(event.message, /exceeded quota: small\)\. Correct what prevents it, such as a ResourceQuota/);
 });
 
+test('after a join is called off, the cluster is not ready while Kubernetes may still create the pod', () => {
+  const cluster = readyCluster({ replicas: 3 });
+  cluster.stopNode(3);
+  cluster.edit({ replicas: 5 });
+  cluster.run(5);
+  assert.deepEqual([cluster.statefulSet?.spec.replicas, cluster.pods.size], [4, 3]);
+  cluster.edit({ replicas: 3 });
+  for (const what of ['the StatefulSet is too large', 'Kubernetes has not seen its new size']) {
+    cluster.reconcile();
+    assert.match(
+      cluster.condition('Ready').message,
+      /^Waiting until Kubernetes has resized the StatefulSet test$/,
+      what,
+    );
+    assert.equal(cluster.statefulSet?.spec.replicas, 3);
+  }
+  cluster.tick();
+  cluster.reconcile();
+  assert.equal(cluster.condition('Ready').status, 'True');
+});
+
 test('a new observer that cannot join is reported too', () => {
   const cluster = readyCluster({ replicas: 3 });
   cluster.edit({ observers: { replicas: 1 } });

@@ -6,6 +6,7 @@ import type { ClusterState, StateIn } from '../state/cluster-state.ts';
 import { isAbsentForLong, listAbsent, listPods, listRemaining, notReadyReason } from '../state/member-health.ts';
 import { majorityOf, type Member } from '../state/members.ts';
 import { isListed } from '../state/membership.ts';
+import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 import { diagnoseJoin } from './join-diagnosis.ts';
 import { deleteRetiredClaims } from './retired-claims.ts';
@@ -96,7 +97,7 @@ function nextVoter(state: ClusterState): RoleDecision {
   if (joiner !== undefined) return addVoter(state, joiner);
   const surplus = members.filter(({ isVoter, slot }) => isVoter && slot.index >= replicas);
   if (surplus.length > 0) return { size, ...removeVoter(state, surplus) };
-  return { size, report: waitForTermination(members, 'participant') };
+  return { size, report: waitForShrinking(state, 'participant') };
 }
 
 /** Starts the pod of a new voter, and adds it to the configuration once it has synchronized. */
@@ -182,7 +183,7 @@ function nextObserver(state: ClusterState): RoleDecision {
   }
   const joiners = wanted.filter(({ serverId }) => !observers.includes(serverId));
   if (joiners.length === 0) {
-    return { size: requiredSizes.observer, report: waitForTermination(members, 'observer') };
+    return { size: requiredSizes.observer, report: waitForShrinking(state, 'observer') };
   }
   const what = `Adding ${joiners.map(({ podName }) => podName).join(', ')}`;
   if (isUpdating(state)) return { size, report: changing(`${what}: waiting for the update of the members`) };
@@ -224,12 +225,20 @@ function firstReport(
   return undefined;
 }
 
-/** Pods of former members that still exist. */
-function waitForTermination(members: readonly Member[], role: MemberRole): Report | undefined {
+/** Pods of former members that still exist, or that Kubernetes may still create because it acts on a larger StatefulSet. */
+function waitForShrinking(state: ClusterState, role: MemberRole): Report | undefined {
+  const { cluster, members, observed, requiredSizes } = state;
   const former = members.filter((member) => member.slot.role === role && !member.isListed);
-  return former.length === 0
-    ? undefined
-    : changing(`Waiting for the pods of former members to terminate: ${listRemaining(former)}`);
+  if (former.length > 0)
+    return changing(`Waiting for the pods of former members to terminate: ${listRemaining(former)}`);
+  const set = observedSet(observed, role);
+  if (set === undefined) return undefined;
+  // Otherwise, a generation that Kubernetes has not seen yet is an update of the template.
+  const wasScaling = cluster.status?.conditions?.some(
+    ({ type, status }) => type === 'AtDesiredScale' && status === 'False',
+  );
+  const mayGrow = set.spec.replicas > requiredSizes[role] || (wasScaling === true && !isObservedByKubernetes(set));
+  return mayGrow ? changing(`Waiting until Kubernetes has resized the StatefulSet ${set.metadata.name}`) : undefined;
 }
 
 /** Members that an update can still restart. They go first: one without the current password would reject a reconfiguration. */
