@@ -41,7 +41,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'crashes during elections',
     replacements: [
       replace(
-        'zab/learner/learner.ts',
+        'zab/learner/synchronization.ts',
         'this.#ticket = this.#log.logHistory(this.#incoming, epoch);',
         'this.#ticket = this.#log.logHistory(this.#incoming, epoch); this.#context.mayVote = true; this.#acknowledgeHistory();',
       ),

@@ -34,7 +34,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     killedBy: transcript('synchronization', 'a crash after the history and before the current epoch is durable'),
     replacements: [
       replace(
-        'zab/learner/learner.ts',
+        'zab/learner/synchronization.ts',
         "this.#ticket = this.#context.persist([{ type: 'acceptedEpoch', epoch }]);",
         'this.#acknowledgeEpoch();',
       ),
