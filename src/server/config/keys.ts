@@ -95,7 +95,6 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'multiRead.maxOps',
     'multiRead.maxResponseBytes',
   ],
-  'this server has no FIPS mode': ['fips-mode'],
   [JAVA_TLS]: ['ssl.sslProvider', 'ssl.quorum.sslProvider'],
   'the Kerberos principals of members have the hosts exactly as the server.N lines do': [
     'kerberos.canonicalizeHostNames',

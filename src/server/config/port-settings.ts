@@ -5,6 +5,8 @@ import { parsePort, type HostPort } from './servers.ts';
 import { parseChoice, parseChoices, type Setting, type Settings } from './settings.ts';
 import { parseClientAuth, readTls, type ClientAuth, type TlsConfig } from './tls-settings.ts';
 
+const FIPS_LOCKOUT = 'with fips-mode=true, ssl.clientHostnameVerification accepts no name. Remove one of these keys';
+
 /** TLS at one port. */
 export interface PortTls {
   readonly storeName: TlsStoreName;
@@ -13,6 +15,8 @@ export interface PortTls {
   readonly clientAuth: ClientAuth;
   /** Whether the certificate of a client must be valid for its IP address. */
   readonly verifiesAddress: boolean;
+  /** Why no certificate is valid, if that is so. */
+  readonly lockout: string | undefined;
 }
 
 /** What a client port demands of its clients. */
@@ -37,7 +41,7 @@ export interface ClientPortsConfig {
 }
 
 /** TLS at the admin port. */
-export interface AdminTls extends Omit<PortTls, 'verifiesAddress'> {
+export interface AdminTls extends Omit<PortTls, 'verifiesAddress' | 'lockout'> {
   /** admin.allowedClientNames; undefined for any. */
   readonly allowedNames: readonly string[] | undefined;
 }
@@ -122,7 +126,10 @@ function readClientTls(
     storeName === 'client' &&
     settings.boolean('ssl.hostnameVerification') &&
     settings.boolean('ssl.clientHostnameVerification');
-  return { storeName, stores, allowsPlaintext, clientAuth, verifiesAddress };
+  // Apache ZooKeeper admits no certificate then. A file that keeps clients out there must not let them in here.
+  const lockout = verifiesAddress && clientAuth !== 'none' && settings.boolean('fips-mode') ? FIPS_LOCKOUT : undefined;
+  if (lockout !== undefined) settings.warnings.push(`${where} rejects all client certificates: ${lockout}`);
+  return { storeName, stores, allowsPlaintext, clientAuth, verifiesAddress, lockout };
 }
 
 /**

@@ -66,5 +66,9 @@ export const TLS_KEYS = {
     'The certificate of a client must be valid for the IP address from which it connects. `localhost` counts for a loopback address.',
   ),
   'ssl.hostnameVerification': boolean(true, 'With `false`, `ssl.clientHostnameVerification` has no effect.'),
+  'fips-mode': boolean(
+    false,
+    'As in Apache ZooKeeper, `true` together with `ssl.clientHostnameVerification` rejects every client certificate. It has no other effect: this server has no FIPS mode.',
+  ),
   ...withPrefix('ssl.quorum', storeKeys('members')),
 };

@@ -229,6 +229,15 @@ test('a security feature that this server lacks is rejected, unless the key disa
   assert.deepEqual(warnings, []);
 });
 
+test('fips-mode warns only where it locks out clients', () => {
+  const secured = 'dataDir=/data\nsecureClientPort=2281\nssl.keyStore.location=/k\nssl.trustStore.location=/t\n';
+  const verifying = `${secured}ssl.clientHostnameVerification=true\n`;
+  assertWarning(`${verifying}fips-mode=true`, 'line 2: secureClientPort rejects all client certificates', 'Remove one');
+  for (const text of [verifying, `${verifying}fips-mode=false`, `${secured}fips-mode=true`]) {
+    assert.deepEqual(parse(text).warnings, []);
+  }
+});
+
 test('a key without effect is accepted with a warning', () => {
   const { warnings } = parse('dataDir=/data\nflushDelay=5\nzookeeper.nio.numWorkerThreads=4\nsnapCount=1');
   assert.equal(warnings.length, 3);

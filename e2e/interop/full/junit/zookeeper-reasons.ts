@@ -112,11 +112,6 @@ export const races: readonly ExplainedTests[] = [
 /** Tests that are left out of classes that run. Their names are exact, without `*`. */
 export const omittedTests: readonly ExplainedTests[] = [
   {
-    tests: ['SSLHostnameVerificationTest.testServerHostnameVerificationFipsMode'],
-    reason:
-      'It expects that a client whose certificate has the right name is rejected, because ZooKeeper cannot verify the names of clients with `fips-mode=true`. This server ignores `fips-mode`, verifies the name, and accepts the client.',
-  },
-  {
     tests: [
       'JettyAdminServerTest.testCipherMismatchFails',
       'JettyAdminServerTest.testForceHttpsPortUnificationDisabled',

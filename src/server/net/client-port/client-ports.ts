@@ -73,7 +73,7 @@ export class ClientPorts {
       const security = { subject: undefined, requiredLogins };
       return (socket) => this.#clients.accept(socket, security);
     }
-    const { storeName, stores, allowsPlaintext, clientAuth, verifiesAddress } = tls;
+    const { storeName, stores, allowsPlaintext, clientAuth, verifiesAddress, lockout } = tls;
     const acceptor = new TlsAcceptor(
       this.#tls.context(storeName, stores),
       {
@@ -81,6 +81,7 @@ export class ClientPorts {
         allowsPlaintext,
         clientAuth,
         verifiesAddress,
+        lockout,
         looksUpName: verifiesAddress && stores.allowsReverseLookup,
       },
       (socket, certificate) =>

@@ -161,6 +161,12 @@ test('a port that verifies addresses admits only certificates for the address of
   }
 });
 
+test('a port with a lockout rejects a certificate with the right name, and says why', async (t) => {
+  const port = await startEchoPort(t, zooCfg, { verifiesAddress: true, lockout: 'remove a key' });
+  assert.ok(!(await echoes(port.connect(await issue(ca, { names: ['127.0.0.1'] })))));
+  assert.match(JSON.stringify(await port.failure('wrongName')), /remove a key/);
+});
+
 test('a handshake that keeps sending single bytes times out, and established connections do not', async (t) => {
   const port = await startEchoPort(t, `${zooCfg}ssl.handshakeDetectionTimeoutMillis=2000`);
   const established = port.connect(alice);

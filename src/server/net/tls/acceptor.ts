@@ -29,6 +29,8 @@ export interface AcceptorOptions {
   readonly verifiesAddress?: boolean;
   /** Whether to compare a certificate with the name of that address in DNS. The lookup counts as part of the handshake. */
   readonly looksUpName?: boolean;
+  /** Why no certificate is valid, if that is so. */
+  readonly lockout?: string | undefined;
   /** The most unfinished handshakes. */
   readonly pendingMax?: number;
 }
@@ -143,6 +145,11 @@ export class TlsAcceptor {
   }
 
   #onTrusted(socket: TLSSocket, address: string, certificate: X509Certificate | undefined): void {
+    const { lockout } = this.#options;
+    if (certificate !== undefined && lockout !== undefined) {
+      this.#reject(socket, wrongName(certificate, `${address}: ${lockout}`));
+      return;
+    }
     if (certificate === undefined || this.#options.looksUpName !== true || coversHost(certificate, address)) {
       this.#passOn(socket, address, certificate, false);
       return;
