@@ -59,6 +59,8 @@ export const IMAGE_PROGRAMS = {
   'log-worker': 'server/storage/node/log-worker.ts',
   // A child process for Kerberos between members, also next to the server's file.
   'initiator-main': 'kerberos/initiator-main.ts',
+  // A child process for the Kerberos logins of the operator, next to its file.
+  'keytab-client-main': 'kerberos/keytab-client-main.ts',
   // Apart, so that a server without TLS does not read its library.
   subject: 'server/net/auth/subject.ts',
   // Apart, so that only a server with `crl` or `ocsp` reads it.

@@ -1,0 +1,45 @@
+/** Settings of `[libdefaults]` that name no file, module or server. */
+const HARMLESS_SETTING =
+  /^(?:clockskew|udp_preference_limit|(?:permitted|default_tkt|default_tgs)_enctypes|allow_(?:weak_crypto|des3|rc4)) ?= ?[-+\w ,]+$/;
+
+/** Neither the URL of a proxy nor the path of a socket. */
+const KDC_LINE = /^kdc ?= ?(\w[-\w.]*|\[[\da-fA-F:.]+\])(?::(\d{1,5}))?$/;
+
+const KDC_PORT = 88;
+
+/** What a client may use of a krb5.conf that somebody else wrote. */
+export interface ClientConf {
+  /** A krb5.conf with which the library reads no other file, and connects only to {@link kdcs}. */
+  readonly text: string;
+  /** As `host:port`. */
+  readonly kdcs: readonly string[];
+}
+
+/** Copies the KDCs of one realm and the harmless settings. The original could include files, and load modules. */
+export function reduceForClient(krb5Conf: string, realm: string): ClientConf {
+  const settings: string[] = [];
+  const kdcs: string[] = [];
+  /** The section, and the names of the open braces. */
+  let path: string[] = [];
+  for (const line of krb5Conf.split('\n').map((each) => each.replaceAll(/\s+/g, ' ').trim())) {
+    const [, host, port = KDC_PORT] = KDC_LINE.exec(line) ?? [];
+    const [section, group] = path;
+    if (/^[#;]/.test(line)) continue;
+    if (line.startsWith('[')) path = [line.slice(1, line.indexOf(']'))];
+    else if (line.endsWith('{')) path.push(line.slice(0, line.indexOf('=')).trim());
+    else if (line.startsWith('}')) path.pop();
+    else if (section === 'libdefaults' && path.length === 1 && HARMLESS_SETTING.test(line)) settings.push(line);
+    else if (section === 'realms' && group === realm && path.length === 2 && host) kdcs.push(`${host}:${port}`);
+  }
+  const lines = [
+    '[libdefaults]',
+    'dns_lookup_kdc = false',
+    'dns_canonicalize_hostname = false',
+    ...settings,
+    '[realms]',
+    `${realm} = {`,
+    ...kdcs.map((kdc) => `kdc = ${kdc}`),
+    '}',
+  ];
+  return { text: `${lines.join('\n')}\n`, kdcs };
+}
