@@ -50,6 +50,7 @@ const layers = {
     'src/common',
     'src/take-over',
     'src/client',
+    'src/kerberos',
     'src/operator',
     'src/server/net/tls',
   ],

@@ -189,7 +189,10 @@ it('the operator logs in to a source that requires SASL, as a user of usersSecre
   const secrets = { get: async () => ({ data: { app: btoa('b') } }) } as unknown as Parameters<
     typeof readSourceAccess
   >[2];
-  const access = await readSourceAccess(parseCoordinationCluster(manifest), 'zk-0', secrets);
+  const access = await readSourceAccess(parseCoordinationCluster(manifest), 'zk-0', secrets, {
+    podNames: new Map(),
+    kdcViolation: () => undefined,
+  });
   assert.ok('pods' in access);
   const probe = (how: object) => probeServer(ensemble.connectString, { ...how, timeoutMs: 2000 });
   assert.equal((await probe({}))?.configuration, undefined);

@@ -115,8 +115,8 @@ async function probeInSession(address: string, options: ProbeOptions): Promise<S
     const configuration = parseSourceConfiguration(await client.getConfig());
     if (credentials === undefined) return { configuration };
     return { configuration, acceptsCredentials: await mayReconfigure(client, credentials) };
-  } catch {
-    return {};
+  } catch (error) {
+    return sasl !== undefined && isFailure(error, 'authFailed') ? { isLoginRejected: true } : {};
   } finally {
     await client.close();
   }

@@ -17,6 +17,8 @@ export interface ServerProbe {
   readonly dataBytes?: number | undefined;
   /** It answers only clients with a certificate. */
   readonly requiresCertificate?: boolean | undefined;
+  /** The SASL login of the probe has failed. */
+  readonly isLoginRejected?: boolean | undefined;
   /** Why TLS with it fails. No other field is set then. */
   readonly tlsError?: string | undefined;
 }
@@ -221,6 +223,8 @@ function notServing(probe: ServerProbe | undefined): string {
     return 'does not answer on its client port. It must run, and its name must resolve and be reachable from other namespaces too. A port with TLS needs takeOver.clientTls and a listener with TLS, or the options --tls-* of zabctl';
   if (probe.tlsError !== undefined)
     return `cannot be reached with TLS (${probe.tlsError}). The port must have TLS, and both ends must trust the certificate of the other`;
+  if (probe.isLoginRejected === true)
+    return 'does not accept the SASL login. It must know the first user of usersSecret. Without that Secret, the keytab of clientAuthentication.kerberos must have the principal of the server, with its current key';
   return probe.mode === undefined
     ? 'has no leader. It must reach the quorum and election ports of the other servers, also through NetworkPolicies'
     : 'opens no session. It must have a quorum. If it requires SASL, give the listener on port 2181 that authentication, or zabctl the option --auth';

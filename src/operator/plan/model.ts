@@ -84,7 +84,7 @@ export interface ObservedSource {
   readonly files: Readonly<Record<string, string>>;
   /** From `credentialsSecret`, if that consents. */
   readonly credentials?: SuperUser | undefined;
-  /** Why the operator cannot use the stores of `clientTls`. */
+  /** Why the operator cannot use the stores of `clientTls`, or the keytab. */
   readonly storeProblem?: string | undefined;
   /** The servers of the source and of the cluster that answered, by the name of the pod or by address. */
   readonly probes: ReadonlyMap<string, ServerProbe>;

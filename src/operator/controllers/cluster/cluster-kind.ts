@@ -8,7 +8,7 @@ import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { EventRecorder } from '../../kube/event-recorder.ts';
 import type { Observed, Plan, PlanSettings, Reconfiguration } from '../../plan/model.ts';
 import { planCluster } from '../../plan/plan.ts';
-import { clusterViolation } from '../../plan/restrictions/violations.ts';
+import { clusterViolation, kdcViolation } from '../../plan/restrictions/violations.ts';
 import { isOneOf, stageOf, TAKE_OVER_STAGES } from '../../plan/state/stage.ts';
 import { REJECTED_RETRY_MS, type ControlledKind } from '../loop/controlled-kind.ts';
 import { isDestructive } from '../loop/execute-steps.ts';
@@ -50,7 +50,7 @@ export function clusterKind(
     const pod = pods.find(({ metadata }) => metadata.name === change.through.podName);
     const isElsewhere = cluster.spec.bootstrap?.takeOver?.servers?.includes(change.through.podName) === true;
     const port = access?.[isElsewhere ? 'servers' : 'pods'] ?? { tls: pod && adminTls(cluster, tls, pod) };
-    const outcome = await options.reconfigure(change, user ?? superUser, port.tls, port.sasl);
+    const outcome = await options.reconfigure(change, user ?? superUser, port.tls, port.sasl).finally(access?.release);
     return attempts.recordOutcome(cluster.metadata.uid ?? '', change, outcome);
   }
 
@@ -91,8 +91,15 @@ async function observeAndPlan(
     // The source has no cache, and is probed only once.
     const observed = await observe(cluster, sources, 'api');
     // The operator does not connect to endpoints that its restrictions forbid.
-    const allowed = clusterViolation(cluster, [], settings) === undefined ? request : { ...request, servers: [] };
-    const { source, access } = await observeSource(cluster, allowed, observed.pods, sources.client);
+    const violation = clusterViolation(cluster, [], settings);
+    const allowed = violation === undefined ? request : { ...request, servers: [] };
+    const { source, access } = await observeSource(
+      cluster,
+      allowed,
+      observed.pods,
+      sources.client,
+      (kdcs) => violation ?? kdcViolation(cluster, kdcs, settings),
+    );
     return { ...planOn({ ...observed, source }), access };
   }
   const redirectedServices = await observeRedirectedServices(cluster, sources.client);

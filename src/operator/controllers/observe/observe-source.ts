@@ -16,6 +16,7 @@ import { takeOverPrefix } from '../../resources/take-over/saved-manifest.ts';
 import { CONSENT_ANNOTATION, type SourceService, type SourceSet } from '../../resources/take-over/source-objects.ts';
 import type { ObservationSources } from './observe.ts';
 import { readSourceAccess, type SourceAccess } from './source-access.ts';
+import type { ProbeTargets } from './source-kerberos.ts';
 
 type Client = ObservationSources['client'];
 
@@ -27,6 +28,7 @@ export async function observeSource(
   spec: TakeOver,
   ownPods: readonly Pod[],
   client: Client,
+  kdcViolation: ProbeTargets['kdcViolation'],
 ): Promise<{ readonly source: ObservedSource; readonly access?: SourceAccess }> {
   const record = startedTakeOver(cluster);
   const [objects, credentials] = await Promise.all([
@@ -39,7 +41,8 @@ export async function observeSource(
     spec.statefulSet === undefined
       ? memberSlots(cluster, { participant: 1, observer: 0 }).map(({ podName }) => podName)
       : sourcePodNames(cluster, objects.set);
-  const access = await readSourceAccess(cluster, holder, client);
+  const podNames = new Map([...ownPods, ...objects.pods].map((pod) => [pod.status?.podIP ?? '', pod.metadata.name]));
+  const access = await readSourceAccess(cluster, holder, client, { podNames, kdcViolation });
   if ('problem' in access) {
     // Without a StatefulSet no pod is known whose stores could be read, and that is the problem to report.
     return { source: { ...objects, credentials, probes, storeProblem: holder === '' ? undefined : access.problem } };
@@ -60,7 +63,7 @@ export async function observeSource(
     ...ownPods.map((pod) => probe(pod.metadata.name, podAddress(pod, DEFAULT_CLIENT_PORT), access.pods)),
     ...objects.pods.map((pod) => probe(pod.metadata.name, layout && podAddress(pod, layout.clientPort), access.pods)),
     ...(spec.servers ?? []).map((address) => probe(address, address, access.servers, record && credentials)),
-  ]);
+  ]).finally(access.release);
   return { source: { ...objects, credentials, probes, unreachableHosts: unreachableHosts.toSorted() }, access };
 }
 

@@ -39,7 +39,7 @@ function accessWith(stores: Partial<SourceStores>): ReturnType<typeof readSource
   };
   const listeners = [{ name: 'client', port: 2181, tls: 'Required' }];
   const { resource } = new FakeCluster({ listeners, bootstrap: { takeOver: { statefulSet: 'zk', clientTls } } });
-  return readSourceAccess(resource, 'zk-0', client);
+  return readSourceAccess(resource, 'zk-0', client, { podNames: new Map(), kdcViolation: () => undefined });
 }
 
 test('the operator decrypts the key of a source, in PKCS12 or PEM', async () => {

@@ -3,13 +3,15 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
 import type { SourceStores } from '../../../api/take-over.ts';
 import type { PortAccess } from '../../../client/probe.ts';
-import { digestMd5Login, type SaslLogin } from '../../../client/sasl.ts';
+import { digestMd5Login } from '../../../client/sasl.ts';
 import type { ClientTls } from '../../../client/tls.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Observed } from '../../plan/model.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';
+import { KERBEROS_KEYS } from '../../resources/listeners/member-ports.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import { allFiles, locate, sourceCredentials } from '../../resources/take-over/source-files.ts';
+import { openKerberos, type KerberosAccess, type ProbeTargets } from './source-kerberos.ts';
 import { storeAsPem } from './source-stores.ts';
 
 type Client = Pick<KubeClient, 'get'>;
@@ -17,12 +19,18 @@ type Client = Pick<KubeClient, 'get'>;
 /** The entries of Secrets, by `SECRET/KEY`. */
 type Files = ReadonlyMap<string, Buffer>;
 
+interface Problem {
+  readonly problem: string;
+}
+
 /** How the operator connects to the client ports during a take-over. */
 export interface SourceAccess {
   /** For the members, and for the pods of a StatefulSet. */
   readonly pods: PortAccess;
   /** For the addresses of `takeOver.servers`. */
   readonly servers: PortAccess;
+  /** Call it after each use: logins with Kerberos start a process. */
+  readonly release?: (() => void) | undefined;
 }
 
 /** Checks the Secrets with the credentials of a source. Their contents do not leave this function. */
@@ -47,17 +55,29 @@ export async function readSourceAccess(
   cluster: CoordinationCluster,
   pod: string,
   client: Client,
-): Promise<SourceAccess | { readonly problem: string }> {
-  const { clientTls } = sourceCredentials(cluster);
+  targets: ProbeTargets,
+): Promise<SourceAccess | Problem> {
+  const stores = await readStores(cluster, pod, client);
+  if ('problem' in stores) return stores;
   const { tls: mode, authentication = [] } = cluster.spec.listeners.find(isProbed) ?? {};
   const needsLogin = authentication.includes('sasl') && !authentication.includes('x509');
-  const sasl = needsLogin ? await readLogin(cluster, client) : undefined;
-  if (clientTls === undefined) return { pods: { sasl }, servers: { sasl } };
+  const login = needsLogin ? await readLogin(cluster, client, targets) : {};
+  if ('problem' in login) return login;
+  const [{ tls }, { sasl, release }] = [stores, login];
+  return { pods: { sasl, tls: mode === 'Disabled' ? undefined : tls }, servers: { sasl, tls }, release };
+}
+
+async function readStores(
+  cluster: CoordinationCluster,
+  pod: string,
+  client: Client,
+): Promise<Pick<PortAccess, 'tls'> | Problem> {
+  const { clientTls } = sourceCredentials(cluster);
+  if (clientTls === undefined) return {};
   const secrets = allFiles({ clientTls }).map((file) => locate(file).secret);
   const files = await readSecrets(cluster, secrets, client);
   try {
-    const tls = await tlsOf(clientTls, pod, files);
-    return { pods: { sasl, tls: mode === 'Disabled' ? undefined : tls }, servers: { sasl, tls } };
+    return { tls: await tlsOf(clientTls, pod, files) };
   } catch (error) {
     const cause = error instanceof Error ? error.message : String(error);
     return {
@@ -71,10 +91,23 @@ function isProbed({ port }: { readonly port: number }): boolean {
 }
 
 /** Any user will do: a probe reads only `/zookeeper/config`. */
-async function readLogin(cluster: CoordinationCluster, client: Client): Promise<SaslLogin | undefined> {
-  const { usersSecret } = cluster.spec.clientAuthentication;
+async function readLogin(
+  cluster: CoordinationCluster,
+  client: Client,
+  targets: ProbeTargets,
+): Promise<Partial<KerberosAccess> | Problem> {
+  const { usersSecret, kerberos } = cluster.spec.clientAuthentication;
+  if (usersSecret === undefined && kerberos !== undefined) {
+    const {
+      secret: { name },
+      service,
+    } = kerberos;
+    const files = await readSecrets(cluster, [name], client);
+    const [keytab = Buffer.alloc(0), krb5Conf = ''] = KERBEROS_KEYS.map((key) => files.get(`${name}/${key}`));
+    return await openKerberos({ name, service, keytab, krb5Conf: String(krb5Conf) }, targets);
+  }
   const [first] = await readSecrets(cluster, usersSecret === undefined ? [] : [usersSecret.name], client);
-  return first && digestMd5Login(locate(first[0]).key, passwordIn(first[1]));
+  return first === undefined ? {} : { sasl: digestMd5Login(locate(first[0]).key, passwordIn(first[1])) };
 }
 
 async function tlsOf(stores: SourceStores, pod: string, files: Files): Promise<ClientTls> {

@@ -73,6 +73,11 @@ export function certifiedHosts({ spec }: CoordinationCluster): Reference[] {
   ];
 }
 
+/** The KDCs that the operator connects to. They stand in a Secret, and not in the manifest. */
+export function kdcReferences(kdcs: readonly string[]): Reference[] {
+  return kdcs.flatMap((kdc) => named('endpoints', 'The krb5.conf of spec.clientAuthentication.kerberos', kdc));
+}
+
 /** What the destination of a backup or the source of a restore names. */
 export function storeReferences(field: string, { s3, volume }: BackupDestination): Reference[] {
   return [

@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import type { PlanSettings } from '../model.ts';
 import { allows, matches } from './patterns.ts';
-import { certifiedHosts, clusterReferences, storeReferences, type Reference } from './references.ts';
+import { certifiedHosts, clusterReferences, kdcReferences, storeReferences, type Reference } from './references.ts';
 
 // The operator creates pods for users who may have no right to create pods or to read Secrets. These checks keep them from borrowing its
 // rights. They run in every reconcile, so they also cover resources that are older than a restriction.
@@ -39,6 +39,15 @@ export function destinationViolation(
   settings: PlanSettings,
 ): string | undefined {
   return firstNotAllowed(owner, storeReferences('The destination', destination), settings);
+}
+
+/** Why the operator may not log in at these KDCs (`host:port`) during a take-over, with the remedy; undefined if it may. */
+export function kdcViolation(
+  cluster: CoordinationCluster,
+  kdcs: readonly string[],
+  settings: PlanSettings,
+): string | undefined {
+  return firstNotAllowed(cluster, kdcReferences(kdcs), settings);
 }
 
 /** The image for pods with credentials: the cluster's if the installer trusts it, otherwise the operator's. */

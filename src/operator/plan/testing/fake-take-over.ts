@@ -41,6 +41,8 @@ export class FakeTakeOver {
   /** The user that the kubelet reports for containers. */
   imageUser: number | undefined;
   unreachableHosts: readonly string[] = [];
+  /** Why the operator cannot log in. No server is probed then. */
+  storeProblem: string | undefined;
   readonly #situation: Situation;
 
   constructor(situation: Situation, goal: TakeOver['goal'], set = sourceSet()) {
@@ -155,7 +157,7 @@ export class FakeTakeOver {
   }
 
   #observe(): Observed {
-    const { namespace } = this;
+    const { namespace, storeProblem } = this;
     return {
       ...this.cluster.observe(),
       now: namespace.now,
@@ -163,7 +165,7 @@ export class FakeTakeOver {
       pods: namespace.list('Pod', 'test'),
       claims: namespace.list('PersistentVolumeClaim', 'data-test'),
       reports: new Map(namespace.list<Pod>('Pod', 'test').flatMap((pod) => this.#report(pod))),
-      source: this.#observeSource(),
+      source: { ...this.#observeSource(), ...(storeProblem !== undefined && { storeProblem, probes: new Map() }) },
     };
   }
 

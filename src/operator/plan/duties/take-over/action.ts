@@ -55,10 +55,12 @@ export function onTrial(what: string): Action {
 
 /** Waits until there is a leader and these servers serve. */
 export function awaitServing(
-  { takeOver: { leader, record } }: TakeOverState,
+  { takeOver: { leader, record }, source }: TakeOverState,
   servers: readonly Server[],
 ): Action | undefined {
   const absent = servers.filter(({ isServing }) => !isServing);
+  // On the way back, no earlier duty reports why no server is probed.
+  if (absent.length > 0 && source.storeProblem !== undefined) return hold('ClientSecretUnusable', source.storeProblem);
   const remedy = isFinal(record) ? 'Correct that' : 'Correct that, or change the goal';
   for (const { name, diagnosis, probe } of absent) {
     if (diagnosis === undefined || probe !== undefined) continue;
@@ -68,8 +70,8 @@ export function awaitServing(
     );
   }
   // A server elsewhere has no pod that would show it to be starting.
-  const isOverdue = ({ pod, address, diagnosis }: Server): boolean =>
-    (pod === undefined ? address : diagnosis) !== undefined;
+  const isOverdue = ({ pod, address, diagnosis, probe }: Server): boolean =>
+    probe?.isLoginRejected === true || (pod === undefined ? address : diagnosis) !== undefined;
   const overdue = absent.find(isOverdue);
   if (overdue !== undefined) return hold('SourceUnavailable', whyNotServing(overdue.name, overdue.probe));
   if (absent.length > 0) return proceed(`Waiting for ${absent.map(({ name }) => name).join(', ')} to serve`);
