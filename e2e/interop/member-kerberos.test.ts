@@ -76,6 +76,25 @@ for (const principal of ['learner/elsewhere', 'alice']) {
   });
 }
 
+test('members without a JAAS file admit the principal of an extra host', { timeout: 120_000 }, async (t) => {
+  const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', size: 2 });
+  t.after(() => ensemble.stop());
+  const keys = {
+    enableSasl: true,
+    learnerRequireSasl: true,
+    serverRequireSasl: true,
+    'kerberos.servicePrincipal': 'zk/localhost',
+    'kerberos.keytab': keytab,
+    'kerberos.learnerPrincipal': 'learner/elsewhere@EXAMPLE.TEST',
+    'kerberos.kdcs': kdc.address,
+    'kerberos.extraHosts': 'elsewhere',
+  };
+  const settings = Object.fromEntries(Object.entries(keys).map(([key, value]) => [`quorum.auth.${key}`, value]));
+  for (const id of [1, 2]) ensemble.redefine(id, { settings });
+  await ensemble.startAll();
+  assert.equal(await serverMode((await ensemble.leader()).clientPort), 'leader');
+});
+
 test('a member reuses and replaces its tickets, and logs a KDC that does not answer', async (t) => {
   const krb5Conf = join(kdc.directory, 'changing.conf');
   const working = readFileSync(kdc.krb5Conf, 'utf8').replace('[libdefaults]', '$&\nticket_lifetime = 8m');

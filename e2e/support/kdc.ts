@@ -53,6 +53,11 @@ export class Kdc {
     return kdc;
   }
 
+  /** `host:port` */
+  get address(): string {
+    return `127.0.0.1:${this.#port}`;
+  }
+
   /** Gives a principal a new key, creating it if necessary, and adds the key to a keytab. Returns the path of the keytab. */
   newKey(principal: string, keytabName: string): string {
     const keytab = join(this.directory, keytabName);

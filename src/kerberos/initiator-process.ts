@@ -14,14 +14,16 @@ export class InitiatorProcess {
   /**
    * @param server The principal of the other side.
    * @param timeoutMs For each step. Only the first one contacts the KDC.
+   * @param krb5Conf By default that of this process.
    */
-  constructor(server: string, { principal, keytab, ticketCache }: KeytabLogin, timeoutMs: number) {
+  constructor(server: string, { principal, keytab, ticketCache }: KeytabLogin, timeoutMs: number, krb5Conf?: string) {
     // During development, both files are TypeScript. The build puts both bundles into one folder.
     const program = new URL(`./initiator-main.${import.meta.url.endsWith('.ts') ? 'ts' : 'mjs'}`, import.meta.url);
     // Not imported, so that a server without Kerberos does not load it.
     const { fork } = process.getBuiltinModule('node:child_process');
     this.#timeoutMs = timeoutMs;
     this.#child = fork(program, [server, principal, keytab, ticketCache], {
+      env: { ...process.env, ...(krb5Conf !== undefined && { KRB5_CONFIG: krb5Conf }) },
       execArgv: [],
       serialization: 'advanced',
       stdio: ['ignore', 'ignore', 'ignore', 'ipc'],

@@ -32,4 +32,20 @@ export const PEER_SECURITY_KEYS = {
     'zkquorum/localhost',
     'The Kerberos principal of the other members. `_HOST` after the slash stands for the host in their `server.N` lines.',
   ),
+  'quorum.auth.kerberos.keytab': text(
+    undefined,
+    'The keytab for logins between members, instead of a JAAS file. It needs the next two keys. Only in zabkeeper.',
+  ),
+  'quorum.auth.kerberos.learnerPrincipal': text(
+    undefined,
+    'With that keytab: the principal `NAME/HOST@REALM` as which this member logs in. `{hostname}` stands for the short host name. Only in zabkeeper.',
+  ),
+  'quorum.auth.kerberos.kdcs': text(
+    undefined,
+    'With that keytab: the KDCs of this realm as `HOST:PORT`, with commas, instead of a krb5.conf. Only in zabkeeper.',
+  ),
+  'quorum.auth.kerberos.extraHosts': text(
+    undefined,
+    'The hosts whose principals may act as members although no `server.N` line has them, with commas. Only in zabkeeper.',
+  ),
 };

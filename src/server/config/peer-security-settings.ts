@@ -17,14 +17,24 @@ export interface PeerSecurityConfig {
 
 /** The keys `quorum.auth.*`. */
 export interface PeerSaslConfig {
-  readonly jaas: JaasConfig;
+  readonly credentials: JaasConfig | PeerKeytabConfig;
   readonly serverSection: string;
   /** Undefined if this server does not log in to others. */
   readonly learnerSection: string | undefined;
   /** The Kerberos principal of the other members, in which `_HOST` stands for the host. */
   readonly servicePrincipal: string;
+  /** Hosts whose principals count as members, besides those of the configuration. */
+  readonly extraHosts: readonly string[];
   /** Whether others must log in. */
   readonly isRequired: boolean;
+}
+
+/** Kerberos between members without a JAAS file and a krb5.conf. */
+export interface PeerKeytabConfig {
+  readonly keytab: string;
+  /** `NAME/HOST@REALM`, which may contain `{hostname}`. */
+  readonly learnerPrincipal: string;
+  readonly kdcs: readonly string[];
 }
 
 /** @throws CodedError ZK_CONFIG_INVALID */
@@ -74,7 +84,8 @@ function readSasl(settings: Settings, jaas: JaasConfig | undefined): PeerSaslCon
   const jaasKey = 'java.security.auth.login.config';
   const logsIn = settings.boolean('quorum.auth.learnerRequireSasl');
   return {
-    jaas:
+    credentials:
+      readKeytab(settings) ??
       jaas ??
       throwInvalidConfig(
         settings.where('quorum.auth.enableSasl'),
@@ -83,6 +94,23 @@ function readSasl(settings: Settings, jaas: JaasConfig | undefined): PeerSaslCon
     serverSection: settings.text('quorum.auth.server.saslLoginContext'),
     learnerSection: logsIn ? settings.text('quorum.auth.learner.saslLoginContext') : undefined,
     servicePrincipal: settings.text('quorum.auth.kerberos.servicePrincipal'),
+    extraHosts: settings.list('quorum.auth.kerberos.extraHosts') ?? [],
     isRequired: settings.boolean('quorum.auth.serverRequireSasl'),
   };
+}
+
+function readKeytab(settings: Settings): PeerKeytabConfig | undefined {
+  const keytab = settings.text('quorum.auth.kerberos.keytab');
+  if (keytab === undefined) return undefined;
+  const where = settings.where('quorum.auth.kerberos.keytab');
+  const learnerPrincipal = settings.text('quorum.auth.kerberos.learnerPrincipal') ?? '';
+  const kdcs = settings.list('quorum.auth.kerberos.kdcs') ?? [];
+  // The realm and the KDCs become lines of a krb5.conf.
+  if (!/^[^/@\s]+\/[^/@\s]+@[-\w.]+$/.test(learnerPrincipal)) {
+    throwInvalidConfig(where, 'needs a principal: write quorum.auth.kerberos.learnerPrincipal=NAME/HOST@REALM');
+  }
+  if (kdcs.length === 0 || !kdcs.every((kdc) => /^[-\w.:[\]]+$/.test(kdc))) {
+    throwInvalidConfig(where, 'needs the KDCs of the realm: write quorum.auth.kerberos.kdcs=HOST:PORT');
+  }
+  return { keytab, learnerPrincipal, kdcs };
 }

@@ -1,4 +1,5 @@
-import { accessSync, constants, mkdirSync, rmSync } from 'node:fs';
+import { accessSync, constants, mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { join } from 'node:path';
 import type { Logger } from '../../../common/types.ts';
 import { Acceptor } from '../../../kerberos/contexts.ts';
@@ -6,6 +7,7 @@ import { InitiatorProcess } from '../../../kerberos/initiator-process.ts';
 import { gssLibrary } from '../../../kerberos/library.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { KerberosConfig } from '../../config/login-settings.ts';
+import type { PeerKeytabConfig } from '../../config/peer-security-settings.ts';
 import { GssapiServer, GssError } from '../../sasl/gssapi.ts';
 import { usersOf, type JaasSection } from '../../sasl/jaas.ts';
 import type { KerberosFailure } from '../../sasl/mechanism.ts';
@@ -27,14 +29,35 @@ export interface PeerKerberosOptions {
   readonly dataDir: string;
   /** quorum.auth.kerberos.servicePrincipal */
   readonly servicePrincipal: string;
+  /** quorum.auth.kerberos.extraHosts */
+  readonly extraHosts?: readonly string[];
   readonly logger: Logger;
   memberHosts(): readonly string[];
 }
 
-/** The options of a Krb5LoginModule. */
+/** The options of a Krb5LoginModule, or the keys of zoo.cfg that replace it. */
 export interface KerberosIdentity {
   readonly principal: string;
   readonly keytab: string;
+  /** Logins are accepted for all principals of the keytab with this first part, instead of `principal`. */
+  readonly service?: string;
+  /** Those of the principal's realm, instead of krb5.conf. */
+  readonly kdcs?: readonly string[];
+}
+
+/**
+ * The identities for `quorum.auth.kerberos.keytab`. Members can share the keytab and zoo.cfg.
+ * @throws CodedError ZK_KERBEROS_UNAVAILABLE
+ */
+export function keytabIdentities(
+  { keytab, learnerPrincipal, kdcs }: PeerKeytabConfig,
+  servicePrincipal: string,
+): Record<'accepting' | 'own', KerberosIdentity> {
+  gssLibrary();
+  return {
+    accepting: { principal: servicePrincipal, keytab, service: servicePrincipal.replace(/\/.*/, '') },
+    own: { principal: learnerPrincipal.replaceAll('{hostname}', hostname().replace(/\..*/, '')), keytab, kdcs },
+  };
 }
 
 /**
@@ -69,11 +92,12 @@ export function loadIdentity(
 }
 
 /**
- * Accepts tickets for exactly this principal, from principals with the host of a member. It never contacts the KDC.
+ * Accepts tickets for this identity, from principals with the host of a member. It never contacts the KDC.
  * @throws CodedError ZK_CONFIG_INVALID
  */
-export function kerberosVerifier({ principal, keytab }: KerberosIdentity, options: PeerKerberosOptions): PeerVerifier {
-  const keys = { keytab, service: principal, replayCache: join(options.dataDir, 'kerberos.rcache2') };
+export function kerberosVerifier(identity: KerberosIdentity, options: PeerKerberosOptions): PeerVerifier {
+  const { principal, keytab, service = principal } = identity;
+  const keys = { keytab, service, replayCache: join(options.dataDir, 'kerberos.rcache2') };
   if (!principal.includes('/')) {
     throwInvalidConfig(`the principal ${principal}`, 'cannot accept logins of members: write NAME/HOST@REALM');
   }
@@ -87,7 +111,7 @@ export function kerberosVerifier({ principal, keytab }: KerberosIdentity, option
     );
   }
   const authorize = (peer: string): string => {
-    if (isMemberPrincipal(peer, options.memberHosts())) return peer;
+    if (isMemberPrincipal(peer, [...options.memberHosts(), ...(options.extraHosts ?? [])])) return peer;
     throw new GssError(
       'kerberosFailed',
       `the principal ${peer} does not have the host of a member: use NAME/HOST@REALM with the host of its server.N line, and add a new member to the configuration first`,
@@ -96,12 +120,21 @@ export function kerberosVerifier({ principal, keytab }: KerberosIdentity, option
   return () => new GssapiServer(new Acceptor(keys), authorize);
 }
 
+/** It prefers TCP, with which a KDC that is down fails at once. */
+function krb5ConfOf(principal: string, kdcs: readonly string[]): string {
+  const realm = principal.replace(/.*@/, '');
+  const defaults = ['[libdefaults]', `default_realm = ${realm}`, 'dns_lookup_kdc = false', 'udp_preference_limit = 1'];
+  return [...defaults, '[realms]', `${realm} = {`, ...kdcs.map((kdc) => `kdc = ${kdc}`), '}', ''].join('\n');
+}
+
 /** Logs in to other members. It keeps a ticket cache for each, so that it can discard one and keep the others. */
 export class KerberosInitiator implements PeerInitiator {
   readonly #identity: KerberosIdentity;
   readonly #options: PeerKerberosOptions;
   readonly #kdcTimeoutMs: number;
   readonly #caches: string;
+  /** Undefined for that of this process, which the logins of clients use too. */
+  readonly #krb5Conf: string | undefined;
   readonly #refresher: NodeJS.Timeout;
   readonly #running = new Set<InitiatorProcess>();
   readonly #warnedAtMs = new Map<KerberosFailure, number>();
@@ -122,6 +155,10 @@ export class KerberosInitiator implements PeerInitiator {
     // Tickets from before a crash may belong to another principal.
     rmSync(this.#caches, { recursive: true, force: true });
     mkdirSync(this.#caches, { mode: 0o700 });
+    if (identity.kdcs !== undefined) {
+      this.#krb5Conf = join(this.#caches, 'krb5.conf');
+      writeFileSync(this.#krb5Conf, krb5ConfOf(identity.principal, identity.kdcs));
+    }
     this.#refresher = setInterval(() => void this.#refresh(), REFRESH_INTERVAL_MS).unref();
   }
 
@@ -130,7 +167,12 @@ export class KerberosInitiator implements PeerInitiator {
     const { principal } = this.#identity;
     const server = servicePrincipalOf(this.#options.servicePrincipal, host, principal);
     const ticketCache = join(this.#caches, encodeURIComponent(server));
-    const initiator = new InitiatorProcess(server, { ...this.#identity, ticketCache }, this.#kdcTimeoutMs);
+    const initiator = new InitiatorProcess(
+      server,
+      { ...this.#identity, ticketCache },
+      this.#kdcTimeoutMs,
+      this.#krb5Conf,
+    );
     this.#running.add(initiator);
     const release = (): void => {
       initiator.stop();

@@ -18,7 +18,7 @@ quorum.auth.kerberos.servicePrincipal=zookeeper@EXAMPLE.COM`,
   ).config;
   assert.ok(peerSecurity.sasl !== undefined);
   const text = `QuorumServer { Module required ${serverOptions}; }; QuorumLearner { Module required ${learnerOptions}; };`;
-  const config = { ...peerSecurity.sasl, jaas: { ...peerSecurity.sasl.jaas, text } };
+  const config = { ...peerSecurity.sasl, credentials: { ...peerSecurity.sasl.credentials, text } };
   return new PeerSasl(config, { kerberos: logins.kerberos, dataDir, logger: SILENT, memberHosts: () => [] });
 }
 
@@ -26,4 +26,20 @@ test('settings for Kerberos that are left over do not stop a member that uses pa
   const stray = 'principal="zookeeper"';
   assert.doesNotThrow(() => saslWith(`user_zk="secret" ${stray}`, `username="zk" password="secret" ${stray}`));
   assert.throws(() => saslWith('user_zk="secret"', stray), /is incomplete for Kerberos/);
+});
+
+test('a keytab in zoo.cfg needs a whole principal, and KDCs that cannot add lines to a krb5.conf', () => {
+  const read = (principal: string, kdcs: string): unknown => {
+    const keys = ['keytab=/keytab', `learnerPrincipal=${principal}`, `kdcs=${kdcs}`];
+    const lines = keys.map((key) => `quorum.auth.kerberos.${key}`);
+    const text = ['dataDir=/data', 'clientPort=2181', 'quorum.auth.enableSasl=true', ...lines].join('\n');
+    return parseZooCfg(text, 'zoo.cfg', () => '').config.peerSecurity.sasl?.credentials;
+  };
+  assert.deepEqual(read('zk/{hostname}.test@A', 'kdc:88, [::1]:88'), {
+    keytab: '/keytab',
+    learnerPrincipal: 'zk/{hostname}.test@A',
+    kdcs: ['kdc:88', '[::1]:88'],
+  });
+  assert.throws(() => read('zk/host', 'kdc:88'), /learnerPrincipal=NAME\/HOST@REALM/);
+  for (const kdcs of ['', 'kdc:88 }']) assert.throws(() => read('zk/host@A', kdcs), /kdcs=HOST:PORT/);
 });

@@ -6,7 +6,13 @@ import type { JaasSection } from '../../sasl/jaas.ts';
 import type { SaslMechanism, SaslStep } from '../../sasl/mechanism.ts';
 import { readJaas } from '../auth/jaas-file.ts';
 import { digestInitiator, digestVerifier } from './peer-digest.ts';
-import { KerberosInitiator, kerberosVerifier, loadIdentity, type PeerKerberosOptions } from './peer-kerberos.ts';
+import {
+  KerberosInitiator,
+  kerberosVerifier,
+  keytabIdentities,
+  loadIdentity,
+  type PeerKerberosOptions,
+} from './peer-kerberos.ts';
 import { throwNotAuthenticated, type OutgoingLogin, type PeerInitiator, type PeerVerifier } from './peer-mechanism.ts';
 import { readMessage } from './read-message.ts';
 
@@ -24,22 +30,29 @@ export class PeerSasl {
   readonly #tokenBytesMax: number | undefined;
 
   /** @throws CodedError ZK_CONFIG_INVALID, ZK_KERBEROS_UNAVAILABLE */
-  constructor(config: PeerSaslConfig, server: Omit<PeerKerberosOptions, 'servicePrincipal'>) {
-    const { jaas, serverSection, learnerSection, servicePrincipal } = config;
-    const options = { ...server, servicePrincipal };
-    const sections = readJaas(jaas);
-    const section = (name: string): JaasSection => sections.get(name) ?? new Map();
+  constructor(config: PeerSaslConfig, server: Omit<PeerKerberosOptions, 'servicePrincipal' | 'extraHosts'>) {
+    const { credentials, serverSection, learnerSection, servicePrincipal, extraHosts } = config;
+    const options = { ...server, servicePrincipal, extraHosts };
     this.#isRequired = config.isRequired;
+    if ('keytab' in credentials) {
+      const { accepting, own } = keytabIdentities(credentials, servicePrincipal);
+      this.#tokenBytesMax = GSSAPI_TOKEN_BYTES_MAX;
+      this.#verifier = kerberosVerifier(accepting, options);
+      if (learnerSection !== undefined) this.#initiator = new KerberosInitiator(own, options);
+      return;
+    }
+    const sections = readJaas(credentials);
+    const section = (name: string): JaasSection => sections.get(name) ?? new Map();
     const accepting = loadIdentity(serverSection, section(serverSection), server.kerberos);
     this.#tokenBytesMax = accepting && GSSAPI_TOKEN_BYTES_MAX;
     this.#verifier = accepting
       ? kerberosVerifier(accepting, options)
-      : digestVerifier(jaas.file, serverSection, section(serverSection));
+      : digestVerifier(credentials.file, serverSection, section(serverSection));
     if (learnerSection === undefined) return;
     const own = loadIdentity(learnerSection, section(learnerSection), server.kerberos);
     this.#initiator = own
       ? new KerberosInitiator(own, options)
-      : digestInitiator(jaas.file, learnerSection, section(learnerSection));
+      : digestInitiator(credentials.file, learnerSection, section(learnerSection));
   }
 
   /**
