@@ -41,6 +41,47 @@ const sourceStores = z.object({
   trustStorePassword: secretFile.optional().describe('The password of the trust store.'),
 });
 
+const KDCS_MAX = 8;
+
+/** It is written into a zoo.cfg. */
+function matching(pattern: string, message: string): z.ZodString {
+  return z
+    .string()
+    .max(260)
+    .meta(validated(rule(`self.matches('^${pattern}$')`, message)));
+}
+
+const principal = matching(
+  '[-._a-zA-Z0-9]+/[-._a-zA-Z0-9]+',
+  'a principal must be NAME/_HOST or NAME/HOST without the realm, such as zkquorum/_HOST',
+);
+
+// Not a krb5.conf: that can load code into the pods, and names hosts that the restrictions of the installer would not see.
+const quorumKerberos = z.object({
+  keytab: matching(
+    '[a-z0-9][-a-z0-9.]*/[-._a-zA-Z0-9]+',
+    'keytab must be SECRET/KEY without {pod}: merge the keytabs of all servers into one',
+  ).describe(
+    'One keytab for all pods, as SECRET/KEY. It has the keys of both principals, and with _HOST in servicePrincipal one for the host of each member.',
+  ),
+  realm: matching('[-._a-zA-Z0-9]+', 'realm must be a name such as EXAMPLE.COM').describe(
+    'The realm of the principals.',
+  ),
+  kdcs: z
+    .array(matching('[-.:a-zA-Z0-9\\\\[\\\\]]+:[0-9]{1,5}', 'a KDC must be host:port, such as kdc.example.com:88'))
+    .min(1)
+    .max(KDCS_MAX)
+    .describe('The KDCs of the realm, as host:port.'),
+  servicePrincipal: principal.describe(
+    'quorum.auth.kerberos.servicePrincipal of its zoo.cfg. _HOST stands for the host in the server.N line of each server and member.',
+  ),
+  learnerPrincipal: principal
+    .optional()
+    .describe(
+      'The principal of the section QuorumLearner of its JAAS file. _HOST stands for the host of each old pod, and for that of the first old server in the members. Default: servicePrincipal.',
+    ),
+});
+
 /** A running ensemble that a cluster takes over. */
 export const takeOver = z
   .object({
@@ -92,7 +133,12 @@ export const takeOver = z
     quorumJaas: secretFile
       .optional()
       .describe(
-        'For a source with quorum.auth.enableSasl: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone.',
+        'For a source with quorum.auth.enableSasl and passwords: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone.',
+      ),
+    quorumKerberos: quorumKerberos
+      .optional()
+      .describe(
+        'For a source with quorum.auth.enableSasl and Kerberos, instead of quorumJaas. It is used until the old servers are gone.',
       ),
     clientTls: sourceStores
       .optional()
@@ -112,6 +158,10 @@ export const takeOver = z
       rule(
         '!has(self.directories) || has(self.statefulSet)',
         'directories needs statefulSet: remove it, because the volumes of servers elsewhere are not used',
+      ),
+      rule(
+        '!has(self.quorumJaas) || !has(self.quorumKerberos)',
+        'quorumKerberos replaces the JAAS file: remove quorumJaas',
       ),
       rule("self.goal != 'Attach' || has(self.servers)", 'goal Attach needs servers: list them instead of statefulSet'),
       rule(
@@ -177,6 +227,9 @@ const NOT_ACTIVE =
   "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue()";
 const GOAL = "self.spec.?bootstrap.?takeOver.?goal.orValue('')";
 
+/** Members can change from the credentials of the source to their own certificates, or will not have to. */
+const MAY_BORROW = `self.spec.tls.enabled || ${GOAL} in ['', 'Attach', 'Revert'] || self.?status.?takeOver.?stage.orValue('') == 'Completed'`;
+
 const CLIENT_TLS = 'self.spec.?bootstrap.?takeOver.?clientTls.hasValue()';
 
 /** The operator probes at this listener: with the certificate of `clientTls`, or as a user of `usersSecret`. */
@@ -225,8 +278,13 @@ export const TAKE_OVER_RULES: readonly ValidationRule[] = [
     '.spec.listeners',
   ),
   rule(
-    `self.spec.tls.enabled || ${GOAL} in ['', 'Attach', 'Revert'] || self.?status.?takeOver.?stage.orValue('') == 'Completed' || !has(self.spec.bootstrap.takeOver.quorumTls) && !has(self.spec.bootstrap.takeOver.quorumJaas)`,
+    `${MAY_BORROW} || !has(self.spec.bootstrap.takeOver.quorumTls) && !has(self.spec.bootstrap.takeOver.quorumJaas)`,
     "quorumTls and quorumJaas need tls.enabled: the members change from the source's credentials to their own certificates",
+    '.spec.tls',
+  ),
+  rule(
+    `${MAY_BORROW} || !has(self.spec.bootstrap.takeOver.quorumKerberos)`,
+    "quorumKerberos needs tls.enabled: the members change from the source's credentials to their own certificates",
     '.spec.tls',
   ),
   rule(
@@ -240,6 +298,8 @@ export const TAKE_OVER_RULES: readonly ValidationRule[] = [
 export type TakeOver = z.output<typeof takeOver>;
 /** The key store and the trust store of a source. */
 export type SourceStores = z.output<typeof sourceStores>;
+/** How the servers of a source log in to each other with Kerberos. */
+export type QuorumKerberos = z.output<typeof quorumKerberos>;
 /** See {@link takeOverStatus}. */
 export type TakeOverStatus = z.output<typeof takeOverStatus>;
 /** Where and how the servers of a StatefulSet keep their data. */

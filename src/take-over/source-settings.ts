@@ -59,12 +59,15 @@ const SASL_PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvid
 
 const X509_PROVIDER = 'org.apache.zookeeper.server.auth.X509AuthenticationProvider';
 
-const UNSUPPORTED_KEY = /^(authProvider\..+|quorum\.auth\.kerberos\..+|oraclePath|observerMasterPort)$/;
+const UNSUPPORTED_KEY = /^(authProvider\..+|oraclePath|observerMasterPort)$/;
 
 /** The features that need credentials, by the field of the manifest that names them. */
 const SECURITY_FEATURES = {
   quorumTls: { keys: /^sslQuorum$/, remedy: 'Name its stores in takeOver.quorumTls' },
-  quorumJaas: { keys: /^quorum\.auth\.enableSasl$/, remedy: 'Name its JAAS file in takeOver.quorumJaas' },
+  quorumJaas: {
+    keys: /^quorum\.auth\.enableSasl$/,
+    remedy: 'Name its JAAS file in takeOver.quorumJaas, or for Kerberos its keytab in takeOver.quorumKerberos',
+  },
   clientTls: { keys: /^(secureClientPort|client\.portUnification)$/, remedy: 'Name its stores in takeOver.clientTls' },
   kerberos: {
     keys: /^(kerberos|java\.security\.krb5)\./,
@@ -73,7 +76,7 @@ const SECURITY_FEATURES = {
 } as const;
 
 /** What a manifest names of those; undefined for a field that it lacks. */
-export type NamedCredentials = { readonly [Field in keyof typeof SECURITY_FEATURES]?: unknown };
+export type NamedCredentials = { readonly [Field in keyof typeof SECURITY_FEATURES | 'quorumKerberos']?: unknown };
 
 /** Whether clients of the source may log in with SASL. */
 export function usesSasl(settings: Readonly<Record<string, string>>): boolean {
@@ -94,11 +97,17 @@ export function explainMissingCredentials(
   attachOnly = false,
 ): string[] {
   const fields = ['quorumTls', 'quorumJaas', ...(attachOnly ? [] : (['clientTls', 'kerberos'] as const))] as const;
+  const unexplained = named.quorumKerberos === undefined ? settings : withoutPeerKerberos(settings);
   return fields.flatMap((field) => {
     const { keys, remedy } = SECURITY_FEATURES[field];
-    const used = named[field] === undefined ? keysInUse(settings, keys) : [];
+    const used = named[field] === undefined ? keysInUse(unexplained, keys) : [];
     return used.length === 0 ? [] : [`The source uses ${used.join(', ')}. ${remedy}`];
   });
+}
+
+/** The settings without those that Kerberos between the servers needs. These say nothing about the logins of clients then. */
+export function withoutPeerKerberos(settings: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(settings).filter(([key]) => !/^(quorum\.auth|java\.security)\./.test(key)));
 }
 
 function keysInUse(settings: Readonly<Record<string, string>>, pattern: RegExp): string[] {

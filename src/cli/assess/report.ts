@@ -114,8 +114,9 @@ export function describeManifest(ensemble: AssessedEnsemble): string[] {
     ...describeClientTls(ensemble),
     '',
     'The client port does not show the following; check zoo.cfg and the JVM flags.',
-    '  Not supported during a take-over: Kerberos between the servers, plugins in authProvider.*, oraclePath.',
-    '  To name in bootstrap.takeOver: the stores for sslQuorum as quorumTls, the JAAS file for quorum.auth.* as quorumJaas.',
+    '  Not supported during a take-over: plugins in authProvider.*, oraclePath.',
+    '  To name in bootstrap.takeOver: the stores for sslQuorum as quorumTls, the JAAS file for quorum.auth.* as quorumJaas,',
+    '    or with Kerberos between the servers their keytab and KDCs as quorumKerberos.',
     ...(allowsConf
       ? []
       : [

@@ -139,8 +139,19 @@ export interface Observed {
   /** Whether the Secrets of `spec.clientAuthentication` exist and have what they are named for. */
   readonly clientSecrets?:
     { readonly hasUsers: boolean; readonly hasCa: boolean; readonly hasKeytab?: boolean } | undefined;
-  /** Of the Secrets with the credentials of a source: their entries as `SECRET/KEY`, and whether `quorumJaas` has a section for clients. */
-  readonly sourceSecrets?: { readonly files: ReadonlySet<string>; readonly hasClientLogins: boolean } | undefined;
+  /** Of the Secrets with the credentials of a source. */
+  readonly sourceSecrets?:
+    | {
+        /** Their entries as `SECRET/KEY`. */
+        readonly files: ReadonlySet<string>;
+        /** Whether `quorumJaas` has a section for clients. */
+        readonly hasClientLogins: boolean;
+        /** Whether its sections for the servers have Kerberos. */
+        readonly hasKerberosPeers?: boolean;
+        /** Those in the keytab of `quorumKerberos`. */
+        readonly principals?: readonly string[];
+      }
+    | undefined;
   readonly pods: readonly Pod[];
   readonly claims: readonly PersistentVolumeClaim[];
   /**

@@ -3993,12 +3993,60 @@
                               - keyStore
                               - trustStore
                           quorumJaas:
-                            description: "For a source with quorum.auth.enableSasl: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone."
+                            description: "For a source with quorum.auth.enableSasl and passwords: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone."
                             type: string
                             maxLength: 512
                             x-kubernetes-validations:
                               - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
                                 message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
+                          quorumKerberos:
+                            description: For a source with quorum.auth.enableSasl and Kerberos, instead of quorumJaas. It is used until the old servers are gone.
+                            type: object
+                            properties:
+                              keytab:
+                                type: string
+                                maxLength: 260
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[a-z0-9][-a-z0-9.]*/[-._a-zA-Z0-9]+$')
+                                    message: "keytab must be SECRET/KEY without {pod}: merge the keytabs of all servers into one"
+                                description: One keytab for all pods, as SECRET/KEY. It has the keys of both principals, and with _HOST in servicePrincipal one for the host of each member.
+                              realm:
+                                type: string
+                                maxLength: 260
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-._a-zA-Z0-9]+$')
+                                    message: realm must be a name such as EXAMPLE.COM
+                                description: The realm of the principals.
+                              kdcs:
+                                minItems: 1
+                                maxItems: 8
+                                type: array
+                                items:
+                                  type: string
+                                  maxLength: 260
+                                  x-kubernetes-validations:
+                                    - rule: self.matches('^[-.:a-zA-Z0-9\\[\\]]+:[0-9]{1,5}$')
+                                      message: a KDC must be host:port, such as kdc.example.com:88
+                                description: The KDCs of the realm, as host:port.
+                              servicePrincipal:
+                                type: string
+                                maxLength: 260
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-._a-zA-Z0-9]+/[-._a-zA-Z0-9]+$')
+                                    message: a principal must be NAME/_HOST or NAME/HOST without the realm, such as zkquorum/_HOST
+                                description: quorum.auth.kerberos.servicePrincipal of its zoo.cfg. _HOST stands for the host in the server.N line of each server and member.
+                              learnerPrincipal:
+                                description: "The principal of the section QuorumLearner of its JAAS file. _HOST stands for the host of each old pod, and for that of the first old server in the members. Default: servicePrincipal."
+                                type: string
+                                maxLength: 260
+                                x-kubernetes-validations:
+                                  - rule: self.matches('^[-._a-zA-Z0-9]+/[-._a-zA-Z0-9]+$')
+                                    message: a principal must be NAME/_HOST or NAME/HOST without the realm, such as zkquorum/_HOST
+                            required:
+                              - keytab
+                              - realm
+                              - kdcs
+                              - servicePrincipal
                           clientTls:
                             description: "For a source with TLS for clients: its stores ssl.*. Listeners with TLS use them for as long as this field is set, and the operator connects with them."
                             type: object
@@ -4055,6 +4103,8 @@
                             message: bootstrap.takeOver must have exactly one of statefulSet (in this namespace) and servers (an ensemble elsewhere)
                           - rule: "!has(self.directories) || has(self.statefulSet)"
                             message: "directories needs statefulSet: remove it, because the volumes of servers elsewhere are not used"
+                          - rule: "!has(self.quorumJaas) || !has(self.quorumKerberos)"
+                            message: "quorumKerberos replaces the JAAS file: remove quorumJaas"
                           - rule: self.goal != 'Attach' || has(self.servers)
                             message: "goal Attach needs servers: list them instead of statefulSet"
                           - rule: "!has(self.servers) || has(self.credentialsSecret) || self.goal in ['Attach', 'Revert']"
@@ -5455,6 +5505,9 @@
                 fieldPath: .spec.listeners
               - rule: self.spec.tls.enabled || self.spec.?bootstrap.?takeOver.?goal.orValue('') in ['', 'Attach', 'Revert'] || self.?status.?takeOver.?stage.orValue('') == 'Completed' || !has(self.spec.bootstrap.takeOver.quorumTls) && !has(self.spec.bootstrap.takeOver.quorumJaas)
                 message: "quorumTls and quorumJaas need tls.enabled: the members change from the source's credentials to their own certificates"
+                fieldPath: .spec.tls
+              - rule: self.spec.tls.enabled || self.spec.?bootstrap.?takeOver.?goal.orValue('') in ['', 'Attach', 'Revert'] || self.?status.?takeOver.?stage.orValue('') == 'Completed' || !has(self.spec.bootstrap.takeOver.quorumKerberos)
+                message: "quorumKerberos needs tls.enabled: the members change from the source's credentials to their own certificates"
                 fieldPath: .spec.tls
               - rule: self.spec.serverIdOffset == oldSelf.spec.serverIdOffset || oldSelf.spec.?bootstrap.?takeOver.hasValue() && !self.?status.?bootstrap.hasValue() && (!self.?status.?takeOver.hasValue() || self.status.takeOver.servers.exists(server, server.id > oldSelf.spec.serverIdOffset))
                 message: "serverIdOffset cannot be changed: a member's id is written into its data; make a new cluster"

@@ -5,6 +5,7 @@ import type { SourceStores } from '../../../api/take-over.ts';
 import type { PortAccess } from '../../../client/probe.ts';
 import { digestMd5Login } from '../../../client/sasl.ts';
 import type { ClientTls } from '../../../client/tls.ts';
+import { keytabPrincipals } from '../../../kerberos/keytab.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Observed } from '../../plan/model.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';
@@ -42,7 +43,13 @@ export async function observeSourceSecrets(
   const secrets = allFiles(credentials).map((file) => locate(file).secret);
   const files = await readSecrets(cluster, secrets, client);
   const jaas = String(files.get(credentials.quorumJaas ?? '') ?? '');
-  return { files: new Set(files.keys()), hasClientLogins: /^\s*Server\s*\{/m.test(jaas) };
+  const keytab = files.get(credentials.quorumKerberos?.keytab ?? '');
+  return {
+    files: new Set(files.keys()),
+    hasClientLogins: /^\s*Server\s*\{/m.test(jaas),
+    hasKerberosPeers: /^\s*Quorum(Server|Learner)\s*\{\s*[\w.]*Krb5LoginModule/m.test(jaas),
+    principals: keytab === undefined ? [] : keytabPrincipals(keytab),
+  };
 }
 
 /**

@@ -56,9 +56,9 @@ export function clusterReferences(cluster: CoordinationCluster): Reference[] {
     ...[...new Set(allFiles(spec.bootstrap?.takeOver ?? {}).map((file) => locate(file).secret))].flatMap((secret) =>
       credential('secrets', 'spec.bootstrap.takeOver', secret),
     ),
-    ...(spec.bootstrap?.takeOver?.servers ?? []).flatMap((server) =>
-      named('endpoints', 'spec.bootstrap.takeOver', server),
-    ),
+    ...[spec.bootstrap?.takeOver?.servers ?? [], spec.bootstrap?.takeOver?.quorumKerberos?.kdcs ?? []]
+      .flat()
+      .flatMap((server) => named('endpoints', 'spec.bootstrap.takeOver', server)),
   ];
 }
 

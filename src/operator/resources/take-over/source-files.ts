@@ -4,13 +4,13 @@ import type { TlsMode } from '../../../api/tls.ts';
 import type { SecretMounts } from '../kubernetes.ts';
 import { takeOverRecord } from './member-config.ts';
 
-// The stores and the JAAS file of a secured source: which of them are in use, and how pods mount them.
+// The stores, the JAAS file and the keytab of a secured source: which of them are in use, and how pods mount them.
 
 const SOURCE_DIRECTORY = '/etc/zabkeeper-source';
 const POD = '{pod}';
 
 /** The credentials of a source. */
-export type SourceCredentials = Pick<TakeOver, 'quorumTls' | 'quorumJaas' | 'clientTls'>;
+export type SourceCredentials = Pick<TakeOver, 'quorumTls' | 'quorumJaas' | 'quorumKerberos' | 'clientTls'>;
 
 /** Files as `SECRET/KEY`, by the key of zoo.cfg that names them. Undefined removes that key. */
 export type SourceFiles = Readonly<Record<string, string | undefined>>;
@@ -49,9 +49,11 @@ export function trustStoreFiles(prefix: string, stores: SourceStores | undefined
 }
 
 /** All files, as `SECRET/KEY`. */
-export function allFiles({ quorumTls, quorumJaas, clientTls }: SourceCredentials): string[] {
+export function allFiles({ quorumTls, quorumJaas, quorumKerberos, clientTls }: SourceCredentials): string[] {
   const stores = [quorumTls, clientTls].flatMap((one) => [keyStoreFiles('', one), trustStoreFiles('', one)]);
-  return [...stores.flatMap((files) => Object.values(files)), quorumJaas].filter((file) => file !== undefined);
+  return [...stores.flatMap((files) => Object.values(files)), quorumJaas, quorumKerberos?.keytab].filter(
+    (file) => file !== undefined,
+  );
 }
 
 /** The Secret and the key of a file. */

@@ -18,11 +18,12 @@ import {
   trustStoreFiles,
   type SourceFiles,
 } from './source-files.ts';
+import { kerberosKeys, type PodKind } from './source-principals.ts';
 
 // How servers run beside a secured source. Members then change to their own certificates in the passes that turn TLS on in any cluster,
 // and never accept plaintext if the source did not:
 //
-//   mode       quorumTls                                           quorumJaas
+//   mode       quorumTls                                           quorumJaas, quorumKerberos
 //   Off        trust both CAs; beside Apache, the source's key     log in, and require logins
 //   Accepted   trust both CAs; own key                             the same
 //   Preferred  trust only the own CA                               log in
@@ -44,7 +45,7 @@ export function memberSecurity({ cluster, tlsMode }: Ensemble): SourceSecurity {
   const [first] = record?.statefulSet === undefined ? [] : record.servers;
   return merge(
     memberQuorumTls(cluster, tlsMode),
-    quorumSasl(cluster, tlsMode),
+    quorumSasl(cluster, tlsMode, 'member'),
     first === undefined ? clients : { ...clients, files: filesOfPod(clients.files, first.name) },
   );
 }
@@ -57,7 +58,10 @@ export function replacementSecurity(cluster: CoordinationCluster, { clientPort }
   );
   const listeners = [...main.map((one) => Object.assign({}, one, { port: clientPort })), ...otherTlsListeners(cluster)];
   const keys = Object.fromEntries(listeners.flatMap((one) => Object.entries(listenerSettings(cluster, one))));
-  return merge(sharedQuorumTls(cluster, true), quorumSasl(cluster, 'Off'), clientTls(cluster), { files: {}, keys });
+  return merge(sharedQuorumTls(cluster, true), quorumSasl(cluster, 'Off', 'replacement'), clientTls(cluster), {
+    files: {},
+    keys,
+  });
 }
 
 /** The listeners that stand for the `secureClientPort` of a source which has a plaintext port too. They have the same number. */
@@ -93,15 +97,24 @@ function sharedQuorumTls(cluster: CoordinationCluster, withSourceKey: boolean): 
   };
 }
 
-function quorumSasl(cluster: CoordinationCluster, mode: TlsMode): SourceSecurity {
-  const { quorumJaas } = sourceCredentials(cluster);
+function quorumSasl(cluster: CoordinationCluster, mode: TlsMode, pod: PodKind): SourceSecurity {
+  const { quorumJaas, quorumKerberos } = sourceCredentials(cluster);
+  const switches = {
+    'quorum.auth.enableSasl': true,
+    'quorum.auth.learnerRequireSasl': mode !== 'Required',
+    'quorum.auth.serverRequireSasl': mode === 'Off' || mode === 'Accepted',
+  };
+  if (quorumKerberos !== undefined) {
+    return {
+      files: { 'quorum.auth.kerberos.keytab': quorumKerberos.keytab },
+      keys: { ...switches, ...kerberosKeys(quorumKerberos, takeOverRecord(cluster)?.servers ?? [], pod) },
+    };
+  }
   if (quorumJaas === undefined) return NONE;
   return {
     files: { [JAAS_KEY]: quorumJaas },
     keys: {
-      'quorum.auth.enableSasl': true,
-      'quorum.auth.learnerRequireSasl': mode !== 'Required',
-      'quorum.auth.serverRequireSasl': mode === 'Off' || mode === 'Accepted',
+      ...switches,
       // Users from the section Server would stop working at the end of the take-over, when there is no way back.
       'sasl.serverconfig': 'NotInThisFile',
     },

@@ -7,7 +7,11 @@ import {
   representative,
   type SourceServer,
 } from '../../../../take-over/source-ensemble.ts';
-import { explainMissingCredentials, explainUnsupportedSettings } from '../../../../take-over/source-settings.ts';
+import {
+  explainMissingCredentials,
+  explainUnsupportedSettings,
+  withoutPeerKerberos,
+} from '../../../../take-over/source-settings.ts';
 import { assert } from '../../../../common/errors.ts';
 import { formatZxid } from '../../../../common/zxid.ts';
 import { namespaceOf } from '../../../resources/names.ts';
@@ -19,6 +23,7 @@ import { addFinalizer, createSecret } from '../../shared/prerequisites.ts';
 import type { ClusterState, StateIn } from '../../state/cluster-state.ts';
 import { podNames } from '../../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { checkKerberos } from './kerberos.ts';
 import { declaredSettings, detectStorage, findServer } from './layout.ts';
 import { checkIds, checkManifest } from './manifest-check.ts';
 import { missingCredentials } from './membership.ts';
@@ -148,7 +153,7 @@ function assessServers(
   clientPort?: number,
 ): Assessment {
   const { cluster, now, source } = state;
-  const { goal, statefulSet } = source.request;
+  const { goal, statefulSet, quorumKerberos } = source.request;
   const probes = new Map(names.map((name) => [name, source.probes.get(name)]));
   const leader = representative(probes.values());
   const { configuration } = leader;
@@ -168,7 +173,8 @@ function assessServers(
     isOneEnsemble ? checkHosts(unnamed, source.request) : undefined,
     // Pods that are replaced in place keep their ids.
     statefulSet !== undefined && goal === 'Trial' ? undefined : checkIds(cluster, servers),
-    checkManifest(state, leader, settings, clientPort),
+    checkManifest(state, leader, quorumKerberos === undefined ? settings : withoutPeerKerberos(settings), clientPort),
+    ...checkKerberos(state, settings, servers),
   ];
   if (configuration === undefined) return { obstacles };
   const record: TakeOverStatus = {

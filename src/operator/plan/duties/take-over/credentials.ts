@@ -8,6 +8,7 @@ import { publishedKeyPairs } from '../../tls/publication.ts';
 import { provideCertificates } from '../certificates.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { hold, proceed } from './action.ts';
+import { keytabProblem } from './kerberos.ts';
 
 /** Why pods could not start with the credentials of the source, or the operator cannot connect with them. */
 export function sourceSecretProblem(state: ClusterState): string | undefined {
@@ -16,7 +17,7 @@ export function sourceSecretProblem(state: ClusterState): string | undefined {
     podsWithFiles(state).map((pod) => locate(file, pod)),
   );
   const missing = needed.find(({ secret, key }) => observed.sourceSecrets?.files.has(`${secret}/${key}`) !== true);
-  if (missing === undefined) return source?.storeProblem;
+  if (missing === undefined) return source?.storeProblem ?? keytabProblem(state);
   return `Secret ${missing.secret} of spec.bootstrap.takeOver is missing or has no key ${missing.key}. Create it, or correct the manifest`;
 }
 
