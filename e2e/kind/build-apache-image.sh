@@ -19,7 +19,7 @@ if [ "$(docker image inspect -f '{{index .Config.Labels "recipe"}}' "$image" 2>/
   libraries "$interop/java" zookeeper
   libraries "$kafka" kafka
   javac -nowarn -proc:none -cp "$work/opt/kafka/lib/*" -d "$work/opt/kafka/classes" "$kafka"/{.,..}/*.java
-  jlink --add-modules java.se,jdk.crypto.ec,jdk.management,jdk.unsupported --no-header-files --no-man-pages --output "$work/opt/java"
+  jlink --add-modules java.se,jdk.crypto.ec,jdk.management,jdk.security.auth,jdk.security.jgss,jdk.unsupported --no-header-files --no-man-pages --output "$work/opt/java"
   cp "$project/e2e/kind/apache/start-zookeeper.sh" "$interop/java/logback.xml" "$work/opt/zookeeper"
   cat >"$work/Dockerfile" <<END
 FROM zabkeeper-e2e-client:dev

@@ -22,6 +22,7 @@ mkdir -p "$data"
     fi
     echo "server.${server##*::}=${server%::*};$ZOO_PORT_NUMBER"
   done
+  tr ' ' '\n' <<<"${ZOO_CFG_EXTRA:-}"
   # Lets a test edit the configuration of one server, as the administrator of a VM does.
   [ ! -f /bitnami/zookeeper/extra.cfg ] || cat /bitnami/zookeeper/extra.cfg
 } >"$config"
@@ -30,5 +31,6 @@ if [ "$ZOO_ENABLE_AUTH" = yes ]; then
   echo "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_$ZOO_SERVER_USERS=\"$ZOO_SERVER_PASSWORDS\"; };" >"$config.jaas"
   JDK_JAVA_OPTIONS+=" -Djava.security.auth.login.config=$config.jaas"
 fi
-exec java -Dlogback.configurationFile=/opt/zookeeper/logback.xml -cp '/opt/zookeeper/lib/*' \
+# A JAAS file can refer to ${pod}.
+exec java -Dpod="$HOSTNAME" -Dlogback.configurationFile=/opt/zookeeper/logback.xml -cp '/opt/zookeeper/lib/*' \
   org.apache.zookeeper.server.quorum.QuorumPeerMain "$config"

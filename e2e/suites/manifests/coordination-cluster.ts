@@ -314,6 +314,8 @@ const CHANGES: InvalidManifests = {
   },
 };
 
+const KERBEROS = { keytab: 'kerberos/keytab', realm: 'A', kdcs: ['[::1]:88'], servicePrincipal: 'zk/_HOST' };
+
 const takingOver = (takeOver: object): object => ({ bootstrap: { takeOver } });
 
 const TAKE_OVER: InvalidManifests = {
@@ -361,6 +363,26 @@ const TAKE_OVER: InvalidManifests = {
   'a secured source for members without TLS': {
     spec: { ...takingOver({ statefulSet: 'zk', quorumJaas: 'jaas/jaas.conf' }), tls: { enabled: false } },
     message: /quorumTls and quorumJaas need tls.enabled/,
+  },
+  'a keytab for each pod': {
+    spec: takingOver({ statefulSet: 'zk', quorumKerberos: { ...KERBEROS, keytab: 'kerberos/{pod}' } }),
+    message: /merge the keytabs/,
+  },
+  'a principal of servers without a host': {
+    spec: takingOver({ statefulSet: 'zk', quorumKerberos: { ...KERBEROS, learnerPrincipal: 'learner' } }),
+    message: /a principal must be NAME\/_HOST or NAME\/HOST/,
+  },
+  'a KDC with a second line': {
+    spec: takingOver({ statefulSet: 'zk', quorumKerberos: { ...KERBEROS, kdcs: ['kdc:88\nskipACL=yes'] } }),
+    message: /a KDC must be host:port/,
+  },
+  'both a JAAS file and Kerberos for a source': {
+    spec: takingOver({ statefulSet: 'zk', quorumJaas: 'jaas/jaas.conf', quorumKerberos: KERBEROS }),
+    message: /remove quorumJaas/,
+  },
+  'a source with Kerberos for members without TLS': {
+    spec: { ...takingOver({ statefulSet: 'zk', quorumKerberos: KERBEROS }), tls: { enabled: false } },
+    message: /quorumKerberos needs tls.enabled/,
   },
   'a hibernated take-over': {
     spec: { ...takingOver({ statefulSet: 'zk' }), hibernated: true },

@@ -25,11 +25,15 @@ export function sourceHosts(namespace: string): string[] {
 }
 
 /** Starts three servers of Apache ZooKeeper with the objects, names, variables, directories and user of Bitnami's chart. */
-export async function installApacheEnsemble(namespace: string, variables: Variables = {}): Promise<void> {
+export async function installApacheEnsemble(
+  namespace: string,
+  variables: Variables = {},
+  secret?: string,
+): Promise<void> {
   await runKindScript('build-apache-image.sh');
   await apply(sourceService(namespace, 'zookeeper'));
   await apply(sourceService(namespace, 'zookeeper-headless', { clusterIP: 'None', publishNotReadyAddresses: true }));
-  await apply(sourceStatefulSet(namespace, variables));
+  await apply(sourceStatefulSet(namespace, variables, secret));
   await kubectl(['-n', namespace, 'rollout', 'status', 'statefulset/zookeeper'], { timeoutMs: 300_000 });
 }
 
@@ -71,8 +75,12 @@ export function sourceNetworkPolicy(namespace: string): object {
   };
 }
 
-/** The manifest that the chart applies. */
-export function sourceStatefulSet(namespace: string, changed: Variables = {}): object {
+/**
+ * The manifest that the chart applies.
+ *
+ * @param secret Is mounted at /secret.
+ */
+export function sourceStatefulSet(namespace: string, changed: Variables = {}, secret?: string): object {
   const variables = {
     ZOO_DATA_LOG_DIR: '',
     ZOO_PORT_NUMBER: '2181',
@@ -108,6 +116,7 @@ export function sourceStatefulSet(namespace: string, changed: Variables = {}): o
     volumeMounts: [
       { name: 'empty-dir', mountPath: '/opt/bitnami/zookeeper/conf', subPath: 'app-conf-dir' },
       { name: 'data', mountPath: '/bitnami/zookeeper' },
+      ...(secret === undefined ? [] : [{ name: 'secret', mountPath: '/secret' }]),
     ],
   };
   return {
@@ -125,7 +134,10 @@ export function sourceStatefulSet(namespace: string, changed: Variables = {}): o
           automountServiceAccountToken: false,
           securityContext: { fsGroup: 1001 },
           containers: [container],
-          volumes: [{ name: 'empty-dir', emptyDir: {} }],
+          volumes: [
+            { name: 'empty-dir', emptyDir: {} },
+            ...(secret === undefined ? [] : [{ name: 'secret', secret: { secretName: secret } }]),
+          ],
         },
       },
       volumeClaimTemplates: [

@@ -35,7 +35,7 @@ export async function underWorkload(...args: Parameters<typeof withoutLoss>): Re
  * @param tlsDirectory In the pod of the clients, with ca.crt, tls.crt and tls.key.
  */
 export async function withoutLoss(
-  client: ClientPod,
+  client: Pick<ClientPod, 'background'>,
   hosts: string,
   action: () => Promise<unknown>,
   tlsDirectory?: string,
