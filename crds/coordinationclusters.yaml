@@ -5500,8 +5500,8 @@ spec:
             - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || !self.spec.hibernated || self.?status.?bootstrap.hasValue()
               message: "hibernated cannot be set during a take-over: use paused"
               fieldPath: .spec.hibernated
-            - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, one.port == 2181 && (self.spec.?bootstrap.?takeOver.?clientTls.hasValue() || one.tls != 'Required' && !('x509' in one.authentication)) && (size(one.authentication) == 0 || 'x509' in one.authentication || 'sasl' in one.authentication && has(self.spec.clientAuthentication.usersSecret)))
-              message: "a take-over needs a listener on port 2181 that admits the operator: it may require TLS or x509 only with takeOver.clientTls, and sasl only with usersSecret"
+            - rule: self.spec.?bootstrap.?takeOver.?goal.orValue('') == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, one.port == 2181 && (self.spec.?bootstrap.?takeOver.?clientTls.hasValue() || one.tls != 'Required' && !('x509' in one.authentication)) && (size(one.authentication) == 0 || 'x509' in one.authentication || 'sasl' in one.authentication && (has(self.spec.clientAuthentication.usersSecret) || has(self.spec.clientAuthentication.kerberos))))
+              message: "a take-over needs a listener on port 2181 that admits the operator: it may require TLS or x509 only with takeOver.clientTls, and sasl only with usersSecret or kerberos"
               fieldPath: .spec.listeners
             - rule: self.spec.tls.enabled || self.spec.?bootstrap.?takeOver.?goal.orValue('') in ['', 'Attach', 'Revert'] || self.?status.?takeOver.?stage.orValue('') == 'Completed' || !has(self.spec.bootstrap.takeOver.quorumTls) && !has(self.spec.bootstrap.takeOver.quorumJaas)
               message: "quorumTls and quorumJaas need tls.enabled: the members change from the source's credentials to their own certificates"

@@ -232,8 +232,8 @@ const MAY_BORROW = `self.spec.tls.enabled || ${GOAL} in ['', 'Attach', 'Revert']
 
 const CLIENT_TLS = 'self.spec.?bootstrap.?takeOver.?clientTls.hasValue()';
 
-/** The operator probes at this listener: with the certificate of `clientTls`, or as a user of `usersSecret`. */
-const ADMITS_OPERATOR = `one.port == ${DEFAULT_CLIENT_PORT} && (${CLIENT_TLS} || one.tls != 'Required' && !('x509' in one.authentication)) && (size(one.authentication) == 0 || 'x509' in one.authentication || 'sasl' in one.authentication && has(self.spec.clientAuthentication.usersSecret))`;
+/** The operator probes at this listener: with the certificate of `clientTls`, as a user of `usersSecret`, or with the keytab of `kerberos`. */
+const ADMITS_OPERATOR = `one.port == ${DEFAULT_CLIENT_PORT} && (${CLIENT_TLS} || one.tls != 'Required' && !('x509' in one.authentication)) && (size(one.authentication) == 0 || 'x509' in one.authentication || 'sasl' in one.authentication && (has(self.spec.clientAuthentication.usersSecret) || has(self.spec.clientAuthentication.kerberos)))`;
 
 /** A take-over creates no member before it has recorded the source, and none with an id that is too low. */
 const AWAITS_FREE_IDS =
@@ -274,7 +274,7 @@ export const TAKE_OVER_RULES: readonly ValidationRule[] = [
   ),
   rule(
     `${GOAL} == '' || self.?status.?bootstrap.hasValue() || self.spec.listeners.exists(one, ${ADMITS_OPERATOR})`,
-    `a take-over needs a listener on port ${DEFAULT_CLIENT_PORT} that admits the operator: it may require TLS or x509 only with takeOver.clientTls, and sasl only with usersSecret`,
+    `a take-over needs a listener on port ${DEFAULT_CLIENT_PORT} that admits the operator: it may require TLS or x509 only with takeOver.clientTls, and sasl only with usersSecret or kerberos`,
     '.spec.listeners',
   ),
   rule(
