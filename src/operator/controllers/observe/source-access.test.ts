@@ -4,10 +4,11 @@ import { createPrivateKey } from 'node:crypto';
 import { test } from 'node:test';
 import type { SourceStores } from '../../../api/take-over.ts';
 import { probeServer } from '../../../client/probe.ts';
+import { testKeytab } from '../../../kerberos/testing/keytabs.ts';
 import { issue, StoreFiles, testCa } from '../../../server/net/testing/certificates.ts';
 import { startEchoPort } from '../../../server/net/tls/testing.ts';
 import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
-import { readSourceAccess } from './source-access.ts';
+import { observeSourceSecrets, readSourceAccess } from './source-access.ts';
 
 const ca = await testCa();
 const own = await issue(ca, { names: ['zk-client'] });
@@ -24,6 +25,9 @@ const FILES: Readonly<Record<string, string | Buffer>> = {
   'other.key': ca.key,
   'ca.crt': ca.certificate,
   password: 'secret\n',
+  keytab: testKeytab('zk/zk-0@A', 'zk/zk-1@A'),
+  'kerberos.jaas': 'QuorumServer {\n  com.sun.security.auth.module.Krb5LoginModule required; };',
+  'digest.jaas': 'Server { Krb5LoginModule required; };\nQuorumServer { DigestLoginModule required; };',
 };
 const data = Object.fromEntries(
   Object.entries(FILES).map(([key, value]) => [key, Buffer.from(value).toString('base64')]),
@@ -68,4 +72,15 @@ test('a server with a certificate of another CA is not trusted, whatever its nam
   const { address } = await startEchoPort(t, new StoreFiles(await issue(await testCa('other')), [ca]).zooCfg('ssl'));
   const probe = await probeServer(`127.0.0.1:${address.port}`, { ...access.pods, timeoutMs: 5000 });
   assert.match(probe?.tlsError ?? '', /certificate/);
+});
+
+test('the operator sees the principals of a keytab, and Kerberos between the servers in a JAAS file', async () => {
+  const observe = (credentials: object): ReturnType<typeof observeSourceSecrets> => {
+    const { resource } = new FakeCluster({ bootstrap: { takeOver: { statefulSet: 'zk', ...credentials } } });
+    return observeSourceSecrets(resource, client);
+  };
+  const quorumKerberos = { keytab: 'zk/keytab', realm: 'A', kdcs: ['kdc:88'], servicePrincipal: 'zk/_HOST' };
+  assert.deepEqual((await observe({ quorumKerberos }))?.principals, ['zk/zk-0@A', 'zk/zk-1@A']);
+  assert.equal((await observe({ quorumJaas: 'zk/kerberos.jaas' }))?.hasKerberosPeers, true);
+  assert.equal((await observe({ quorumJaas: 'zk/digest.jaas' }))?.hasKerberosPeers, false);
 });
