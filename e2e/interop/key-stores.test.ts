@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -38,6 +38,10 @@ openssl('-in ca.pem -nokeys -out openssl.trust');
 openssl('-in ca.pem -nokeys -nomac -certpbe NONE -out open.trust');
 // RC2 and 3DES, as in cert-manager's default profile.
 openssl('-legacy -in own.pem -out legacy.key');
+run(
+  `openssl pkcs8 -topk8 -v1 PBE-MD5-DES -provider legacy -provider default -in own.pem -passout pass:${PASSWORD} -out des.pem`,
+);
+appendFileSync(join(directory, 'des.pem'), own.certificate);
 openssl('-legacy -in ca.pem -nokeys -out legacy.trust');
 for (const type of ['JKS', 'PKCS12', 'JCEKS']) {
   keytool(`${importKey} ${type}.key.jks -deststoretype ${type}`);
@@ -91,6 +95,7 @@ for (const [keyStore, trustStore] of [
 for (const [keyStore, password, message] of [
   ['JKS.key.jks', 'wrong', /JKS\.key\.jks.*the password is wrong/],
   ['legacy.key', 'wrong', /legacy\.key.*keyStore\.password/],
+  ['des.pem', PASSWORD, /des\.pem.*encrypted with DES.*openssl pkcs8/],
   ['half.jks', PASSWORD, /half\.jks.*incomplete/],
   ['JKS.trust.jks', PASSWORD, /no certificate with a private key/],
   ['PKCS12.trust.jks', PASSWORD, /no private key/],

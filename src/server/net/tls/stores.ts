@@ -60,6 +60,10 @@ export async function storesVersion({ keyStore, trustStore, extraTrustLocation }
   return (await Promise.all(versions)).join();
 }
 
+/** OpenSSL 3 has no single DES, RC2 or RC4, and reports that as it does a wrong password. */
+const ENCRYPTED_KEY_REMEDY =
+  'check the password, and that the key belongs to the certificate. A key that is encrypted with DES, RC2 or RC4 cannot be read: convert it with openssl pkcs8 -topk8 -v2 aes256 -provider legacy -provider default';
+
 function readKeyStore(
   store: TlsConfig['keyStore'],
   warnings: string[],
@@ -67,7 +71,11 @@ function readKeyStore(
   const { location, keyLocation = location } = store;
   const { key: stored, certificates, isPem, passphrase } = readStore(store, 'keyStore');
   const pem = stored === undefined && (isPem || keyLocation !== location) ? read(keyLocation) : undefined;
-  return explained(keyLocation, `store the private key of ${pathOf(location)} in it, and check the password`, () => {
+  const remedy =
+    pem?.includes('ENCRYPTED') === true
+      ? ENCRYPTED_KEY_REMEDY
+      : `store the private key of ${pathOf(location)} in it, and check the password`;
+  return explained(keyLocation, remedy, () => {
     const key = pem === undefined ? stored : createPrivateKey({ key: pem, passphrase });
     if (key === undefined) throw new Error('it contains no private key');
     // OpenSSL only notices this by itself if both keys have the same algorithm.
