@@ -26,6 +26,8 @@ const NOT_FOR_SERVERS =
 const JAVA_SECURITY =
   /^(javax\.net\.ssl\.|jdk\.tls\.(disabled|server\.|namedGroups)|java\.security\.(?!egd$|debug$)|com\.sun\.(security|net\.ssl)\.)/;
 
+const MISSPELLED_PREFIX = /^zo[a-z]+[-._]/i;
+
 /** Files with further flags. */
 const FLAG_FILE = /^(@|-XX:VMOptionsFile=)/;
 
@@ -63,8 +65,9 @@ function isSetting(name: string, where: string, warnings: string[]): boolean {
   if (JAVA_SECURITY.test(name)) {
     throwInvalidConfig(where, 'is a security setting of Java, which this server does not have: remove it');
   }
-  if (ruleOf(canonicalName(name)) === undefined) return false;
-  const problem = `has no effect, as in Apache ZooKeeper: write -D${JAVA_PREFIX}${name}, or remove it`;
+  const key = ruleOf(canonicalName(name)) === undefined ? name.replace(MISSPELLED_PREFIX, '') : name;
+  if (ruleOf(canonicalName(key)) === undefined) return false;
+  const problem = `has no effect, as in Apache ZooKeeper: write -D${JAVA_PREFIX}${key}, or remove it`;
   if (isSecurityKey(name)) throwInvalidConfig(where, problem);
   warnings.push(`${where} ${problem}`);
   return false;
