@@ -10,14 +10,15 @@ const programs: Readonly<Record<string, () => Promise<unknown>>> = {
 };
 
 /** The commands of ZooKeeper's official image, which compose files and charts repeat. */
-const ALIASES: Readonly<Record<string, string>> = {
-  'zkServer.sh start-foreground': 'server',
-  'zkServer.sh status': 'health',
+const ALIASES: Readonly<Record<string, readonly string[]>> = {
+  'zkServer.sh start-foreground': ['server', '--as-zkserver'],
+  'zkServer.sh status': ['health'],
 };
 
 if (process.argv[1]?.endsWith('/zkServer.sh') === true) process.argv.splice(2, 0, 'zkServer.sh');
-const alias = ALIASES[process.argv.slice(2, 4).join(' ')];
-if (typeof alias === 'string') process.argv.splice(2, 2, alias);
+const command = process.argv.slice(2, 4).join(' ');
+const alias = Object.hasOwn(ALIASES, command) ? ALIASES[command] : undefined;
+if (alias !== undefined) process.argv.splice(2, 2, ...alias);
 if (process.argv.length === 2 && hasImageVariables(process.env)) process.argv.push('server');
 
 const name = process.argv[2] ?? '';

@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
-import { resolve } from 'node:path';
+import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { freePorts } from '../support/free-ports.ts';
 import { runProgram, type ProgramRun } from '../support/run-program.ts';
@@ -58,6 +60,20 @@ test('without arguments, the image serves and keeps its data across a restart', 
   await untilHealthy(container);
   assert.equal(await zabctl(container, 'get', '/greeting'), 'hello');
   assert.match(await docker('exec', container, 'zkServer.sh', 'status'), /Mode: standalone/);
+});
+
+test('zkServer.sh with a named zoo.cfg applies the flags in java.env', async (t) => {
+  const conf = await mkdtemp(join(tmpdir(), 'zabkeeper-conf-'));
+  t.after(() => rm(conf, { recursive: true }));
+  await chmod(conf, 0o755);
+  await writeFile(join(conf, 'own.cfg'), 'dataDir=/data\nclientPort=2181\n');
+  await writeFile(join(conf, 'jaas.conf'), 'Server { DigestLoginModule required user_ann="secret"; };\n');
+  const flags = '-Djava.security.auth.login.config=/conf/jaas.conf -Dzookeeper.sessionRequireClientSASLAuth=true';
+  await writeFile(join(conf, 'java.env'), `SERVER_JVMFLAGS="${flags}"\n`);
+  const command = ['zkServer.sh', 'start-foreground', '/conf/own.cfg'];
+  const container = await workspace(t, 'named').start(`--volume=${conf}:/conf:ro`, IMAGE, ...command);
+  await waitFor('a user can write', () => zabctl(container, '--auth', 'sasl:ann:secret', 'create', '/greeting'));
+  await assert.rejects(zabctl(container, 'create', '/anonymous'), /SASL|authenticat/i);
 });
 
 test("the data go to the volume of Bitnami's image, as any user", async (t) => {

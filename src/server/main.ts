@@ -19,6 +19,7 @@ import { parseTimelineEpoch } from './config/timeline-epoch.ts';
 import { parseZooCfg, type ParsedZooCfg } from './config/zoo-cfg.ts';
 import { readImageConfiguration } from './image/configuration.ts';
 import { initializeVolume, rejectForeignVolumes, rootAclMarker } from './image/volumes.ts';
+import { JAVA_VARIABLES, readAsZkServer } from './image/zk-server.ts';
 import { permitBootstrap } from './net/bootstrap.ts';
 import { readConfigFile } from './net/config-file.ts';
 import { prepareDirectories, readServerId, rejectLinks } from './net/data-directory.ts';
@@ -58,6 +59,11 @@ function fail(error: unknown): never {
 function readZooCfg(file: string, isOperatorPod: boolean): ParsedZooCfg & { readonly file: string } {
   const ignored = JVM_FLAG_VARIABLES.filter((name) => isOperatorPod && name in process.env);
   const warnings = ignored.map((name) => `${name} has no effect in a pod of the operator: use spec.config`);
+  // Such variables often reach every process of a machine, with flags that would stop the start.
+  for (const name of JAVA_VARIABLES.filter((each) => !JVM_FLAG_VARIABLES.includes(each))) {
+    if (/-D(zookeeper|jute|java\.security\.auth)\./.test(process.env[name] ?? ''))
+      warnings.push(`${name} has settings, which have no effect: use JVMFLAGS, or start with --as-zkserver`);
+  }
   const jvmFlags = isOperatorPod ? NO_JVM_FLAGS : parseJvmFlags(process.env, JVM_FLAG_VARIABLES, warnings);
   const parsed = parseZooCfg(readConfigFile(file), file, readConfigFile, { jvmFlags });
   return { file, config: parsed.config, warnings: [...warnings, ...parsed.warnings] };
@@ -71,6 +77,7 @@ function parseArguments() {
         'my-id-from-hostname': { type: 'boolean', default: false },
         initialize: { type: 'boolean', default: false },
         'move-log': { type: 'boolean', default: false },
+        'as-zkserver': { type: 'boolean', default: false },
         help: { type: 'boolean', default: false },
         version: { type: 'boolean', default: false },
       },
@@ -96,7 +103,9 @@ async function main(): Promise<void> {
   const podUid = process.env['POD_UID'];
   const image = argument === undefined ? readImageConfiguration(process.env) : undefined;
   const isOperatorPod = podUid !== undefined && flags['my-id-from-hostname'];
-  const { config: configured, warnings, file } = image ?? readZooCfg(argument ?? '', isOperatorPod);
+  const readNamed = (name: string): ReturnType<typeof readZooCfg> =>
+    flags['as-zkserver'] && !isOperatorPod ? readAsZkServer(name, process.env) : readZooCfg(name, isOperatorPod);
+  const { config: configured, warnings, file } = image ?? readNamed(argument ?? '');
   if (image !== undefined) rejectForeignVolumes(configured);
   if (process.env[REJECT_LINKS_VARIABLE] === 'true') rejectLinks(configured);
   const timelineEpoch = await prepareTimeline(configured, parseTimelineEpoch(process.env[TIMELINE_EPOCH_VARIABLE]));

@@ -28,6 +28,8 @@ export const USAGE = `usage: zabkeeper server [options] <zoo.cfg>
                          bootstrap an ensemble, unless it has or had data
   --move-log             move a transaction log that is still in dataDir
                          to dataLogDir; safe to interrupt and to repeat
+  --as-zkserver          find <zoo.cfg> and Java's flags as zkServer.sh does:
+                         also in java.env and JAVA_TOOL_OPTIONS
   --version              print the version and exit
 
 Environment variables:

@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { readJaas } from '../net/auth/jaas-file.ts';
 import { readImageConfiguration } from './configuration.ts';
+import { readAsZkServer } from './zk-server.ts';
 
 function folderWith(t: TestContext, files: Readonly<Record<string, string>>): string {
   const folder = mkdtempSync(join(tmpdir(), 'image-'));
@@ -62,6 +63,28 @@ test("the variables of Bitnami's image", (t) => {
   assert.equal(config.jaas && readJaas(config.jaas).get('Server')?.get('user_ann'), 'a"\\1');
   const [secure] = config.clientPorts.listeners;
   assert.deepEqual([secure?.port, secure?.tls?.stores.keyStore.location], [3181, '/key.jks']);
+});
+
+test('files and flags are found where zkServer.sh and Java find them, with and without a named zoo.cfg', (t) => {
+  const ZOOCFGDIR = folderWith(t, {
+    'own.cfg': 'dataDir=/mine',
+    'java.env': 'JVMFLAGS="-Djute.maxbuffer=300 -Dzookeeper.maxCnxns=1"',
+  });
+  const environment = {
+    ZOO_CONF_DIR: folderWith(t, { 'own.cfg': 'dataDir=/other' }),
+    ZOOCFGDIR,
+    JAVA_TOOL_OPTIONS: '-Dzookeeper.snapCount=7',
+    _JAVA_OPTIONS: '-Dzookeeper.maxCnxns=2',
+  };
+  for (const { config, warnings } of [
+    readImageConfiguration({ ...environment, ZOOCFG: 'own.cfg' }),
+    readAsZkServer('own.cfg', environment),
+    readAsZkServer(join(ZOOCFGDIR, 'own.cfg'), environment),
+  ]) {
+    const { dataDir, frameBytesMax, snapshotEveryTransactions, connectionsMax } = config;
+    assert.deepEqual([dataDir, frameBytesMax, snapshotEveryTransactions, connectionsMax], ['/mine', 300, 7, 2]);
+    assert.deepEqual(warnings, ["_JAVA_OPTIONS: zookeeper.maxCnxns replaces the value '1' of JVMFLAGS"]);
+  }
 });
 
 test('a mounted zoo.cfg replaces the variables, and java.env has flags', (t) => {

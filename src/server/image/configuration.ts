@@ -2,15 +2,15 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BITNAMI_VOLUME } from '../../take-over/image-variables.ts';
 import { throwInvalidConfig } from '../config/invalid-config.ts';
-import { JVM_FLAG_VARIABLES, parseJvmFlags, type Environment } from '../config/jvm-flags.ts';
+import type { Environment } from '../config/jvm-flags.ts';
 import { isSecurityKey } from '../config/keys.ts';
 import { parseMyId } from '../config/own-server.ts';
 import { parseChoice } from '../config/settings.ts';
 import { parseZooCfg, type ParsedZooCfg } from '../config/zoo-cfg.ts';
 import { readConfigFile } from '../net/config-file.ts';
-import { applyJavaEnv } from './java-env.ts';
 import { VariableReader } from './variable-reader.ts';
 import { readImageSettings } from './variables.ts';
+import { inConfFolders, readJavaFlags } from './zk-server.ts';
 
 /** The configuration of a server that was started without a zoo.cfg as its argument. */
 export interface ImageConfiguration extends ParsedZooCfg {
@@ -23,8 +23,6 @@ export interface ImageConfiguration extends ParsedZooCfg {
   readonly logLevel: string | undefined;
 }
 
-const BITNAMI_CONF = '/opt/bitnami/zookeeper/conf';
-const JAVA_VARIABLES = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', ...JVM_FLAG_VARIABLES];
 const ID_VARIABLES = ['ZOO_MY_ID', 'ZOO_SERVER_ID'];
 const BITNAMI_VARIABLES = ['ALLOW_ANONYMOUS_LOGIN', 'ZOO_ENABLE_AUTH', 'ZOO_SERVER_ID', 'ZOO_PORT_NUMBER'];
 /** For Java, its log files, and the client in Bitnami's image. */
@@ -38,20 +36,13 @@ const LOG_LEVELS: Readonly<Record<string, string>> = { all: 'trace', off: 'silen
 export function readImageConfiguration(environment: Environment): ImageConfiguration {
   const warnings: string[] = [];
   const variables = new VariableReader(environment, readConfigFile);
-  const folders = [variables.text('ZOO_CONF_DIR') ?? '/conf', BITNAMI_CONF];
-  const existing = (...names: string[]): string[] =>
-    folders.flatMap((folder) => names.map((name) => join(folder, name))).filter((path) => existsSync(path));
-  const withScripts = existing('zookeeper-env.sh', 'java.env').reduce(
-    (before, script) => applyJavaEnv(readConfigFile(script), script, before),
-    environment,
-  );
-  const jvmFlags = parseJvmFlags(withScripts, JAVA_VARIABLES, warnings);
+  const jvmFlags = readJavaFlags(environment, warnings, variables);
   const [myId] = ID_VARIABLES.flatMap((name) => variables.property(name, name)).map(({ key, value }) =>
     parseMyId(value, key),
   );
   const logLevel = readLogLevel(variables);
 
-  const [mounted] = existing('zoo.cfg');
+  const [mounted] = inConfFolders([variables.text('ZOOCFG') ?? 'zoo.cfg'], variables);
   const flavor = isForBitnami(environment) ? 'bitnami' : 'official';
   const settings =
     mounted === undefined ? readImageSettings(variables, flavor, defaultDirectories(environment)) : undefined;
