@@ -74,7 +74,8 @@ async function watchPast(from: string, options: SourceArguments, global: GlobalO
   return () => ({ ...overview.get(), notes: overview.error === undefined ? [] : [formatError(overview.error)] });
 }
 
-function parseAdminAddresses(text: string, servers: readonly ServerAddress[]): string[] {
+/** The admin address of each server, from `--admin`. @throws CodedError ZK_CLI_ARGUMENTS */
+export function parseAdminAddresses(text: string, servers: readonly ServerAddress[]): string[] {
   const items = text.split(',').map((item) => item.trim());
   const isOnePort = /^\d+$/.test(text);
   if (!isOnePort && items.length !== servers.length) {
@@ -82,11 +83,18 @@ function parseAdminAddresses(text: string, servers: readonly ServerAddress[]): s
       `--admin has ${items.length} addresses, and --server ${servers.length}; write one port for all, or an address for each in the same order`,
     );
   }
-  return servers.map(({ host }, index) => {
+  const addresses = servers.map(({ host }, index) => {
     const item = isOnePort ? text : (items[index] ?? '');
     const hasHost = /:\d+$/.test(item);
     return formatAddress(hasHost ? parseConnectString(item).servers[0] : { host, port: parsePort('--admin', item) });
   });
+  const repeated = addresses
+    .map((address) => address.toLowerCase())
+    .find((address, index, all) => all.indexOf(address) < index);
+  if (repeated === undefined) return addresses;
+  throw invalidArgument(
+    `--admin gives ${repeated} to several members; write one port for each of --server in the same order, for example --admin 8080,8081,8082`,
+  );
 }
 
 function formatAddress({ host, port }: ServerAddress): string {
