@@ -1,6 +1,5 @@
 import { createInterface } from 'node:readline/promises';
 import { Command, CommanderError } from 'commander';
-import { split } from 'shlex';
 import { parseConnectString } from '../../client/connect-string.ts';
 import type { Watcher } from '../../client/watches.ts';
 import { CodedError } from '../../common/errors.ts';
@@ -15,11 +14,8 @@ import type { GlobalOptions } from '../command-line/global-options.ts';
 import { addAclCommands } from './acl-commands.ts';
 import { addQuotaCommands } from './quota-commands.ts';
 import { addSessionCommands, type ShellSession } from './session-commands.ts';
+import { readWords } from './shell-words.ts';
 import { addZnodeCommands } from './znode-commands.ts';
-
-const RECONFIG_OPTIONS = new Map(
-  Object.entries({ '-add': '--joining', '-remove': '--leaving', '-members': '--members', '-file': '--file' }),
-);
 
 /**
  * Runs the lines of stdin as commands. If stdin is not a terminal, the first error ends the shell with exit status 1.
@@ -102,7 +98,8 @@ export class Shell implements ShellSession {
   }
 
   async runLine(line: string): Promise<void> {
-    await this.#createProgram().parseAsync(fromZkCli(splitWords(line)), { from: 'user' });
+    const program = this.#createProgram();
+    await program.parseAsync(readWords(program, line), { from: 'user' });
   }
 
   async reconnect(server = this.#options.server): Promise<void> {
@@ -166,22 +163,5 @@ export class Shell implements ShellSession {
       .summary('end the shell')
       .action(() => void (this.hasExited = true));
     return program;
-  }
-}
-
-/** The options of zkCli's `reconfig` have one dash, and its lists have commas. */
-function fromZkCli(words: readonly string[]): readonly string[] {
-  if (words[0] !== 'reconfig') return words;
-  return words.flatMap((word, index) => {
-    const isList = ['-add', '-remove', '-members'].includes(words[index - 1] ?? '');
-    return isList ? word.split(',') : (RECONFIG_OPTIONS.get(word) ?? word);
-  });
-}
-
-function splitWords(line: string): string[] {
-  try {
-    return split(line);
-  } catch {
-    throw invalidArgument('the line ends within quotes or after a backslash; quote as in a POSIX shell');
   }
 }
