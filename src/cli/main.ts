@@ -1,7 +1,8 @@
 import { VERSION } from '../common/version.ts';
 import { complete, COMPLETE_COMMAND } from './command-line/completion.ts';
 import { formatError } from './command-line/format-error.ts';
-import { asLines, print } from './command-line/output.ts';
+import { asLines, print, printWarning } from './command-line/output.ts';
+import { resolveZkCliLetters } from './command-line/zkcli-letters.ts';
 import { createProgram } from './program.ts';
 
 // Entry point of zabctl: the result goes to stdout, errors go to stderr.
@@ -11,7 +12,10 @@ try {
   if (process.argv[2] === '--version') await print(`${VERSION}\n`);
   else if (process.argv[2] === COMPLETE_COMMAND)
     await print(asLines(await complete(createProgram(), process.argv.slice(3))));
-  else await createProgram().parseAsync();
+  else {
+    const program = createProgram();
+    await program.parseAsync(resolveZkCliLetters(program, process.argv.slice(2), printWarning), { from: 'user' });
+  }
 } catch (error) {
   process.stderr.write(`${formatError(error)}\n`);
   // abortOnSignal() sets another one.

@@ -9,7 +9,7 @@ export interface ZkCliArguments {
   readonly watch?: boolean;
 }
 
-/** An option that has zkCli's letter only in the shell. On the command line, that letter is a global option. */
+/** An option that has zkCli's letter only in the shell. On the command line, it is a global option; see `resolveZkCliLetters`. */
 export function shellLetterOption(
   { watcher }: CommandContext,
   letter: '-s' | '-t',
