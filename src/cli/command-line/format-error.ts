@@ -8,6 +8,9 @@ const BAD_CONFIGURATION =
   'The server rejected the new configuration. Change it with zabctl reconfig, write each member as ' +
   'server.4=HOST:2888:3888:participant;2181 with ports of its own, keep enough voters, and do not combine --members with other changes.';
 
+const SLASH_AT_END =
+  'A path must not end with a slash; remove it. Only the prefix of a new sequential znode may, if its parent exists.';
+
 /** An error as one line that begins with its stable code and ends with the remedy. */
 export function formatError(error: unknown): string {
   return printableLine(describeError(error));
@@ -17,6 +20,8 @@ function describeError(error: unknown): string {
   if (error instanceof CodedError) return String(error);
   if (error instanceof ZooKeeperError) {
     if (error.failure === 'badArguments' && error.path === CONFIG_PATH) return `${error.message}. ${BAD_CONFIGURATION}`;
+    const isAboutPath = error.failure === 'noNode' || error.failure === 'badArguments';
+    if (isAboutPath && /.\/$/.test(error.path)) return `${error.message}. ${SLASH_AT_END}`;
     const { meaning = 'The operation failed.', remedy = 'Read the log of the member.' } =
       CLIENT_ERRORS[error.failure] ?? {};
     return `${error.message}. ${meaning} ${remedy}`;

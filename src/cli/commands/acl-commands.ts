@@ -47,7 +47,7 @@ export function addAclCommands(program: Command, context: CommandContext): void 
     .summary('replace the ACL of a znode')
     .description('Replace the ACL of a znode. It does not apply to the children.')
     .option('-R, --recursive', `also of all descendants, except for ${SYSTEM_PATH}`)
-    .addOption(versionOption('aclVersion').conflicts('recursive'))
+    .addOption(versionOption('aclVersion'))
     .addHelpText(
       'after',
       ABOUT_ACLS +
@@ -59,8 +59,12 @@ export function addAclCommands(program: Command, context: CommandContext): void 
     .action((path: string, text: string, options: AclArguments & { version: string }) =>
       context.run(async (zk, signal) => {
         const acl = parseAcl(text);
-        if (options.recursive === true) await setDescendants(zk, path, acl, signal);
-        return statIfAsked(options, await zk.setAcl(path, acl, parseZnodeVersion(options.version)));
+        const version = parseZnodeVersion(options.version);
+        const skipped = options.recursive === true ? await setDescendants(zk, path, { acl, version }, signal) : [];
+        const stat = await zk.setAcl(path, acl, version);
+        if (skipped[0] === undefined) return statIfAsked(options, stat);
+        const details = `znodes with another aclVersion keep their ACL (${formatCount(skipped.length)}), and all others have the new one`;
+        throw new ZooKeeperError('badVersion', skipped[0], details);
       }),
     );
 
@@ -91,8 +95,17 @@ async function* aclLines(zk: ZnodeReader, root: string, { output }: OutputArgume
   }
 }
 
-/** All are listed first, and children are set before their parents, because the new ACL may forbid the listing. */
-async function setDescendants(zk: ZooKeeper, root: string, acl: readonly Acl[], signal: AbortSignal): Promise<void> {
+/**
+ * All are listed first, and children are set before their parents, because the new ACL may forbid the listing.
+ * Returns the paths that have another version, which are skipped as in zkCli.
+ */
+async function setDescendants(
+  zk: ZooKeeper,
+  root: string,
+  { acl, version }: { readonly acl: readonly Acl[]; readonly version: number },
+  signal: AbortSignal,
+): Promise<string[]> {
+  const skipped: string[] = [];
   await withProgress(async (show) => {
     const paths: string[] = [];
     for await (const { path, stat, level } of treeEntries(zk, root, Infinity)) {
@@ -105,11 +118,13 @@ async function setDescendants(zk: ZooKeeper, root: string, acl: readonly Acl[], 
       signal.throwIfAborted();
       show(`${formatCount(paths.length)} ACLs remain`);
       const writes = paths.splice(-BATCH_SIZE).map((path) =>
-        zk.setAcl(path, acl).catch((error: unknown) => {
-          if (!isFailure(error, 'noNode')) throw error;
+        zk.setAcl(path, acl, version).catch((error: unknown) => {
+          if (isFailure(error, 'badVersion')) skipped.push(path);
+          else if (!isFailure(error, 'noNode')) throw error;
         }),
       );
       await Promise.all(writes);
     }
   });
+  return skipped;
 }

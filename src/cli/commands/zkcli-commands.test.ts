@@ -180,3 +180,24 @@ test('redo repeats a line, and printwatches silences watches', async () => {
   ]);
   assert.match(lines.at(-1) ?? '', /there is no line 99/);
 });
+
+test('a recursive setAcl with a version changes the znodes that have it, and fails if there are others', async () => {
+  const script = ['create /v', 'create /v/a', 'create /v/b', 'setAcl -v 0 -R /v world:anyone:cra'];
+  const lines = await shell(...script, 'setAcl /v/a world:anyone:ra', 'setAcl -v 1 -R /v world:anyone:r');
+  assert.match(lines.at(-1) ?? '', /^badVersion: \/v\/a: /);
+  const acls = await shell('getAcl -R /v');
+  assert.deepEqual(acls, ['/v  world:anyone:r', '/v/a  world:anyone:ra', '/v/b  world:anyone:r']);
+});
+
+test('the error for a path with a slash at its end says so', async () => {
+  for (const line of ['ls /zookeeper/', 'ls -R /zookeeper/', 'delete /zookeeper/', 'create /slash/']) {
+    assert.match((await shell(line)).join('\n'), /must not end with a slash/, line);
+  }
+});
+
+test('on the command line, create -s is sequential, and create -t warns', async () => {
+  assert.match((await zabctl(['create', '-s', '/letter-'])).stdout, /^\/letter-\d{10}\n$/);
+  const { stdout, stderr } = await zabctl(['create', '-t', '50', '/letter']);
+  assert.equal(stdout, '/letter\n');
+  assert.match(stderr, /^warning: .*--timeout.*--ttl.*\n$/);
+});
