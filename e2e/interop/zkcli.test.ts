@@ -11,7 +11,7 @@ import { waitFor } from '../support/wait-for.ts';
 import { zabctl } from '../support/zabctl.ts';
 
 /** Lines that both shells run. */
-const SCRIPT = `addauth digest alice:a
+const SCRIPT = String.raw`addauth digest alice:a
 create /app top
 create -s /app/item- job
 create -s -e /app/lock-
@@ -37,6 +37,22 @@ setquota -N 7 /app/own
 delquota -b /app/own
 setquota -n 1 /app/lease
 delquota /app/lease
+create /app/json {"a":"b"}
+create /app/backslashes a\b\\c
+create /app/it's it's
+create /app/end a\ world:anyone:cdrwa
+create /app/single '{"a": "b\\c"}'
+create /app/double "C:\my data\"
+create /app/versioned
+create /app/versioned/a
+setAcl -v 0 -R /app/versioned world:anyone:cra
+ls /app true
+get /app true
+stat /app true
+create /app/old
+set /app/old new 0
+create /old
+delete /old 0
 sync /app
 ls -R /app
 get -s /app
@@ -87,6 +103,15 @@ it('the shell of zabctl has the same effects as zkCli, at Apache ZooKeeper and a
   }
   assert.match(results[0]?.quotas ?? '', /byteHardLimit=1000/);
   for (const result of results.slice(1)) assert.deepEqual(result, results[0]);
+});
+
+it('create -s on the command line names a znode as zkCli does', async (t) => {
+  const { connectString } = await start(t, { kind: 'apache', size: 1 });
+  for (const parent of ['/theirs', '/ours']) await succeed('create', parent, '--server', connectString);
+  const args = ['-server', connectString, 'create', '-s', '/theirs/q'];
+  const { output } = await runProgram(javaCommand('org.apache.zookeeper.ZooKeeperMain', args));
+  assert.match(output, /Created \/theirs\/q0000000000/);
+  assert.match(await succeed('create', '-s', '/ours/q', '-s', connectString), /^\/ours\/q0000000000$/m);
 });
 
 it('zabctl logs in with SASL at Apache ZooKeeper', async (t) => {
