@@ -1,8 +1,8 @@
 import { createServer } from 'node:net';
 
-// Below Linux's ephemeral port range, so that no outgoing connection takes a port before the server binds it.
-const LOWEST_PORT = 12_000;
-const HIGHEST_PORT = 31_999;
+// Outside Linux's ephemeral port range, so that no outgoing connection takes a port before the server binds it. With PARALLEL=1, ZooKeeper's
+// JUnit tests run beside the caller, and take any port from 11,221 to 32,767.
+const [LOWEST_PORT, HIGHEST_PORT] = process.env['PARALLEL'] === '1' ? [61_000, 65_535] : [12_000, 31_999];
 
 const allocated = new Set<number>();
 
