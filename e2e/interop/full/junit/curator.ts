@@ -14,10 +14,15 @@ const races: readonly ExplainedTests[] = [
   {
     tests: [
       'TestReconfiguration.testAddAndRemove',
+      'TestReconfiguration.testBasicGetConfig',
       'TestSharedCount.testDisconnectReconnectEventDoesNotFireValueWatcher',
     ],
     reason:
       'A race in the test: it checks the result of a read that a watcher starts in the background, without waiting for that read.',
+  },
+  {
+    tests: ['TestLeaderLatch.testNoServerAtStart'],
+    reason: 'A race in the test: its listener wakes the test before it counts the election.',
   },
   {
     tests: ['TestReconfiguration.testRemoveWithChroot'],
