@@ -7,7 +7,7 @@ const KDC_LINE = /^kdc ?= ?(\w[-\w.]*|\[[\da-fA-F:.]+\])(?::(\d{1,5}))?$/;
 
 const KDC_PORT = 88;
 
-/** What a client may use of a krb5.conf that somebody else wrote. */
+/** What a client may use of an untrusted krb5.conf. */
 export interface ClientConf {
   /** A krb5.conf with which the library reads no other file, and connects only to {@link kdcs}. */
   readonly text: string;
