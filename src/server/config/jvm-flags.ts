@@ -8,6 +8,9 @@ export type Environment = Readonly<Record<string, string | undefined>>;
 /** The variables that zkServer.sh passes to Java. Of two flags, the later one applies. */
 export const JVM_FLAG_VARIABLES = ['SERVER_JVMFLAGS', 'JVMFLAGS'];
 
+/** Every variable with flags, in the same order. Java reads the others by itself. */
+export const JAVA_VARIABLES = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', ...JVM_FLAG_VARIABLES, '_JAVA_OPTIONS'];
+
 /** The flags `-Dname=value` of a Java command line. */
 export interface JvmFlags {
   /** Those that are settings of the server. */
@@ -40,8 +43,7 @@ export function parseJvmFlags(environment: Environment, variables: readonly stri
   const properties: Property[] = [];
   const systemProperties = new Map<string, string>();
   for (const variable of variables) {
-    // zkServer.sh splits them at white space, and leaves quotes as they are.
-    for (const word of environment[variable]?.match(/\S+/g) ?? []) {
+    for (const word of splitFlags(environment[variable] ?? '', variable)) {
       const [, key, value = ''] = /^-D([^=]+)(?:=(.*))?$/.exec(word) ?? [];
       if (key === undefined) {
         rejectHiddenFlags(word, variable);
@@ -52,6 +54,13 @@ export function parseJvmFlags(environment: Environment, variables: readonly stri
     }
   }
   return { properties, systemProperties };
+}
+
+/** zkServer.sh splits at all white space, and leaves quotes as they are. In Java's own variables, quotes work as in a shell. */
+function splitFlags(text: string, variable: string): string[] {
+  if (JVM_FLAG_VARIABLES.includes(variable)) return text.match(/\S+/g) ?? [];
+  const words = text.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [];
+  return words.map((word) => word.replaceAll(/"([^"]*)"|'([^']*)'/g, '$1$2'));
 }
 
 function rejectHiddenFlags(word: string, variable: string): void {

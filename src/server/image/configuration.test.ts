@@ -129,3 +129,17 @@ test('an error names the variable', (t) => {
     });
   }
 });
+
+test('JVMFLAGS_FILE has flags', (t) => {
+  const JVMFLAGS_FILE = join(folderWith(t, { flags: '-Dzookeeper.sessionRequireClientSASLAuth=true\n' }), 'flags');
+  assert.deepEqual(readImageConfiguration({ JVMFLAGS_FILE }).config.logins.requiredLogins, ['sasl']);
+});
+
+test("quotes group words in Java's own variables", () => {
+  for (const name of ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS']) {
+    const { config } = readImageConfiguration({
+      [name]: `-Dzookeeper.4lw.commands.whitelist="stat, ruok" '-Dzookeeper.superUser=a "b"'`,
+    });
+    assert.deepEqual([config.fourLetterWords, config.logins.saslSuperUsers], [new Set(['stat', 'ruok']), ['a "b"']]);
+  }
+});

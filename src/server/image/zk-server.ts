@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { JVM_FLAG_VARIABLES, parseJvmFlags, type Environment, type JvmFlags } from '../config/jvm-flags.ts';
+import { JAVA_VARIABLES, parseJvmFlags, type Environment, type JvmFlags } from '../config/jvm-flags.ts';
 import { parseZooCfg, type ParsedZooCfg } from '../config/zoo-cfg.ts';
 import { readConfigFile } from '../net/config-file.ts';
 import { applyJavaEnv } from './java-env.ts';
@@ -9,9 +9,6 @@ import { VariableReader } from './variable-reader.ts';
 // Where zkServer.sh and Java find files and flags.
 
 const BITNAMI_CONF = '/opt/bitnami/zookeeper/conf';
-
-/** Every variable with flags. Of two flags, the later one applies. */
-export const JAVA_VARIABLES = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', ...JVM_FLAG_VARIABLES, '_JAVA_OPTIONS'];
 
 /** The paths of those files that exist in the folders for configuration. */
 export function inConfFolders(names: readonly string[], variables: VariableReader): string[] {
@@ -26,9 +23,9 @@ export function inConfFolders(names: readonly string[], variables: VariableReade
  * @throws CodedError ZK_CONFIG_INVALID
  */
 export function readJavaFlags(environment: Environment, warnings: string[], variables: VariableReader): JvmFlags {
-  const withScripts = inConfFolders(['zookeeper-env.sh', 'java.env'], variables).reduce(
+  const withScripts = inConfFolders(['zookeeper-env.sh', 'java.env'], variables).reduce<Environment>(
     (before, script) => applyJavaEnv(readConfigFile(script), script, before),
-    environment,
+    { ...environment, JVMFLAGS: variables.text('JVMFLAGS') },
   );
   return parseJvmFlags(withScripts, JAVA_VARIABLES, warnings);
 }
