@@ -25,6 +25,11 @@ export const NO_JVM_FLAGS: JvmFlags = { properties: [], systemProperties: new Ma
 const NOT_FOR_SERVERS =
   /^zookeeper\.(log\.|root\.logger|console\.|tracelog\.|auditlog\.|sasl\.client|server\.(principal|realm)$|clientCnxnSocket$|client\.secure$)/;
 
+/** Whether a system property belongs to ZooKeeper's logging or to its client. */
+export function isNotForServers(name: string): boolean {
+  return NOT_FOR_SERVERS.test(name);
+}
+
 /** Settings of Java itself that would change whom the server trusts. */
 const JAVA_SECURITY =
   /^(javax\.net\.ssl\.|jdk\.tls\.(disabled|server\.|namedGroups)|java\.security\.(?!egd$|debug$)|com\.sun\.(security|net\.ssl)\.)/;
@@ -69,7 +74,7 @@ function rejectHiddenFlags(word: string, variable: string): void {
 }
 
 function isSetting(name: string, where: string, warnings: string[]): boolean {
-  if (NOT_FOR_SERVERS.test(name)) return false;
+  if (isNotForServers(name)) return false;
   if (name.startsWith(JAVA_PREFIX) || UNPREFIXED_KEYS.test(name)) return true;
   if (JAVA_SECURITY.test(name)) {
     throwInvalidConfig(where, 'is a security setting of Java, which this server does not have: remove it');

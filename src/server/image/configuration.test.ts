@@ -143,3 +143,23 @@ test("quotes group words in Java's own variables", () => {
     assert.deepEqual([config.fourLetterWords, config.logins.saslSuperUsers], [new Set(['stat', 'ruok']), ['a "b"']]);
   }
 });
+
+test('stray words in ZOO_CFG_EXTRA get a warning, but a key without a value is an error', () => {
+  const { config, warnings } = readImageConfiguration({
+    ZOO_CFG_EXTRA:
+      '# Require a login\norg.apache.zookeeper.server.auth.SASLAuthenticationProvider sessionRequireClientSASLAuth=true',
+  });
+  assert.deepEqual(config.logins.requiredLogins, ['sasl']);
+  assert.match(warnings.join(), /^ZOO_CFG_EXTRA has words without '='/);
+  for (const ZOO_CFG_EXTRA of ['sessionRequireClientSASLAuth true', 'sessionRequireClientSaslAuth = true']) {
+    assert.throws(() => readImageConfiguration({ ZOO_CFG_EXTRA }), /ZOO_CFG_EXTRA is not a list of key=value/);
+  }
+});
+
+test('settings that the server of Apache ZooKeeper does not read do not stop the start', () => {
+  const { config } = readImageConfiguration({
+    ZOO_CFG_EXTRA: 'client.secure=true zookeeper.sasl.client=false',
+    JVMFLAGS: '-Dzookeeper.standaloneEnabled=false',
+  });
+  assert.ok(config.standalone);
+});

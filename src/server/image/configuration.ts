@@ -45,7 +45,7 @@ export function readImageConfiguration(environment: Environment): ImageConfigura
   const [mounted] = inConfFolders([variables.text('ZOOCFG') ?? 'zoo.cfg'], variables);
   const flavor = isForBitnami(environment) ? 'bitnami' : 'official';
   const settings =
-    mounted === undefined ? readImageSettings(variables, flavor, defaultDirectories(environment)) : undefined;
+    mounted === undefined ? readImageSettings(variables, flavor, defaultDirectories(environment), warnings) : undefined;
   for (const name of variables.unread.filter((each) => !WITHOUT_MEANING.test(each))) {
     const problem = `has no effect${mounted === undefined ? ': correct its name' : ` beside ${mounted}: set it there`}, or remove it`;
     if (isSecurityKey(name) && !/^(no|false|0)$/i.test(environment[name] ?? '')) throwInvalidConfig(name, problem);

@@ -1,6 +1,8 @@
 import { keyOfVariable } from '../../take-over/image-variables.ts';
 import { throwInvalidConfig } from '../config/invalid-config.ts';
-import { canonicalName, parseProperties, type Property } from '../config/properties.ts';
+import { isNotForServers } from '../config/jvm-flags.ts';
+import { ruleOf } from '../config/keys.ts';
+import { canonicalName, JAVA_PREFIX, parseProperties, type Property } from '../config/properties.ts';
 import { readBitnamiSettings, type BitnamiSettings } from './bitnami.ts';
 import type { VariableReader } from './variable-reader.ts';
 
@@ -24,12 +26,14 @@ const DEFAULTS: Readonly<Record<Flavor, Readonly<Record<string, string>>>> = {
 /**
  * The lines that the image would write into zoo.cfg.
  * @param directories The defaults of `dataDir` and `dataLogDir`.
+ * @param warnings Gets a line for text that has no effect.
  * @throws CodedError ZK_CONFIG_INVALID
  */
 export function readImageSettings(
   variables: VariableReader,
   flavor: Flavor,
   directories: Readonly<Record<string, string>>,
+  warnings: string[],
 ): BitnamiSettings {
   const bitnami = readBitnamiSettings(variables);
   // In this order, ZOO_CFG_* replaces the other variables.
@@ -40,7 +44,9 @@ export function readImageSettings(
     return key === undefined ? [] : variables.property(variable, key);
   });
   const servers = serverLines(variables);
-  const given = [...bitnami.properties, ...direct, ...servers, ...lines(variables, 'ZOO_CFG_EXTRA')];
+  const given = [...bitnami.properties, ...direct, ...servers, ...extraLines(variables, warnings)].filter(
+    ({ key }) => !isNotForServers(JAVA_PREFIX + canonicalName(key)),
+  );
   const hasClientPort = given.some(({ key, value }) => key.startsWith('server.') && value.includes(';'));
   const isSingle = !given.some(({ key }) => key.startsWith('server.') || key === 'dynamicConfigFile');
   const isEnsembleOfOne = isSingle && given.some(({ key, value }) => key === 'standaloneEnabled' && /^f/i.test(value));
@@ -48,6 +54,8 @@ export function readImageSettings(
     ...DEFAULTS[flavor],
     ...directories,
     ...(!hasClientPort && { clientPort: CLIENT_PORT }),
+    // Replaces the flag of this name, which Apache ZooKeeper does not read.
+    ...(isSingle && { standaloneEnabled: 'true' }),
     ...(isEnsembleOfOne && { 'server.1': `localhost:2888:3888;${CLIENT_PORT}` }),
   })
     .filter(([key]) => !given.some((property) => canonicalName(property.key) === key))
@@ -60,9 +68,8 @@ function isCfg(name: string): boolean {
 }
 
 /** The official image writes each word as a line. */
-function lines(variables: VariableReader, variable: string): Property[] {
-  const words = variables.text(variable)?.split(/\s+/) ?? [];
-  if (words.some((word) => /^["']/.test(word) || !/[=:]/.test(word))) {
+function lines(words: readonly string[], variable: string): Property[] {
+  if (words.some((word) => /^["'=]/.test(word) || !hasValue(word))) {
     throwInvalidConfig(
       variable,
       'is not a list of key=value: separate the entries by spaces, and write no quotes and no other spaces',
@@ -71,10 +78,27 @@ function lines(variables: VariableReader, variable: string): Property[] {
   return parseProperties(words.join('\n'), variable).map(({ key, value }) => ({ key, value, variable }));
 }
 
+function hasValue(word: string): boolean {
+  return /[=:]/.test(word);
+}
+
+/** Apache ZooKeeper ignores a word that is no key, such as one of a comment. */
+function extraLines(variables: VariableReader, warnings: string[]): Property[] {
+  const variable = 'ZOO_CFG_EXTRA';
+  const words = variables.text(variable)?.split(/\s+/) ?? [];
+  const entries = words.filter((word) => hasValue(word) || ruleOf(canonicalName(word)) !== undefined);
+  // The warning does not quote them: one can be the rest of a password.
+  if (entries.length < words.length) {
+    warnings.push(`${variable} has words without '=', which have no effect: write key=value, with no space in a value`);
+  }
+  return lines(entries, variable);
+}
+
 /** `server.1=host:2888:3888;2181 ...` in the official image; `host:2888:3888,...` in Bitnami's, each with an optional `::ID`. */
 function serverLines(variables: VariableReader): Property[] {
   const variable = 'ZOO_SERVERS';
-  if (variables.text(variable)?.includes('=') === true) return lines(variables, variable);
+  const text = variables.text(variable) ?? '';
+  if (text.includes('=')) return lines(text.split(/\s+/), variable);
   const servers = variables.list(variable);
   const port = variables.text('ZOO_PORT_NUMBER') ?? CLIENT_PORT;
   if (servers.length === 1) return [];
