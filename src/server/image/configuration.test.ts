@@ -163,3 +163,11 @@ test('settings that the server of Apache ZooKeeper does not read do not stop the
   });
   assert.ok(config.standalone);
 });
+
+test('an unknown variable for a port is not taken for that of a Kubernetes Service', () => {
+  assert.match(readImageConfiguration({ ZOO_PORT: '2182' }).warnings.join(), /ZOO_PORT has no effect/);
+  assert.throws(
+    () => readImageConfiguration({ ZOO_SECURE_CLIENT_PORT: '2281' }),
+    /ZOO_SECURE_CLIENT_PORT has no effect/,
+  );
+});

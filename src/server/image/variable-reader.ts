@@ -3,7 +3,7 @@ import type { Environment } from '../config/jvm-flags.ts';
 import type { Property } from '../config/properties.ts';
 
 /** Kubernetes sets such variables for a Service with the name `zoo` or `zoo-NAME`. */
-const SERVICE_LINK = /_SERVICE_(HOST|PORT)|_PORT(_\d+_(TCP|UDP).*)?$/;
+const SERVICE_LINK = /^\w*(_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP)|_PORT=(tcp|udp):)/;
 
 /** Reads the variables of an image, and remembers which it has read. An empty variable counts as unset. */
 export class VariableReader {
@@ -14,7 +14,8 @@ export class VariableReader {
   constructor(environment: Environment, readFile: (file: string) => string) {
     this.#environment = environment;
     this.#readFile = readFile;
-    const isSet = (name: string): boolean => environment[name] !== '' && !SERVICE_LINK.test(name);
+    const isSet = (name: string): boolean =>
+      environment[name] !== '' && !SERVICE_LINK.test(`${name}=${environment[name]}`);
     this.#unread = new Set(Object.keys(environment).filter((name) => name.startsWith('ZOO_') && isSet(name)));
   }
 
