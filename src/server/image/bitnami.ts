@@ -1,6 +1,7 @@
 import { throwInvalidConfig } from '../config/invalid-config.ts';
 import type { Property } from '../config/properties.ts';
-import { PROMETHEUS_PROVIDER } from '../config/zoo-cfg.ts';
+import { isWildcard } from '../config/servers.ts';
+import { PROMETHEUS_PROVIDER, type ZooConfig } from '../config/zoo-cfg.ts';
 import type { VariableReader } from './variable-reader.ts';
 
 /** What the switches of Bitnami's image configure. */
@@ -20,13 +21,17 @@ const KEYS_BY_SWITCH = {
   ZOO_ENABLE_QUORUM_AUTH: ['quorum.auth.enableSasl', 'quorum.auth.learnerRequireSasl', 'quorum.auth.serverRequireSasl'],
 };
 
+/** Either lets Bitnami's image start without logins. Later releases have the second. */
+export const ANONYMOUS_SWITCHES = ['ALLOW_ANONYMOUS_LOGIN', 'ALLOW_EMPTY_PASSWORD'];
+
 const STORE_FIELDS = { FILE: 'location', PASSWORD: 'password', TYPE: 'type' };
 
 /** @throws CodedError ZK_CONFIG_INVALID */
 export function readBitnamiSettings(variables: VariableReader): BitnamiSettings {
   const hasLogins = variables.switch('ZOO_ENABLE_AUTH') === true;
-  if (!hasLogins && variables.switch('ALLOW_ANONYMOUS_LOGIN') === false) {
-    throwInvalidConfig('ALLOW_ANONYMOUS_LOGIN', 'is off, but no client can log in: set ZOO_ENABLE_AUTH=yes');
+  if (!hasLogins && !ANONYMOUS_SWITCHES.some((name) => variables.switch(name) === true)) {
+    const off = ANONYMOUS_SWITCHES.find((name) => variables.switch(name) === false);
+    if (off !== undefined) throwInvalidConfig(off, 'is off, but no client can log in: set ZOO_ENABLE_AUTH=yes');
   }
   const users = readUsers(variables, 'ZOO_SERVER', hasLogins);
   return {
@@ -46,6 +51,36 @@ export function readBitnamiSettings(variables: VariableReader): BitnamiSettings 
     jaas: (hasLogins ? section('Server', userOptions(users)) : '') + quorumSections(variables),
     users: new Map(users),
   };
+}
+
+/**
+ * Warnings for what Bitnami's image closes in later releases of 3.9.5, and leaves open in earlier ones. The variables do not tell which
+ * release they were written for, and closing it would lock out the clients of an earlier one.
+ */
+export function openAccessWarnings(variables: VariableReader, config: ZooConfig): string[] {
+  const isOn = (name: string): boolean => variables.switch(name) === true;
+  const warnings: string[] = [];
+  if (isOn('ZOO_ENABLE_AUTH') && config.logins.requiredLogins.length === 0) {
+    warnings.push(
+      'ZOO_ENABLE_AUTH does not keep anonymous clients out: to require a login, set ZOO_CFG_sessionRequireClientSASLAuth=true',
+    );
+  }
+  const [secure] = config.clientPorts.listeners;
+  if (isOn('ZOO_TLS_CLIENT_ENABLE') && secure !== undefined && secure.port !== config.clientAddress?.port) {
+    warnings.push(
+      `ZOO_TLS_CLIENT_ENABLE leaves the plaintext port open: to close it, set ZOO_PORT_NUMBER=${secure.port}`,
+    );
+  }
+  if (
+    isOn('ZOO_ENABLE_ADMIN_SERVER') &&
+    variables.text('ZOO_ADMIN_SERVER_ADDRESS') === undefined &&
+    isWildcard(config.admin.host)
+  ) {
+    warnings.push(
+      'ZOO_ENABLE_ADMIN_SERVER opens the admin port on all addresses: to restrict it, set ZOO_ADMIN_SERVER_ADDRESS=127.0.0.1',
+    );
+  }
+  return warnings;
 }
 
 function onlyIf(isOn: boolean | undefined, properties: readonly Property[]): readonly Property[] {

@@ -14,6 +14,10 @@ function folderWith(t: TestContext, files: Readonly<Record<string, string>>): st
   return folder;
 }
 
+function firstWords(warnings: readonly string[]): string[] {
+  return warnings.map((warning) => warning.replace(/ .*/, ''));
+}
+
 test('without variables, a single server has the defaults of the official image', () => {
   const { config, warnings } = readImageConfiguration({
     ZOO_SERVICE_HOST: '10.0.0.1',
@@ -57,8 +61,8 @@ test("the variables of Bitnami's image", (t) => {
   const servers = config.ensemble.servers.map(({ id, role, client }) => `${id} ${role} ${client?.port}`);
   assert.deepEqual(servers.slice(2), ['6 participant 2200', '7 observer 2200']);
   assert.deepEqual(
-    [[...rootUsers.keys()], warnings, config.admin.enabled, config.admin.commandUrl],
-    [['ann', 'bob'], [], false, '/c'],
+    [[...rootUsers.keys()], firstWords(warnings), config.admin.enabled, config.admin.commandUrl],
+    [['ann', 'bob'], ['ZOO_ENABLE_AUTH', 'ZOO_TLS_CLIENT_ENABLE'], false, '/c'],
   );
   assert.equal(config.jaas && readJaas(config.jaas).get('Server')?.get('user_ann'), 'a"\\1');
   const [secure] = config.clientPorts.listeners;
@@ -122,6 +126,7 @@ test('an error names the variable', (t) => {
     ZOO_ENABLE_QUORUM_AUTH: 'yes',
     ZOO_LOG_LEVEL: 'loud',
     ALLOW_ANONYMOUS_LOGIN: 'no',
+    ALLOW_EMPTY_PASSWORD: 'no',
   })) {
     assert.throws(() => readImageConfiguration({ [name]: value }), {
       code: 'ZK_CONFIG_INVALID',
@@ -170,4 +175,43 @@ test('an unknown variable for a port is not taken for that of a Kubernetes Servi
     () => readImageConfiguration({ ZOO_SECURE_CLIENT_PORT: '2281' }),
     /ZOO_SECURE_CLIENT_PORT has no effect/,
   );
+});
+
+test("ALLOW_EMPTY_PASSWORD selects the defaults of Bitnami's image", () => {
+  assert.equal(readImageConfiguration({ ALLOW_EMPTY_PASSWORD: 'yes' }).config.admin.enabled, false);
+  assert.ok(readImageConfiguration({ ALLOW_EMPTY_PASSWORD: 'no', ALLOW_ANONYMOUS_LOGIN: 'yes' }));
+});
+
+test("what only later releases of Bitnami's image close gets a warning, until its remedy is applied", () => {
+  const open = {
+    ZOO_SERVERS: 'a:2888:3888,b:2888:3888,c:2888:3888',
+    ZOO_ENABLE_AUTH: 'yes',
+    ZOO_TLS_CLIENT_ENABLE: 'yes',
+    ZOO_TLS_CLIENT_KEYSTORE_FILE: '/key.jks',
+    ZOO_TLS_CLIENT_AUTH: 'none',
+    ZOO_ENABLE_ADMIN_SERVER: 'yes',
+  };
+  assert.deepEqual(firstWords(readImageConfiguration(open).warnings), [
+    'ZOO_ENABLE_AUTH',
+    'ZOO_TLS_CLIENT_ENABLE',
+    'ZOO_ENABLE_ADMIN_SERVER',
+  ]);
+  const remedies = {
+    ZOO_CFG_sessionRequireClientSASLAuth: 'true',
+    ZOO_PORT_NUMBER: '3181',
+    ZOO_ADMIN_SERVER_ADDRESS: '127.0.0.1',
+  };
+  assert.deepEqual(readImageConfiguration({ ...open, ...remedies }).warnings, []);
+});
+
+test('ZOO_SERVER_USERS replaces the JAAS file of a flag', () => {
+  const flag = { ZOO_ENABLE_AUTH: 'yes', JVMFLAGS: '-Djava.security.auth.login.config=/jaas.conf' };
+  assert.equal(readImageConfiguration(flag).config.jaas?.file, '/jaas.conf');
+  const { config, warnings } = readImageConfiguration({
+    ...flag,
+    ZOO_SERVER_USERS: 'ann',
+    ZOO_SERVER_PASSWORDS: 'secret',
+  });
+  assert.equal(config.jaas && readJaas(config.jaas).get('Server')?.get('user_ann'), 'secret');
+  assert.match(warnings.join(), /login\.config has no effect beside ZOO_SERVER_USERS/);
 });

@@ -2,12 +2,13 @@ import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { BITNAMI_VOLUME } from '../../take-over/image-variables.ts';
 import { throwInvalidConfig } from '../config/invalid-config.ts';
-import type { Environment } from '../config/jvm-flags.ts';
+import type { Environment, JvmFlags } from '../config/jvm-flags.ts';
 import { isSecurityKey } from '../config/keys.ts';
 import { parseMyId } from '../config/own-server.ts';
 import { parseChoice } from '../config/settings.ts';
 import { parseZooCfg, type ParsedZooCfg } from '../config/zoo-cfg.ts';
 import { readConfigFile } from '../net/config-file.ts';
+import { ANONYMOUS_SWITCHES, openAccessWarnings } from './bitnami.ts';
 import { VariableReader } from './variable-reader.ts';
 import { readImageSettings } from './variables.ts';
 import { inConfFolders, readJavaFlags } from './zk-server.ts';
@@ -24,7 +25,7 @@ export interface ImageConfiguration extends ParsedZooCfg {
 }
 
 const ID_VARIABLES = ['ZOO_MY_ID', 'ZOO_SERVER_ID'];
-const BITNAMI_VARIABLES = ['ALLOW_ANONYMOUS_LOGIN', 'ZOO_ENABLE_AUTH', 'ZOO_SERVER_ID', 'ZOO_PORT_NUMBER'];
+const BITNAMI_VARIABLES = [...ANONYMOUS_SWITCHES, 'ZOO_ENABLE_AUTH', 'ZOO_SERVER_ID', 'ZOO_PORT_NUMBER'];
 /** For Java, its log files, and the client in Bitnami's image. */
 const WITHOUT_MEANING = /^ZOO_(HEAP_SIZE|LOG_DIR|LOG4J_PROP|HC_TIMEOUT|FIPS_MODE|CLIENT_USER|CLIENT_PASSWORD)(_FILE)?$/;
 const LOG_LEVELS: Readonly<Record<string, string>> = { all: 'trace', off: 'silent' };
@@ -52,20 +53,31 @@ export function readImageConfiguration(environment: Environment): ImageConfigura
     warnings.push(`${name} ${problem}`);
   }
 
+  const rootUsers = settings?.users ?? new Map<string, string>();
   const file = mounted ?? 'the environment';
   const parsed = parseZooCfg(mounted === undefined ? '' : readConfigFile(mounted), file, readConfigFile, {
-    jvmFlags,
+    jvmFlags: rootUsers.size > 0 ? withoutJaasFile(jvmFlags, warnings) : jvmFlags,
     properties: settings?.properties ?? [],
     jaas: settings === undefined || settings.jaas === '' ? undefined : { file, text: settings.jaas },
   });
+  if (settings !== undefined) warnings.push(...openAccessWarnings(variables, parsed.config));
   return {
     config: parsed.config,
     warnings: [...warnings, ...parsed.warnings],
     file,
     myId,
-    rootUsers: settings?.users ?? new Map(),
+    rootUsers,
     logLevel,
   };
+}
+
+/** Bitnami's image appends the flag for the JAAS file that it writes, so its variables replace any other. */
+function withoutJaasFile(flags: JvmFlags, warnings: string[]): JvmFlags {
+  const name = 'java.security.auth.login.config';
+  if (flags.systemProperties.has(name)) {
+    warnings.push(`-D${name} has no effect beside ZOO_SERVER_USERS, as in Bitnami's image: remove one of the two`);
+  }
+  return { ...flags, properties: flags.properties.filter(({ key }) => key !== name) };
 }
 
 function readLogLevel(variables: VariableReader): string | undefined {
