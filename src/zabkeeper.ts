@@ -29,6 +29,11 @@ if (name === '--version') {
   process.stderr.write(
     `usage: zabkeeper <${Object.keys(programs).join('|')}> [arguments]; add --help for the arguments\n`,
   );
+  if (hasImageVariables(process.env)) {
+    process.stderr.write(
+      `'${name}' is not a command of this image, which has no shell and no scripts: to start a server, remove the command\n`,
+    );
+  }
   process.exitCode = 2;
 } else {
   // The program expects its own arguments at this position.

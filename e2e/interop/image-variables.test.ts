@@ -32,20 +32,25 @@ function temporaryDirectory(t: TestContext): string {
   return directory;
 }
 
-/** Starts a server without arguments. Returns all its variables, and a function that kills it. */
-function start(t: TestContext, variables: Variables): { environment: Variables; kill: () => Promise<unknown> } {
+/** Starts a server without arguments. Returns all its variables, a function that kills it, and one for its log. */
+function start(
+  t: TestContext,
+  variables: Variables,
+): { environment: Variables; kill: () => Promise<unknown>; log: () => string } {
   const directory = mkdtempSync(join(tmpdir(), 'zabkeeper-image-'));
   const folders = { ZOO_CONF_DIR: directory, ZOO_DATA_DIR: `${directory}/data`, ZOO_DATA_LOG_DIR: `${directory}/log` };
   const environment = { ...folders, ...variables };
-  const child = spawn(process.execPath, [ENTRY_POINT], { env: environment, stdio: ['ignore', 'ignore', 'inherit'] });
+  const child = spawn(process.execPath, [ENTRY_POINT], { env: environment, stdio: ['ignore', 'pipe', 'inherit'] });
   killOnExit(child);
+  let log = '';
+  child.stdout.setEncoding('utf8').on('data', (text: string) => (log += text));
   const exit = once(child, 'exit');
   const kill = (): Promise<unknown> => {
     child.kill('SIGKILL');
     return exit;
   };
   t.after(() => kill().then(() => rmSync(directory, { recursive: true })));
-  return { environment, kill };
+  return { environment, kill, log: () => log };
 }
 
 function health(environment: Variables, ...args: string[]): Promise<ProgramResult> {
@@ -91,6 +96,24 @@ test("with Bitnami's ZOO_ENABLE_AUTH, only its users have the root of a new ense
   await waitFor('the ACL is set', () => !existsSync(`${environment['ZOO_DATA_DIR']}/root-acl.pending`));
   assert.match((await zabctl('create', '/a', '--server', `127.0.0.1:${port}`)).output, /noAuth|permission/i);
   assert.equal((await readAs(port, '/', 'ann', passwordFile)).exitCode, 0);
+});
+
+test("the log has the line that Testcontainers waits for, also with another program's LOG_LEVEL", async (t) => {
+  const [port = 0] = await freePorts(1);
+  const { log } = start(t, {
+    ZOO_SERVERS: `server.1=127.0.0.1:2888:3888;127.0.0.1:${port}`,
+    ZOO_ADMINSERVER_ENABLED: 'false',
+    LOG_LEVEL: 'WARNING',
+  });
+  await waitFor('the line is logged', () => log().includes(`binding to port 127.0.0.1/127.0.0.1:${port}`));
+  assert.match(log(), /LOG_LEVEL is 'WARNING': using info/);
+});
+
+test('a command for a shell gets the remedy', async () => {
+  const args = [ENTRY_POINT, 'bash', '-c', 'zkServer.sh start-foreground'];
+  const { exitCode, output } = await runProgram({ program: process.execPath, args, environment: { ZOO_MY_ID: '1' } });
+  assert.equal(exitCode, 2);
+  assert.match(output, /'bash' is not a command of this image.*remove the command/);
 });
 
 for (const kind of ['apache', 'zabkeeper'] as const) {

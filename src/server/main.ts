@@ -114,7 +114,7 @@ async function main(): Promise<void> {
   const idConflict = image && initializeVolume(image);
   const id = readServerId(configured.dataDir, flags['my-id-from-hostname']);
   const { config, own } = applyDynamicConfiguration(configured, id, file);
-  const { logger, writeAudit } = createLogs(process.env['LOG_LEVEL'] ?? image?.logLevel ?? 'info', own.id);
+  const { logger, writeAudit } = createLogs(process.env['LOG_LEVEL'] || (image?.logLevel ?? 'info'), own.id);
   if (config.auditEnabled) auditLog = new AuditLog(writeAudit);
   for (const warning of warnings) logger.warn(warning);
   if (idConflict !== undefined) logger.warn(idConflict);
@@ -130,6 +130,10 @@ async function main(): Promise<void> {
     );
   }
   logger.info('listening', server.ports);
+  if (image !== undefined || flags['as-zkserver']) {
+    // Tests with Testcontainers wait for this line of Apache ZooKeeper.
+    logger.info(`binding to port ${own.client.host}/${formatHostPort(own.client)}`);
+  }
   auditLog?.serverStarted('success');
   running = { server, logger, stopDelayMs };
   if (image !== undefined && image.rootUsers.size > 0 && existsSync(rootAclMarker(config))) {

@@ -23,7 +23,10 @@ export interface Logs {
 export function createLogs(level: string, serverId: number): Logs {
   const output = destination({ dest: 1, sync: false, maxLength: UNWRITTEN_BYTES_MAX });
   const options = { timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: levelName, log: shortenFields } };
-  const log = pino({ ...options, level, base: { serverId } }, output);
+  const isLevel = [...Object.keys(pino.levels.values), 'silent'].includes(level.toLowerCase());
+  const log = pino({ ...options, level: isLevel ? level : 'info', base: { serverId } }, output);
+  // The services of a compose file often share their variables, so the value can be meant for another program.
+  if (!isLevel) log.warn(`LOG_LEVEL is '${level}': using info; write debug, info, warn or error`);
   const audit = pino({ ...options, base: { serverId, log: 'audit' } }, output);
   reportLostLines(output, log);
   return {
