@@ -98,6 +98,25 @@ test("with Bitnami's ZOO_ENABLE_AUTH, only its users have the root of a new ense
   assert.equal((await readAs(port, '/', 'ann', passwordFile)).exitCode, 0);
 });
 
+test('with only a port for TLS, the log says that the root is not restricted', async (t) => {
+  const [port = ''] = (await freePorts(1)).map(String);
+  const store = join(temporaryDirectory(t), 'store.pem');
+  const request = 'req -x509 -newkey ed25519 -nodes -subj /CN=localhost'.split(' ');
+  await runProgram({ program: 'openssl', args: [...request, '-keyout', store, '-out', store] });
+  const { log } = start(t, {
+    ZOO_PORT_NUMBER: port,
+    ZOO_TLS_PORT_NUMBER: port,
+    ZOO_CFG_secureClientPortAddress: '127.0.0.1',
+    ZOO_TLS_CLIENT_ENABLE: 'yes',
+    ZOO_TLS_CLIENT_KEYSTORE_FILE: store,
+    ZOO_TLS_CLIENT_AUTH: 'none',
+    ZOO_ENABLE_AUTH: 'yes',
+    ZOO_SERVER_USERS: 'ann',
+    ZOO_SERVER_PASSWORDS: 'secret',
+  });
+  await waitFor('the error is logged', () => log().includes('cannot restrict the root znode without a plaintext port'));
+});
+
 test("the log has the line that Testcontainers waits for, also with another program's LOG_LEVEL", async (t) => {
   const [port = 0] = await freePorts(1);
   const { log } = start(t, {

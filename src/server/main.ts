@@ -137,6 +137,14 @@ async function main(): Promise<void> {
   auditLog?.serverStarted('success');
   running = { server, logger, stopDelayMs };
   if (image !== undefined && image.rootUsers.size > 0 && existsSync(rootAclMarker(config))) {
+    if (
+      config.clientPorts.listeners.some(({ port, tls }) => port === own.client.port && tls?.allowsPlaintext === false)
+    ) {
+      logger.error(
+        `cannot restrict the root znode without a plaintext port: set its ACL with a client, and delete ${rootAclMarker(config)}`,
+      );
+      return;
+    }
     const { restrictRoot } = await import('./image/root-acl.ts');
     await restrictRoot(formatHostPort(localAddress(own.client)), image.rootUsers, rootAclMarker(config), logger);
   }
