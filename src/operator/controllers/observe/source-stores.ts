@@ -1,6 +1,7 @@
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
+import { normalizePem } from '../../../server/net/tls/pem.ts';
 import { formatOf, parseStore, PRINT_AS_PEM } from '../../../server/net/tls/store-formats.ts';
 
 const DECRYPTION_TIMEOUT_MS = 10_000;
@@ -24,7 +25,10 @@ const decrypted = new Map<string, string>();
 export async function storeAsPem(bytes: Buffer, password: string, use: 'keyStore' | 'trustStore'): Promise<string> {
   const format = formatOf(bytes);
   if (format === 'PKCS12') return decrypt(PRINT_AS_PEM, bytes, password);
-  if (format === 'PEM') return bytes.includes('ENCRYPTED') ? decrypt(DECRYPT_KEY, bytes, password) : String(bytes);
+  if (format === 'PEM') {
+    const pem = normalizePem(String(bytes));
+    return pem.includes('ENCRYPTED') ? decrypt(DECRYPT_KEY, Buffer.from(pem), password) : pem;
+  }
   const { key, certificates } = parseStore(bytes, password, use);
   return [key?.export({ type: 'pkcs8', format: 'pem' }), ...certificates].join('');
 }

@@ -8,12 +8,6 @@ const TEXT_LENGTH_MAX = 256;
 const NAMES_MAX = 32;
 const CHAIN_LENGTH_MAX = 10;
 
-/** All certificates of a PEM file. Other blocks, and text between blocks, are skipped. */
-export function parseCertificates(pem: string): X509Certificate[] {
-  const blocks = pem.split(/(?=-----BEGIN )/).filter((block) => block.startsWith('-----BEGIN CERTIFICATE'));
-  return blocks.map((block) => new X509Certificate(block));
-}
-
 /** The DNS names and IP addresses among the subject alternative names. */
 export function namesOf({ subjectAltName = '' }: X509Certificate): string[] {
   // Node escapes commas within a name (CVE-2021-44532), so a name cannot pose as two.

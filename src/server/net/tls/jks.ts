@@ -21,8 +21,8 @@ export function isJks(bytes: Buffer): boolean {
 }
 
 /**
- * Of a key store, returns the first key and the chains of all keys. Of a trust store, returns what Java trusts: the first certificate
- * of each entry. Certificates are not encrypted, so a trust store needs no password.
+ * Of a key store, returns the first key and the chains of all keys. Of a trust store, returns what Apache ZooKeeper trusts: the
+ * entries without a key. Certificates are not encrypted, so a trust store needs no password.
  * @throws Error with the cause
  */
 export function parseJks(
@@ -36,8 +36,12 @@ export function parseJks(
   if (password !== '' && !sha1(secret, CHECKSUM_SALT, content).equals(bytes.subarray(-SHA1_BYTES))) {
     throw new Error('the password is wrong, or the file is damaged');
   }
-  if (use === 'trustStore') return { key: undefined, certificates: entries.flatMap(({ chain }) => chain.slice(0, 1)) };
   const keys = entries.filter(({ protectedKey }) => protectedKey !== undefined);
+  if (use === 'trustStore') {
+    // With only keys, Apache ZooKeeper fails. Such a store can only mean their own certificates.
+    const trusted = keys.length === entries.length ? keys : entries.filter((entry) => !keys.includes(entry));
+    return { key: undefined, certificates: trusted.flatMap(({ chain }) => chain.slice(0, 1)) };
+  }
   const first = keys[0]?.protectedKey;
   return { key: first && decryptKey(first, secret), certificates: keys.flatMap(({ chain }) => chain) };
 }

@@ -1,6 +1,6 @@
 import { createPrivateKey, parsePKCS12, type KeyObject, type X509Certificate } from 'node:crypto';
-import { parseCertificates } from './certificates.ts';
 import { isJks, parseJks } from './jks.ts';
+import { parseCertificates } from './pem.ts';
 
 declare module 'node:crypto' {
   /** Missing in @types/node. */

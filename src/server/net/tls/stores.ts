@@ -7,6 +7,7 @@ import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { StoreConfig, TlsConfig } from '../../config/tls-settings.ts';
 import { certificateLabel } from './certificates.ts';
 import { nodeTls } from './node-tls.ts';
+import { normalizePem } from './pem.ts';
 import { formatOf, parseStore, type StoreContent } from './store-formats.ts';
 
 /** The content of a key store and its trust store. */
@@ -70,7 +71,8 @@ function readKeyStore(
 ): { readonly certificate: X509Certificate; readonly cert: string; readonly key: string } {
   const { location, keyLocation = location } = store;
   const { key: stored, certificates, isPem, passphrase } = readStore(store, 'keyStore');
-  const pem = stored === undefined && (isPem || keyLocation !== location) ? read(keyLocation) : undefined;
+  const pem =
+    stored === undefined && (isPem || keyLocation !== location) ? normalizePem(String(read(keyLocation))) : undefined;
   const remedy =
     pem?.includes('ENCRYPTED') === true
       ? ENCRYPTED_KEY_REMEDY
@@ -82,9 +84,9 @@ function readKeyStore(
     const [certificate] = certificates;
     if (certificate?.checkPrivateKey(key) !== true) throw new Error('the key does not belong to the certificate');
     const chain = isPem ? certificates : chainOf(certificate, certificates);
-    if (certificates.some((other) => !other.ca && !chain.includes(other))) {
+    if (certificates.some((other) => !other.ca && !chain.some(({ raw }) => raw.equals(other.raw)))) {
       warnings.push(
-        `${pathOf(location)} may have several keys: using the first, with ${certificateLabel(certificate)}`,
+        `${pathOf(location)} may have several keys: using the first, with ${certificateLabel(certificate)}. Java may choose another one: remove the others with keytool -delete`,
       );
     }
     return { certificate, cert: chain.join(''), key: key.export({ type: 'pkcs8', format: 'pem' }) };
@@ -121,7 +123,11 @@ function readStore(
 ): StoreContent & { readonly isPem: boolean; readonly passphrase: string } {
   const passphrase = passwordPath === undefined ? password : String(read(passwordPath)).replace(/\r?\n$/, '');
   const bytes = read(location);
-  return explained(location, `check ${use}.password, and that the file is JKS, PKCS12 or PEM`, () => {
+  const source =
+    passwordPath === undefined
+      ? `${use}.password`
+      : `the password in ${pathOf(passwordPath)} (spaces and further lines are part of it)`;
+  return explained(location, `check ${source}, and that the file is JKS, PKCS12 or PEM`, () => {
     const content = parseStore(bytes, passphrase, use);
     if (content.certificates.length === 0) {
       throw new Error(`it contains no certificate${use === 'keyStore' ? ' with a private key' : ''}`);
