@@ -3,6 +3,7 @@ import type { Ensemble } from './ensemble.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
 import { parseProperties, whereOf, withoutDuplicates } from './properties.ts';
 import type { Property } from './properties.ts';
+import { EMPTY_HOST_PROBLEM } from './servers.ts';
 import type { Settings } from './settings.ts';
 import { USED_KEYS } from './used-keys.ts';
 
@@ -53,7 +54,7 @@ function loadEnsemble(
     );
   }
   const dynamic = withoutDuplicates(
-    parseProperties(readFile(dynamicFile), dynamicFile),
+    parseProperties(readFile(dynamicFile), dynamicFile, settings.warnings),
     dynamicFile,
     settings.warnings,
   );
@@ -89,6 +90,10 @@ function isStandalone(ensemble: Ensemble, voters: number, settings: Settings): b
 }
 
 function checkServers({ servers }: Ensemble, file: string, settings: Settings): void {
+  for (const { id, client } of servers) {
+    if (client?.host === '')
+      settings.warnings.push(`${file}: the client address of server.${id} ${EMPTY_HOST_PROBLEM}`);
+  }
   const multiple = servers.find(({ addresses }) => addresses.length > 1);
   if (multiple !== undefined && !settings.boolean('multiAddress.enabled')) {
     throwInvalidConfig(

@@ -68,7 +68,7 @@ export function readClientPorts(settings: Settings): ClientPortsConfig {
 function readSecurePort(settings: Settings): ListenerConfig[] {
   const key = 'secureClientPort';
   const port = settings.port(key);
-  const host = settings.text('secureClientPortAddress');
+  const host = settings.host('secureClientPortAddress');
   if (port === undefined) {
     if (host === undefined) return [];
     throwInvalidConfig(settings.where('secureClientPortAddress'), `is set without ${key}: write ${key}=2281`);

@@ -43,6 +43,11 @@ export function parseProperties(text: string, file: string, warnings: string[] =
     const keyEnd = endOfKey(logical);
     const rest = logical.slice(keyEnd).replace(/^\s*[=:]?\s*/, '');
     const key = unescape(logical.slice(0, keyEnd), where).trim();
+    if (/^[ \t\f]*[^\S \t\f]/.test(lines[line - 1] ?? '')) {
+      warnings.push(
+        `${where}: ${key} applies here, but Apache ZooKeeper ignores it: remove the byte order mark or non-breaking space before it`,
+      );
+    }
     if (/\P{ASCII}/u.test(logical)) {
       warnings.push(
         `${where}: ${key} has characters outside ASCII. Apache ZooKeeper reads them as ISO 8859-1, this server as UTF-8 if it can: write them as \\uXXXX`,

@@ -119,9 +119,14 @@ export function parsePort(text: string, where: string, purpose: string): number 
   return port;
 }
 
+/** Java resolves an empty host name to the loopback address. */
+export const EMPTY_HOST_PROBLEM =
+  'has an empty host, which is all addresses here, but 127.0.0.1 in Apache ZooKeeper: write 0.0.0.0 or 127.0.0.1';
+
 /** True if a server that listens on this host accepts connections on all addresses of its machine. */
 export function isWildcard(host: string): boolean {
-  return host === '0.0.0.0' || host === '::';
+  // Apache ZooKeeper writes the long form into its dynamic configuration files.
+  return host === '0.0.0.0' || host === '::' || host === '0:0:0:0:0:0:0:0';
 }
 
 /** The address at which a process on the same machine reaches a port that listens on this address. */

@@ -3,8 +3,8 @@ import { throwInvalidConfig } from './invalid-config.ts';
 import { parseJavaDecimal, parseJavaInteger } from './java-numbers.ts';
 import { authProviderClass, isKnownKey, isSecurityKey, knownKeys, ruleOf } from './keys.ts';
 import { nearestSpelling } from './nearest-spelling.ts';
-import { canonicalName, originOf, whereOf, type Property } from './properties.ts';
-import { parsePort } from './servers.ts';
+import { canonicalName, JAVA_PREFIX, originOf, whereOf, type Property } from './properties.ts';
+import { EMPTY_HOST_PROBLEM, parsePort } from './servers.ts';
 import type { KeyInfo } from './key-info.ts';
 import { USED_KEYS, type KeyOfType, type NoDefault, type UsedKey } from './used-keys.ts';
 
@@ -47,9 +47,6 @@ const EXACT_WORDS: Readonly<Partial<Record<UsedKey, string>>> = {
   'kerberos.removeHostFromPrincipal': 'true',
   'kerberos.removeRealmFromPrincipal': 'true',
 };
-
-/** Apache ZooKeeper reads `yes` as false. For these keys, the difference decides which clients are served. */
-const ADMISSION_SWITCHES = /sasl|enforce\.auth|portUnification|forceHttps|needClientAuth/i;
 
 /** A key whose name is not fixed, with its value. */
 export interface Setting {
@@ -109,6 +106,13 @@ export class Settings {
   text<Key extends KeyOfType<'text'>>(key: Key): string | NoDefault<Key> {
     const value = this.#properties.get(key)?.value;
     return value === undefined || value === '' ? (USED_KEYS[key].default as string | NoDefault<Key>) : value;
+  }
+
+  /** An address to listen on. As in Java, an IPv6 address may have brackets. */
+  host<Key extends KeyOfType<'text'>>(key: Key): string | NoDefault<Key> {
+    if (this.#properties.get(key)?.value === '') this.warnings.push(`${this.where(key)} ${EMPTY_HOST_PROBLEM}`);
+    const text = this.text(key);
+    return typeof text === 'string' ? text.replace(/^\[(.+)\]$/, '$1') : text;
   }
 
   /** The items of a value with commas; undefined if there are none. */
@@ -173,10 +177,12 @@ export class Settings {
       if (text === exactWord) return !defaultValue;
       return value === defaultValue ? defaultValue : this.#invalid(key, text, exactWord, defaultValue);
     }
-    if (text.toLowerCase() === 'yes' && ADMISSION_SWITCHES.test(key)) {
-      this.warnings.push(`${this.where(key)} is '${text}', which only this server reads as true: write true`);
+    if (value === undefined) return this.#invalid(key, text, 'true or false', defaultValue);
+    const inApache = key === 'admin.enableServer' ? text !== 'false' : text.toLowerCase() === 'true';
+    if (value !== inApache) {
+      this.warnings.push(`${this.where(key)} is '${text}', which only this server reads as ${value}: write ${value}`);
     }
-    return value ?? this.#invalid(key, text, 'true or false', defaultValue);
+    return value;
   }
 
   /** Replaces an invalid value by the default. @throws CodedError ZK_CONFIG_INVALID for {@link STRICT_KEYS}. */
@@ -214,6 +220,10 @@ export class Settings {
       this.warnings.push(`${where} has no effect: ${rule.reason}`);
     } else if (rule.effect === 'unsupported' && !rule.harmlessValues.includes(value.toLowerCase())) {
       throwInvalidConfig(where, `is not supported: ${rule.reason}`);
+    } else if ('line' in property && property.key.startsWith(JAVA_PREFIX)) {
+      this.warnings.push(
+        `${where} applies here, but Apache ZooKeeper ignores a line with the prefix ${JAVA_PREFIX} in zoo.cfg: remove the prefix, or the line`,
+      );
     }
   }
 }

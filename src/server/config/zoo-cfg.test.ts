@@ -11,6 +11,9 @@ const noDynamicFile = (file: string): string => assert.fail(`${file} was read`);
 
 const parse = (text: string) => parseZooCfg(text, 'zoo.cfg', noDynamicFile);
 
+const exceptPrefixAdvice = (warnings: readonly string[]): string[] =>
+  warnings.filter((warning) => !warning.includes('remove the prefix'));
+
 /** A valid ensemble of three. Tests append lines to it. */
 const ENSEMBLE = `
 tickTime=2000
@@ -362,7 +365,7 @@ test('settings that Apache ZooKeeper takes as Java system properties work in zoo
       'localSessionsEnabled=true',
     ].join('\n'),
   );
-  assert.deepEqual(warnings, []);
+  assert.deepEqual(exceptPrefixAdvice(warnings), []);
   assert.equal(config.enforceQuota, true);
   assert.equal(config.readOnlyModeEnabled, true);
   assert.deepEqual([config.localSessionsEnabled, config.localSessionsUpgradingEnabled], [true, false]);
@@ -378,7 +381,7 @@ test('throttles have the names of zoo.cfg and of the Java system properties', ()
     const { config, warnings } = parse(`${standalone}${name}=7\nconnectionDropIncrease=0.5`);
     assert.equal(config.throttles.connectionThrottle.tokensMax, 7);
     assert.equal(config.throttles.connectionThrottle.dropIncrease, 0.5);
-    assert.deepEqual(warnings, []);
+    assert.deepEqual(exceptPrefixAdvice(warnings), []);
   }
   assertWarning(`${standalone}connectionDropIncrease=2`, "is '2': using 0.02; write a number from 0 to 1");
   assertWarning(`${standalone}connectionMaxTokens=1\nconnection_throttle_tokens=2`, "replaces the value '1'");

@@ -154,7 +154,7 @@ export function parseZooCfg(
     fourLetterWords: fourLetterWords(settings),
     admin: {
       enabled: settings.boolean('admin.enableServer'),
-      host: settings.text('admin.serverAddress'),
+      host: settings.host('admin.serverAddress'),
       port: settings.port('admin.serverPort'),
       isPortConfigured: settings.has('admin.serverPort'),
       tls: readAdminTls(settings),
@@ -168,7 +168,7 @@ export function parseZooCfg(
     },
     metrics: {
       enabled: metricsEnabled(settings),
-      host: settings.text('metricsProvider.httpHost'),
+      host: settings.host('metricsProvider.httpHost'),
       port: settings.port('metricsProvider.httpPort'),
       isPortConfigured: settings.has('metricsProvider.httpPort'),
     },
@@ -196,7 +196,7 @@ function checkObsoleteKeys(settings: Settings): void {
 
 function clientAddress(settings: Settings): HostPort | undefined {
   const port = settings.port('clientPort');
-  const host = settings.text('clientPortAddress');
+  const host = settings.host('clientPortAddress');
   if (port !== undefined) return { host: host ?? '0.0.0.0', port };
   if (host !== undefined) {
     throwInvalidConfig(settings.where('clientPortAddress'), 'is set without clientPort: write clientPort=2181');

@@ -25,7 +25,7 @@ export function zooCfgPage(): string {
     '- [Keys with an effect](#keys-with-an-effect) work as in ZooKeeper. Differences are noted.\n' +
       '- [Ignored keys](#ignored-keys) are accepted with a warning in the log.\n' +
       '- [Rejected keys](#rejected-keys) keep the server from starting, because without the feature it would be less protected than the file says.',
-    'An unknown key logs a warning, which names the most similar key. The prefix `zookeeper.` of Java system properties is accepted, as in `zookeeper.snapCount`.',
+    'An unknown key logs a warning, which names the most similar key. The prefix `zookeeper.` of Java system properties is accepted, as in `zookeeper.snapCount`, with a warning: Apache ZooKeeper ignores such a line.',
     'On Kubernetes, the operator writes `zoo.cfg`. Set keys in `spec.config` of the CoordinationCluster, unless the description names another place. Write `true` and `false` in quotes:',
     codeBlock(
       'yaml',
