@@ -47,3 +47,10 @@ test('what stops Java is an error', () => {
   assert.throws(() => parseJaas('Server { Module required\n#user_old="a"; };', 'jaas.conf'), /line 2 has a #/);
   assert.throws(() => parseJaas('Server {};\rServer {};', 'jaas.conf'), /line 2 repeats the section Server/);
 });
+
+test('what Java reads up to the end of the line is an error that names the character', () => {
+  const parse = (option: string): unknown => parseJaas(`Server { Module required\n${option}\n; };`, 'jaas.conf');
+  assert.throws(() => parse('user_a="hunter2'), /line 2 has a quote that is not closed/);
+  assert.throws(() => parse('user_a=hunter/2'), /line 2 has a \/ outside quotes/);
+  assert.throws(() => parse('/ user_old="a"'), /line 2 has a \/ outside quotes/);
+});

@@ -43,8 +43,14 @@ export function parseJaas(
     );
     return value === '' && written !== '' ? failValue('expands to nothing: give its ${property} a value') : value;
   };
-  const comment = tokens.findIndex(([token], index) => token.startsWith('#') && tokens[index - 1]?.[0] !== '=');
-  if (comment !== -1) fail('has a #, which starts no comment in a JAAS file: write //', comment);
+  for (const [index, [token]] of tokens.entries()) {
+    // Java reads the next two up to the end of the line, as a value and as a comment. That is seldom meant, and changes a password.
+    if (token === '"') fail('has a quote that is not closed in this line: close it', index);
+    if (token === '/') fail('has a / outside quotes: write the value in quotes, or the comment as // or /* */', index);
+    if (token.startsWith('#') && tokens[index - 1]?.[0] !== '=') {
+      fail('has a #, which starts no comment in a JAAS file: write //', index);
+    }
+  }
 
   const sections = new Map<string, JaasSection>();
   while (position < tokens.length) {
