@@ -2,7 +2,7 @@ import type { Zxid } from '../common/zxid.ts';
 import { Perm } from '../server/protocol/opcodes.ts';
 import type { Acl, Stat } from '../server/protocol/records.ts';
 import { isSameAcl, isSameData } from './tree-diff.ts';
-import { childPath, lifetimeOf, parentOf, pushChildren } from './tree.ts';
+import { childPath, isAtOrBelow, lifetimeOf, parentOf, pushChildren } from './tree.ts';
 import type { Lifetime, TreeView, ZnodeContent, ZnodeView } from './tree.ts';
 
 /** A znode of a running ensemble. If its ACL hides it from the client, only its existence is known. */
@@ -50,10 +50,17 @@ export interface PlanOptions {
   readonly mistake?: TreeView | undefined;
   /** No ACL restricts the client. */
   readonly isSuperUser: boolean;
+  /** That of the client, to which all paths are relative. */
+  readonly chroot?: string;
 }
 
 /** The servers maintain it. */
 export const SYSTEM_PATH = '/zookeeper';
+
+/** Whether a client's path is at or below {@link SYSTEM_PATH}. Within a chroot, that name is an ordinary one. */
+export function isSystemPath(path: string, chroot = ''): boolean {
+  return chroot === '' && isAtOrBelow(path, SYSTEM_PATH);
+}
 
 /** The default of `jute.maxbuffer`. */
 const REQUEST_BYTES_MAX = 0xfffff;
@@ -111,7 +118,7 @@ class Planner {
   plan(): WritePlan {
     const pending = ['/'];
     for (let path = pending.pop(); path !== undefined; path = pending.pop()) {
-      if (path === SYSTEM_PATH) continue;
+      if (isSystemPath(path, this.#options.chroot)) continue;
       const [wanted, live] = [this.#wanted.znode(path), this.#live.znode(path)];
       const isWanted = wanted !== undefined && !isEphemeral(wanted);
       if (wanted !== undefined && !isWanted) this.#ephemerals++;
@@ -204,7 +211,8 @@ class Planner {
   #namesToCreate(path: string, wanted: ZnodeContent): string[] {
     return [...this.#namesIn(path, wanted)].filter((name) => {
       const child = childPath(path, name);
-      if (child === SYSTEM_PATH || (this.#live.znode(child) ?? this.#options.mistake?.znode(child))) return false;
+      if (isSystemPath(child, this.#options.chroot)) return false;
+      if (this.#live.znode(child) ?? this.#options.mistake?.znode(child)) return false;
       const znode = this.#wanted.znode(child);
       return znode !== undefined && !isEphemeral(znode);
     });

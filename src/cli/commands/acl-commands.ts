@@ -2,8 +2,7 @@ import type { Command } from 'commander';
 import { isFailure, ZooKeeperError } from '../../client/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { printableLine } from '../../common/text.ts';
-import { SYSTEM_PATH } from '../../history/write-plan.ts';
-import { isAtOrBelow } from '../../history/tree.ts';
+import { isSystemPath, SYSTEM_PATH } from '../../history/write-plan.ts';
 import type { Acl } from '../../server/protocol/records.ts';
 import { ABOUT_ACLS, formatAcl, parseAcl } from '../command-line/acl-text.ts';
 import { parseZnodeVersion, versionOption } from '../command-line/arguments.ts';
@@ -110,7 +109,7 @@ async function setDescendants(
     const paths: string[] = [];
     for await (const { path, stat, level } of treeEntries(zk, root, Infinity)) {
       signal.throwIfAborted();
-      if (level === 0 || (root === '/' && isAtOrBelow(path, SYSTEM_PATH))) continue;
+      if (level === 0 || (root === '/' && isSystemPath(path, zk.chroot))) continue;
       if (stat === 'no permission') throw new ZooKeeperError('noAuth', path, 'cannot list it, so nothing was changed');
       show(`Listed ${formatCount(paths.push(path))} znodes`);
     }

@@ -22,7 +22,7 @@ export type ZnodeReader = Pick<ZooKeeper, 'get' | 'exists' | 'children' | 'getAc
 export interface PastReader {
   addOptions(command: Command): Command;
   /** Undefined if the options of the command do not ask for the past. */
-  open(command: Command): Promise<TreeView | undefined>;
+  open(command: Command): Promise<(TreeView & Pick<ZooKeeper, 'chroot'>) | undefined>;
 }
 
 /** What differs for a command between the command line and the interactive shell. */

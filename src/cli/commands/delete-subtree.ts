@@ -20,7 +20,7 @@ export async function deleteSubtree(
   signal: AbortSignal,
   batchSteps?: number,
 ): Promise<''> {
-  if (parseWritablePath(root) === '/') throw invalidArgument('/ cannot be deleted; name each of its children');
+  if (parseWritablePath(root, zk) === '/') throw invalidArgument('/ cannot be deleted; name each of its children');
   await withProgress(async (show) => {
     for (let round = 1; ; round++) {
       const steps: WriteStep[] = [];

@@ -18,7 +18,7 @@ import { formatCount, withProgress } from '../command-line/progress.ts';
 import { changeLine, differenceLine } from './change-report.ts';
 import { singleCommandContext } from './command-context.ts';
 import { addSourceOptions, Past, type SourceArguments } from './past.ts';
-import { parseWritablePath, readSubtree, writeSubtree, type PlanArguments } from './subtree-writes.ts';
+import { readSubtree, writeSubtree, type PlanArguments } from './subtree-writes.ts';
 
 interface Arguments extends SourceArguments, OutputArguments {
   readonly until?: string;
@@ -171,11 +171,10 @@ async function history(
 }
 
 async function undo(
-  path: string,
+  root: string,
   options: Arguments & PlanArguments & { to: string; yes?: boolean },
   caller: Caller,
 ): Promise<void> {
-  const root = parseWritablePath(path);
   const past = await Past.open(options, caller.options);
   const to = await past.resolve(options.to);
   const until = options.until === undefined ? undefined : await past.resolve(options.until, to.timeline);

@@ -78,7 +78,8 @@ export function pastReader(readOptions: () => GlobalOptions): PastReader {
       const options = command.opts<SourceArguments & { at?: string }>();
       if ((options.at ?? options.from ?? options.timeline ?? options.dataLogDir) === undefined) return undefined;
       const past = await Past.open(options, readOptions());
-      return await past.treeAt(await past.resolve(options.at ?? 'latest'));
+      const tree = await past.treeAt(await past.resolve(options.at ?? 'latest'));
+      return { znode: (path) => tree.znode(path), chroot: past.chroot === '/' ? '' : past.chroot };
     },
   };
 }

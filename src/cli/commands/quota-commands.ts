@@ -72,7 +72,7 @@ function parseLimit(flags: string, text: string, least: number): number {
 async function setQuota(zk: ZooKeeper, path: string, limits: Limits<number>): Promise<''> {
   const given = LIMIT_NAMES.filter((name) => limits[name] !== undefined);
   if (given.length === 0) throw invalidArgument('name a limit: --znodes, --bytes, --hard-znodes or --hard-bytes');
-  if (parseWritablePath(path) === '/') throw invalidArgument('/ cannot have a quota; name a znode below it');
+  if (parseWritablePath(path, zk) === '/') throw invalidArgument('/ cannot have a quota; name a znode below it');
   if ((await zk.exists(path)) === undefined) throw new ZooKeeperError('noNode', path);
   const nested = (await quotaPaths(zk)).find((other) => isAtOrBelow(other, path) || isAtOrBelow(path, other));
   if (nested === undefined) await createQuota(zk, path, limits);

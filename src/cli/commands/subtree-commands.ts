@@ -5,13 +5,13 @@ import { ZooKeeperError } from '../../client/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { CodedError } from '../../common/errors.ts';
 import { isAtOrBelow, lifetimeOf, rebase, walkTree, type TreeView, type ZnodeContent } from '../../history/tree.ts';
-import { SYSTEM_PATH, type LiveZnode } from '../../history/write-plan.ts';
+import { isSystemPath, SYSTEM_PATH, type LiveZnode } from '../../history/write-plan.ts';
 import { invalidArgument, parsePath } from '../command-line/arguments.ts';
 import { examples } from '../command-line/help.ts';
 import { planOptions } from '../command-line/look-back-options.ts';
-import { asLines, outputOption, print, printLines } from '../command-line/output.ts';
+import { asLines, outputOption, print, printLines, printWarning } from '../command-line/output.ts';
 import type { CommandContext } from './command-context.ts';
-import { parseWritablePath, readSubtree, writeSubtree, type PlanArguments } from './subtree-writes.ts';
+import { readSubtree, writeSubtree, type PlanArguments, type SubtreeWrite } from './subtree-writes.ts';
 
 /** Loaded on demand, because its schemas would delay the start of every command. */
 const exportFile = () => import('./export-file.ts');
@@ -20,6 +20,11 @@ const ABOUT_SOURCES =
   'Ephemeral znodes are left out. Containers and TTL znodes become persistent, unless they are read from the past.';
 const ABOUT_PLANS =
   'Znodes that exist and differ are reported and kept, unless an option says otherwise. After an interruption, run the same command again.';
+
+/** What is copied or exported. */
+interface Source extends TreeView<LiveZnode> {
+  readonly chroot: string;
+}
 
 /** Adds `copy`, `export` and `import`. */
 export function addSubtreeCommands(program: Command, context: CommandContext): void {
@@ -34,15 +39,15 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
     .description(`Copy a subtree with its ACLs and sequence counters. ${ABOUT_SOURCES} ${ABOUT_PLANS}`)
     .addHelpText('after', examples('zabctl copy /app /app-test', 'zabctl copy /app /app-old --from backup.gz'))
     .action(async (path: string, destination: string, options: PlanArguments, command: Command) => {
-      const [source, root] = [parsePath(path), parseWritablePath(destination)];
+      const [source, root] = [parsePath(path), parsePath(destination)];
       const past = await context.past?.open(command);
       if (past === undefined && (isAtOrBelow(root, source) || isAtOrBelow(source, root))) {
         throw invalidArgument(`${source} and ${root} overlap; choose a destination outside of the subtree`);
       }
       await context.run(async (zk, signal) => {
-        const znodes = transferable(past ?? (await readSubtree(zk, source, signal)), source);
+        const znodes = transferable(past ?? (await readSource(zk, source, signal)), source);
         const wanted = rebase({ znode: (each) => znodes.get(each) }, source, root);
-        return await writeSubtree(zk, { root, wanted }, options, signal);
+        return await writeCopy(zk, { root, wanted }, options, signal);
       });
     });
 
@@ -54,7 +59,7 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
     .addHelpText('after', examples('zabctl export /app app.jsonl', 'zabctl export /app --from backup.gz > app.jsonl'))
     .action(async (path: string, file: string | undefined, _: unknown, command: Command) => {
       const root = parsePath(path);
-      const write = async (tree: TreeView<LiveZnode>): Promise<''> => {
+      const write = async (tree: Source): Promise<''> => {
         const lines = (await exportFile()).exportLines(root, transferable(tree, root));
         if (file === undefined || file === '-') return await printLines(lines);
         await writeNewFile(file, lines);
@@ -62,7 +67,7 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
       };
       const past = await context.past?.open(command);
       if (past !== undefined) await print(await write(past));
-      else await context.run(async (zk: ZooKeeper, signal) => await write(await readSubtree(zk, root, signal)));
+      else await context.run(async (zk: ZooKeeper, signal) => await write(await readSource(zk, root, signal)));
     });
 
   withPlan(program.command('import <file> [path]'))
@@ -77,18 +82,31 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
     .action(async (file: string, path: string | undefined, options: PlanArguments) => {
       const bytes = file === '-' ? await context.readInput(file) : await readExport(file);
       const exported = (await exportFile()).parseExport(bytes, file === '-' ? 'stdin' : file);
-      const root = parseWritablePath(path ?? exported.root);
+      const root = parsePath(path ?? exported.root);
       const wanted = rebase(exported, exported.root, root);
-      await context.run((zk, signal) => writeSubtree(zk, { root, wanted }, options, signal));
+      await context.run((zk, signal) => writeCopy(zk, { root, wanted }, options, signal));
     });
 }
 
+async function readSource(zk: ZooKeeper, root: string, signal: AbortSignal): Promise<Source> {
+  return { ...(await readSubtree(zk, root, signal)), chroot: zk.chroot };
+}
+
+function writeCopy(zk: ZooKeeper, write: SubtreeWrite, options: PlanArguments, signal: AbortSignal): Promise<string> {
+  if (write.root === '/' && isSystemPath(SYSTEM_PATH, zk.chroot) && write.wanted.znode(SYSTEM_PATH) !== undefined) {
+    printWarning(
+      `the child zookeeper is left out, because the servers maintain ${SYSTEM_PATH}; to keep it, name a destination other than /`,
+    );
+  }
+  return writeSubtree(zk, write, options, signal);
+}
+
 /** The znodes of a subtree that can be written elsewhere, parents first. @throws ZooKeeperError if one is not completely known. */
-function transferable(tree: TreeView<LiveZnode>, root: string): Map<string, ZnodeContent> {
+function transferable(tree: Source, root: string): Map<string, ZnodeContent> {
   if (tree.znode(root) === undefined) throw new ZooKeeperError('noNode', root);
   const znodes = new Map<string, ZnodeContent>();
   for (const [path, znode] of walkTree(tree, root)) {
-    if (lifetimeOf(znode).mode === 'ephemeral' || (root === '/' && isAtOrBelow(path, SYSTEM_PATH))) continue;
+    if (lifetimeOf(znode).mode === 'ephemeral' || (root === '/' && isSystemPath(path, tree.chroot))) continue;
     if (znode.isHidden === true || znode.acl.some(isMasked)) {
       throw new ZooKeeperError('noAuth', path, 'its data and its whole ACL need the permissions read and admin');
     }

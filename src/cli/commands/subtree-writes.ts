@@ -3,8 +3,8 @@ import { writeSteps } from '../../backup/plan-writer.ts';
 import { ZooKeeperError } from '../../client/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { CodedError } from '../../common/errors.ts';
-import { isAtOrBelow, parentOf, type TreeView, type ZnodeContent } from '../../history/tree.ts';
-import { OWN_ACCESS, planWrites, SYSTEM_PATH } from '../../history/write-plan.ts';
+import { parentOf, type TreeView, type ZnodeContent } from '../../history/tree.ts';
+import { isSystemPath, OWN_ACCESS, planWrites, SYSTEM_PATH } from '../../history/write-plan.ts';
 import type { LiveZnode, PlanOptions, WritePlan } from '../../history/write-plan.ts';
 import { invalidArgument, parsePath } from '../command-line/arguments.ts';
 import { formatError } from '../command-line/format-error.ts';
@@ -30,8 +30,8 @@ export interface SubtreeWrite {
 }
 
 /** @throws CodedError ZK_CLI_ARGUMENTS */
-export function parseWritablePath(path: string): string {
-  if (!isAtOrBelow(parsePath(path), SYSTEM_PATH)) return path;
+export function parseWritablePath(path: string, { chroot }: ZooKeeper): string {
+  if (!isSystemPath(parsePath(path), chroot)) return path;
   throw invalidArgument(`the servers maintain ${SYSTEM_PATH}; name a path outside of it`);
 }
 
@@ -59,7 +59,7 @@ export async function writeSubtree(
   signal: AbortSignal,
 ): Promise<string> {
   const { output, dryRun = false } = options;
-  const live = await readSubtree(zk, root, signal, wanted);
+  const live = await readSubtree(zk, parseWritablePath(root, zk), signal, wanted);
   const parent = parentOf(root);
   if ((wanted.znode(parent) ?? live.znode(parent)) === undefined && wanted.znode(root) !== undefined) {
     throw new ZooKeeperError('noNode', parent);
@@ -72,6 +72,7 @@ export async function writeSubtree(
   const plan = planWrites(wanted, live, root, {
     ...options,
     mistake,
+    chroot: zk.chroot,
     isSuperUser: schemes?.includes('super') ?? false,
   });
   const isWritten = !dryRun && plan.steps.length > 0;

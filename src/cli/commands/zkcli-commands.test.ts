@@ -91,6 +91,24 @@ test('a subtree is exported, imported and copied with ACLs and counters, and wit
   }
 });
 
+test('within a chroot, /zookeeper is an ordinary znode', async () => {
+  const file = join(directory, 'chroot.jsonl');
+  for (const path of ['/old', '/old/zookeeper', '/old/zookeeper/hosts']) await zk.create(path);
+  const lines = await shell(
+    `connect ${address}/old`,
+    'setAcl -R / world:anyone:cdra',
+    `export / ${file}`,
+    'deleteall /zookeeper',
+    `connect ${address}/new`,
+    `import ${file}`,
+  );
+  assert.equal(lines.at(-1), 'Done');
+  assert.deepEqual((await zk.children('/old')).children, []);
+  assert.deepEqual(await shell('getAcl /new/zookeeper/hosts'), ['world:anyone:cdra']);
+  assert.match((await zabctl(['import', file, '--dry-run'])).stderr, /^warning: the child zookeeper is left out/);
+  assert.match((await zabctl(['import', file, '/zookeeper/x'])).stderr, /^ZK_CLI_ARGUMENTS: the servers maintain/);
+});
+
 test('what cannot be done completely is rejected before the first write', async () => {
   await zk.create('/masked', null, {
     acl: [
