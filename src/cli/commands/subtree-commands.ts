@@ -11,7 +11,7 @@ import { examples } from '../command-line/help.ts';
 import { planOptions } from '../command-line/look-back-options.ts';
 import { asLines, outputOption, print, printLines, printWarning } from '../command-line/output.ts';
 import type { CommandContext } from './command-context.ts';
-import { readSubtree, writeSubtree, type PlanArguments, type SubtreeWrite } from './subtree-writes.ts';
+import { loginSchemes, readSubtree, writeSubtree, type PlanArguments, type SubtreeWrite } from './subtree-writes.ts';
 
 /** Loaded on demand, because its schemas would delay the start of every command. */
 const exportFile = () => import('./export-file.ts');
@@ -24,6 +24,8 @@ const ABOUT_PLANS =
 /** What is copied or exported. */
 interface Source extends TreeView<LiveZnode> {
   readonly chroot: string;
+  /** Otherwise a digest with the hash `x` is stored like that, as by a tool that has copied a masked ACL. */
+  readonly mayMaskHashes?: boolean;
 }
 
 /** Adds `copy`, `export` and `import`. */
@@ -89,7 +91,8 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
 }
 
 async function readSource(zk: ZooKeeper, root: string, signal: AbortSignal): Promise<Source> {
-  return { ...(await readSubtree(zk, root, signal)), chroot: zk.chroot };
+  const tree = await readSubtree(zk, root, signal);
+  return { ...tree, chroot: zk.chroot, mayMaskHashes: (await loginSchemes(zk))?.includes('super') !== true };
 }
 
 function writeCopy(zk: ZooKeeper, write: SubtreeWrite, options: PlanArguments, signal: AbortSignal): Promise<string> {
@@ -107,7 +110,7 @@ function transferable(tree: Source, root: string): Map<string, ZnodeContent> {
   const znodes = new Map<string, ZnodeContent>();
   for (const [path, znode] of walkTree(tree, root)) {
     if (lifetimeOf(znode).mode === 'ephemeral' || (root === '/' && isSystemPath(path, tree.chroot))) continue;
-    if (znode.isHidden === true || znode.acl.some(isMasked)) {
+    if (znode.isHidden === true || (tree.mayMaskHashes === true && znode.acl.some(isMasked))) {
       throw new ZooKeeperError('noAuth', path, 'its data and its whole ACL need the permissions read and admin');
     }
     znodes.set(path, znode);

@@ -48,6 +48,14 @@ export function readSubtree(
   });
 }
 
+/** The schemes of the client's identities. Undefined if the server does not tell, as Apache ZooKeeper before 3.7. */
+export function loginSchemes(zk: ZooKeeper): Promise<string[] | undefined> {
+  return zk.whoAmI().then(
+    (identities) => identities.map(({ scheme }) => scheme),
+    () => undefined,
+  );
+}
+
 /**
  * Plans the writes, shows the plan, and carries it out. Returns what remains to print.
  * @throws CodedError ZK_WRITE_INCOMPLETE, ZK_CLI_ARGUMENTS
@@ -64,11 +72,7 @@ export async function writeSubtree(
   if ((wanted.znode(parent) ?? live.znode(parent)) === undefined && wanted.znode(root) !== undefined) {
     throw new ZooKeeperError('noNode', parent);
   }
-  // Apache ZooKeeper has this request since 3.7.
-  const schemes = await zk.whoAmI().then(
-    (identities) => identities.map(({ scheme }) => scheme),
-    () => undefined,
-  );
+  const schemes = await loginSchemes(zk);
   const plan = planWrites(wanted, live, root, {
     ...options,
     mistake,

@@ -109,6 +109,11 @@ test('within a chroot, /zookeeper is an ordinary znode', async () => {
   assert.match((await zabctl(['import', file, '/zookeeper/x'])).stderr, /^ZK_CLI_ARGUMENTS: the servers maintain/);
 });
 
+test('the super user exports a digest whose stored hash looks like a masked one', async () => {
+  await zk.create('/stored-x', null, { acl: [{ perms: 31, scheme: 'digest', id: 'alice:x' }] });
+  assert.match((await zabctl(['export', '/stored-x', '--auth', SUPER_USER])).stdout, /"id":"alice:x"/);
+});
+
 test('what cannot be done completely is rejected before the first write', async () => {
   await zk.create('/masked', null, {
     acl: [
