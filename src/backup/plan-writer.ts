@@ -109,6 +109,10 @@ class PlanWriter {
     try {
       await send(this.#zk, step);
     } catch (error) {
+      // The plan could not check this parent, which is outside of the chroot.
+      if (step.type === 'create' && step.path === '/' && isFailure(error, 'noNode')) {
+        throw new ZooKeeperError('noNode', '/', `the parent of the chroot ${this.#zk.chroot} is missing`);
+      }
       // An ACL that was set before the connection broke may forbid to set it again.
       if (!isConflict(error) && !(step.type === 'setAcl' && isFailure(error, 'noAuth'))) throw error;
       if (await this.#isWritten(step, error)) return;

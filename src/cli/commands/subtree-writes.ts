@@ -3,7 +3,7 @@ import { writeSteps } from '../../backup/plan-writer.ts';
 import { ZooKeeperError } from '../../client/errors.ts';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
 import { CodedError } from '../../common/errors.ts';
-import { parentOf, type TreeView, type ZnodeContent } from '../../history/tree.ts';
+import { lifetimeOf, parentOf, type TreeView, type ZnodeContent } from '../../history/tree.ts';
 import { isSystemPath, OWN_ACCESS, planWrites, SYSTEM_PATH } from '../../history/write-plan.ts';
 import type { LiveZnode, PlanOptions, WritePlan } from '../../history/write-plan.ts';
 import { invalidArgument, parsePath } from '../command-line/arguments.ts';
@@ -69,8 +69,10 @@ export async function writeSubtree(
   const { output, dryRun = false } = options;
   const live = await readSubtree(zk, parseWritablePath(root, zk), signal, wanted);
   const parent = parentOf(root);
-  if ((wanted.znode(parent) ?? live.znode(parent)) === undefined && wanted.znode(root) !== undefined) {
-    throw new ZooKeeperError('noNode', parent);
+  if (wanted.znode(parent) === undefined && wanted.znode(root) !== undefined) {
+    const existing = live.znode(parent);
+    if (existing === undefined) throw new ZooKeeperError('noNode', parent);
+    if (lifetimeOf(existing).mode === 'ephemeral') throw new ZooKeeperError('noChildrenForEphemerals', parent);
   }
   const schemes = await loginSchemes(zk);
   const plan = planWrites(wanted, live, root, {

@@ -123,7 +123,9 @@ test('what cannot be done completely is rejected before the first write', async 
   });
   const file = join(directory, 'cut.jsonl');
   await writeFile(file, '{"format":"zabkeeper-export","version":1,"root":"/cut"}\n');
+  await zk.create('/owned', null, { mode: 'ephemeral' });
   const errors = {
+    [`copy /masked /owned/child --auth ${SUPER_USER}`]: /^noChildrenForEphemerals: \/owned\./,
     'export /masked': /^noAuth: \/masked: .*admin/,
     [`copy /masked /missing/parent --auth ${SUPER_USER}`]: /^noNode: \/missing\./,
     [`import ${file}`]: /^ZK_EXPORT_INVALID: .*incomplete/,
@@ -135,6 +137,13 @@ test('what cannot be done completely is rejected before the first write', async 
     assert.match(stderr, error);
   });
   await Promise.all(checks);
+});
+
+test('an import fails if the parent of its chroot is missing', async () => {
+  const { stdout } = await zabctl(['export', '/zookeeper/quota']);
+  const { exitCode, stderr } = await zabctl(['import', '-', '/', '--server', `${address}/no/parent`], stdout);
+  assert.equal(exitCode, 1);
+  assert.match(stderr, /the parent of the chroot \/no\/parent is missing/);
 });
 
 test('a quota is set, listed and removed, and not nested', async () => {
