@@ -8,7 +8,8 @@ import type { ErrorDescription } from '../../common/error-codes.ts';
 export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescription>>> = {
   authFailed: {
     meaning: 'The server rejected the login.',
-    remedy: 'Check the scheme and the password in --auth or ZABCTL_AUTH.',
+    remedy:
+      'Check the scheme and the password in --auth or ZABCTL_AUTH. With Kerberos, read the reason in the log of the member.',
   },
   badArguments: {
     meaning: 'The server rejected an argument, for example an invalid path.',
@@ -20,7 +21,8 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
   },
   connectionLoss: {
     meaning: 'The connection broke before the answer arrived. A write may or may not have happened.',
-    remedy: 'Read the znode before you repeat a write.',
+    remedy:
+      'Read the znode before you repeat a write. If it fails each time, check that the data fits into jute.maxbuffer of the servers.',
   },
   invalidAcl: {
     meaning: 'The access control list is invalid.',

@@ -146,6 +146,13 @@ test('an import fails if the parent of its chroot is missing', async () => {
   assert.match(stderr, /the parent of the chroot \/no\/parent is missing/);
 });
 
+test('the error for data that is too large names jute.maxbuffer', async () => {
+  assert.match(
+    (await zabctl(['create', '/large', '-'], 'x'.repeat(2 ** 21))).stderr,
+    /^connectionLoss: .*jute\.maxbuffer/,
+  );
+});
+
 test('a quota is set, listed and removed, and not nested', async () => {
   const lines = await shell(
     'create /q abc',
