@@ -26,6 +26,10 @@ test('the first rule that applies decides', () => {
   assert.equal(userOf('bob@HOME', rules), undefined);
 });
 
+test('a replacement can name a group', () => {
+  assert.equal(userOf('svc-hbase@HOME', 'RULE:[1:$1]s/svc-(?<user>.*)/${user}/', true), 'hbase');
+});
+
 test('a rule that cannot mean the same as in Java is an error', () => {
   for (const rules of ['DEFAULT RULE:[1:$1]/L', 'RULE:[1:$2]', String.raw`RULE:[1:$1](\Qa.b\E)`, 'RULE:[1:$1](a++)']) {
     assert.throws(() => parseRules(rules, 'rules'), { code: 'ZK_CONFIG_INVALID' }, rules);

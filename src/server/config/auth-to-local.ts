@@ -45,13 +45,21 @@ export function parseRules(text: string, where: string): Rule[] {
     }
     const matches = filter === undefined ? undefined : compile(`^(?:${filter})$`);
     const replaced = from === undefined ? undefined : compile(from, all);
-    const replacement = to.replaceAll(/\\(.)|\$0/g, (_, escaped?: string) => escaped?.replace('$', '$$$$') ?? '$&');
+    const replacement = translateReplacement(to);
     return (parts) => {
       if (parts.length - 1 !== Number(count)) return undefined;
       const base = format.replaceAll(/\$(\d+)/g, (_, index: string) => parts[Number(index)] ?? '');
       if (matches?.test(base) === false) return undefined;
       return replaced === undefined ? base : base.replace(replaced, replacement);
     };
+  });
+}
+
+/** Java writes `\$`, `$0` and `${name}` where JavaScript has `$$`, `$&` and `$<name>`. */
+function translateReplacement(java: string): string {
+  return java.replaceAll(/\\(.)|\$\{(\w+)\}|\$0/g, (_, escaped?: string, group?: string) => {
+    if (escaped !== undefined) return escaped === '$' ? '$$' : escaped;
+    return group === undefined ? '$&' : `$<${group}>`;
   });
 }
 
