@@ -25,6 +25,12 @@ const races: readonly ExplainedTests[] = [
     reason: 'A race in the test: its listener wakes the test before it counts the election.',
   },
   {
+    tests: ['TestCuratorCacheConsistency.testConsistencyAfterSimulation'],
+    reason:
+      'A race in `CuratorCache`, also with Apache ZooKeeper: it compares only versions, and so misses that a znode was deleted during a ' +
+      'reconnect and created again.',
+  },
+  {
     tests: ['TestReconfiguration.testRemoveWithChroot'],
     reason:
       "Curator's `TestingCluster` can choose the same random port for two members, and then fails before it starts a server.",
