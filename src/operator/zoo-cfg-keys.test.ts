@@ -46,7 +46,11 @@ test('the API validates every configurable key, and the server accepts every val
     const other = Object.entries(counterparts).find(([key]) => setting.startsWith(key))?.[1] ?? '';
     const { warnings } = parseZooCfg(`dataDir=/data\nclientPort=2181\n${setting}\n${other}`, 'zoo.cfg', () => '');
     // `yes` is obeyed, with the advice to write what Apache ZooKeeper reads too.
-    const problems = warnings.filter((warning) => !warning.endsWith('reads as true: write true'));
-    assert.deepEqual(problems, [], setting);
+    const advice = /^(?!skipACL|forceSync).*=yes$/.test(setting) ? ['write true'] : [];
+    assert.deepEqual(
+      warnings.map((warning) => warning.replace(/.*reads as true: /, '')),
+      advice,
+      setting,
+    );
   }
 });

@@ -146,7 +146,7 @@ const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
   'this server exports metrics only in plaintext. Remove the key, and restrict access to the port': [
     'metricsProvider.httpsPort',
   ],
-  'ZooKeeper ignores this key and serves every client. Write sessionRequireClientSASLAuth=true, or remove the key': [
+  'ZooKeeper ignores this key and serves every client. Add sessionRequireClientSASLAuth=true, or remove the key': [
     'requireClientAuthScheme',
   ],
   'this server has no quorum oracle, and servers that disagree on what a quorum is can lose data. Remove the key': [

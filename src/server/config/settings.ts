@@ -71,7 +71,8 @@ export class Settings {
   constructor(properties: readonly Property[], file: string, warnings: string[]) {
     this.#file = file;
     this.warnings = warnings;
-    for (const property of properties) this.#add(property);
+    for (const property of properties) this.#properties.set(canonicalName(property.key), property);
+    for (const property of properties) this.#check(property);
   }
 
   has(key: UsedKey): boolean {
@@ -204,11 +205,10 @@ export class Settings {
     throwInvalidConfig(this.where(key), `is '${value}': write ${expected} (default ${defaultValue})`);
   }
 
-  #add(property: Property): void {
+  #check(property: Property): void {
     const { value } = property;
     const key = canonicalName(property.key);
     const where = whereOf(property, this.#file);
-    this.#properties.set(key, property);
     if (isEnsembleKey(key)) return;
     const rule = ruleOf(key);
     const isUnknown = rule === undefined || (rule.effect === 'ignored' && !isKnownKey(key));
@@ -218,6 +218,8 @@ export class Settings {
       this.warnings.push(`${where} is not a key of zoo.cfg, and has no effect: ${remedyFor(key)}`);
     } else if (rule.effect === 'ignored') {
       this.warnings.push(`${where} has no effect: ${rule.reason}`);
+    } else if (key === 'requireClientAuthScheme' && this.boolean('sessionRequireClientSASLAuth')) {
+      this.warnings.push(`${where} has no effect: sessionRequireClientSASLAuth requires the login`);
     } else if (rule.effect === 'unsupported' && !rule.harmlessValues.includes(value.toLowerCase())) {
       throwInvalidConfig(where, `is not supported: ${rule.reason}`);
     } else if ('line' in property && property.key.startsWith(JAVA_PREFIX)) {

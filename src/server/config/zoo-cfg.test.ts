@@ -11,8 +11,9 @@ const noDynamicFile = (file: string): string => assert.fail(`${file} was read`);
 
 const parse = (text: string) => parseZooCfg(text, 'zoo.cfg', noDynamicFile);
 
-const exceptPrefixAdvice = (warnings: readonly string[]): string[] =>
-  warnings.filter((warning) => !warning.includes('remove the prefix'));
+/** Replaces the advice to remove the prefix by the key that it is about. */
+const prefixedKeys = (warnings: readonly string[]): string[] =>
+  warnings.map((warning) => warning.replace(/.*: (\S+) applies here.*remove the prefix.*/, '$1'));
 
 /** A valid ensemble of three. Tests append lines to it. */
 const ENSEMBLE = `
@@ -226,6 +227,12 @@ test('a security feature that this server lacks is rejected, unless the key disa
     'authentication',
   );
   assertInvalid('dataDir=/data\nrequireClientAuthScheme=sasl', 'SASL');
+  assertInvalid('dataDir=/data\nrequireClientAuthScheme=sasl\nsessionRequireClientSASLAuth=false', 'SASL');
+  assertWarning(
+    'dataDir=/data\nrequireClientAuthScheme=sasl\nsessionRequireClientSASLAuth=true',
+    'line 2',
+    'no effect',
+  );
   const { warnings } = parse(
     'dataDir=/data\nsslQuorum=false\nquorum.auth.enableSasl=false\nsessionRequireClientSASLAuth=false',
   );
@@ -365,7 +372,11 @@ test('settings that Apache ZooKeeper takes as Java system properties work in zoo
       'localSessionsEnabled=true',
     ].join('\n'),
   );
-  assert.deepEqual(exceptPrefixAdvice(warnings), []);
+  assert.deepEqual(prefixedKeys(warnings), [
+    'zookeeper.DigestAuthenticationProvider.digestAlg',
+    'zookeeper.znode.container.maxPerMinute',
+    'zookeeper.snapshot.compression.method',
+  ]);
   assert.equal(config.enforceQuota, true);
   assert.equal(config.readOnlyModeEnabled, true);
   assert.deepEqual([config.localSessionsEnabled, config.localSessionsUpgradingEnabled], [true, false]);
@@ -381,7 +392,7 @@ test('throttles have the names of zoo.cfg and of the Java system properties', ()
     const { config, warnings } = parse(`${standalone}${name}=7\nconnectionDropIncrease=0.5`);
     assert.equal(config.throttles.connectionThrottle.tokensMax, 7);
     assert.equal(config.throttles.connectionThrottle.dropIncrease, 0.5);
-    assert.deepEqual(exceptPrefixAdvice(warnings), []);
+    assert.deepEqual(prefixedKeys(warnings), name.startsWith('zookeeper.') ? [name] : []);
   }
   assertWarning(`${standalone}connectionDropIncrease=2`, "is '2': using 0.02; write a number from 0 to 1");
   assertWarning(`${standalone}connectionMaxTokens=1\nconnection_throttle_tokens=2`, "replaces the value '1'");
