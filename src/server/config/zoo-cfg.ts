@@ -173,7 +173,8 @@ export function parseZooCfg(
       isPortConfigured: settings.has('metricsProvider.httpPort'),
     },
   };
-  return { config, warnings };
+  // A key that several settings read warns each time.
+  return { config, warnings: [...new Set(warnings)] };
 }
 
 function mebibytes(count: number | undefined): number | undefined {
