@@ -133,12 +133,12 @@ export const takeOver = z
     quorumJaas: secretFile
       .optional()
       .describe(
-        'For a source with quorum.auth.enableSasl and passwords: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone.',
+        'For a source with quorum.auth.learnerRequireSasl and passwords: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone.',
       ),
     quorumKerberos: quorumKerberos
       .optional()
       .describe(
-        'For a source with quorum.auth.enableSasl and Kerberos, instead of quorumJaas. It is used until the old servers are gone.',
+        'For a source with quorum.auth.learnerRequireSasl and Kerberos, instead of quorumJaas. It is used until the old servers are gone.',
       ),
     clientTls: sourceStores
       .optional()

@@ -13,7 +13,7 @@ export type PortAccess = Pick<ZooKeeperOptions, 'tls' | 'sasl'>;
 export interface ProbeOptions extends PortAccess {
   /** For each of its requests. */
   readonly timeoutMs: number;
-  /** Also send `conf` and `mntr`, and test whether the certificate is needed. */
+  /** Also send `conf` and `mntr`, and test whether TLS, the certificate and the login are needed. */
   readonly withDetails?: boolean;
   /** `user:password`: test whether this user may reconfigure. */
   readonly credentials?: string | undefined;
@@ -83,8 +83,22 @@ export async function probeServer(address: string, options: ProbeOptions): Promi
     connections: numberAfter('Connections:', summary),
     dataBytes: numberAfter('zk_approximate_data_size', mntr),
     settings: parseSettings(conf),
-    ...(options.withDetails === true && { requiresCertificate: await requiresCertificate(address, options) }),
+    ...(options.withDetails === true && (await probeDemands(address, options))),
     ...(await probeInSession(address, options)),
+  };
+}
+
+async function probeDemands(address: string, options: ProbeOptions): Promise<ServerProbe> {
+  const { timeoutMs, tls, sasl } = options;
+  // A port with TLS waits for the five bytes of a record header before it rejects plaintext.
+  const plaintext = tls && (await exchange(address, 'srvr\n', { timeoutMs }));
+  const hasUnifiedPort = plaintext?.answer?.includes('\nMode: ') === true;
+  const anonymous = sasl && (await probeInSession(address, { timeoutMs, tls }));
+  return {
+    hasUnifiedPort,
+    // With ssl.clientAuth=need, a unified port still admits everyone in plaintext.
+    requiresCertificate: !hasUnifiedPort && (await requiresCertificate(address, options)),
+    requiresLogin: anonymous !== undefined && anonymous.configuration === undefined,
   };
 }
 

@@ -17,6 +17,10 @@ export interface ServerProbe {
   readonly dataBytes?: number | undefined;
   /** It answers only clients with a certificate. */
   readonly requiresCertificate?: boolean | undefined;
+  /** It opens sessions only for clients that log in. */
+  readonly requiresLogin?: boolean | undefined;
+  /** The port at which it answered with TLS also accepts plaintext. */
+  readonly hasUnifiedPort?: boolean | undefined;
   /** The SASL login of the probe has failed. */
   readonly isLoginRejected?: boolean | undefined;
   /** Why TLS with it fails. No other field is set then. */
@@ -148,6 +152,14 @@ export function requiredMebibytes({ znodes = 0, dataBytes = 0 }: ServerProbe): n
   return Math.max(MEBIBYTES_MIN, Math.ceil(((znodes * BYTES_PER_ZNODE + dataBytes) * MEMORY_PER_DATA) / 2 ** 20));
 }
 
+/** The schemes that a client of this server needs, all of them. */
+export function requiredSchemes({
+  requiresLogin = false,
+  requiresCertificate = false,
+}: ServerProbe): ('sasl' | 'x509')[] {
+  return [...(requiresLogin ? (['sasl'] as const) : []), ...(requiresCertificate ? (['x509'] as const) : [])];
+}
+
 /** All reasons against a take-over. @param probes All servers of the ensemble by name; undefined for one that did not answer. */
 export function findSourceProblems(probes: ReadonlyMap<string, ServerProbe | undefined>): SourceProblem[] {
   if (probes.size === 0) return [{ reason: 'SourceUnavailable', message: 'The source has no servers. Start them' }];
@@ -227,7 +239,7 @@ function notServing(probe: ServerProbe | undefined): string {
     return 'does not accept the SASL login. It must know the first user of usersSecret. Without that Secret, the keytab of clientAuthentication.kerberos must have the principal of the server, with its current key';
   return probe.mode === undefined
     ? 'has no leader. It must reach the quorum and election ports of the other servers, also through NetworkPolicies'
-    : 'opens no session. It must have a quorum. If it requires SASL, give the listener on port 2181 that authentication, or zabctl the option --auth';
+    : 'opens no session. It must have a quorum. If it requires SASL, set authentication of the listener on port 2181 to [sasl] alone, or give zabctl the option --auth';
 }
 
 function unsupportedFeatures({ version, mode, configuration }: ServerProbe): string[] {

@@ -55,17 +55,21 @@ export function limitsToRaise(
 /** Names the file with the users for SASL. */
 export const JAAS_KEY = 'java.security.auth.login.config';
 
-const SASL_PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
+/** The value of `authProvider.N` for logins of clients. */
+export const SASL_PROVIDER = 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
 
 const X509_PROVIDER = 'org.apache.zookeeper.server.auth.X509AuthenticationProvider';
 
 const UNSUPPORTED_KEY = /^(authProvider\..+|oraclePath|observerMasterPort)$/;
 
+const REVOCATION_KEY = /^ssl\.(quorum\.)?(crl|ocsp)$/;
+
 /** The features that need credentials, by the field of the manifest that names them. */
 const SECURITY_FEATURES = {
   quorumTls: { keys: /^sslQuorum$/, remedy: 'Name its stores in takeOver.quorumTls' },
   quorumJaas: {
-    keys: /^quorum\.auth\.enableSasl$/,
+    // With enableSasl alone, servers accept logins and make none.
+    keys: /^quorum\.auth\.learnerRequireSasl$/,
     remedy: 'Name its JAAS file in takeOver.quorumJaas, or for Kerberos its keytab in takeOver.quorumKerberos',
   },
   clientTls: { keys: /^(secureClientPort|client\.portUnification)$/, remedy: 'Name its stores in takeOver.clientTls' },
@@ -90,6 +94,39 @@ export function explainUnsupportedSettings(settings: Readonly<Record<string, str
   return `The source uses ${keys.join(', ')}, which a take-over does not support. Switch that off until it is complete, or stop the clients and move a copy of the data`;
 }
 
+/** Says that certificates which the source rejects as revoked would be accepted; undefined if it checks none. */
+export function explainRevocation(settings: Readonly<Record<string, string>>): string | undefined {
+  const keys = keysInUse(settings, REVOCATION_KEY);
+  if (keys.length === 0) return undefined;
+  return `The source uses ${keys.join(', ')}, but the members would accept revoked certificates. Replace each CA that has revoked one, and then switch that off`;
+}
+
+/** Says where the manifest demands more of the servers of a source than they demand of each other, so that they could not connect. */
+export function explainStricterPeers(
+  settings: Readonly<Record<string, string>>,
+  {
+    quorumTls,
+    quorumJaas,
+    quorumKerberos,
+  }: NamedCredentials & { readonly quorumTls?: { readonly hostnameVerification?: boolean | undefined } | undefined },
+): string[] {
+  const found: string[] = [];
+  const ignoresNames = settings['ssl.quorum.hostnameVerification']?.toLowerCase() === 'false';
+  if (quorumTls !== undefined && ignoresNames && quorumTls.hostnameVerification === undefined) {
+    found.push(
+      'The source does not verify the names in the certificates of its servers. Set takeOver.quorumTls.hostnameVerification to false, or to true if each is valid for the host of its server.N line',
+    );
+  }
+  const makesNoLogins = 'quorum.auth.enableSasl' in settings && !isOn(settings['quorum.auth.learnerRequireSasl']);
+  if (makesNoLogins && (quorumJaas ?? quorumKerberos) !== undefined) {
+    const field = quorumJaas === undefined ? 'quorumKerberos' : 'quorumJaas';
+    found.push(
+      `Without quorum.auth.learnerRequireSasl, the servers of the source do not log in, and the members would reject them. Remove takeOver.${field}`,
+    );
+  }
+  return found;
+}
+
 /** One message for each feature of a source whose credentials the manifest lacks. An attached observer serves no client of the source. */
 export function explainMissingCredentials(
   settings: Readonly<Record<string, string>>,
@@ -97,7 +134,7 @@ export function explainMissingCredentials(
   attachOnly = false,
 ): string[] {
   const fields = ['quorumTls', 'quorumJaas', ...(attachOnly ? [] : (['clientTls', 'kerberos'] as const))] as const;
-  const unexplained = named.quorumKerberos === undefined ? settings : withoutPeerKerberos(settings);
+  const unexplained = named.quorumKerberos === undefined ? settings : withoutPeerLogins(settings);
   return fields.flatMap((field) => {
     const { keys, remedy } = SECURITY_FEATURES[field];
     const used = named[field] === undefined ? keysInUse(unexplained, keys) : [];
@@ -105,8 +142,8 @@ export function explainMissingCredentials(
   });
 }
 
-/** The settings without those that Kerberos between the servers needs. These say nothing about the logins of clients then. */
-export function withoutPeerKerberos(settings: Readonly<Record<string, string>>): Record<string, string> {
+/** The settings without those that logins between the servers need. These say nothing about the logins of clients then. */
+export function withoutPeerLogins(settings: Readonly<Record<string, string>>): Record<string, string> {
   return Object.fromEntries(Object.entries(settings).filter(([key]) => !/^(quorum\.auth|java\.security)\./.test(key)));
 }
 
@@ -117,5 +154,5 @@ function keysInUse(settings: Readonly<Record<string, string>>, pattern: RegExp):
 }
 
 function isOn(value = ''): boolean {
-  return !['', '0', '-1', 'false', 'no'].includes(value);
+  return !['', '0', '-1', 'false', 'no'].includes(value.toLowerCase());
 }

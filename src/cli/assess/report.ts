@@ -6,6 +6,7 @@ import {
   freeIdOffset,
   isDynamic,
   requiredMebibytes,
+  requiredSchemes,
   SOURCE_VOTERS_MIN,
   type ServerProbe,
   type SourceProblem,
@@ -108,13 +109,13 @@ export function describeManifest(ensemble: AssessedEnsemble): string[] {
     ...limitsToRaise(settings).map(([field, ticks]) => `  ${field}: ${ticks}`),
     ...(tickTimeMs === DEFAULT_TICK_TIME_MS ? [] : [`  tickTimeMs: ${tickTimeMs}`]),
     ...(config.length === 0 ? [] : ['  config:', ...config]),
-    ...(acls.schemes.has('sasl')
+    ...(acls.schemes.has('sasl') || leader.requiresLogin === true
       ? ['  clientAuthentication: { usersSecret: { name: a Secret with the SASL users } }']
       : []),
-    ...describeClientTls(ensemble),
+    ...describeListeners(ensemble),
     '',
     'The client port does not show the following; check zoo.cfg and the JVM flags.',
-    '  Not supported during a take-over: plugins in authProvider.*, oraclePath.',
+    '  Not supported during a take-over: plugins in authProvider.*, oraclePath, CRLs and OCSP.',
     '  To name in bootstrap.takeOver: the stores for sslQuorum as quorumTls, the JAAS file for quorum.auth.* as quorumJaas,',
     '    or with Kerberos between the servers their keytab and KDCs as quorumKerberos.',
     ...(allowsConf
@@ -137,14 +138,20 @@ export function describeManifest(ensemble: AssessedEnsemble): string[] {
   ];
 }
 
-function describeClientTls({ leader, usesTls, acls }: AssessedEnsemble): string[] {
+function describeListeners({ leader, usesTls, acls }: AssessedEnsemble): string[] {
+  const [scheme, second] = requiredSchemes(leader);
+  const authentication = scheme === undefined ? '' : `, authentication: [${scheme}]`;
+  const plaintext = `{ name: client, port: ${DEFAULT_CLIENT_PORT}${authentication} }`;
   const securePort = Number(leader.settings?.['secureClientPort']);
-  if (!usesTls && !(securePort > 0) && !acls.schemes.has('x509')) return [];
+  if (!usesTls && !(securePort > 0) && !acls.schemes.has('x509')) {
+    return scheme === undefined ? [] : [`  listeners: [${plaintext}]`];
+  }
   const port = securePort > 0 && !usesTls ? securePort : DEFAULT_CLIENT_PORT;
-  const authentication = leader.requiresCertificate === true ? ', authentication: [x509]' : '';
-  const others = port === DEFAULT_CLIENT_PORT ? '' : `{ name: client, port: ${DEFAULT_CLIENT_PORT} }, `;
+  const others = port === DEFAULT_CLIENT_PORT ? '' : `${plaintext}, `;
+  const isUnified = leader.hasUnifiedPort === true || (!usesTls && port === DEFAULT_CLIENT_PORT);
+  const both = second === undefined ? '' : ' # and allowFrom: a listener cannot require a certificate too';
   return [
-    `  listeners: [${others}{ name: tls, port: ${port}, tls: Required${authentication} }]`,
+    `  listeners: [${others}{ name: tls, port: ${port}, tls: ${isUnified ? 'Optional' : 'Required'}${authentication} }]${both}`,
     '  bootstrap: { takeOver: { clientTls: { keyStore: SECRET/KEY, trustStore: SECRET/KEY } } } # ssl.* of the source',
   ];
 }

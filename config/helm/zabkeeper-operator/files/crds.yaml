@@ -3993,14 +3993,14 @@
                               - keyStore
                               - trustStore
                           quorumJaas:
-                            description: "For a source with quorum.auth.enableSasl and passwords: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone."
+                            description: "For a source with quorum.auth.learnerRequireSasl and passwords: its JAAS file with the sections QuorumServer and QuorumLearner, as SECRET/KEY. It is used until the old servers are gone."
                             type: string
                             maxLength: 512
                             x-kubernetes-validations:
                               - rule: self.matches('^[a-z0-9][-a-z0-9.]*/([-._a-zA-Z0-9]|[{]pod[}])+$')
                                 message: "a file must be SECRET/KEY: the name of a Secret and one of its keys, such as zookeeper-tls/{pod}.jks"
                           quorumKerberos:
-                            description: For a source with quorum.auth.enableSasl and Kerberos, instead of quorumJaas. It is used until the old servers are gone.
+                            description: For a source with quorum.auth.learnerRequireSasl and Kerberos, instead of quorumJaas. It is used until the old servers are gone.
                             type: object
                             properties:
                               keytab:

@@ -78,6 +78,29 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
     /^SourceUnsupported.*authProvider/,
   ],
   'TLS between the servers': [{ files: { 'zoo.cfg': 'sslQuorum = true' } }, /^SourceUnsupported.*sslQuorum/],
+  "TLS in the variables of Confluent's image": [
+    {
+      container: {
+        env: [
+          { name: 'ZOOKEEPER_SSL_QUORUM', value: 'true' },
+          { name: 'ZOOKEEPER_SECURE_CLIENT_PORT', value: '2182' },
+        ],
+      },
+    },
+    /takeOver.quorumTls.*takeOver.clientTls/,
+  ],
+  "another tick in the variables of Confluent's image": [
+    { container: variable('ZOOKEEPER_TICK_TIME', '3000') },
+    /spec.tickTimeMs to 3000/,
+  ],
+  "logins between the servers of Bitnami's chart": [
+    { container: variable('ZOO_ENABLE_QUORUM_AUTH', 'yes') },
+    /takeOver.quorumJaas/,
+  ],
+  'checks for revoked certificates': [
+    { files: { 'zoo.cfg': 'ssl.crl=true\nssl.ocsp=False\nssl.quorum.ocsp=true' } },
+    /^SourceUnsupported.*uses ssl.crl, ssl.quorum.ocsp, but the members would accept revoked/,
+  ],
   'JVM flags that the manifest lacks': [
     { container: variable('JVMFLAGS', '-Xmx1g -Djute.maxbuffer=5000000 -Dzookeeper.skipACL=yes') },
     /spec.config.jute.maxbuffer to "5000000", spec.config.skipACL to "yes"/,

@@ -9,8 +9,9 @@ import {
 } from '../../../../take-over/source-ensemble.ts';
 import {
   explainMissingCredentials,
+  explainRevocation,
+  explainStricterPeers,
   explainUnsupportedSettings,
-  withoutPeerKerberos,
 } from '../../../../take-over/source-settings.ts';
 import { assert } from '../../../../common/errors.ts';
 import { formatZxid } from '../../../../common/zxid.ts';
@@ -153,7 +154,7 @@ function assessServers(
   clientPort?: number,
 ): Assessment {
   const { cluster, now, source } = state;
-  const { goal, statefulSet, quorumKerberos } = source.request;
+  const { goal, statefulSet } = source.request;
   const probes = new Map(names.map((name) => [name, source.probes.get(name)]));
   const leader = representative(probes.values());
   const { configuration } = leader;
@@ -162,6 +163,7 @@ function assessServers(
   const named = { ...source.request, kerberos: cluster.spec.clientAuthentication.kerberos };
   const unsupported = [
     attachOnly ? undefined : explainUnsupportedSettings(settings),
+    explainRevocation(settings),
     ...explainMissingCredentials(settings, named, attachOnly),
   ];
   const problems = findSourceProblems(probes);
@@ -173,7 +175,8 @@ function assessServers(
     isOneEnsemble ? checkHosts(unnamed, source.request) : undefined,
     // Pods that are replaced in place keep their ids.
     statefulSet !== undefined && goal === 'Trial' ? undefined : checkIds(cluster, servers),
-    checkManifest(state, leader, quorumKerberos === undefined ? settings : withoutPeerKerberos(settings), clientPort),
+    checkManifest(state, leader, settings, clientPort),
+    ...explainStricterPeers(settings, named).map((message) => hold('ManifestUnlikeSource', message)),
     ...checkKerberos(state, settings, servers),
   ];
   if (configuration === undefined) return { obstacles };

@@ -11,6 +11,7 @@ import { SOURCE_PODS } from '../../testing/sources.ts';
 const KERBEROS = { keytab: 'quorum/keytab', realm: 'A', kdcs: ['kdc:88', 'other:88'], servicePrincipal: 'zk/_HOST' };
 const OLD_HOSTS = SOURCE_PODS.map((pod) => `${pod}.zk-headless`);
 const ZOO_CFG = `quorum.auth.enableSasl=true
+quorum.auth.learnerRequireSasl=true
 java.security.auth.login.config=/jaas.conf
 java.security.krb5.conf=/krb5.conf`;
 

@@ -2,7 +2,7 @@ import { DEFAULT_CLIENT_PORT } from '../../../../api/ports.ts';
 import type { SourceLayout, TakeOver } from '../../../../api/take-over.ts';
 import { BITNAMI_VOLUME, keyOfVariable } from '../../../../take-over/image-variables.ts';
 import { parseSettings } from '../../../../take-over/source-ensemble.ts';
-import { JAAS_KEY } from '../../../../take-over/source-settings.ts';
+import { SASL_PROVIDER } from '../../../../take-over/source-settings.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
 import {
   persistentMounts,
@@ -27,11 +27,34 @@ const STRIMZI_SETTINGS: Settings = {
   sslQuorum: 'true',
 };
 
-/** The switches of Bitnami's image, by a key of zoo.cfg that they cause it to write. */
-const KEYS_BY_SWITCH: Settings = {
-  ZOO_ENABLE_AUTH: JAAS_KEY,
-  ZOO_ENABLE_QUORUM_AUTH: 'quorum.auth.enableSasl',
-  ZOO_TLS_QUORUM_ENABLE: 'sslQuorum',
+/** What the switches of Bitnami's image cause it to write. */
+const SETTINGS_BY_SWITCH: Readonly<Record<string, Settings>> = {
+  ZOO_ENABLE_AUTH: { 'authProvider.1': SASL_PROVIDER },
+  ZOO_ENABLE_QUORUM_AUTH: { 'quorum.auth.enableSasl': 'true', 'quorum.auth.learnerRequireSasl': 'true' },
+  ZOO_TLS_QUORUM_ENABLE: { sslQuorum: 'true' },
+};
+
+/** The variables of Confluent's image whose keys decide how a take-over runs. */
+const CONFLUENT_KEYS: Settings = {
+  ZOOKEEPER_4LW_COMMANDS_WHITELIST: '4lw.commands.whitelist',
+  ZOOKEEPER_AUTH_PROVIDER_SASL: 'authProvider.sasl',
+  ZOOKEEPER_AUTH_PROVIDER_X509: 'authProvider.x509',
+  ZOOKEEPER_CLIENT_PORT_UNIFICATION: 'client.portUnification',
+  ZOOKEEPER_INIT_LIMIT: 'initLimit',
+  ZOOKEEPER_MAX_CLIENT_CNXNS: 'maxClientCnxns',
+  ZOOKEEPER_MAX_SESSION_TIMEOUT: 'maxSessionTimeout',
+  ZOOKEEPER_MIN_SESSION_TIMEOUT: 'minSessionTimeout',
+  ZOOKEEPER_SECURE_CLIENT_PORT: 'secureClientPort',
+  ZOOKEEPER_SKIP_ACL: 'skipACL',
+  ZOOKEEPER_SSL_CRL: 'ssl.crl',
+  // The image spells it so.
+  ZOOKEEPER_SSL_OCPS: 'ssl.ocsp',
+  ZOOKEEPER_SSL_QUORUM: 'sslQuorum',
+  ZOOKEEPER_SSL_QUORUM_CRL: 'ssl.quorum.crl',
+  ZOOKEEPER_SSL_QUORUM_HOSTNAME_VERIFICATION: 'ssl.quorum.hostnameVerification',
+  ZOOKEEPER_SSL_QUORUM_OCPS: 'ssl.quorum.ocsp',
+  ZOOKEEPER_SYNC_LIMIT: 'syncLimit',
+  ZOOKEEPER_TICK_TIME: 'tickTime',
 };
 
 /** The container that runs ZooKeeper, and its client port. */
@@ -41,7 +64,11 @@ export function findServer({
   const candidates = containers.flatMap((container) =>
     (container.ports ?? [])
       .filter(({ name = '', containerPort }) => /client(-tls)?$/.test(name) || containerPort === DEFAULT_CLIENT_PORT)
-      .map(({ name = '', containerPort }) => ({ container, clientPort: containerPort, isTls: name.endsWith('-tls') })),
+      .map(({ name = '', containerPort }) => ({
+        container,
+        clientPort: containerPort,
+        isTls: /tls|ssl|secure/.test(name),
+      })),
   );
   return candidates.find(({ isTls }) => !isTls) ?? candidates[0];
 }
@@ -52,11 +79,12 @@ export function declaredSettings(container: SourceContainer, files: ObservedSour
   if (isStrimzi(container)) Object.assign(settings, STRIMZI_SETTINGS);
   const variables = (container.env ?? []).map(({ name, value = '' }) => [name, value] as const);
   const entries = new Map([...Object.entries(files), ...variables]);
-  if (/^(yes|true|1)$/i.test(entries.get('ZOO_TLS_CLIENT_ENABLE') ?? '')) {
+  if (isSwitchedOn(entries.get('ZOO_TLS_CLIENT_ENABLE'))) {
     settings['secureClientPort'] = entries.get('ZOO_TLS_PORT_NUMBER') ?? BITNAMI_TLS_PORT;
   }
   for (const [name, value] of entries) {
-    const key = KEYS_BY_SWITCH[name] ?? keyOfVariable(name);
+    if (isSwitchedOn(value)) Object.assign(settings, SETTINGS_BY_SWITCH[name]);
+    const key = CONFLUENT_KEYS[name] ?? keyOfVariable(name);
     if (key !== undefined && value !== '') settings[key] = value;
     if (name === 'ZOO_CFG_EXTRA') Object.assign(settings, parseSettings(value.replaceAll(/\s+/g, '\n')));
     if (name === 'ZOOKEEPER_CONFIGURATION') Object.assign(settings, parseSettings(value));
@@ -66,6 +94,10 @@ export function declaredSettings(container: SourceContainer, files: ObservedSour
   // An image may set a dataLogDir that the manifest does not show, as the official one does. Then only `conf` is reliable.
   if (zooCfg === undefined && !isKnownImage(container) && !('dataLogDir' in settings)) delete settings['dataDir'];
   return { ...settings, ...parseSettings(zooCfg ?? '') };
+}
+
+function isSwitchedOn(value = ''): boolean {
+  return /^(yes|true|1)$/i.test(value);
 }
 
 /** The flags `-Dkey=value` of a variable or a shell script, by their keys in zoo.cfg. */

@@ -4,10 +4,11 @@ import {
   equivalentVoters,
   freeIdOffset,
   requiredMebibytes,
+  requiredSchemes,
   type ServerProbe,
   type SourceServer,
 } from '../../../../take-over/source-ensemble.ts';
-import { limitsToRaise, settingsToKeep, usesSasl } from '../../../../take-over/source-settings.ts';
+import { limitsToRaise, settingsToKeep, usesSasl, withoutPeerLogins } from '../../../../take-over/source-settings.ts';
 import { parseQuantity } from '../../shared/quantity.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
 import { hold, type Action } from './action.ts';
@@ -43,15 +44,17 @@ export function checkManifest(
   const voters = Math.min(equivalentVoters(leader.configuration?.servers ?? []), VOTERS_MAX);
   if (!attachOnly && spec.replicas < voters) fields.push(`spec.replicas to ${voters} or more`);
   const { usersSecret, kerberos } = spec.clientAuthentication;
-  const hasLogins = request.quorumJaas === undefined ? usesSasl(settings) : observed.sourceSecrets?.hasClientLogins;
-  if (!attachOnly && hasLogins === true && (usersSecret ?? kerberos) === undefined) {
+  const hasPeerLogins = (request.quorumJaas ?? request.quorumKerberos) !== undefined;
+  // The file of quorumJaas may be an excerpt without the section Server.
+  const hasLogins =
+    usesSasl(hasPeerLogins ? withoutPeerLogins(settings) : settings) ||
+    observed.sourceSecrets?.hasClientLogins === true;
+  if (!attachOnly && hasLogins && (usersSecret ?? kerberos) === undefined) {
     fields.push('spec.clientAuthentication.usersSecret to a Secret with its DIGEST-MD5 users');
   }
-  if (!attachOnly && request.clientTls !== undefined) fields.push(...tlsListeners(cluster, settings, clientPort));
-  const unprotected = spec.listeners.filter((one) => one.authentication.length === 0 && one.allowFrom === undefined);
-  if (leader.requiresCertificate === true) {
-    fields.push(...unprotected.map(({ name }) => `authentication of the listener ${name} to [x509], or its allowFrom`));
-  }
+  if (!attachOnly && request.clientTls !== undefined)
+    fields.push(...tlsListeners(cluster, leader, settings, clientPort));
+  fields.push(...openListeners(cluster, leader));
   const memory = spec.resources.limits?.['memory'];
   const required = requiredMebibytes(leader);
   if (memory !== undefined && parseQuantity(String(memory)) < required * 2 ** 20) {
@@ -64,19 +67,39 @@ export function checkManifest(
   );
 }
 
+/** What the listeners lack to keep out the clients that the source rejects. */
+function openListeners({ spec }: CoordinationCluster, leader: ServerProbe): string[] {
+  const [scheme, second] = requiredSchemes(leader);
+  if (scheme === undefined) return [];
+  const reachable = spec.listeners.filter(({ allowFrom }) => allowFrom === undefined);
+  if (second !== undefined) {
+    return reachable.map(
+      ({ name }) =>
+        `allowFrom of the listener ${name} (it cannot require both a certificate and a login, as the source does)`,
+    );
+  }
+  return reachable
+    .filter(({ authentication }) => authentication.length === 0)
+    .map(({ name }) => `authentication of the listener ${name} to [${scheme}], or its allowFrom`);
+}
+
 /** What the listeners lack for the clients that use TLS. The one on port 2181 stands for the client port of the pods. */
 function tlsListeners(
   { spec: { listeners } }: CoordinationCluster,
+  { hasUnifiedPort = false }: ServerProbe,
   settings: Readonly<Record<string, string>>,
   clientPort: number | undefined,
 ): string[] {
   const modeAt = (port: number): string => listeners.find((one) => one.port === port)?.tls ?? 'Disabled';
   if (clientPort === undefined) {
-    return listeners.some(({ tls }) => tls !== 'Disabled') ? [] : ['tls of a listener to Required'];
+    return listeners.some(({ tls }) => tls !== 'Disabled')
+      ? []
+      : [`tls of a listener to ${hasUnifiedPort ? 'Optional' : 'Required'}`];
   }
   const securePort = Number(settings['secureClientPort']);
   const port = securePort === clientPort ? DEFAULT_CLIENT_PORT : securePort;
-  const lacksUnified = settings['client.portUnification'] === 'true' && modeAt(DEFAULT_CLIENT_PORT) !== 'Optional';
+  const isUnified = hasUnifiedPort || settings['client.portUnification'] === 'true';
+  const lacksUnified = isUnified && modeAt(DEFAULT_CLIENT_PORT) !== 'Optional';
   return [
     ...(port > 0 && modeAt(port) === 'Disabled' ? [`tls of a listener on port ${port} to Required`] : []),
     ...(lacksUnified ? [`tls of the listener on port ${DEFAULT_CLIENT_PORT} to Optional`] : []),

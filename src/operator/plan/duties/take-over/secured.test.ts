@@ -100,6 +100,60 @@ describe('the take-over of a secured source does not start', () => {
     assert.match(obstacleOf(world), /Set authentication of the listener open to \[x509\], or its allowFrom$/);
   });
 
+  it('with a listener that admits clients without the login that the source requires', () => {
+    const world = secured('statefulSet');
+    world.answers = () => ({ requiresLogin: true });
+    world.cluster.edit({ listeners: [MUTUAL, { ...PLAIN, name: 'open', port: 2281 }] });
+    assert.match(obstacleOf(world), /Set authentication of the listener open to \[sasl\], or its allowFrom$/);
+  });
+
+  it('with a listener for all peers, if the source requires both a certificate and a login', () => {
+    const world = secured('statefulSet');
+    world.answers = () => ({ requiresLogin: true, requiresCertificate: true });
+    assert.match(obstacleOf(world), /Set allowFrom of the listener client/);
+  });
+
+  it('with a listener that rejects the plaintext clients of a unified port', () => {
+    const world = secured('statefulSet');
+    world.answers = () => ({ hasUnifiedPort: true });
+    assert.match(obstacleOf(world), /Set tls of the listener on port 2181 to Optional$/);
+  });
+
+  it('until the manifest says whether to verify names that the source does not', () => {
+    for (const hostnameVerification of [false, true]) {
+      const world = secured('statefulSet');
+      world.files = { 'zoo.cfg': 'ssl.quorum.hostnameVerification=false' };
+      assert.match(obstacleOf(world), /Set takeOver.quorumTls.hostnameVerification to false/);
+      const quorumTls = { ...STORES, hostnameVerification };
+      world.cluster.edit({ bootstrap: { takeOver: { ...CREDENTIALS, statefulSet: 'zk', goal: 'Trial', quorumTls } } });
+      world.runUntil(() => world.stage === 'Trial');
+    }
+  });
+
+  it('with a JAAS file for servers that do not log in', () => {
+    const world = secured('statefulSet');
+    world.files = { 'zoo.cfg': 'quorum.auth.enableSasl=true' };
+    assert.match(obstacleOf(world), /Remove takeOver.quorumJaas$/);
+    world.cluster.edit({
+      bootstrap: { takeOver: { statefulSet: 'zk', goal: 'Trial', quorumTls: STORES, clientTls: STORES } },
+    });
+    world.runUntil(() => world.stage === 'Trial');
+  });
+
+  it("without the users of Bitnami's chart, if the JAAS file has only the sections for the servers", () => {
+    const env = ['ZOO_ENABLE_AUTH', 'ZOO_ENABLE_QUORUM_AUTH'].map((name) => ({ name, value: 'yes' }));
+    assert.match(obstacleOf(secured('statefulSet', { quorumJaas: 'jaas/jaas.conf' }, { env })), /usersSecret/);
+  });
+
+  it('without a listener for its secure port, whatever the order and the names of its ports', () => {
+    const ports = [
+      { name: 'secure-client', containerPort: 2182 },
+      { name: 'client', containerPort: 2181 },
+    ];
+    const env = [{ name: 'ZOO_CFG_EXTRA', value: 'secureClientPort=2182' }];
+    assert.match(obstacleOf(secured('statefulSet', { clientTls: STORES }, { env, ports })), /listener on port 2182/);
+  });
+
   it('without the users of its JAAS file', () => {
     const world = secured('statefulSet');
     provideSecrets(world.cluster, SOURCE_PODS, true);
