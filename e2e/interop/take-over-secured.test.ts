@@ -1,9 +1,10 @@
 import assert from 'node:assert/strict';
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname, join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
 import { parseCoordinationCluster, type CoordinationCluster } from '../../src/api/coordination-cluster.ts';
+import type { TakeOver } from '../../src/api/take-over.ts';
 import { TLS_MODES, type TlsMode } from '../../src/api/tls.ts';
 import { probeServer } from '../../src/client/probe.ts';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
@@ -14,6 +15,7 @@ import { issue, StoreFiles, testCa } from '../../src/server/net/testing/certific
 import { parseSettings } from '../../src/take-over/source-ensemble.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { freePorts } from '../support/free-ports.ts';
+import { Kdc } from '../support/kdc.ts';
 import type { Settings } from '../support/member.ts';
 import { testJvmFlags } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -26,13 +28,20 @@ const [source, own] = await Promise.all([issue(sourceCa), issue(ownCa)]);
 const stores = new StoreFiles(source, [sourceCa]);
 const inPod = (path: string): string => join(stores.directory, path);
 const tls = { ca: sourceCa.certificate, cert: source.certificate, key: source.key };
+const tlsOptions = [`--tls-ca=${stores.trustStore}`, `--tls-cert=${stores.keyStore}`, `--tls-key=${stores.keyStore}`];
 const login = 'org.apache.zookeeper.server.auth.DigestLoginModule required';
+const kdc = await Kdc.start('EXAMPLE.TEST');
+after(() => kdc.stop());
+const keytab = kdc.newKey('zk/localhost', 'quorum.keytab');
+const kerberosLogin = `com.sun.security.auth.module.Krb5LoginModule required useKeyTab=true keyTab="${keytab}" storeKey=true principal="zk/localhost@EXAMPLE.TEST"`;
 const [pod] = hostname().split('.');
 for (const [path, text] of Object.entries({
   'zabkeeper-source/zk/tls.crt': source.certificate,
   'zabkeeper-source/zk/tls.key': source.key,
   'zabkeeper-source/zk/ca.crt': sourceCa.certificate,
   'zabkeeper-source/zk/jaas': `QuorumServer { ${login} user_zk="a"; }; QuorumLearner { ${login} username="zk" password="a"; }; Server { ${login} user_app="b"; };`,
+  'zabkeeper-source/zk/keytab': readFileSync(keytab),
+  'kerberos.jaas': `QuorumServer { ${kerberosLogin}; }; QuorumLearner { ${kerberosLogin}; };`,
   'zabkeeper-tls/ca.crt': ownCa.certificate,
   [`zabkeeper-tls/${pod}.crt`]: own.certificate,
   [`zabkeeper-tls/${pod}.key`]: own.key,
@@ -44,14 +53,32 @@ for (const [path, text] of Object.entries({
 const jaas = `-Djava.security.auth.login.config=${inPod('zabkeeper-source/zk/jaas')}`;
 const jvm = [...testJvmFlags, jaas, '-Dzookeeper.fips-mode=false'];
 
+type PeerLogins = Pick<TakeOver, 'quorumJaas' | 'quorumKerberos'>;
+
+const PASSWORDS: PeerLogins = { quorumJaas: 'zk/jaas' };
+const KERBEROS: PeerLogins = {
+  quorumKerberos: {
+    keytab: 'zk/keytab',
+    realm: 'EXAMPLE.TEST',
+    kdcs: [kdc.address],
+    servicePrincipal: 'zk/_HOST',
+    learnerPrincipal: 'zk/localhost',
+  },
+};
+const kerberosJvm = [
+  ...testJvmFlags,
+  `-Djava.security.auth.login.config=${inPod('kerberos.jaas')}`,
+  `-Djava.security.krb5.conf=${kdc.krb5Conf}`,
+];
+
 const IDS = [1, 2, 3];
 const securePorts = await freePorts(IDS.length);
 const operatorPorts = await freePorts(IDS.length);
 const secureAddress = (id: number): string => `127.0.0.1:${securePorts[id - 1]}`;
 
-function clusterIn(stage: string): CoordinationCluster {
+function clusterIn(stage: string, logins: PeerLogins): CoordinationCluster {
   const named = { keyStore: 'zk/tls.crt', privateKey: 'zk/tls.key', trustStore: 'zk/ca.crt' };
-  const takeOver = { servers: ['zk:2181'], quorumTls: named, clientTls: named, quorumJaas: 'zk/jaas' };
+  const takeOver = { servers: ['zk:2181'], quorumTls: named, clientTls: named, ...logins };
   const record = { id: '1', stage, startedAt: '2025-01-01T00:00:00Z', zxid: '0x0', replicas: 3, servers: [] };
   return parseCoordinationCluster({
     apiVersion: 'zabkeeper.dev/v1alpha1',
@@ -78,7 +105,7 @@ function onLoopback(id: number, keys: Readonly<Record<string, unknown>>): Settin
   return { ...Object.fromEntries(entries), ...ports, reconfigEnabled: true };
 }
 
-function replacement(id: number): Settings {
+function replacement(id: number, logins: PeerLogins): Settings {
   const layout = {
     uid: '',
     generation: 1,
@@ -88,12 +115,12 @@ function replacement(id: number): Settings {
     dataLogDir: '',
     runAsUser: 0,
   };
-  return onLoopback(id, securityKeys(replacementSecurity(clusterIn('Trial'), { ...layout, clientPort: 2181 })));
+  return onLoopback(id, securityKeys(replacementSecurity(clusterIn('Trial', logins), { ...layout, clientPort: 2181 })));
 }
 
-function member(id: number, stage: string, tlsMode: TlsMode): Settings {
+function member(id: number, stage: string, tlsMode: TlsMode, logins: PeerLogins): Settings {
   const sizes = { participant: IDS.length, observer: 0 };
-  const keys = zooCfgKeys({ cluster: clusterIn(stage), tlsMode, sizes, image: '', superDigest: '' });
+  const keys = zooCfgKeys({ cluster: clusterIn(stage, logins), tlsMode, sizes, image: '', superDigest: '' });
   return onLoopback(id, parseSettings(keys.join('\n')));
 }
 
@@ -108,10 +135,18 @@ function apache(id: number): Settings {
     'quorum.auth.enableSasl': true,
     'quorum.auth.learnerRequireSasl': true,
     'quorum.auth.serverRequireSasl': true,
+    'quorum.auth.kerberos.servicePrincipal': 'zk/_HOST',
   };
 }
 
-describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 240_000 }, () => {
+describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 240_000 }, () =>
+  takeOverWith(PASSWORDS, jvm),
+);
+describe('an ensemble of Apache ZooKeeper with mutual TLS and Kerberos', { timeout: 240_000 }, () =>
+  takeOverWith(KERBEROS, kerberosJvm),
+);
+
+function takeOverWith(logins: PeerLogins, flags: readonly string[]): void {
   let ensemble: Ensemble;
   let client: ZooKeeper;
   let writes = 0;
@@ -126,8 +161,13 @@ describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 
   }
 
   before(async () => {
-    ensemble = await Ensemble.prepare({ kind: 'apache', jvm });
-    for (const id of IDS) ensemble.configure(id, apache(id));
+    ensemble = await Ensemble.prepare({ kind: 'apache', jvm: flags });
+    for (const id of IDS) {
+      // The host is a part of the principals.
+      const serverLines = ensemble.member(id).spec.serverLines.map((line) => line.replace('127.0.0.1', 'localhost'));
+      ensemble.redefine(id, { serverLines });
+      ensemble.configure(id, apache(id));
+    }
     await ensemble.startAll();
     client = new ZooKeeper(IDS.map(secureAddress).join(), { tls, sessionTimeoutMs: 40_000 });
     await client.create('/session', null, { mode: 'ephemeral' });
@@ -138,8 +178,7 @@ describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 
   });
 
   it('is assessed through its port with TLS', async () => {
-    const files = [`--tls-ca=${stores.trustStore}`, `--tls-cert=${stores.keyStore}`, `--tls-key=${stores.keyStore}`];
-    const { exitCode, output } = await zabctl(...files, 'assess', IDS.map(secureAddress).join());
+    const { exitCode, output } = await zabctl(...tlsOptions, 'assess', IDS.map(secureAddress).join());
     assert.equal(exitCode, 0, output);
     assert.match(output, /tls: Required, authentication: \[x509\][^]*clientTls/);
     const untrusted = await probeServer(secureAddress(1), { timeoutMs: 5000, tls: { ca: ownCa.certificate } });
@@ -147,7 +186,7 @@ describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 
   });
 
   it('is replaced, and a server returns that lists itself as 0.0.0.0, as under Strimzi', async () => {
-    for (const id of IDS) await restart(id, 'zabkeeper', replacement(id));
+    for (const id of IDS) await restart(id, 'zabkeeper', replacement(id, logins));
     const probe = await probeServer(secureAddress(1), {
       timeoutMs: 5000,
       tls: { ...tls, servername: 'other', acceptsAnyName: true },
@@ -156,7 +195,7 @@ describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 
 
     const { serverLines } = ensemble.member(1).spec;
     await ensemble.member(1).stop();
-    ensemble.redefine(1, { serverLines: serverLines.map((line) => line.replace('.1=127.0.0.1', '.1=0.0.0.0')) });
+    ensemble.redefine(1, { serverLines: serverLines.map((line) => line.replace('.1=localhost', '.1=0.0.0.0')) });
     await restart(1, 'apache', apache(1));
     const returned = await probeServer(secureAddress(1), { timeoutMs: 5000, tls });
     assert.deepEqual(returned?.configuration, probe.configuration);
@@ -167,12 +206,12 @@ describe('an ensemble of Apache ZooKeeper with mutual TLS and SASL', { timeout: 
   it('changes to the certificates of the operator, while clients keep those of the source', async () => {
     const passes = [...TLS_MODES.map((mode) => ['Securing', mode] as const), ['Completed', 'Required'] as const];
     for (const [stage, mode] of passes) {
-      for (const id of IDS) await restart(id, 'zabkeeper', member(id, stage, mode));
+      for (const id of IDS) await restart(id, 'zabkeeper', member(id, stage, mode, logins));
     }
     const asOperator = { timeoutMs: 5000, tls: { ca: ownCa.certificate } };
     assert.ok((await probeServer(`127.0.0.1:${operatorPorts[0]}`, asOperator))?.mode);
   });
-});
+}
 
 it('the operator logs in to a source that requires SASL, as a user of usersSecret', async (t) => {
   const settings = {
@@ -185,7 +224,7 @@ it('the operator logs in to a source that requires SASL, as a user of usersSecre
     listeners: [{ name: 'client', port: 2181, authentication: ['sasl'] }],
     clientAuthentication: { usersSecret: { name: 'users' } },
   };
-  const manifest = { ...clusterIn('Trial'), spec };
+  const manifest = { ...clusterIn('Trial', PASSWORDS), spec };
   const secrets = { get: async () => ({ data: { app: btoa('b') } }) } as unknown as Parameters<
     typeof readSourceAccess
   >[2];
@@ -197,4 +236,20 @@ it('the operator logs in to a source that requires SASL, as a user of usersSecre
   const probe = (how: object) => probeServer(ensemble.connectString, { ...how, timeoutMs: 2000 });
   assert.equal((await probe({}))?.configuration, undefined);
   assert.ok((await probe(access.pods))?.configuration);
+  const { output } = await zabctl('--auth=sasl:app:b', 'assess', ensemble.connectString);
+  assert.match(output, /usersSecret: [^]*listeners: \[\{ name: client, port: 2181, authentication: \[sasl\] \}\]/);
+});
+
+it('a unified port with ssl.clientAuth=need, as under Stackable, requires neither TLS nor a certificate', async (t) => {
+  const settings = {
+    ...stores.settings('ssl'),
+    serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',
+    'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider',
+    'client.portUnification': true,
+    'ssl.clientAuth': 'need',
+  };
+  const ensemble = await Ensemble.start({ kind: 'apache', size: 1, jvm, settings });
+  t.after(() => ensemble.stop());
+  const { output } = await zabctl(...tlsOptions, '--auth=sasl:app:b', 'assess', ensemble.connectString);
+  assert.match(output, /listeners: \[\{ name: tls, port: 2181, tls: Optional \}\]/);
 });
