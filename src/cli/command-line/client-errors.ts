@@ -13,7 +13,8 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
   },
   badArguments: {
     meaning: 'The server rejected an argument, for example an invalid path.',
-    remedy: 'Write an absolute path without a slash at its end, such as /config/app.',
+    remedy:
+      'Write an absolute path without a slash at its end, such as /config/app. A TTL must be below 2^40 milliseconds.',
   },
   badVersion: {
     meaning: 'Another client changed the znode or the configuration first.',
