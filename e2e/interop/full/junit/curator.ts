@@ -13,8 +13,12 @@ const races: readonly ExplainedTests[] = [
   },
   {
     tests: [
+      'TestReconfiguration.testAdd',
       'TestReconfiguration.testAddAndRemove',
+      'TestReconfiguration.testAddAndRemoveWithEmptyList',
+      'TestReconfiguration.testAddAsync',
       'TestReconfiguration.testBasicGetConfig',
+      'TestReconfiguration.testNewMembersWithEmptyList',
       'TestSharedCount.testDisconnectReconnectEventDoesNotFireValueWatcher',
     ],
     reason:
@@ -23,6 +27,11 @@ const races: readonly ExplainedTests[] = [
   {
     tests: ['TestLeaderLatch.testNoServerAtStart'],
     reason: 'A race in the test: its listener wakes the test before it counts the election.',
+  },
+  {
+    tests: ['TestPersistentEphemeralNode.testRecreatesNodeWhenSessionReconnectsMultipleTimes'],
+    reason:
+      "A race in the test: it can take the recipe's `setData` for the deletion that it waits for, and then looks for the znode just after that deletion.",
   },
   {
     tests: ['TestCuratorCacheConsistency.testConsistencyAfterSimulation'],
