@@ -34,6 +34,11 @@ const races: readonly ExplainedTests[] = [
       "A race in the test: it can take the recipe's `setData` for the deletion that it waits for, and then looks for the znode just after that deletion.",
   },
   {
+    tests: ['TestDistributedQueue.testCustomExecutor'],
+    reason:
+      'A race in the test, also with Apache ZooKeeper: it fails if the queue visits an item twice, but a cached list can have items that are already consumed.',
+  },
+  {
     tests: ['TestCuratorCacheConsistency.testConsistencyAfterSimulation'],
     reason:
       'A race in `CuratorCache`, also with Apache ZooKeeper: it compares only versions, and so misses that a znode was deleted during a ' +
