@@ -1,94 +1,78 @@
-// The layers of the project, as a check that fails. Folder -> what of ours it may import (see README, Architecture).
-const layers = {
-  'src/api': [],
-  'src/common': [],
-  'src/take-over': [],
-  'src/server/protocol': ['src/common'],
-  'src/server/sasl': ['src/common'],
-  'src/server/runtime': [],
-  'src/server/zab': ['src/common', 'src/server/protocol'],
-  'src/server/database': ['src/common', 'src/server/protocol'],
-  'src/history': [
-    'src/common',
-    'src/server/protocol',
-    'src/server/database',
-    'src/server/storage',
-    'src/server/backup',
-  ],
-  'src/server/pipeline': [
-    'src/common',
-    'src/history',
-    'src/server/protocol',
-    'src/server/sasl',
-    'src/server/zab',
-    'src/server/database',
-  ],
-  'src/server/storage': ['src/common', 'src/server/protocol'],
-  'src/server/backup': ['src/common', 'src/server/protocol', 'src/server/database', 'src/server/storage/formats'],
-  'src/server/config': ['src/common', 'src/server/zab'],
-  'src/kerberos': ['src/common', 'src/server/sasl'],
-  'src/server/net': ['src/common', 'src/history', 'src/kerberos', 'src/server'],
-  'src/server/image': ['src/common', 'src/client', 'src/take-over', 'src/server'],
-  'src/simulation': [
-    'src/common',
-    'src/history',
-    'src/server/backup',
-    'src/server/config',
-    'src/server/protocol',
-    'src/server/zab',
-    'src/server/database',
-    'src/server/pipeline',
-    'src/server/storage',
-  ],
-  'src/client': ['src/common', 'src/kerberos', 'src/take-over', 'src/server/protocol', 'src/server/sasl'],
-  'src/operator/resources': ['src/api', 'src/common', 'src/take-over'],
-  'src/operator/plan': ['src/api', 'src/common', 'src/take-over', 'src/operator/resources'],
-  'src/operator/kube': ['src/api', 'src/common'],
-  'src/operator/pki': ['src/api', 'src/common', 'src/operator/resources'],
-  'src/operator/controllers': [
-    'src/api',
-    'src/common',
-    'src/take-over',
-    'src/client',
-    'src/kerberos',
-    'src/operator',
-    'src/server/net/tls',
-  ],
-  'src/local': ['src/common', 'src/client', 'src/cli', 'src/server'],
-  'src/tools': ['src'],
-  'src/kubectl-zab': ['src/api', 'src/common', 'src/client', 'src/cli', 'src/console', 'src/operator/resources'],
-  'src/console': ['src/common', 'src/client', 'src/cli', 'src/history', 'src/server/protocol'],
-  'src/backup': [
-    'src/common',
-    'src/client',
-    'src/history',
-    'src/server/protocol',
-    'src/server/database',
-    'src/server/backup',
-    'src/server/storage',
-  ],
-  'src/cli': [
-    'src/api',
-    'src/common',
-    'src/take-over',
-    'src/client',
-    'src/backup',
-    'src/console',
-    'src/history',
-    'src/server/protocol',
-    'src/server/backup',
-    'src/server/storage',
-  ],
+// The rules for imports. docs/explain/architecture.md has the map of the folders.
+
+// A folder of src may import only the folders in earlier rows. Folders in one row do not import each other.
+const order = [
+  ['common', 'api'],
+  ['protocol'],
+  ['security'],
+  ['state'],
+  ['client'],
+  ['history'],
+  ['server', 'operator'],
+  ['cli'],
+  ['simulation'],
+  ['tools'],
+];
+// Folders that need less than the order allows: folder -> all that it may import from src.
+const narrower = {
+  'security/sasl': ['common'],
+  'security/kerberos': ['common', 'security/sasl'],
+  'client/take-over': [],
+  client: ['common', 'protocol', 'security'],
+  'server/runtime': [],
+  'server/zab': ['common', 'protocol'],
+  'server/config': ['common', 'server/zab'],
+  'server/pipeline': ['common', 'protocol', 'security/sasl', 'state/database', 'state/replay', 'server/zab'],
+  'server/net': ['common', 'protocol', 'security', 'state', 'server'],
+  'operator/resources': ['api', 'common', 'client/take-over'],
+  'operator/plan': ['api', 'common', 'client/take-over', 'operator/resources'],
+  'operator/kube': ['api', 'common'],
+  'operator/pki': ['api', 'common', 'operator/resources'],
+  operator: ['api', 'common', 'security', 'client'],
+  'cli/console': ['common', 'protocol', 'state/replay', 'client', 'history/timeline', 'cli/command-line'],
+  'cli/zabctl': ['api', 'common', 'protocol', 'state', 'client', 'history', 'cli'],
+  'cli/kubectl-zab': ['api', 'common', 'client', 'operator/resources', 'cli'],
+  simulation: ['common', 'protocol', 'state', 'history', 'server/config', 'server/zab', 'server/pipeline'],
 };
 // Folders whose subfolders may only import some of each other: subfolder -> others that it may import, besides the files in `shared`.
 const subfolders = {
+  'src/state': {
+    shared: [],
+    allowed: {
+      database: [],
+      storage: [],
+      snapshots: ['database', 'storage/formats'],
+      replay: ['database', 'storage'],
+    },
+  },
+  'src/history': {
+    shared: [],
+    allowed: {
+      timeline: [],
+      changes: [],
+      archive: ['timeline'],
+      streams: [],
+      stores: ['archive', 'streams'],
+      sources: ['timeline', 'archive', 'streams', 'stores'],
+      backup: ['timeline', 'streams', 'stores', 'sources'],
+      restore: ['timeline', 'streams', 'sources'],
+      archiver: ['timeline', 'archive', 'streams', 'stores', 'sources', 'backup'],
+      'look-back': ['timeline', 'changes', 'sources', 'archiver'],
+    },
+  },
   'src/cli': {
     shared: [],
     allowed: {
       'command-line': [],
-      commands: ['command-line'],
-      assess: ['command-line', 'commands'],
+      console: ['command-line'],
+      zabctl: ['command-line', 'console'],
+      'kubectl-zab': ['command-line', 'console', 'zabctl'],
+      local: ['command-line'],
     },
+  },
+  'src/cli/zabctl': {
+    shared: [],
+    allowed: { commands: [], assess: ['commands'] },
   },
   'src/server/pipeline': {
     shared: ['types.ts', 'client-connection.ts', 'member-(config|observer|status).ts', 'step.ts'],
@@ -117,34 +101,26 @@ const subfolders = {
     },
   },
 };
-const pure = [
-  'src/api',
-  'src/common',
-  'src/take-over',
-  'src/history',
-  'src/server/protocol',
-  'src/server/sasl',
-  'src/server/zab',
-  'src/server/database',
-  'src/server/pipeline',
-  'src/server/config',
-  'src/server/backup',
-  'src/server/storage',
-  'src/operator/resources',
-  'src/operator/plan',
-];
+const pure = require('./tsconfig.pure.json').include;
 // Real files and threads. The rest of the storage also runs in the simulator.
-const storageOfNode = '^src/server/storage/node/';
+const storageOfNode = '^src/state/storage/node/';
 // The packages that pure folders may import, and where: each only computes a result from its arguments.
 const purePackages = {
   zod: 'src/api',
   // SHA-1, which ZooKeeper's digest authentication prescribes.
   '@noble/hashes': 'src/common',
   // Reads snapshots that Apache ZooKeeper compressed with Snappy.
-  snappyjs: 'src/server/storage/formats',
+  snappyjs: 'src/state/storage/formats',
 };
 // Tests, and what only tests and the simulator use: they may import what their folder may not, and the programs may not import them.
 const testing = '(\\.test\\.ts$|/testing(/|\\.ts$)|/fake-[^/]+\\.ts$)';
+
+const importsOnly = (name, folder, allowed) => ({
+  name,
+  severity: 'error',
+  from: { path: `^src/${folder}/`, pathNot: testing },
+  to: { path: '^(src|e2e)/', pathNot: [folder, ...allowed].map((each) => `^src/${each}/`) },
+});
 
 module.exports = {
   forbidden: [
@@ -161,12 +137,16 @@ module.exports = {
       from: { path: '^src/', pathNot: [testing, '^src/tools/'] },
       to: { path: '^src/tools/' },
     },
-    ...Object.entries(layers).map(([folder, allowed]) => ({
-      name: `layer:${folder}`,
+    {
+      name: 'folders-have-a-place-in-the-order',
       severity: 'error',
-      from: { path: `^${folder}/`, pathNot: testing },
-      to: { path: '^(src|e2e)/', pathNot: [`^${folder}/`, ...allowed.map((a) => `^${a}/`)] },
-    })),
+      from: { path: '^src/[^/]+/', pathNot: `^src/(${order.flat().join('|')})/` },
+      to: {},
+    },
+    ...order.flatMap((row, index) =>
+      row.map((folder) => importsOnly(`order:${folder}`, folder, order.slice(0, index).flat())),
+    ),
+    ...Object.entries(narrower).map(([folder, allowed]) => importsOnly(`narrower:${folder}`, folder, allowed)),
     ...Object.entries(subfolders).flatMap(([folder, { shared, allowed }]) =>
       Object.entries(allowed).map(([subfolder, others]) => ({
         name: `subfolder:${folder}/${subfolder}`,
@@ -191,6 +171,12 @@ module.exports = {
         dependencyTypes: ['core', 'npm', 'npm-dev'],
         pathNot: Object.keys(purePackages).map((name) => `node_modules/${name}/`),
       },
+    },
+    {
+      name: 'pure-folders-import-pure-folders',
+      severity: 'error',
+      from: { path: pure.map((p) => `^${p}/`), pathNot: [testing, storageOfNode] },
+      to: { path: [`^src/(?!(${pure.map((p) => p.slice('src/'.length)).join('|')})/)`, storageOfNode] },
     },
     ...Object.entries(purePackages).map(([name, folder]) => ({
       name: `package:${name}`,

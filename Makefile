@@ -43,7 +43,7 @@ node_modules/.package-lock.json: package-lock.json package.json
 	@sh src/tools/install-packages.sh
 
 local: install ## run three members on this machine, until Ctrl-C; needs only Node and npm [PORT=2181] [DATA=folder]
-	@exec node src/local/main.ts
+	@exec node src/cli/local/main.ts
 
 up: linux install ## run an ensemble on Kubernetes: cluster, operator, three members [CONTEXT=name] [IMAGE=name]
 	@CONTEXT='$(CONTEXT)' IMAGE='$(IMAGE)' $(kind)/up.sh

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { it, type TestContext } from 'node:test';
 import { connect } from 'node:tls';
-import { temporaryDirectory } from '../../src/backup/testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../src/history/testing/temporary-directory.ts';
 import { X509Pki } from '../../src/operator/pki/pki.ts';
 import { readCredentials } from '../../src/operator/pki/read-credentials.ts';
 import type { StoredCredentials } from '../../src/operator/plan/model.ts';

@@ -6,7 +6,7 @@ import { parseCoordinationCluster } from '../../src/api/coordination-cluster.ts'
 import { probeServer } from '../../src/client/probe.ts';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
 import { readSourceAccess, type SourceAccess } from '../../src/operator/controllers/observe/source-access.ts';
-import { whyNotServing, type ServerProbe } from '../../src/take-over/source-ensemble.ts';
+import { whyNotServing, type ServerProbe } from '../../src/client/take-over/source-ensemble.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { Kdc } from '../support/kdc.ts';
 import { testJvmFlags } from '../support/server-programs.ts';

@@ -12,7 +12,7 @@ import { readSourceAccess } from '../../src/operator/controllers/observe/source-
 import { replacementSecurity, securityKeys } from '../../src/operator/resources/take-over/source-security.ts';
 import { zooCfgKeys } from '../../src/operator/resources/zoo-cfg.ts';
 import { issue, StoreFiles, testCa } from '../../src/server/net/testing/certificates.ts';
-import { parseSettings } from '../../src/take-over/source-ensemble.ts';
+import { parseSettings } from '../../src/client/take-over/source-ensemble.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { freePorts } from '../support/free-ports.ts';
 import { Kdc } from '../support/kdc.ts';

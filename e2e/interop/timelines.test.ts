@@ -4,7 +4,7 @@ import { mkdir, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { describe, it, type TestContext } from 'node:test';
-import { filesBelow } from '../../src/backup/testing/data-directories.ts';
+import { filesBelow } from '../../src/history/testing/data-directories.ts';
 import { AdminClient } from '../../src/client/admin-client.ts';
 import type { AdminStatus } from '../../src/common/admin-api.ts';
 import { Ensemble } from '../support/ensemble.ts';

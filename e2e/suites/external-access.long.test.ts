@@ -68,7 +68,7 @@ test('Curator outside keeps its addresses and its session through restarts and r
 test('plaintext is rejected now, and kubectl zab connect still works', async () => {
   assert.deepEqual(await admitted(), ['tls']);
   const plugin = [
-    join(import.meta.dirname, '../../src/kubectl-zab/main.ts'),
+    join(import.meta.dirname, '../../src/cli/kubectl-zab/main.ts'),
     ...kubectlCommand(['-n', namespace]).args,
   ];
   assert.match(execFileSync(process.execPath, [...plugin, 'connect'], { input: 'ls /\n', encoding: 'utf8' }), /after/);

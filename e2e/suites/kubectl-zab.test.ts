@@ -11,7 +11,7 @@ import { createBackupVolume } from './support/backups.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { kubectl, kubectlCommand, list, type KubernetesObject } from './support/kubectl.ts';
 
-const MAIN = join(import.meta.dirname, '../../src/kubectl-zab/main.ts');
+const MAIN = join(import.meta.dirname, '../../src/cli/kubectl-zab/main.ts');
 const MEMBERS = ['zoo-0', 'zoo-1', 'zoo-2'];
 const WAIT = { timeoutMs: 120_000, intervalMs: 300 };
 

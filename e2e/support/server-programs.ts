@@ -70,7 +70,7 @@ export function javaCommand(
 
 /** The command line of one of this project's programs. With BUNDLE=1 it runs the bundle in `dist/` instead of the sources. */
 export function nodeCommand(name: 'server' | 'zabctl', args: readonly string[]): Command {
-  const source = { server: ['src', 'server', 'main.ts'], zabctl: ['src', 'cli', 'main.ts'] }[name];
+  const source = { server: ['src', 'server', 'main.ts'], zabctl: ['src', 'cli', 'zabctl', 'main.ts'] }[name];
   const entry = process.env['BUNDLE'] ? ['dist', `${name}.mjs`] : source;
   return { program: process.execPath, args: [join(repository, ...entry), ...args] };
 }

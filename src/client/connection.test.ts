@@ -3,11 +3,11 @@ import { createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { test } from 'node:test';
 import { portOf, stopListening, listen } from '../server/net/tcp/listen.ts';
-import { writeConnectResponse } from '../server/protocol/client/connect.ts';
-import { FrameSplitter } from '../server/protocol/client/framing.ts';
-import { readRequestHeader, writeReplyHeader } from '../server/protocol/client/headers.ts';
-import { JuteReader } from '../server/protocol/jute-reader.ts';
-import { JuteWriter } from '../server/protocol/jute-writer.ts';
+import { writeConnectResponse } from '../protocol/client/connect.ts';
+import { FrameSplitter } from '../protocol/client/framing.ts';
+import { readRequestHeader, writeReplyHeader } from '../protocol/client/headers.ts';
+import { JuteReader } from '../protocol/jute-reader.ts';
+import { JuteWriter } from '../protocol/jute-writer.ts';
 import { ZooKeeper } from './zookeeper.ts';
 
 function send(socket: Socket, write: (writer: JuteWriter) => void): void {

@@ -1,13 +1,13 @@
 import type { Socket } from 'node:net';
-import { readConnectResponse, writeConnectRequest } from '../server/protocol/client/connect.ts';
-import type { ConnectRequest, ConnectResponse } from '../server/protocol/client/connect.ts';
-import { FrameSplitter } from '../server/protocol/client/framing.ts';
-import { readReplyHeader, writeRequestHeader } from '../server/protocol/client/headers.ts';
-import { JuteReader } from '../server/protocol/jute-reader.ts';
-import { JuteWriter } from '../server/protocol/jute-writer.ts';
-import { OpCode, ReplyCode, SpecialXid } from '../server/protocol/opcodes.ts';
-import { readWatcherEvent } from '../server/protocol/client/responses.ts';
-import type { WatcherEvent } from '../server/protocol/client/responses.ts';
+import { readConnectResponse, writeConnectRequest } from '../protocol/client/connect.ts';
+import type { ConnectRequest, ConnectResponse } from '../protocol/client/connect.ts';
+import { FrameSplitter } from '../protocol/client/framing.ts';
+import { readReplyHeader, writeRequestHeader } from '../protocol/client/headers.ts';
+import { JuteReader } from '../protocol/jute-reader.ts';
+import { JuteWriter } from '../protocol/jute-writer.ts';
+import { OpCode, ReplyCode, SpecialXid } from '../protocol/opcodes.ts';
+import { readWatcherEvent } from '../protocol/client/responses.ts';
+import type { WatcherEvent } from '../protocol/client/responses.ts';
 import { ZooKeeperError, replyError } from './errors.ts';
 import { describeSocketError } from './tls.ts';
 

@@ -1,4 +1,4 @@
-import { ReplyCode } from '../server/protocol/opcodes.ts';
+import { ReplyCode } from '../protocol/opcodes.ts';
 
 /** Why an operation failed: the name of ZooKeeper's reply code, for example `noNode` or `connectionLoss`. */
 export type ZooKeeperFailure = Exclude<keyof typeof ReplyCode, 'ok'> | 'unknown';

@@ -1,6 +1,6 @@
 import type { Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
-import { parseSettings, parseSourceConfiguration, type ServerProbe } from '../take-over/source-ensemble.ts';
+import { parseSettings, parseSourceConfiguration, type ServerProbe } from './take-over/source-ensemble.ts';
 import { parseConnectString } from './connect-string.ts';
 import { isFailure } from './errors.ts';
 import { describeSocketError, openSocket, type ClientTls } from './tls.ts';

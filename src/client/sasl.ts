@@ -1,10 +1,10 @@
 import { hash, randomUUID } from 'node:crypto';
-import { Initiator } from '../kerberos/contexts.ts';
-import { readSaslToken, writeSaslToken } from '../server/protocol/client/requests.ts';
-import { OpCode } from '../server/protocol/opcodes.ts';
-import { CLIENT_LOGIN_TARGET, DigestMd5Client } from '../server/sasl/digest-md5.ts';
-import { GssapiClient } from '../server/sasl/gssapi.ts';
-import type { SaslStep } from '../server/sasl/mechanism.ts';
+import { Initiator } from '../security/kerberos/contexts.ts';
+import { readSaslToken, writeSaslToken } from '../protocol/client/requests.ts';
+import { OpCode } from '../protocol/opcodes.ts';
+import { CLIENT_LOGIN_TARGET, DigestMd5Client } from '../security/sasl/digest-md5.ts';
+import { GssapiClient } from '../security/sasl/gssapi.ts';
+import type { SaslStep } from '../security/sasl/mechanism.ts';
 import type { ServerAddress } from './connect-string.ts';
 import type { Connection } from './connection.ts';
 import { ZooKeeperError } from './errors.ts';

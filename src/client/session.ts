@@ -1,13 +1,9 @@
-import type { JuteReader } from '../server/protocol/jute-reader.ts';
-import type { JuteWriter } from '../server/protocol/jute-writer.ts';
-import type { ConnectResponse } from '../server/protocol/client/connect.ts';
-import { OpCode, SpecialXid } from '../server/protocol/opcodes.ts';
-import {
-  writeAuthPacket,
-  writeSetWatches2Request,
-  writeSetWatchesRequest,
-} from '../server/protocol/client/requests.ts';
-import type { AuthPacket } from '../server/protocol/client/requests.ts';
+import type { JuteReader } from '../protocol/jute-reader.ts';
+import type { JuteWriter } from '../protocol/jute-writer.ts';
+import type { ConnectResponse } from '../protocol/client/connect.ts';
+import { OpCode, SpecialXid } from '../protocol/opcodes.ts';
+import { writeAuthPacket, writeSetWatches2Request, writeSetWatchesRequest } from '../protocol/client/requests.ts';
+import type { AuthPacket } from '../protocol/client/requests.ts';
 import type { ServerAddress } from './connect-string.ts';
 import { Connection } from './connection.ts';
 import type { ConnectionEvents, Request } from './connection.ts';

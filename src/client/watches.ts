@@ -1,5 +1,5 @@
-import { EventType } from '../server/protocol/opcodes.ts';
-import type { SetWatchesRequest } from '../server/protocol/client/requests.ts';
+import { EventType } from '../protocol/opcodes.ts';
+import type { SetWatchesRequest } from '../protocol/client/requests.ts';
 
 /** The event of a watch. */
 export interface WatchEvent {

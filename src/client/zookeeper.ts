@@ -1,12 +1,12 @@
 import { decodeUtf8, encodeUtf8 } from '../common/utf8.ts';
-import type { JuteReader } from '../server/protocol/jute-reader.ts';
-import { readMultiResponse, writeMultiRequest } from '../server/protocol/client/multi.ts';
-import type { MultiOperation, MultiResult } from '../server/protocol/client/multi.ts';
-import { CreateMode, OpCode, Perm } from '../server/protocol/opcodes.ts';
-import { readStat } from '../server/protocol/record-codecs.ts';
-import type { Acl, Stat } from '../server/protocol/records.ts';
-import * as requests from '../server/protocol/client/requests.ts';
-import * as responses from '../server/protocol/client/responses.ts';
+import type { JuteReader } from '../protocol/jute-reader.ts';
+import { readMultiResponse, writeMultiRequest } from '../protocol/client/multi.ts';
+import type { MultiOperation, MultiResult } from '../protocol/client/multi.ts';
+import { CreateMode, OpCode, Perm } from '../protocol/opcodes.ts';
+import { readStat } from '../protocol/record-codecs.ts';
+import type { Acl, Stat } from '../protocol/records.ts';
+import * as requests from '../protocol/client/requests.ts';
+import * as responses from '../protocol/client/responses.ts';
 import { parseConnectString } from './connect-string.ts';
 import { ZooKeeperError, isFailure, replyError } from './errors.ts';
 import type { SaslLogin } from './sasl.ts';
@@ -36,7 +36,7 @@ export interface ZooKeeperOptions {
   readonly onState?: (state: SessionState) => void;
 }
 
-export type { Stat } from '../server/protocol/records.ts';
+export type { Stat } from '../protocol/records.ts';
 
 /** Lifetime of a znode, and whether the server appends a sequence number to its name. */
 export type ZnodeMode = keyof typeof CreateMode;

@@ -10,7 +10,7 @@ import { bundle, IMAGE_PROGRAMS } from './release/bundle.ts';
 const checkout = join(import.meta.dirname, '../..');
 const folder = join(checkout, 'bundle');
 
-await bundle(folder, '/usr/bin/env node', { ...IMAGE_PROGRAMS, 'kubectl-zab': 'kubectl-zab/main.ts' });
+await bundle(folder, '/usr/bin/env node', { ...IMAGE_PROGRAMS, 'kubectl-zab': 'cli/kubectl-zab/main.ts' });
 copyFileSync(process.execPath, join(folder, 'node'));
 writeFileSync(join(folder, 'node-major'), `${parseInt(process.versions.node, 10)}\n`);
 for (const license of globSync(`node_modules/node/node_modules/node-*-${process.arch}/LICENSE`, { cwd: checkout })) {

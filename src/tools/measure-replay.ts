@@ -3,10 +3,10 @@ import { randomBytes } from 'node:crypto';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ArchiveBuilder, createTxn } from '../backup/archive/testing/archive-builder.ts';
-import { DirectoryObjects } from '../backup/stores/directory-objects.ts';
-import { OpCode } from '../server/protocol/opcodes.ts';
-import type { Txn } from '../server/protocol/transactions.ts';
+import { ArchiveBuilder, createTxn } from '../history/testing/archive-builder.ts';
+import { DirectoryObjects } from '../history/stores/directory-objects.ts';
+import { OpCode } from '../protocol/opcodes.ts';
+import type { Txn } from '../protocol/transactions.ts';
 
 /*
  * `node src/tools/measure-replay.ts [TRANSACTIONS...]` writes an archive with one base snapshot, and measures a `zabctl inspect` that
@@ -16,7 +16,7 @@ import type { Txn } from '../server/protocol/transactions.ts';
 const ZNODES = 10_000;
 const DATA_BYTES = 100;
 const SEGMENT_TRANSACTIONS = 10_000;
-const ZABCTL = join(import.meta.dirname, '..', 'cli', 'main.ts');
+const ZABCTL = join(import.meta.dirname, '..', 'cli', 'zabctl', 'main.ts');
 const PRINT_USAGE = 'data:text/javascript,process.on("exit",()=>console.log(JSON.stringify(process.resourceUsage())))';
 
 /** Each znode is created, changed twice and deleted, again and again. So the size of the tree does not depend on the count. */

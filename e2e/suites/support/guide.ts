@@ -5,7 +5,7 @@ import { parse } from 'yaml';
 import { runProgram } from '../../support/run-program.ts';
 import { kubectlCommand } from './kubectl.ts';
 
-export const PLUGIN = join(import.meta.dirname, '../../../src/kubectl-zab/main.ts');
+export const PLUGIN = join(import.meta.dirname, '../../../src/cli/kubectl-zab/main.ts');
 
 /** The example values of a guide, with what a user replaces them by. */
 type Placeholders = Readonly<Record<string, string>>;

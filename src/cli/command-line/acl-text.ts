@@ -1,5 +1,5 @@
-import { Perm } from '../../server/protocol/opcodes.ts';
-import type { Acl } from '../../server/protocol/records.ts';
+import { Perm } from '../../protocol/opcodes.ts';
+import type { Acl } from '../../protocol/records.ts';
 import { invalidArgument } from './arguments.ts';
 
 /** The letters of zkCli, in its order. */

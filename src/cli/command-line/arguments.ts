@@ -1,6 +1,6 @@
 import { Option } from 'commander';
 import { CodedError } from '../../common/errors.ts';
-import { isValidPath } from '../../server/protocol/valid-path.ts';
+import { isValidPath } from '../../protocol/valid-path.ts';
 
 // Parsers of option values. Each throws a CodedError with code ZK_CLI_ARGUMENTS for an invalid value.
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createProgram } from '../program.ts';
+import { createProgram } from '../zabctl/program.ts';
 import { resolveZkCliLetters } from './zkcli-letters.ts';
 
 function resolve(line: string): [line: string, warnings: number] {

@@ -1,9 +1,9 @@
 import type { ChangeAnswer, ChangeBatch, ChangeCursor, ChangeRequest } from '../../common/change-stream.ts';
 import { assert, CodedError } from '../../common/errors.ts';
 import { counterOf, epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
-import type { LogEntry } from '../../server/protocol/transactions.ts';
-import { entriesOf, RecordWalker } from '../../server/storage/formats/log-records.ts';
-import { ChangeFollower, isCaughtUp, type FollowerStep } from '../change-follower.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
+import { entriesOf, RecordWalker } from '../../state/storage/formats/log-records.ts';
+import { ChangeFollower, isCaughtUp, type FollowerStep } from '../timeline/change-follower.ts';
 import type { Mark } from './layout.ts';
 import { byteLengthOf, type Segment, type SegmentHeader } from './segment.ts';
 

@@ -1,6 +1,6 @@
 import type { ArchiveContents, ArchiveRange } from '../../common/archive-status.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
-import { formatTime } from '../target.ts';
+import { formatTime } from '../timeline/target.ts';
 import { completeUntilOf, type StoredBase, type TimelineCatalog } from './catalog.ts';
 import type { SegmentSpan } from './segment-chain.ts';
 import type { SegmentHeader } from './segment.ts';

@@ -1,8 +1,8 @@
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
-import { RecordWalker } from '../../server/storage/formats/log-records.ts';
-import { formatPoint, targetUnavailable, type HistoryPoint } from '../source.ts';
-import { formatTarget, type Target } from '../target.ts';
+import { RecordWalker } from '../../state/storage/formats/log-records.ts';
+import { formatPoint, targetUnavailable, type HistoryPoint } from '../timeline/source.ts';
+import { formatTarget, type Target } from '../timeline/target.ts';
 import type { StoredBase } from './catalog.ts';
 import type { RangeEnd, RestorableRange } from './ranges.ts';
 import { BrokenChainError, type SegmentChain } from './segment-chain.ts';

@@ -1,8 +1,8 @@
 import type { ChangeBatch } from '../../common/change-stream.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import type { LogEntry } from '../../server/protocol/transactions.ts';
-import { adler32 } from '../../server/storage/formats/adler32.ts';
-import { encodeRecord, RECORD_OVERHEAD_BYTES, viewOf } from '../../server/storage/formats/log-format.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
+import { adler32 } from '../../state/storage/formats/adler32.ts';
+import { encodeRecord, RECORD_OVERHEAD_BYTES, viewOf } from '../../state/storage/formats/log-format.ts';
 
 /** What a member answers that has committed these entries after a zxid, and no others. */
 export function batchOf(after: Zxid, entries: readonly LogEntry[]): ChangeBatch {

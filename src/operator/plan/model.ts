@@ -6,7 +6,7 @@ import type { KubeObject, OwnerReference } from '../../api/objects.ts';
 import type { Restrictions } from '../../api/restrictions.ts';
 import type { AdminStatus } from '../../common/admin-api.ts';
 import type { ArchiveStatus } from '../../common/archive-status.ts';
-import type { ServerProbe } from '../../take-over/source-ensemble.ts';
+import type { ServerProbe } from '../../client/take-over/source-ensemble.ts';
 import type { TlsStoreStatus } from '../../common/tls-status.ts';
 import type { ConfigMap, Job, Kind, PersistentVolumeClaim, Pod, StatefulSet } from '../resources/kubernetes.ts';
 import type { DerivedSecrets, SuperUser } from '../resources/operator-secret.ts';

@@ -1,5 +1,5 @@
 import { KEYS_WITH_A_FIELD } from '../../api/zoo-cfg-keys.ts';
-import { DEFAULT_WHITELIST } from '../../take-over/source-settings.ts';
+import { DEFAULT_WHITELIST } from '../../client/take-over/source-settings.ts';
 import type { Ensemble } from './ensemble.ts';
 import { listenerKeys } from './listeners/member-ports.ts';
 import { memberSlots, PORTS, serverLine } from './names.ts';

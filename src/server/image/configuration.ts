@@ -1,6 +1,6 @@
 import { existsSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { BITNAMI_VOLUME } from '../../take-over/image-variables.ts';
+import { BITNAMI_VOLUME } from '../../client/take-over/image-variables.ts';
 import { throwInvalidConfig } from '../config/invalid-config.ts';
 import type { Environment, JvmFlags } from '../config/jvm-flags.ts';
 import { isSecurityKey } from '../config/keys.ts';

@@ -3,7 +3,7 @@ import { ZooKeeperError } from '../../client/errors.ts';
 import { digestMd5Login } from '../../client/sasl.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import type { Logger } from '../../common/types.ts';
-import { Perm } from '../protocol/opcodes.ts';
+import { Perm } from '../../protocol/opcodes.ts';
 
 const PATHS = ['/', '/zookeeper', '/zookeeper/quota'];
 

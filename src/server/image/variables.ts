@@ -1,4 +1,4 @@
-import { keyOfVariable } from '../../take-over/image-variables.ts';
+import { keyOfVariable } from '../../client/take-over/image-variables.ts';
 import { throwInvalidConfig } from '../config/invalid-config.ts';
 import { isNotForServers } from '../config/jvm-flags.ts';
 import { ruleOf } from '../config/keys.ts';

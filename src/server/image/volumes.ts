@@ -3,7 +3,7 @@ import { dirname, join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
 import { readServerId } from '../net/data-directory.ts';
-import { VERSION_DIRECTORY } from '../storage/formats/file-names.ts';
+import { VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
 import type { ImageConfiguration } from './configuration.ts';
 
 /**

@@ -2,9 +2,9 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { BOOTSTRAPPED_VARIABLES } from '../../common/environment-variables.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
-import { INITIALIZE_FILE, MEMBER_FILE, VERSION_DIRECTORY } from '../storage/formats/file-names.ts';
-import * as bootstrapFiles from '../storage/bootstrap-files.ts';
-import { NodeDisk } from '../storage/node/node-disk.ts';
+import { INITIALIZE_FILE, MEMBER_FILE, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
+import * as bootstrapFiles from '../../state/storage/bootstrap-files.ts';
+import { NodeDisk } from '../../state/storage/node/node-disk.ts';
 
 // With db.autocreate=false, a server with an empty disk may only vote while the ensemble is bootstrapped. Later, an empty disk means
 // that data was lost: a quorum of such servers would elect a leader without the acknowledged writes.

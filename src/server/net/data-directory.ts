@@ -6,7 +6,7 @@ import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import { idFromHostName, parseMyId } from '../config/own-server.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
-import { MEMBER_FILE, snapshotFiles, VERSION_DIRECTORY } from '../storage/formats/file-names.ts';
+import { MEMBER_FILE, snapshotFiles, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
 
 /** With this many logs per volume, the four snapshots that are kept and their logs leave half of the volume free. */
 const LOGS_PER_VOLUME = 16;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodedError } from '../../common/errors.ts';
 import type { Member, MemberInput, MemberOutput } from '../pipeline/types.ts';
-import type { Storage, StorageOperation } from '../storage/types.ts';
+import type { Storage, StorageOperation } from '../../state/storage/types.ts';
 import { Driver } from './driver.ts';
 import { MemberMeter } from './monitoring/member-meter.ts';
 import { SILENT } from './testing/silent-logger.ts';

@@ -3,7 +3,7 @@ import type { Logger, ServerId } from '../../common/types.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../pipeline/types.ts';
-import type { Recovery, Storage } from '../storage/types.ts';
+import type { Recovery, Storage } from '../../state/storage/types.ts';
 import type { ZabRole } from '../zab/types.ts';
 import type { ClientListener } from './client-port/client-listener.ts';
 import type { ElectionTransport } from './peer-ports/election-transport.ts';

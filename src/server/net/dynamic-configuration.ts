@@ -8,7 +8,7 @@ import { findOwnServer, withEnsembleEntry } from '../config/own-server.ts';
 import type { OwnServer } from '../config/own-server.ts';
 import { readEnsemble } from '../config/reconfiguration.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
-import { dynamicConfigurationFiles, dynamicConfigurationName } from '../storage/formats/file-names.ts';
+import { dynamicConfigurationFiles, dynamicConfigurationName } from '../../state/storage/formats/file-names.ts';
 
 // After a reconfiguration, each server saves the new configuration as `zoo.cfg.dynamic.<version>`, in ZooKeeper's format. ZooKeeper
 // writes this file beside zoo.cfg, and changes zoo.cfg to refer to it. In a container zoo.cfg is read-only, so this server writes the

@@ -2,10 +2,10 @@ import { existsSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
-import { SEPARATE_LOG_FILE, VERSION_DIRECTORY } from '../storage/formats/file-names.ts';
-import { moveLog } from '../storage/log-move.ts';
-import { lockDirectory } from '../storage/node/instance-lock.ts';
-import { NodeDisk } from '../storage/node/node-disk.ts';
+import { SEPARATE_LOG_FILE, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
+import { moveLog } from '../../state/storage/log-move.ts';
+import { lockDirectory } from '../../state/storage/node/instance-lock.ts';
+import { NodeDisk } from '../../state/storage/node/node-disk.ts';
 
 /**
  * Moves the log to dataLogDir for `--move-log`. Also rejects a start without dataLogDir after such a move: the server would vote with its

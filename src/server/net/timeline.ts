@@ -3,10 +3,14 @@ import { CodedError } from '../../common/errors.ts';
 import { isBeforeTimeline } from '../../common/timeline.ts';
 import type { Logger } from '../../common/types.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
-import { awaitedTimelineEpoch, epochOfData } from '../storage/node/directory-epochs.ts';
-import { lockDirectory } from '../storage/node/instance-lock.ts';
-import { finishReplacement, hasUnfinishedReplacement, resolveDirectories } from '../storage/node/replacement.ts';
-import { listSetAside, purgeSuperseded, supersede } from '../storage/node/set-aside.ts';
+import { awaitedTimelineEpoch, epochOfData } from '../../state/storage/node/directory-epochs.ts';
+import { lockDirectory } from '../../state/storage/node/instance-lock.ts';
+import {
+  finishReplacement,
+  hasUnfinishedReplacement,
+  resolveDirectories,
+} from '../../state/storage/node/replacement.ts';
+import { listSetAside, purgeSuperseded, supersede } from '../../state/storage/node/set-aside.ts';
 
 const HOUR_MS = 3_600_000;
 

@@ -1,4 +1,4 @@
-import type { KerberosFailure } from '../sasl/mechanism.ts';
+import type { KerberosFailure } from '../../security/sasl/mechanism.ts';
 
 /** Identifies a client connection. Never reused. */
 export type ClientId = number;

@@ -1,5 +1,5 @@
 import type { Zxid } from '../../common/zxid.ts';
-import type { Database } from '../database/types.ts';
+import type { Database } from '../../state/database/types.ts';
 import type { ZxidDigest } from './member-status.ts';
 
 /** The same values as in ZooKeeper's DataTree, so that the digest logs of all servers contain the same zxids. */

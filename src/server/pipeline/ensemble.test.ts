@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readPathResponse } from '../protocol/client/responses.ts';
-import { OpCode, ReplyCode } from '../protocol/opcodes.ts';
+import { readPathResponse } from '../../protocol/client/responses.ts';
+import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import { Ensemble } from './testing/ensemble.ts';
 import { send, statOf } from './testing/requests.ts';
 

@@ -1,7 +1,7 @@
 import type { SessionId } from '../../common/types.ts';
-import type { ApplyResult } from '../database/types.ts';
-import type { Identity } from '../protocol/records.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
+import type { ApplyResult } from '../../state/database/types.ts';
+import type { Identity } from '../../protocol/records.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 
 /** A write of a client of this member. */
 export interface ClientWrite {

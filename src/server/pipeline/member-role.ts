@@ -1,8 +1,8 @@
-import type { Database } from '../database/types.ts';
-import { isMalformed } from '../protocol/jute-reader.ts';
-import { OpCode, ReplyCode } from '../protocol/opcodes.ts';
-import { decodeLogEntry } from '../protocol/transaction-codec.ts';
-import type { LogEntry, Txn, TxnHeader } from '../protocol/transactions.ts';
+import type { Database } from '../../state/database/types.ts';
+import { isMalformed } from '../../protocol/jute-reader.ts';
+import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
+import type { LogEntry, Txn, TxnHeader } from '../../protocol/transactions.ts';
 import type { LearnerStatus, Membership, ZabInput, ZabOutput, ZabRole } from '../zab/types.ts';
 import type { Access } from './auth/access.ts';
 import type { Clients } from './clients/clients.ts';

@@ -3,8 +3,8 @@ import type { SessionOrigin } from '../../common/change-stream.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import type { Quota, WatcherType, Znode } from '../database/types.ts';
-import type { Identity } from '../protocol/records.ts';
+import type { Quota, WatcherType, Znode } from '../../state/database/types.ts';
+import type { Identity } from '../../protocol/records.ts';
 import type { ZabRole } from '../zab/types.ts';
 import type { ClientId } from './client-connection.ts';
 

@@ -1,8 +1,8 @@
 import { assert } from '../../common/errors.ts';
 import type { Random, ServerId, SessionId } from '../../common/types.ts';
-import { createDatabase } from '../database/database.ts';
-import { readTimeline } from '../database/timeline-znode.ts';
-import type { Database, DatabaseSnapshot } from '../database/types.ts';
+import { createDatabase } from '../../state/database/database.ts';
+import { readTimeline } from '../../state/database/timeline-znode.ts';
+import type { Database, DatabaseSnapshot } from '../../state/database/types.ts';
 import { createZabPeer } from '../zab/peer.ts';
 import type { LearnerStatus, PersistOperation, Ticket, ZabInput, ZabOutput, ZabPeer } from '../zab/types.ts';
 import { createAccess, type Access } from './auth/access.ts';

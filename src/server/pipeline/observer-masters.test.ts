@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ServerId } from '../../common/types.ts';
-import { OpCode, ReplyCode } from '../protocol/opcodes.ts';
-import { PacketType } from '../protocol/quorum/messages.ts';
+import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { PacketType } from '../../protocol/quorum/messages.ts';
 import { SESSION_MOVED } from './clients/request-order.ts';
 import { Ensemble } from './testing/ensemble.ts';
 import { send } from './testing/requests.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { OpCode, ReplyCode, SpecialXid } from '../protocol/opcodes.ts';
-import { PacketType } from '../protocol/quorum/messages.ts';
-import { encodeForwardedRequest } from '../protocol/quorum/packet-codec.ts';
+import { OpCode, ReplyCode, SpecialXid } from '../../protocol/opcodes.ts';
+import { PacketType } from '../../protocol/quorum/messages.ts';
+import { encodeForwardedRequest } from '../../protocol/quorum/packet-codec.ts';
 import { anyFlags, anyOperation, anyPath, anyVersion } from './testing/arbitraries.ts';
 import { Ensemble } from './testing/ensemble.ts';
 import { OPEN_ACL, send } from './testing/requests.ts';

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { decodeUtf8, encodeUtf8 } from '../../common/utf8.ts';
-import { readMultiResponse } from '../protocol/client/multi.ts';
-import { readGetDataResponse } from '../protocol/client/responses.ts';
-import { CreateMode, OpCode, ReplyCode } from '../protocol/opcodes.ts';
+import { readMultiResponse } from '../../protocol/client/multi.ts';
+import { readGetDataResponse } from '../../protocol/client/responses.ts';
+import { CreateMode, OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import { Ensemble } from './testing/ensemble.ts';
 import { OPEN_ACL, send } from './testing/requests.ts';
 import { errorOf, replyTo, startSingleMember, type SingleMember } from './testing/single-member.ts';

@@ -1,4 +1,4 @@
-import type { Database } from '../database/types.ts';
+import type { Database } from '../../state/database/types.ts';
 import type { ZabRole } from '../zab/types.ts';
 import type { Clients } from './clients/clients.ts';
 import { ReadOnlyService } from './services/read-only-service.ts';

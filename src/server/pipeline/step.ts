@@ -1,4 +1,4 @@
-import { JuteWriter } from '../protocol/jute-writer.ts';
+import { JuteWriter } from '../../protocol/jute-writer.ts';
 import type { Ticket } from '../zab/types.ts';
 import type { MemberCounts } from './member-status.ts';
 import { NamespaceMap, QUOTA_NAMESPACES_MAX } from './services/namespaces.ts';

@@ -1,9 +1,9 @@
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import type { DatabaseSnapshot } from '../database/types.ts';
-import type { Notification, QuorumPacket } from '../protocol/quorum/messages.ts';
-import type { LogEntries, ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
+import type { DatabaseSnapshot } from '../../state/database/types.ts';
+import type { Notification, QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { LogEntries, ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 import type { LearnerConnection, LearnerStatus, Ticket, ZabRole } from '../zab/types.ts';
 import type { AdminAccess } from './auth/admin-access.ts';
 import type { Origin } from './auth/authenticate.ts';

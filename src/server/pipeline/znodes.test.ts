@@ -9,9 +9,9 @@ import {
   readPathResponse,
   readStringsResponse,
   readWhoAmIResponse,
-} from '../protocol/client/responses.ts';
-import { CreateMode, OpCode, ReplyCode } from '../protocol/opcodes.ts';
-import { readStat } from '../protocol/record-codecs.ts';
+} from '../../protocol/client/responses.ts';
+import { CreateMode, OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { readStat } from '../../protocol/record-codecs.ts';
 import { send, statOf } from './testing/requests.ts';
 import { errorOf, replyTo, startSingleMember } from './testing/single-member.ts';
 

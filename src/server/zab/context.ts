@@ -1,9 +1,9 @@
 import { dataEpoch } from '../../common/timeline.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { ServerId } from '../../common/types.ts';
-import { PeerState, type Notification, type QuorumPacket } from '../protocol/quorum/messages.ts';
-import type { ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
+import { PeerState, type Notification, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 import { History } from './history.ts';
 import { throwViolation } from './protocol-violation.ts';
 import { hasReconfigEntry, parseReconfigEntry } from './reconfig-entry.ts';

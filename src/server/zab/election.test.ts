@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { makeZxid } from '../../common/zxid.ts';
-import { PeerState } from '../protocol/quorum/messages.ts';
+import { PeerState } from '../../protocol/quorum/messages.ts';
 import { hierarchicalMembership } from './membership.ts';
 import { fiveVoters, membershipOf, threeVoters, voters } from './testing/memberships.ts';
 import { hasLine, PeerHarness } from './testing/peer-harness.ts';

@@ -1,6 +1,6 @@
 import type { ServerId } from '../../common/types.ts';
 import { epochOf, formatZxid } from '../../common/zxid.ts';
-import { PeerState, type Notification } from '../protocol/quorum/messages.ts';
+import { PeerState, type Notification } from '../../protocol/quorum/messages.ts';
 import type { Membership } from './types.ts';
 import type { PeerContext, Role } from './context.ts';
 import { isPlausibleEpoch } from './epoch-bounds.ts';

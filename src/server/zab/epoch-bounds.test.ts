@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { EPOCH_MAX, makeZxid } from '../../common/zxid.ts';
 import { readMembership } from '../config/reconfiguration.ts';
-import { PeerState } from '../protocol/quorum/messages.ts';
+import { PeerState } from '../../protocol/quorum/messages.ts';
 import { EPOCH_JUMP_MAX } from './epoch-bounds.ts';
 import { threeVotersAndAnObserver as membership } from './testing/memberships.ts';
 import { entry, hasLine, packets, PeerHarness } from './testing/peer-harness.ts';

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { COUNTER_MAX, makeZxid, type Zxid } from '../../common/zxid.ts';
-import { ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
+import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 import { isContiguous, History, HISTORY_BYTES_MAX, newestEntries } from './history.ts';
 import { emptyEntry, logZxids } from './testing/logs.ts';
 

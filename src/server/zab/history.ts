@@ -1,7 +1,7 @@
 import { assert } from '../../common/errors.ts';
 import { counterOf, epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
-import { PROPOSAL_OVERHEAD_BYTES, ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
+import { PROPOSAL_OVERHEAD_BYTES, ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 import { throwViolation } from './protocol-violation.ts';
 
 /**

@@ -1,13 +1,13 @@
 import { encodeUtf8 } from '../../common/utf8.ts';
 import { makeZxid, type Zxid } from '../../common/zxid.ts';
-import { encodeEpochAck, encodeInt, encodeLearnerInfo, type EpochAck } from '../protocol/quorum/packet-codec.ts';
+import { encodeEpochAck, encodeInt, encodeLearnerInfo, type EpochAck } from '../../protocol/quorum/packet-codec.ts';
 import {
   PacketType,
   QUORUM_PROTOCOL_VERSION,
   type LearnerInfo,
   type QuorumPacket,
-} from '../protocol/quorum/messages.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
+} from '../../protocol/quorum/messages.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 
 /* Builders for the packets between a leader and its learners. */
 

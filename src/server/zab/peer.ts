@@ -1,7 +1,7 @@
 import { assert } from '../../common/errors.ts';
 import type { ServerId } from '../../common/types.ts';
 import { epochOf, formatZxid } from '../../common/zxid.ts';
-import { PeerState, type Notification, type QuorumPacket } from '../protocol/quorum/messages.ts';
+import { PeerState, type Notification, type QuorumPacket } from '../../protocol/quorum/messages.ts';
 import { PeerContext, type LearnerMaster } from './context.ts';
 import { Election } from './election.ts';
 import { isPlausibleEpoch } from './epoch-bounds.ts';

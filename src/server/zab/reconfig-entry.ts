@@ -1,9 +1,9 @@
 import { decodeUtf8 } from '../../common/utf8.ts';
-import { int32At } from '../protocol/jute-reader.ts';
-import { OpCode } from '../protocol/opcodes.ts';
-import type { ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
-import { decodeLogEntry } from '../protocol/transaction-codec.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
+import { int32At } from '../../protocol/jute-reader.ts';
+import { OpCode } from '../../protocol/opcodes.ts';
+import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 
 /** The offset of the transaction type in an entry, after session id, cxid, zxid and time. */
 const TYPE_OFFSET = 28;

@@ -1,6 +1,6 @@
 import { dataEpoch, isBeforeTimeline } from '../../common/timeline.ts';
 import type { ServerId } from '../../common/types.ts';
-import { PeerState, type Notification } from '../protocol/quorum/messages.ts';
+import { PeerState, type Notification } from '../../protocol/quorum/messages.ts';
 import { throwViolation } from './protocol-violation.ts';
 import { NO_PROPOSAL } from './vote.ts';
 

@@ -1,8 +1,8 @@
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import type { Notification, QuorumPacket } from '../protocol/quorum/messages.ts';
-import type { LogEntries, ProposalBatch } from '../protocol/quorum/proposal-batch.ts';
-import type { LogEntry } from '../protocol/transactions.ts';
+import type { Notification, QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { LogEntries, ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 
 /*
  * The contract of the ZAB core: `step(input, nowMs)` takes an event and returns the actions to perform. The core itself

@@ -1,6 +1,6 @@
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { PeerState, type Notification } from '../protocol/quorum/messages.ts';
+import { PeerState, type Notification } from '../../protocol/quorum/messages.ts';
 import { maxWeightOf } from './membership.ts';
 import type { Membership } from './types.ts';
 

@@ -1,5 +1,5 @@
 import { formatZxid } from '../../common/zxid.ts';
-import { ReplyCode } from '../../server/protocol/opcodes.ts';
+import { ReplyCode } from '../../protocol/opcodes.ts';
 import type { History, Operation } from '../history/history.ts';
 import { isExpiringNode, isLimitedAppend } from '../workload/znodes.ts';
 

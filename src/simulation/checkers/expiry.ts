@@ -1,6 +1,6 @@
 import { formatZxid } from '../../common/zxid.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { EventType, ReplyCode } from '../../server/protocol/opcodes.ts';
+import { EventType, ReplyCode } from '../../protocol/opcodes.ts';
 import { formatMs } from '../cluster/scheduler.ts';
 import type { Expiry, FinalState, History, OperationRecord } from '../history/history.ts';
 import { EXPIRING_PARENT, isExpiringNode, parentOf } from '../workload/znodes.ts';

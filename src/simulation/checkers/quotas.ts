@@ -1,6 +1,6 @@
 import { formatZxid } from '../../common/zxid.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { ReplyCode } from '../../server/protocol/opcodes.ts';
+import { ReplyCode } from '../../protocol/opcodes.ts';
 import type { FinalState, History } from '../history/history.ts';
 import { isLimitedAppend, LIMITED_CHILDREN_MAX, LIMITED_PATH, parentOf, QUOTA_USAGE_PATH } from '../workload/znodes.ts';
 import { newestZxidBefore, sequentialZnodes } from './history-queries.ts';

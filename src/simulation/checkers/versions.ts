@@ -1,6 +1,6 @@
 import { formatZxid } from '../../common/zxid.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { ReplyCode } from '../../server/protocol/opcodes.ts';
+import { ReplyCode } from '../../protocol/opcodes.ts';
 import type { History, OperationRecord } from '../history/history.ts';
 
 /** A version of a register that a client observed. */

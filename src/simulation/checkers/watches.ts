@@ -1,6 +1,6 @@
 import { formatZxid } from '../../common/zxid.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { EventType } from '../../server/protocol/opcodes.ts';
+import { EventType } from '../../protocol/opcodes.ts';
 import type { History, SessionEvent } from '../history/history.ts';
 import { isOneTime, matchesWatch, watchKey } from '../workload/client-watches.ts';
 import type { Watch } from '../workload/client-watches.ts';

@@ -1,6 +1,6 @@
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { EventType } from '../../server/protocol/opcodes.ts';
+import { EventType } from '../../protocol/opcodes.ts';
 import type { History, OperationRecord } from '../history/history.ts';
 import { parentOf } from '../workload/znodes.ts';
 import { endedSessions, lastAliveZxids, newestZxidBefore, zxidsByValue } from './history-queries.ts';

@@ -1,7 +1,7 @@
 import { makeZxid } from '../../common/zxid.ts';
-import { createDatabase } from '../../server/database/database.ts';
-import { OpCode, Perm } from '../../server/protocol/opcodes.ts';
-import type { SnapshotSource } from '../../server/storage/types.ts';
+import { createDatabase } from '../../state/database/database.ts';
+import { OpCode, Perm } from '../../protocol/opcodes.ts';
+import type { SnapshotSource } from '../../state/storage/types.ts';
 import { bytesOf } from '../workload/client-frames.ts';
 
 /** The only znode of the backup. */

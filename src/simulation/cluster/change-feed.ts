@@ -1,6 +1,6 @@
 import { INITIAL_TIMELINE, type ChangeAnswer, type ChangeRequest } from '../../common/change-stream.ts';
 import type { MemberStatus } from '../../server/pipeline/member-status.ts';
-import { CommittedLogReader, type Reading } from '../../server/storage/committed-log.ts';
+import { CommittedLogReader, type Reading } from '../../state/storage/committed-log.ts';
 import type { ZabRole } from '../../server/zab/types.ts';
 import type { Environment } from './environment.ts';
 import type { SimulatedStorage } from './storage.ts';

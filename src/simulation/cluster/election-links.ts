@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import type { ServerId } from '../../common/types.ts';
-import type { Notification } from '../../server/protocol/quorum/messages.ts';
+import type { Notification } from '../../protocol/quorum/messages.ts';
 import { hostOf } from './network.ts';
 import type { Network } from './network.ts';
 import type { Scheduler } from './scheduler.ts';

@@ -1,12 +1,12 @@
 import { CodedError } from '../../common/errors.ts';
 import type { SeededRandom } from '../../common/testing/seeded-random.ts';
-import { createDatabase } from '../../server/database/database.ts';
-import { DEFAULT_SETTINGS } from '../../server/storage/engine.ts';
-import { snapshotName } from '../../server/storage/formats/file-names.ts';
-import { SnapshotWriter, type Decompressors } from '../../server/storage/snapshot-files.ts';
-import { FaultDisk, SimulatedCrash } from '../../server/storage/testing/fault-disk.ts';
-import { SingleThreadStorage } from '../../server/storage/testing/single-thread-storage.ts';
-import type { Recovery, RecoveryReceiver, SnapshotSource, StorageOperation } from '../../server/storage/types.ts';
+import { createDatabase } from '../../state/database/database.ts';
+import { DEFAULT_SETTINGS } from '../../state/storage/engine.ts';
+import { snapshotName } from '../../state/storage/formats/file-names.ts';
+import { SnapshotWriter, type Decompressors } from '../../state/storage/snapshot-files.ts';
+import { FaultDisk, SimulatedCrash } from '../../state/storage/testing/fault-disk.ts';
+import { SingleThreadStorage } from '../../state/storage/testing/single-thread-storage.ts';
+import type { Recovery, RecoveryReceiver, SnapshotSource, StorageOperation } from '../../state/storage/types.ts';
 import type { Scheduler } from './scheduler.ts';
 
 const CHUNK_BYTES = 4096;

@@ -1,7 +1,7 @@
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { decodeLogEntry } from '../../server/protocol/transaction-codec.ts';
-import type { LogEntry } from '../../server/protocol/transactions.ts';
+import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 import type { ObservedEntry } from './committed-log.ts';
 import type { History } from './history.ts';
 

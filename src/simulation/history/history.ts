@@ -1,6 +1,6 @@
 import type { ServerId, SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import type { Stat } from '../../server/protocol/records.ts';
+import type { Stat } from '../../protocol/records.ts';
 import type { Watch } from '../workload/client-watches.ts';
 import { CommittedLog } from './committed-log.ts';
 import { emptyStreams, type Streams } from './streams.ts';

@@ -1,5 +1,5 @@
 import type { Zxid } from '../../common/zxid.ts';
-import type { LogEntry } from '../../server/protocol/transactions.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
 
 /** Transactions that a subscriber received at once, or that one segment of the archive has. */
 export interface StreamPart {

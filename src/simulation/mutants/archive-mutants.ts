@@ -1,14 +1,14 @@
 import { replace } from './mutant.ts';
 import type { Mutant } from './mutant.ts';
 
-const LOG_READER = 'storage/committed-log.ts';
+const LOG_READER = 'state/storage/committed-log.ts';
 
 function inArchiver(from: string, to: string): Mutant['replacements'] {
   return [{ file: 'history/archive/archiver.ts', from, to }];
 }
 
 function inFollower(from: string, to: string): Mutant['replacements'] {
-  return [{ file: 'history/change-follower.ts', from, to }];
+  return [{ file: 'history/timeline/change-follower.ts', from, to }];
 }
 
 /** Defects of the stream of committed transactions, and of the archiver. */
@@ -26,7 +26,7 @@ export const ARCHIVE_MUTANTS: readonly Mutant[] = [
   {
     name: 'the stream overlooks the purged end of an epoch',
     killedBy: {
-      file: 'server/storage/committed-log.test.ts',
+      file: 'state/storage/committed-log.test.ts',
       name: 'a cursor before the oldest snapshot is served only within its epoch',
     },
     replacements: [replace(LOG_READER, 'if (epochOf(after) < epochOf(oldest)) return false;', '')],
@@ -34,7 +34,7 @@ export const ARCHIVE_MUTANTS: readonly Mutant[] = [
   {
     name: 'the stream continues over missing entries',
     killedBy: {
-      file: 'server/storage/committed-log.test.ts',
+      file: 'state/storage/committed-log.test.ts',
       name: 'a batch ends before a missing log file, and the next request is rejected',
     },
     replacements: [replace(LOG_READER, ' || !followsInLog(previous, record.zxid)', '')],
@@ -52,7 +52,7 @@ export const ARCHIVE_MUTANTS: readonly Mutant[] = [
   {
     name: 'a follower of the stream stays with a member that fails',
     killedBy: {
-      file: 'history/change-follower.test.ts',
+      file: 'history/timeline/change-follower.test.ts',
       name: 'it asks one member after the other, and stays with the one that answers',
     },
     replacements: inFollower('(this.#member + 1) % this.#members', 'this.#member'),
@@ -62,7 +62,7 @@ export const ARCHIVE_MUTANTS: readonly Mutant[] = [
     killedBy: 'archives',
     replacements: [
       replace(
-        'pipeline/services/leader-service.ts',
+        'server/pipeline/services/leader-service.ts',
         'this.#syncs.add(this.#lastProposedZxid, { token });',
         "this.#step.emit({ type: 'synced', token });",
       ),
@@ -73,7 +73,7 @@ export const ARCHIVE_MUTANTS: readonly Mutant[] = [
     killedBy: 'archives',
     replacements: [
       replace(
-        'pipeline/services/learner-service.ts',
+        'server/pipeline/services/learner-service.ts',
         'this.#syncs.push({ token });',
         "this.#syncs.push({ token }); this.#step.emit({ type: 'synced', token });",
       ),

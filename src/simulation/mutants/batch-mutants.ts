@@ -11,7 +11,7 @@ export const BATCH_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'zab/learner/learner-log.ts',
+        'server/zab/learner/learner-log.ts',
         'this.#isAckCumulative ? durable :',
         'this.#isAckCumulative ? this.#context.history.lastLoggedZxid :',
       ),
@@ -22,7 +22,7 @@ export const BATCH_MUTANTS: readonly Mutant[] = [
     killedBy: 'rotating majorities',
     replacements: [
       replace(
-        'zab/leader/broadcast.ts',
+        'server/zab/leader/broadcast.ts',
         'const through = Math.min(committed,',
         'const through = Math.min(history.lastLoggedZxid,',
       ),
@@ -31,20 +31,20 @@ export const BATCH_MUTANTS: readonly Mutant[] = [
   {
     name: 'a joined append loses the entries of the later ones',
     killedBy: 'power failures',
-    replacements: [replace('pipeline/step.ts', 'last.operations.push(operation);', '')],
+    replacements: [replace('server/pipeline/step.ts', 'last.operations.push(operation);', '')],
   },
   {
     name: 'the history delivers the whole of a batch that is committed in part',
     killedBy: { file: 'server/zab/history.test.ts', name: 'a history of batches answers like one of single entries' },
     replacements: [
-      replace('zab/history.ts', 'if (zxid > through) return', 'if (firstZxidOf(segment) > through) return'),
+      replace('server/zab/history.ts', 'if (zxid > through) return', 'if (firstZxidOf(segment) > through) return'),
     ],
   },
   {
     name: 'a follower does not log a batch that it acknowledges',
     killedBy: 'power failures',
     replacements: [
-      replace('zab/learner/learner-log.ts', "persist([{ type: 'append', entries: batch }])", 'persist([])'),
+      replace('server/zab/learner/learner-log.ts', "persist([{ type: 'append', entries: batch }])", 'persist([])'),
     ],
   },
   {
@@ -53,7 +53,7 @@ export const BATCH_MUTANTS: readonly Mutant[] = [
       file: 'server/zab/learner/learner.test.ts',
       name: 'a reconfiguration within a batch is activated by its commit',
     },
-    replacements: [replace('zab/reconfig-entry.ts', 'isFound ||= isReconfig', 'isFound = isReconfig')],
+    replacements: [replace('server/zab/reconfig-entry.ts', 'isFound ||= isReconfig', 'isFound = isReconfig')],
   },
   {
     name: 'a forwarded request overwrites the one before it',

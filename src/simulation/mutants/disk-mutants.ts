@@ -8,7 +8,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'power failures',
     replacements: [
       replace(
-        'zab/learner/learner-log.ts',
+        'server/zab/learner/learner-log.ts',
         'if (!this.#isObserver && zxid > this.#ackedZxid) this.#pendingAcks.push({ ticket, zxid });',
         'if (!this.#isObserver && zxid > this.#ackedZxid) { this.#pendingAcks.push({ ticket, zxid }); this.persisted(ticket); }',
       ),
@@ -19,7 +19,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'power failures',
     replacements: [
       replace(
-        'zab/leader/broadcast.ts',
+        'server/zab/leader/broadcast.ts',
         'this.#pendingAppends.push({ ticket, zxid: lastZxid, sinceMs: nowMs });',
         'this.#acks.acknowledge(this.#context.serverId, lastZxid); this.#pendingAppends.push({ ticket, zxid: lastZxid, sinceMs: nowMs });',
       ),
@@ -30,7 +30,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'power failures',
     replacements: [
       replace(
-        'storage/transaction-log.ts',
+        'state/storage/transaction-log.ts',
         'const startMs = this.#options.nowMs();\n    file.sync();',
         'const startMs = this.#options.nowMs();',
       ),
@@ -41,7 +41,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'crashes during elections',
     replacements: [
       replace(
-        'zab/learner/synchronization.ts',
+        'server/zab/learner/synchronization.ts',
         'this.#ticket = this.#log.logHistory(this.#incoming, epoch);',
         'this.#ticket = this.#log.logHistory(this.#incoming, epoch); this.#context.mayVote = true; this.#acknowledgeHistory();',
       ),
@@ -52,7 +52,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'crashes during elections',
     replacements: [
       replace(
-        'zab/learner/learner-log.ts',
+        'server/zab/learner/learner-log.ts',
         "persist([...append, { type: 'currentEpoch', epoch }])",
         "persist([{ type: 'currentEpoch', epoch }, ...append])",
       ),
@@ -63,7 +63,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'crashes during elections',
     replacements: [
       replace(
-        'storage/epoch-files.ts',
+        'state/storage/epoch-files.ts',
         'disk.rename(temporary, name);\n  disk.syncDirectory();',
         'disk.rename(temporary, name);',
       ),
@@ -74,7 +74,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'stale leaders',
     replacements: [
       replace(
-        'storage/engine.ts',
+        'state/storage/engine.ts',
         "dropEntriesBeyond(this.#disks.logs, zxid, 'throw');\n      this.#log.continueAfter(zxid);",
         'this.#log.continueAfter(zxid);',
       ),
@@ -85,7 +85,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'lagging servers',
     replacements: [
       replace(
-        'database/tree/tree-versions.ts',
+        'state/database/tree/tree-versions.ts',
         'if (!this.#isVisible(id)) return;\n    const records',
         'return;\n    const records',
       ),
@@ -96,7 +96,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     killedBy: 'lagging servers',
     replacements: [
       replace(
-        'storage/snapshot-files.ts',
+        'state/storage/snapshot-files.ts',
         'logs.filter((_log, at) => (logs[at + 1]?.zxid ?? Infinity) <= oldest.zxid + 1)',
         'logs.filter((_log, at) => at + 1 < logs.length)',
       ),
@@ -106,9 +106,9 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     name: 'recovery replays entries that the snapshot already contains',
     killedBy: 'lagging servers',
     replacements: [
-      replace('storage/recovery.ts', 'if (entry.zxid > this.#snapshotZxid) this.#replay', 'this.#replay'),
+      replace('state/storage/recovery.ts', 'if (entry.zxid > this.#snapshotZxid) this.#replay', 'this.#replay'),
       replace(
-        'storage/recovery.ts',
+        'state/storage/recovery.ts',
         'if (!followsInLog(this.lastZxid, zxid)) throw missingEntriesError(name, this.lastZxid, zxid);',
         '',
       ),

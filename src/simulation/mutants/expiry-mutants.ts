@@ -8,12 +8,12 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
     killedBy: 'container and TTL znodes',
     replacements: [
       replace(
-        'pipeline/services/container-reaper.ts',
+        'server/pipeline/services/container-reaper.ts',
         'znode.children.size > 0',
         '!isContainer && znode.children.size > 0',
       ),
       replace(
-        'pipeline/prepare/preparer.ts',
+        'server/pipeline/prepare/preparer.ts',
         'if (record.childCount > 0) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
         'if (isEphemeralOwner',
       ),
@@ -22,15 +22,15 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
   {
     name: 'a container is removed before it had any child',
     killedBy: 'container and TTL znodes',
-    replacements: [replace('pipeline/services/container-reaper.ts', 'znode.storedCversion > 0', 'true')],
+    replacements: [replace('server/pipeline/services/container-reaper.ts', 'znode.storedCversion > 0', 'true')],
   },
   {
     name: 'a container is removed while the create of a child is outstanding',
     killedBy: 'container and TTL znodes',
     replacements: [
-      replace('pipeline/services/leader-service.ts', 'if (this.#preparer.changes.has(path)) continue;', ''),
+      replace('server/pipeline/services/leader-service.ts', 'if (this.#preparer.changes.has(path)) continue;', ''),
       replace(
-        'pipeline/prepare/preparer.ts',
+        'server/pipeline/prepare/preparer.ts',
         'if (record.childCount > 0) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
         'if (isEphemeralOwner',
       ),
@@ -41,7 +41,7 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
     killedBy: 'container and TTL znodes',
     replacements: [
       replace(
-        'pipeline/services/container-reaper.ts',
+        'server/pipeline/services/container-reaper.ts',
         'wallMs - znode.mtimeMs > ttlMsOf',
         'wallMs - znode.stat.ctimeMs > ttlMsOf',
       ),
@@ -52,12 +52,12 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
     killedBy: 'container and TTL znodes',
     replacements: [
       replace(
-        'pipeline/services/container-reaper.ts',
+        'server/pipeline/services/container-reaper.ts',
         'znode.children.size > 0',
         'isContainer && znode.children.size > 0',
       ),
       replace(
-        'pipeline/prepare/preparer.ts',
+        'server/pipeline/prepare/preparer.ts',
         'if (record.childCount > 0) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
         'if (isEphemeralOwner',
       ),
@@ -68,7 +68,7 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
     killedBy: 'container and TTL znodes',
     replacements: [
       replace(
-        'pipeline/services/container-reaper.ts',
+        'server/pipeline/services/container-reaper.ts',
         'for (const znode of this.#database.containers())',
         'for (const znode of [])',
       ),

@@ -7,7 +7,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     name: 'half of the voters are a quorum',
     killedBy: 'rotating majorities',
     replacements: [
-      replace('zab/membership.ts', 'return present * 2 > voters.size;', 'return present * 2 > voters.size - 2;'),
+      replace('server/zab/membership.ts', 'return present * 2 > voters.size;', 'return present * 2 > voters.size - 2;'),
     ],
   },
   {
@@ -15,18 +15,18 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     killedBy: 'rotating majorities',
     replacements: [
       replace(
-        'zab/vote.ts',
+        'server/zab/vote.ts',
         'if (candidate.zxid !== current.zxid) return candidate.zxid > current.zxid;\n  return',
         'return',
       ),
-      replace('zab/leader/leader.ts', 'return zxid > this.#context.history.lastLoggedZxid;', 'return false;'),
+      replace('server/zab/leader/leader.ts', 'return zxid > this.#context.history.lastLoggedZxid;', 'return false;'),
     ],
   },
   {
     name: 'a server leads although a voter has a newer history',
     killedBy: transcript('leader', 'a follower has a newer history'),
     replacements: [
-      replace('zab/leader/leader.ts', 'return zxid > this.#context.history.lastLoggedZxid;', 'return false;'),
+      replace('server/zab/leader/leader.ts', 'return zxid > this.#context.history.lastLoggedZxid;', 'return false;'),
     ],
   },
   {
@@ -34,7 +34,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     killedBy: transcript('synchronization', 'a crash after the history and before the current epoch is durable'),
     replacements: [
       replace(
-        'zab/learner/synchronization.ts',
+        'server/zab/learner/synchronization.ts',
         "this.#ticket = this.#context.persist([{ type: 'acceptedEpoch', epoch }]);",
         'this.#acknowledgeEpoch();',
       ),
@@ -50,7 +50,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'zab/leader/sync-plan.ts',
+        'server/zab/leader/sync-plan.ts',
         'if (counterOf(known) !== 0 && epochOf(known) === epochOf(learnerZxid)) return',
         'if (counterOf(known) !== 0 || epochOf(known) !== epochOf(learnerZxid)) return',
       ),
@@ -61,7 +61,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     killedBy: 'rotating majorities',
     replacements: [
       replace(
-        'zab/leader/sync-plan.ts',
+        'server/zab/leader/sync-plan.ts',
         'if (known === learnerZxid || isEpochStart) return',
         'if (known <= learnerZxid || isEpochStart) return',
       ),
@@ -73,19 +73,19 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
       'synchronization',
       'the next leader replaces the snapshot of a leader that was never established',
     ),
-    replacements: [replace('zab/leader/sync-plan.ts', "if (known < snapshotZxid) return { type: 'snap' };", '')],
+    replacements: [replace('server/zab/leader/sync-plan.ts', "if (known < snapshotZxid) return { type: 'snap' };", '')],
   },
   {
     name: 'a joining learner misses outstanding proposals, and accepts the gap (ZOOKEEPER-4925)',
     killedBy: 'crashes during elections',
     replacements: [
       replace(
-        'zab/leader/learner-sync.ts',
+        'server/zab/leader/learner-sync.ts',
         'for (const entry of history.between(lastDeliveredZxid, history.lastLoggedZxid)) {',
         'for (const entry of []) {',
       ),
       replace(
-        'zab/history.ts',
+        'server/zab/history.ts',
         'if (next === previous + 1) return counter !== 0;',
         'if (next > previous) return counter !== 0;',
       ),
@@ -96,7 +96,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     killedBy: transcript('follower', 'a gap while serving'),
     replacements: [
       replace(
-        'zab/history.ts',
+        'server/zab/history.ts',
         'if (next === previous + 1) return counter !== 0;',
         'if (next > previous) return counter !== 0;',
       ),
@@ -110,7 +110,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'zab/learner/learner-log.ts',
+        'server/zab/learner/learner-log.ts',
         'this.#context.currentEpoch = epoch;\n    this.#committedZxid = history.committedZxid;',
         'this.#context.currentEpoch = epoch;\n    this.#committedZxid = this.#context.history.lastLoggedZxid;',
       ),
@@ -121,7 +121,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     killedBy: transcript('leadership', 'a leader transfers the leadership to a follower with a complete log'),
     replacements: [
       replace(
-        'zab/leader/leadership-transfer.ts',
+        'server/zab/leader/leadership-transfer.ts',
         'if (serverId === undefined || replicatedZxid < history.lastLoggedZxid) continue;',
         'if (serverId === undefined) continue;',
       ),
@@ -132,7 +132,7 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     killedBy: 'short epochs',
     replacements: [
       replace(
-        'pipeline/services/leader-service.ts',
+        'server/pipeline/services/leader-service.ts',
         'counterOf(this.#lastProposedZxid) > this.#zxidsPerEpoch',
         'false',
       ),

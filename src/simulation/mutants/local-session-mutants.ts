@@ -7,9 +7,9 @@ export const LOCAL_SESSION_MUTANTS: readonly Mutant[] = [
     name: 'a local session creates ephemeral znodes, which remain when it ends',
     killedBy: 'local sessions',
     replacements: [
-      replace('pipeline/services/local-session-service.ts', 'if (createsEphemeral(request)) {', 'if (false) {'),
+      replace('server/pipeline/services/local-session-service.ts', 'if (createsEphemeral(request)) {', 'if (false) {'),
       replace(
-        'pipeline/sessions/session-tracker.ts',
+        'server/pipeline/sessions/session-tracker.ts',
         'return this.#closedForMs === undefined || this.#sessions.has(id);',
         'return true;',
       ),
@@ -21,7 +21,9 @@ export const LOCAL_SESSION_MUTANTS: readonly Mutant[] = [
       file: 'server/pipeline/sessions/local-sessions.test.ts',
       name: 'a session becomes one of the ensemble when it creates an ephemeral znode, also in a multi',
     },
-    replacements: [replace('pipeline/services/local-session-service.ts', 'client.hasLocalSession = false;\n', '')],
+    replacements: [
+      replace('server/pipeline/services/local-session-service.ts', 'client.hasLocalSession = false;\n', ''),
+    ],
   },
   {
     name: 'with local sessions, a write of an expired session succeeds',
@@ -31,7 +33,7 @@ export const LOCAL_SESSION_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'pipeline/sessions/session-tracker.ts',
+        'server/pipeline/sessions/session-tracker.ts',
         'this.#closedForMs !== undefined && !this.#closed.has(id)',
         'this.#closedForMs !== undefined',
       ),

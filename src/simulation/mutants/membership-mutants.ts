@@ -8,7 +8,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     killedBy: 'hierarchical quorums',
     replacements: [
       replace(
-        'zab/membership.ts',
+        'server/zab/membership.ts',
         'return wonGroups.length * 2 > countedGroups.length;',
         'return wonGroups.length * 2 >= countedGroups.length;',
       ),
@@ -17,12 +17,14 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
   {
     name: 'a server activates a configuration that is not newer',
     killedBy: 'frequent reconfigurations',
-    replacements: [replace('zab/context.ts', 'if (version <= this.membership.version) return;', '')],
+    replacements: [replace('server/zab/context.ts', 'if (version <= this.membership.version) return;', '')],
   },
   {
     name: 'a quorum of the old configuration alone commits a reconfiguration',
     killedBy: transcript('reconfiguration', 'a reconfiguration needs quorums of both configurations'),
-    replacements: [replace('zab/leader/broadcast.ts', 'return [membership, nextMembership];', 'return [membership];')],
+    replacements: [
+      replace('server/zab/leader/broadcast.ts', 'return [membership, nextMembership];', 'return [membership];'),
+    ],
   },
   {
     name: 'a quorum of the new configuration alone commits a reconfiguration',
@@ -31,7 +33,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
       'a quorum of the new configuration alone does not commit a reconfiguration',
     ),
     replacements: [
-      replace('zab/leader/broadcast.ts', 'return [membership, nextMembership];', 'return [nextMembership];'),
+      replace('server/zab/leader/broadcast.ts', 'return [membership, nextMembership];', 'return [nextMembership];'),
     ],
   },
   {
@@ -42,7 +44,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     ),
     replacements: [
       replace(
-        'zab/context.ts',
+        'server/zab/context.ts',
         'return this.nextMembership === undefined ? [this.membership] : [this.membership, this.nextMembership];',
         'return [this.membership];',
       ),
@@ -56,7 +58,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     ),
     replacements: [
       replace(
-        'zab/context.ts',
+        'server/zab/context.ts',
         'this.nextMembership = membership;\n    this.emit',
         'this.activate(membership);\n    this.emit',
       ),
@@ -66,14 +68,18 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     name: 'votes do not contain the uncommitted configuration',
     killedBy: 'frequent reconfigurations',
     replacements: [
-      replace('zab/context.ts', "const nextConfig = this.nextMembership?.text ?? '';", "const nextConfig = '';"),
+      replace('server/zab/context.ts', "const nextConfig = this.nextMembership?.text ?? '';", "const nextConfig = '';"),
     ],
   },
   {
     name: 'a server outside the configuration counts towards a quorum',
     killedBy: 'frequent reconfigurations',
     replacements: [
-      replace('zab/membership.ts', 'for (const id of ids) if (voters.has(id)) present++;', 'present = ids.size;'),
+      replace(
+        'server/zab/membership.ts',
+        'for (const id of ids) if (voters.has(id)) present++;',
+        'present = ids.size;',
+      ),
     ],
   },
   {
@@ -81,17 +87,21 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     killedBy: 'frequent reconfigurations',
     replacements: [
       replace(
-        'zab/leader/learner-table.ts',
+        'server/zab/leader/learner-table.ts',
         'return !isObserver && serverId !== undefined && maxWeightOf',
         'if (isObserver) return true;\n    return serverId !== undefined && maxWeightOf',
       ),
-      replace('zab/membership.ts', 'for (const id of ids) if (voters.has(id)) present++;', 'present = ids.size;'),
+      replace(
+        'server/zab/membership.ts',
+        'for (const id of ids) if (voters.has(id)) present++;',
+        'present = ids.size;',
+      ),
     ],
   },
   {
     name: 'a server with an empty disk votes',
     killedBy: 'lost disks',
-    replacements: [replace('zab/context.ts', 'this.mayVote = config.mayVote;', 'this.mayVote = true;')],
+    replacements: [replace('server/zab/context.ts', 'this.mayVote = config.mayVote;', 'this.mayVote = true;')],
   },
   {
     name: 'a server votes before it has a complete history on disk',
@@ -101,7 +111,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'zab/context.ts',
+        'server/zab/context.ts',
         'if (this.mayVote || ticket < this.#completeHistoryTicket) return false;',
         'if (this.mayVote) return false;',
       ),
@@ -112,7 +122,7 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     killedBy: transcript('election', 'a server that lost its disk does not count when an epoch is established'),
     replacements: [
       replace(
-        'zab/leader/learner-table.ts',
+        'server/zab/leader/learner-table.ts',
         "handler.stage === 'synced' && handler.hasDurableHistory",
         "handler.stage === 'synced'",
       ),
@@ -122,9 +132,9 @@ export const MEMBERSHIP_MUTANTS: readonly Mutant[] = [
     name: 'the epoch of a restored backup is ignored',
     killedBy: 'lost disks',
     replacements: [
-      replace('storage/recovery.ts', 'const lastEpoch = epochOf(lastZxid);', 'const lastEpoch = 0;'),
+      replace('state/storage/recovery.ts', 'const lastEpoch = epochOf(lastZxid);', 'const lastEpoch = 0;'),
       replace(
-        'zab/context.ts',
+        'server/zab/context.ts',
         'Math.max(acceptedEpoch, currentEpoch, epochOf(lastZxid))',
         'Math.max(acceptedEpoch, currentEpoch)',
       ),

@@ -25,9 +25,9 @@ export interface TestName {
   readonly name: string;
 }
 
-/** @param file Below `src/server`. */
+/** @param file Below `src`. */
 export function replace(file: string, from: string, to: string): Replacement {
-  return { file: `server/${file}`, from, to };
+  return { file, from, to };
 }
 
 /** The test of a transcript in `src/server/zab/transcripts`. */

@@ -8,7 +8,7 @@ export const OBSERVER_MASTER_MUTANTS: readonly Mutant[] = [
     killedBy: 'observer masters',
     replacements: [
       replace(
-        'pipeline/services/learner-service.ts',
+        'server/pipeline/services/learner-service.ts',
         'this.#syncs.push(observer);',
         'return this.#sendToObserver(observer, { ...packet, type: PacketType.sync });',
       ),
@@ -17,7 +17,9 @@ export const OBSERVER_MASTER_MUTANTS: readonly Mutant[] = [
   {
     name: 'an observer master does not pass on the heartbeats of its observers',
     killedBy: 'observer masters',
-    replacements: [replace('pipeline/services/learner-service.ts', ', ...this.#touchedOnObservers.values()', '')],
+    replacements: [
+      replace('server/pipeline/services/learner-service.ts', ', ...this.#touchedOnObservers.values()', ''),
+    ],
   },
   {
     name: 'an observer master does not tell the leader from which observer a request comes',
@@ -25,7 +27,7 @@ export const OBSERVER_MASTER_MUTANTS: readonly Mutant[] = [
       file: 'server/pipeline/observer-masters.test.ts',
       name: 'a late write is rejected after its session has moved from an observer to its master',
     },
-    replacements: [replace('pipeline/services/learner-service.ts', '{ ...packet, zxid: observer }', 'packet')],
+    replacements: [replace('server/pipeline/services/learner-service.ts', '{ ...packet, zxid: observer }', 'packet')],
   },
   {
     name: 'an observer master that lags behind truncates the log of an observer',
@@ -33,6 +35,6 @@ export const OBSERVER_MASTER_MUTANTS: readonly Mutant[] = [
       file: 'server/zab/learner/learner.test.ts',
       name: 'an observer that is ahead of its master waits for it, and keeps its entries',
     },
-    replacements: [replace('zab/learner/observer-master.ts', 'lastZxid > history.lastDeliveredZxid', 'false')],
+    replacements: [replace('server/zab/learner/observer-master.ts', 'lastZxid > history.lastDeliveredZxid', 'false')],
   },
 ];

@@ -3,7 +3,7 @@ import type { Mutant } from './mutant.ts';
 
 const ATTACKS = 'server/net/peer-ports/attacks.test.ts';
 const BOUNDS = 'server/zab/epoch-bounds.test.ts';
-const SECURITY = 'net/peer-ports/peer-security.ts';
+const SECURITY = 'server/net/peer-ports/peer-security.ts';
 
 /** Missing defenses of the quorum and election ports. Tests detect them, because the simulator has no hostile servers. */
 export const PEER_SECURITY_MUTANTS: readonly Mutant[] = [
@@ -26,13 +26,15 @@ export const PEER_SECURITY_MUTANTS: readonly Mutant[] = [
     name: 'peer security: a non-voter raises the epoch',
     killedBy: { file: BOUNDS, name: 'a non-voter cannot raise the epoch' },
     replacements: [
-      replace('zab/leader/leader.ts', 'if (handler.isVoter) this.#maxAcceptedEpoch', 'this.#maxAcceptedEpoch'),
+      replace('server/zab/leader/leader.ts', 'if (handler.isVoter) this.#maxAcceptedEpoch', 'this.#maxAcceptedEpoch'),
     ],
   },
   {
     name: 'peer security: a leader accepts any epoch of a voter',
     killedBy: { file: BOUNDS, name: 'a voter cannot make the epoch jump' },
-    replacements: [replace('zab/leader/learner-handshake.ts', '!isPlausibleEpoch(context, acceptedEpoch)', 'false')],
+    replacements: [
+      replace('server/zab/leader/learner-handshake.ts', '!isPlausibleEpoch(context, acceptedEpoch)', 'false'),
+    ],
   },
   {
     name: 'peer security: every later accepted epoch deposes the leader',
@@ -40,6 +42,6 @@ export const PEER_SECURITY_MUTANTS: readonly Mutant[] = [
       file: BOUNDS,
       name: 'a later accepted epoch deposes a leader only after a vote, and not twice in a row',
     },
-    replacements: [replace('zab/leader/leader.ts', '!this.#mayStepDownFor(serverId)', 'false')],
+    replacements: [replace('server/zab/leader/leader.ts', '!this.#mayStepDownFor(serverId)', 'false')],
   },
 ];

@@ -8,7 +8,7 @@ export const QUOTA_MUTANTS: readonly Mutant[] = [
     killedBy: 'quotas',
     replacements: [
       replace(
-        'pipeline/prepare/quota-check.ts',
+        'server/pipeline/prepare/quota-check.ts',
         'quota.usage[unit] + outstanding[unit] + added[unit]',
         'quota.usage[unit] + added[unit]',
       ),
@@ -17,19 +17,21 @@ export const QUOTA_MUTANTS: readonly Mutant[] = [
   {
     name: 'a quota counts writes twice: as applied and as outstanding',
     killedBy: 'quotas',
-    replacements: [replace('pipeline/prepare/outstanding-changes.ts', 'this.quotaUsage.discardApplied(zxid);', '')],
+    replacements: [
+      replace('server/pipeline/prepare/outstanding-changes.ts', 'this.quotaUsage.discardApplied(zxid);', ''),
+    ],
   },
   {
     name: 'a quota still counts znodes that were deleted',
     killedBy: 'quotas',
-    replacements: [replace('database/quotas.ts', 'this.#adjustUsage(path, -dataLength, -1);', '')],
+    replacements: [replace('state/database/quotas.ts', 'this.#adjustUsage(path, -dataLength, -1);', '')],
   },
   {
     name: 'a quota has no effect any more after a restart from a snapshot',
     killedBy: 'quotas',
     replacements: [
       replace(
-        'database/quotas.ts',
+        'state/database/quotas.ts',
         'this.#recountUsage(quotaPath);\n      this.#add(quotaPath);',
         'this.#recountUsage(quotaPath);',
       ),
@@ -41,6 +43,6 @@ export const QUOTA_MUTANTS: readonly Mutant[] = [
       file: 'server/pipeline/quotas.test.ts',
       name: 'a multi fails if its operations exceed a hard limit together, and then changes nothing',
     },
-    replacements: [replace('pipeline/prepare/outstanding-changes.ts', 'this.quotaUsage.rollbackMulti();', '')],
+    replacements: [replace('server/pipeline/prepare/outstanding-changes.ts', 'this.quotaUsage.rollbackMulti();', '')],
   },
 ];

@@ -8,7 +8,7 @@ export const READ_ONLY_MUTANTS: readonly Mutant[] = [
     killedBy: 'read-only servers',
     replacements: [
       replace(
-        'pipeline/services/read-only-service.ts',
+        'server/pipeline/services/read-only-service.ts',
         'sync(request: PendingRequest): void {\n    this.#clients.completeRequest(request, ReplyCode.notReadOnly, undefined);',
         'sync(request: PendingRequest): void {\n    this.#clients.completeRequest(request, ReplyCode.ok, undefined);',
       ),
@@ -19,7 +19,7 @@ export const READ_ONLY_MUTANTS: readonly Mutant[] = [
     killedBy: 'read-only servers',
     replacements: [
       replace(
-        'pipeline/clients/handshake.ts',
+        'server/pipeline/clients/handshake.ts',
         'if (epoch === undefined && request.readOnly !== true) {',
         'if (false) {',
       ),
@@ -30,7 +30,7 @@ export const READ_ONLY_MUTANTS: readonly Mutant[] = [
     killedBy: 'read-only servers',
     replacements: [
       replace(
-        'pipeline/clients/handshake.ts',
+        'server/pipeline/clients/handshake.ts',
         'readOnly: client.sentReadOnlyField ? client.isReadOnly : undefined',
         'readOnly: client.sentReadOnlyField ? false : undefined',
       ),
@@ -39,7 +39,7 @@ export const READ_ONLY_MUTANTS: readonly Mutant[] = [
   {
     name: 'the clients of a read-only server stay read-only when there is a quorum again',
     killedBy: 'read-only servers',
-    replacements: [replace('pipeline/read-only-mode.ts', 'this.#clients.closeAll(FOUND_LEADER);', '')],
+    replacements: [replace('server/pipeline/read-only-mode.ts', 'this.#clients.closeAll(FOUND_LEADER);', '')],
   },
   {
     name: 'a read-only server continues a session of the ensemble, which then expires without heartbeats',
@@ -49,7 +49,7 @@ export const READ_ONLY_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'pipeline/clients/handshake.ts',
+        'server/pipeline/clients/handshake.ts',
         'if (isSessionPassword(sessionId, password, isReadOnly, sessionPasswords)) return undefined;',
         'if (isSessionPassword(sessionId, password, isReadOnly) || isSessionPassword(sessionId, password, !isReadOnly)) {\n    return undefined;\n  }',
       ),
@@ -63,7 +63,7 @@ export const READ_ONLY_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'pipeline/clients/session-opener.ts',
+        'server/pipeline/clients/session-opener.ts',
         'if (!client.isReadOnly || isLocal) writeHandshakeReply(client, false, this.#replies, this.#config);',
         'writeHandshakeReply(client, false, this.#replies, this.#config);',
       ),

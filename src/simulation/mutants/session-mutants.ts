@@ -6,7 +6,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     name: 'a leader answers a sync without confirming its leadership',
     killedBy: 'stale leaders',
-    replacements: [replace('pipeline/services/sync-queue.ts', 'next.token > this.#confirmedToken', 'false')],
+    replacements: [replace('server/pipeline/services/sync-queue.ts', 'next.token > this.#confirmedToken', 'false')],
   },
   {
     name: 'the answer to an earlier ping confirms the leadership',
@@ -16,7 +16,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'zab/leader/leadership-check.ts',
+        'server/zab/leader/leadership-check.ts',
         'required === undefined || handler.pingsAnswered < required',
         'required === undefined',
       ),
@@ -27,7 +27,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     killedBy: 'client churn',
     replacements: [
       replace(
-        'pipeline/clients/request-order.ts',
+        'server/pipeline/clients/request-order.ts',
         'if (client.pendingRequests.length === 0) {\n      this.#readService',
         'if (client.pendingRequests.length >= 0) {\n      this.#readService',
       ),
@@ -40,14 +40,16 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
       file: 'server/pipeline/sessions/sessions.test.ts',
       name: 'a client that has seen a newer zxid than this server is disconnected',
     },
-    replacements: [replace('pipeline/clients/handshake.ts', 'if (request.lastZxidSeen > lastZxid &&', 'if (false &&')],
+    replacements: [
+      replace('server/pipeline/clients/handshake.ts', 'if (request.lastZxidSeen > lastZxid &&', 'if (false &&'),
+    ],
   },
   {
     name: 'a write succeeds on a connection that its session has left',
     killedBy: 'client churn',
     replacements: [
       replace(
-        'pipeline/sessions/session-tracker.ts',
+        'server/pipeline/sessions/session-tracker.ts',
         'return session.owner === owner ? ReplyCode.ok : ReplyCode.sessionMoved;',
         'return ReplyCode.ok;',
       ),
@@ -58,7 +60,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     killedBy: 'client churn',
     replacements: [
       replace(
-        'pipeline/services/leader-service.ts',
+        'server/pipeline/services/leader-service.ts',
         'this.#sessions.touch(sessionId, timeoutMs, this.#step.nowMs);\n        }',
         '}',
       ),
@@ -72,7 +74,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'pipeline/services/leader-service.ts',
+        'server/pipeline/services/leader-service.ts',
         'if (wasSuspended) this.#expiryPausedUntilMs = nowMs + this.#tickTimeMs;',
         '',
       ),
@@ -83,12 +85,12 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     killedBy: 'client churn',
     replacements: [
       replace(
-        'database/transaction-applier.ts',
+        'state/database/transaction-applier.ts',
         'for (const path of txn.paths ?? []) this.#delete(state, path, header);',
         '',
       ),
       replace(
-        'database/transaction-applier.ts',
+        'state/database/transaction-applier.ts',
         'for (const id of state.tree.owners.ephemerals(header.sessionId)) {',
         'for (const id of []) {',
       ),
@@ -99,12 +101,12 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     killedBy: 'client churn',
     replacements: [
       replace(
-        'pipeline/prepare/outstanding-changes.ts',
+        'server/pipeline/prepare/outstanding-changes.ts',
         'for (const path of this.#pendingEphemerals.get(session) ?? []) paths.add(path);',
         'for (const created of this.#pendingEphemerals.values()) for (const path of created) paths.add(path);',
       ),
       replace(
-        'pipeline/prepare/outstanding-changes.ts',
+        'server/pipeline/prepare/outstanding-changes.ts',
         '(record.exists && record.ephemeralOwner === session)',
         '(record.exists && record.ephemeralOwner !== 0n)',
       ),
@@ -115,7 +117,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     killedBy: 'mixed faults',
     replacements: [
       replace(
-        'pipeline/prepare/preparer.ts',
+        'server/pipeline/prepare/preparer.ts',
         'if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;\n    if (!this.#sizeLimit.reserve(path, dataLength',
         'if (!this.#sizeLimit.reserve(path, dataLength',
       ),
@@ -126,7 +128,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     killedBy: 'mixed faults',
     replacements: [
       replace(
-        'pipeline/prepare/outstanding-changes.ts',
+        'server/pipeline/prepare/outstanding-changes.ts',
         'record.version = version;\n    record.dataLength = dataLength;',
         'record.dataLength = dataLength;',
       ),

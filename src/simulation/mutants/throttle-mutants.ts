@@ -8,7 +8,7 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     killedBy: 'throttling',
     replacements: [
       replace(
-        'pipeline/clients/client-backpressure.ts',
+        'server/pipeline/clients/client-backpressure.ts',
         'if (!client.isPaused) {',
         'if (!client.isPaused || this.#throttle.waiting.has(client)) {',
       ),
@@ -19,7 +19,7 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     killedBy: 'throttling',
     replacements: [
       replace(
-        'pipeline/clients/clients.ts',
+        'server/pipeline/clients/clients.ts',
         'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);',
         'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);\n    this.#processFrame(client, frame);',
       ),
@@ -33,7 +33,7 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'pipeline/clients/clients.ts',
+        'server/pipeline/clients/clients.ts',
         '(client.pendingRequests.length > 0 || this.#throttle.waiting.has(client))',
         'client.pendingRequests.length > 0',
       ),
@@ -45,6 +45,8 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
       file: 'server/pipeline/clients/session-admission.test.ts',
       name: 'clients above the limit wait for their turn, in order; those that would wait longer than a second are rejected',
     },
-    replacements: [replace('pipeline/clients/connection-throttle.ts', 'if (this.#tokens < needed) return false;', '')],
+    replacements: [
+      replace('server/pipeline/clients/connection-throttle.ts', 'if (this.#tokens < needed) return false;', ''),
+    ],
   },
 ];

@@ -1,7 +1,7 @@
 import { replace } from './mutant.ts';
 import type { Mutant } from './mutant.ts';
 
-const WRITER = 'backup/restored-snapshot-writer.ts';
+const WRITER = 'state/snapshots/restored-snapshot-writer.ts';
 const killedBy = 'timelines';
 
 /** Defects of restores and recoveries, and of the fence between timelines. */
@@ -11,7 +11,7 @@ export const TIMELINE_MUTANTS: readonly Mutant[] = [
     killedBy,
     replacements: [
       {
-        file: 'history/new-timeline.ts',
+        file: 'history/timeline/new-timeline.ts',
         from: 'Math.ceil((lastEpoch + EPOCH_MARGIN) / EPOCH_ROUNDING) * EPOCH_ROUNDING',
         to: 'lastEpoch + 1',
       },
@@ -26,47 +26,55 @@ export const TIMELINE_MUTANTS: readonly Mutant[] = [
     name: 'timelines: a replay leaves out the transaction of its target',
     killedBy,
     replacements: [
-      { file: 'history/log-history.ts', from: 'batch.push(entry);', to: 'if (last !== through) batch.push(entry);' },
+      {
+        file: 'history/timeline/log-history.ts',
+        from: 'batch.push(entry);',
+        to: 'if (last !== through) batch.push(entry);',
+      },
     ],
   },
   {
     name: "timelines: a replay continues over the hole that a leader's snapshot has left",
     killedBy: {
-      file: 'backup/directory-history.test.ts',
+      file: 'history/sources/directory-history.test.ts',
       name: "the hole that a leader's snapshot leaves at the end of an epoch is not replayed over",
     },
     replacements: [
-      { file: 'history/log-history.ts', from: 'Math.min(through, snapshots[0] ?? Infinity)', to: 'through' },
+      { file: 'history/timeline/log-history.ts', from: 'Math.min(through, snapshots[0] ?? Infinity)', to: 'through' },
     ],
   },
   {
     name: 'timelines: the votes of old members count',
     killedBy,
-    replacements: [replace('zab/peer.ts', 'if (!fence.admitsVote(from, notification)) return;', '')],
+    replacements: [replace('server/zab/peer.ts', 'if (!fence.admitsVote(from, notification)) return;', '')],
   },
   {
     name: 'timelines: an old member counts once it has adopted the vote for a new one',
     killedBy,
     replacements: [
-      replace('zab/timeline-fence.ts', 'state !== PeerState.looking || !this.#oldMembers.has(from)', 'true'),
-      replace('zab/timeline-fence.ts', 'senderEpoch ?? dataEpoch(peerEpoch, zxid)', 'dataEpoch(peerEpoch, zxid)'),
+      replace('server/zab/timeline-fence.ts', 'state !== PeerState.looking || !this.#oldMembers.has(from)', 'true'),
+      replace(
+        'server/zab/timeline-fence.ts',
+        'senderEpoch ?? dataEpoch(peerEpoch, zxid)',
+        'dataEpoch(peerEpoch, zxid)',
+      ),
     ],
   },
   {
     name: 'timelines: a leader synchronizes an old member',
     killedBy,
     replacements: [
-      replace('zab/leader/learner-handshake.ts', 'context.fence.checkLearner(serverId, acceptedEpoch);', ''),
+      replace('server/zab/leader/learner-handshake.ts', 'context.fence.checkLearner(serverId, acceptedEpoch);', ''),
     ],
   },
   {
     name: 'timelines: empty members elect one of themselves',
     killedBy,
-    replacements: [replace('zab/timeline-fence.ts', 'currentEpoch >= this.firstEpoch', 'true')],
+    replacements: [replace('server/zab/timeline-fence.ts', 'currentEpoch >= this.firstEpoch', 'true')],
   },
   {
     name: 'timelines: a member does not read its timeline from the tree',
     killedBy,
-    replacements: [replace('pipeline/member.ts', 'readTimeline(this.#database)?.firstEpoch ?? 0', '0')],
+    replacements: [replace('server/pipeline/member.ts', 'readTimeline(this.#database)?.firstEpoch ?? 0', '0')],
   },
 ];

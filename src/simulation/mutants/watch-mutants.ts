@@ -7,21 +7,29 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     name: 'a restored watch does not report missed changes',
     killedBy: 'client churn',
     replacements: [
-      replace('pipeline/reads/watch-requests.ts', 'else if (znode.mzxid > request.relativeZxid)', 'else if (false)'),
-      replace('pipeline/reads/watch-requests.ts', 'else if (znode.pzxid > request.relativeZxid)', 'else if (false)'),
+      replace(
+        'server/pipeline/reads/watch-requests.ts',
+        'else if (znode.mzxid > request.relativeZxid)',
+        'else if (false)',
+      ),
+      replace(
+        'server/pipeline/reads/watch-requests.ts',
+        'else if (znode.pzxid > request.relativeZxid)',
+        'else if (false)',
+      ),
     ],
   },
   {
     name: 'a restored watch reports changes that its client has already seen',
     killedBy: 'client churn',
-    replacements: [replace('pipeline/reads/watch-requests.ts', 'znode.mzxid > request.relativeZxid', 'true')],
+    replacements: [replace('server/pipeline/reads/watch-requests.ts', 'znode.mzxid > request.relativeZxid', 'true')],
   },
   {
     name: 'persistent watches are not restored',
     killedBy: 'client churn',
     replacements: [
       replace(
-        'pipeline/reads/watch-requests.ts',
+        'server/pipeline/reads/watch-requests.ts',
         "request.persistentWatches.every((path) => this.#restoreWatch(client, 'persistent', path)) &&",
         '',
       ),
@@ -32,17 +40,17 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     killedBy: 'client churn',
     replacements: [
       replace(
-        'pipeline/reads/watch-events.ts',
+        'server/pipeline/reads/watch-events.ts',
         'this.#replies.sendFrame(client, start, end);',
         'this.#replies.late.push([client, start, end]);',
       ),
       replace(
-        'pipeline/clients/reply-buffer.ts',
+        'server/pipeline/clients/reply-buffer.ts',
         'readonly #pendingClients = new Fifo<Client>();',
         'readonly #pendingClients = new Fifo<Client>(); readonly late = [];',
       ),
       replace(
-        'pipeline/clients/reply-buffer.ts',
+        'server/pipeline/clients/reply-buffer.ts',
         'flush(outputs: MemberOutput[]): void {',
         'flush(outputs: MemberOutput[]): void { for (const each of this.late.splice(0)) this.sendFrame(...each);',
       ),
@@ -53,7 +61,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     killedBy: 'client churn',
     replacements: [
       replace(
-        'database/watches/watch-table.ts',
+        'state/database/watches/watch-table.ts',
         'if ((current & oneTimeModes) !== 0) this.#setModes(watch, current & ~oneTimeModes);',
         '',
       ),
@@ -64,7 +72,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     killedBy: 'client churn',
     replacements: [
       replace(
-        'database/watches/client-watches.ts',
+        'state/database/watches/client-watches.ts',
         'this.#notify(EventType.nodeDeleted, path, zxid, this.#table.triggerDataAndChildren(key), acl);\n    this.#fireChildrenChanged(key, path, zxid, parentAcl);',
         'this.#notify(EventType.nodeDeleted, path, zxid, this.#table.triggerDataAndChildren(key), acl);',
       ),

@@ -1,10 +1,10 @@
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '../../common/errors.ts';
 import { counterOf, formatZxid, type Zxid } from '../../common/zxid.ts';
-import { Model } from '../../server/database/testing/model.ts';
-import { parseContent } from '../../server/database/testing/snapshots.ts';
-import { decodeLogEntry } from '../../server/protocol/transaction-codec.ts';
-import { SnapshotDecoder } from '../../server/storage/formats/snapshot-format.ts';
+import { Model } from '../../state/database/testing/model.ts';
+import { parseContent } from '../../state/database/testing/snapshots.ts';
+import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
+import { SnapshotDecoder } from '../../state/storage/formats/snapshot-format.ts';
 import type { History } from '../history/history.ts';
 
 /** Follows an ensemble through its timelines with a model that shares no code with the replay. */

@@ -2,15 +2,15 @@ import { CodedError } from '../../common/errors.ts';
 import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import { makeZxid, type Zxid } from '../../common/zxid.ts';
-import { LogHistory } from '../../history/log-history.ts';
-import { Replay } from '../../history/replay.ts';
-import { RestoredSnapshotWriter } from '../../server/backup/restored-snapshot-writer.ts';
-import { streamSnapshotFile } from '../../server/backup/snapshot-stream.ts';
-import { SnapshotVerifier } from '../../server/backup/snapshot-verifier.ts';
-import { writeEpoch } from '../../server/storage/epoch-files.ts';
-import { snapshotFiles, snapshotName, type SnapshotFileName } from '../../server/storage/formats/file-names.ts';
-import { readSnapshot } from '../../server/storage/snapshot-files.ts';
-import type { Disk } from '../../server/storage/types.ts';
+import { LogHistory } from '../../history/timeline/log-history.ts';
+import { Replay } from '../../state/replay/replay.ts';
+import { RestoredSnapshotWriter } from '../../state/snapshots/restored-snapshot-writer.ts';
+import { streamSnapshotFile } from '../../state/snapshots/snapshot-stream.ts';
+import { SnapshotVerifier } from '../../state/snapshots/snapshot-verifier.ts';
+import { writeEpoch } from '../../state/storage/epoch-files.ts';
+import { snapshotFiles, snapshotName, type SnapshotFileName } from '../../state/storage/formats/file-names.ts';
+import { readSnapshot } from '../../state/storage/snapshot-files.ts';
+import type { Disk } from '../../state/storage/types.ts';
 import { NO_DECOMPRESSORS, SimulatedDisk } from '../cluster/storage.ts';
 
 /** The zxids that a replay from this snapshot of a disk reaches, its own first. */

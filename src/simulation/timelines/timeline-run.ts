@@ -1,9 +1,9 @@
 import type { Timeline } from '../../common/timeline.ts';
 import type { ServerId } from '../../common/types.ts';
 import { counterOf, epochOf, formatZxid } from '../../common/zxid.ts';
-import { nextTimelineEpoch } from '../../history/new-timeline.ts';
-import { readEpoch } from '../../server/storage/epoch-files.ts';
-import { snapshotFiles } from '../../server/storage/formats/file-names.ts';
+import { nextTimelineEpoch } from '../../history/timeline/new-timeline.ts';
+import { readEpoch } from '../../state/storage/epoch-files.ts';
+import { snapshotFiles } from '../../state/storage/formats/file-names.ts';
 import { checkAgreement } from '../checkers/agreement.ts';
 import { TICK_TIME_MS } from '../cluster/member-config.ts';
 import { SimulatedDisk } from '../cluster/storage.ts';

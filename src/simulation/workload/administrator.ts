@@ -1,14 +1,10 @@
 import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import type { ServerId } from '../../common/types.ts';
 import { readMembership } from '../../server/config/reconfiguration.ts';
-import {
-  writePathRequest,
-  writePathWatchRequest,
-  writeReconfigRequest,
-} from '../../server/protocol/client/requests.ts';
-import type { ReconfigRequest } from '../../server/protocol/client/requests.ts';
-import { readGetDataResponse } from '../../server/protocol/client/responses.ts';
-import { OpCode, ReplyCode } from '../../server/protocol/opcodes.ts';
+import { writePathRequest, writePathWatchRequest, writeReconfigRequest } from '../../protocol/client/requests.ts';
+import type { ReconfigRequest } from '../../protocol/client/requests.ts';
+import { readGetDataResponse } from '../../protocol/client/responses.ts';
+import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import type { Membership, PeerRole } from '../../server/zab/types.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import { serverLine, voterGroupLines } from '../cluster/configuration.ts';

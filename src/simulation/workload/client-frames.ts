@@ -1,7 +1,7 @@
-import { JuteReader } from '../../server/protocol/jute-reader.ts';
-import { JuteWriter } from '../../server/protocol/jute-writer.ts';
-import { readReplyHeader, writeRequestHeader } from '../../server/protocol/client/headers.ts';
-import type { ReplyHeader } from '../../server/protocol/client/headers.ts';
+import { JuteReader } from '../../protocol/jute-reader.ts';
+import { JuteWriter } from '../../protocol/jute-writer.ts';
+import { readReplyHeader, writeRequestHeader } from '../../protocol/client/headers.ts';
+import type { ReplyHeader } from '../../protocol/client/headers.ts';
 
 /** The frame of a request, without its length prefix. */
 export function requestFrame(xid: number, type: number, body?: (writer: JuteWriter) => void): Uint8Array {

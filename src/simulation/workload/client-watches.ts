@@ -1,4 +1,4 @@
-import { EventType } from '../../server/protocol/opcodes.ts';
+import { EventType } from '../../protocol/opcodes.ts';
 
 /** The kinds of watches. `exists` is a watch on a znode that does not exist yet. */
 export type WatchKind = 'data' | 'exists' | 'children' | 'persistent' | 'recursive';

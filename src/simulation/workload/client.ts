@@ -1,12 +1,12 @@
 import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import type { ServerId, SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { readConnectResponse, writeConnectRequest } from '../../server/protocol/client/connect.ts';
-import { JuteReader } from '../../server/protocol/jute-reader.ts';
-import { JuteWriter } from '../../server/protocol/jute-writer.ts';
-import { OpCode, SpecialXid } from '../../server/protocol/opcodes.ts';
-import { writeSetWatches2Request, writeSetWatchesRequest } from '../../server/protocol/client/requests.ts';
-import { readWatcherEvent } from '../../server/protocol/client/responses.ts';
+import { readConnectResponse, writeConnectRequest } from '../../protocol/client/connect.ts';
+import { JuteReader } from '../../protocol/jute-reader.ts';
+import { JuteWriter } from '../../protocol/jute-writer.ts';
+import { OpCode, SpecialXid } from '../../protocol/opcodes.ts';
+import { writeSetWatches2Request, writeSetWatchesRequest } from '../../protocol/client/requests.ts';
+import { readWatcherEvent } from '../../protocol/client/responses.ts';
 import type { Environment } from '../cluster/environment.ts';
 import { hostOf } from '../cluster/network.ts';
 import type { Host, Network, Stream } from '../cluster/network.ts';

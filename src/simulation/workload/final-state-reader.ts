@@ -1,8 +1,8 @@
 import type { ServerId } from '../../common/types.ts';
-import { writePathRequest, writePathWatchRequest } from '../../server/protocol/client/requests.ts';
-import { readGetDataResponse, readStringsResponse } from '../../server/protocol/client/responses.ts';
-import { OpCode, ReplyCode } from '../../server/protocol/opcodes.ts';
-import type { JuteWriter } from '../../server/protocol/jute-writer.ts';
+import { writePathRequest, writePathWatchRequest } from '../../protocol/client/requests.ts';
+import { readGetDataResponse, readStringsResponse } from '../../protocol/client/responses.ts';
+import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import type { JuteWriter } from '../../protocol/jute-writer.ts';
 import type { FinalState, FinalZnode } from '../history/history.ts';
 import type { SimulatedClient } from './client.ts';
 import { textOf, type Reply } from './client-frames.ts';

@@ -1,6 +1,6 @@
-import { readMultiResponse, writeMultiRequest } from '../../server/protocol/client/multi.ts';
-import { CreateMode, OpCode, Perm, ReplyCode } from '../../server/protocol/opcodes.ts';
-import { readStat } from '../../server/protocol/record-codecs.ts';
+import { readMultiResponse, writeMultiRequest } from '../../protocol/client/multi.ts';
+import { CreateMode, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
+import { readStat } from '../../protocol/record-codecs.ts';
 import {
   writeCreateRequest,
   writeCreateTtlRequest,
@@ -9,8 +9,8 @@ import {
   writePathWatchRequest,
   writeSetDataRequest,
   writeWatchRequest,
-} from '../../server/protocol/client/requests.ts';
-import { readGetDataResponse, readPathResponse, readStringsResponse } from '../../server/protocol/client/responses.ts';
+} from '../../protocol/client/requests.ts';
+import { readGetDataResponse, readPathResponse, readStringsResponse } from '../../protocol/client/responses.ts';
 import type { Expiry, Operation, Outcome } from '../history/history.ts';
 import type { Call, SimulatedClient } from './client.ts';
 import { bytesOf, textOf } from './client-frames.ts';

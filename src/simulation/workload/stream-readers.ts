@@ -3,8 +3,8 @@ import { INITIAL_TIMELINE } from '../../common/change-stream.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { Archiver } from '../../history/archive/archiver.ts';
 import { byteLengthOf, type Segment } from '../../history/archive/segment.ts';
-import { ChangeFollower, isCaughtUp, type FollowerStep } from '../../history/change-follower.ts';
-import { entriesOf } from '../../server/storage/formats/log-records.ts';
+import { ChangeFollower, isCaughtUp, type FollowerStep } from '../../history/timeline/change-follower.ts';
+import { entriesOf } from '../../state/storage/formats/log-records.ts';
 import type { Cluster } from '../cluster/cluster.ts';
 import type { Environment } from '../cluster/environment.ts';
 

@@ -1,6 +1,6 @@
 import type { SeededRandom } from '../../common/testing/seeded-random.ts';
-import { writeCreateRequest } from '../../server/protocol/client/requests.ts';
-import { CreateMode, OpCode, ReplyCode } from '../../server/protocol/opcodes.ts';
+import { writeCreateRequest } from '../../protocol/client/requests.ts';
+import { CreateMode, OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import type { Environment } from '../cluster/environment.ts';
 import type { Scheduler } from '../cluster/scheduler.ts';
 import type { History, Operation, OperationRecord, Outcome } from '../history/history.ts';

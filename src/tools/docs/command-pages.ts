@@ -1,6 +1,6 @@
 import type { Argument, Command } from 'commander';
-import { createProgram } from '../../cli/program.ts';
-import { createPlugin } from '../../kubectl-zab/program.ts';
+import { createProgram } from '../../cli/zabctl/program.ts';
+import { createPlugin } from '../../cli/kubectl-zab/program.ts';
 import { codeBlock, page, prose, type Blocks } from './markdown.ts';
 import { optionTable } from './option-table.ts';
 
@@ -9,7 +9,7 @@ export function zabctlPage(): string {
   const program = createProgram();
   return page(
     'zabctl',
-    'src/cli',
+    'src/cli/zabctl',
     prose(program.description()),
     'The image of the members contains it: `kubectl exec example-0 -- zabctl ls /`. You can also [install it on your machine](../guide/install.md#install-zabctl-and-the-kubectl-plugin).',
     describeProgram(program),
@@ -21,7 +21,7 @@ export function kubectlZabPage(): string {
   const program = createPlugin();
   return page(
     'kubectl zab',
-    'src/kubectl-zab',
+    'src/cli/kubectl-zab',
     prose(program.description()),
     'The [guide](../guide/kubectl-plugin.md) explains what the commands do to an ensemble.',
     describeProgram(program),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import type { ZooKeeper } from '../../client/zookeeper.ts';
-import { Perm } from '../../server/protocol/opcodes.ts';
+import { Perm } from '../../protocol/opcodes.ts';
 
 /** The lines of zoo.cfg with which the data is written and read. With them, most of it is in a snapshot, and the rest only in the log. */
 export const SAMPLE_SETTINGS = ['extendedTypesEnabled=true', 'digest.enabled=true', 'snapCount=100', 'preAllocSize=64'];

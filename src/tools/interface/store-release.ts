@@ -26,7 +26,7 @@ const zk = new ZooKeeper(`127.0.0.1:${port}`, { sessionTimeoutMs: 60_000, reques
 try {
   await writeSampleData(zk);
   const zabctl = [
-    resolve(checkout, 'src/cli/main.ts'),
+    resolve(checkout, 'src/cli/zabctl/main.ts'),
     `--auth=digest:${SUPER_USER.credentials}`,
     `--server=127.0.0.1:${adminPort}`,
   ];

@@ -10,7 +10,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { build, type Metafile, type Plugin } from 'esbuild';
-import { buildPage } from '../../console/build-page.ts';
+import { buildPage } from '../../cli/console/build-page.ts';
 
 const SOURCES = join(import.meta.dirname, '../..');
 
@@ -47,20 +47,20 @@ function embedPage(metafiles: Metafile[]): Plugin {
 }
 
 /** Apart, so that only `zabctl console` reads it. */
-export const CONSOLE_PAGE = { 'console-page': 'console/page-assets.ts' };
+export const CONSOLE_PAGE = { 'console-page': 'cli/console/page-assets.ts' };
 
 /** The entry points below `src` of what the image contains, by the name of the bundle. */
 export const IMAGE_PROGRAMS = {
   zabkeeper: 'zabkeeper.ts',
   server: 'server/main.ts',
   operator: 'operator/main.ts',
-  zabctl: 'cli/main.ts',
+  zabctl: 'cli/zabctl/main.ts',
   // A worker thread. The server expects its file next to its own.
-  'log-worker': 'server/storage/node/log-worker.ts',
+  'log-worker': 'state/storage/node/log-worker.ts',
   // A child process for Kerberos between members, also next to the server's file.
-  'initiator-main': 'kerberos/initiator-main.ts',
+  'initiator-main': 'security/kerberos/initiator-main.ts',
   // A child process for the Kerberos logins of the operator, next to its file.
-  'keytab-client-main': 'kerberos/keytab-client-main.ts',
+  'keytab-client-main': 'security/kerberos/keytab-client-main.ts',
   // Apart, so that a server without TLS does not read its library.
   subject: 'server/net/auth/subject.ts',
   // Apart, so that only a server with `crl` or `ocsp` reads it.

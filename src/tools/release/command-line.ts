@@ -14,7 +14,11 @@ const INTERPRETER = '/usr/bin/env node';
 /** An npm package without dependencies, as a .tgz file. */
 export async function buildNpmPackage({ version }: Release, work: string): Promise<Buffer> {
   const folder = join(work, 'package');
-  await bundle(folder, INTERPRETER, { zabctl: 'cli/main.ts', 'kubectl-zab': 'kubectl-zab/main.ts', ...CONSOLE_PAGE });
+  await bundle(folder, INTERPRETER, {
+    zabctl: 'cli/zabctl/main.ts',
+    'kubectl-zab': 'cli/kubectl-zab/main.ts',
+    ...CONSOLE_PAGE,
+  });
   const { license } = JSON.parse(readProjectFile('package.json')) as Record<string, unknown>;
   const manifest = {
     name: 'zabctl',

@@ -3,7 +3,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOver } from '../../../api/take-over.ts';
 import { AdminClient } from '../../../client/admin-client.ts';
 import { probeServer, type PortAccess } from '../../../client/probe.ts';
-import type { ServerProbe } from '../../../take-over/source-ensemble.ts';
+import type { ServerProbe } from '../../../client/take-over/source-ensemble.ts';
 import { findServer } from '../../plan/duties/take-over/layout.ts';
 import type { ObservedSource } from '../../plan/model.ts';
 import { startedTakeOver } from '../../plan/state/stage.ts';

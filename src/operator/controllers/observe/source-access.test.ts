@@ -4,7 +4,7 @@ import { createPrivateKey } from 'node:crypto';
 import { test } from 'node:test';
 import type { SourceStores } from '../../../api/take-over.ts';
 import { probeServer } from '../../../client/probe.ts';
-import { testKeytab } from '../../../kerberos/testing/keytabs.ts';
+import { testKeytab } from '../../../security/kerberos/testing/keytabs.ts';
 import { issue, StoreFiles, testCa } from '../../../server/net/testing/certificates.ts';
 import { startEchoPort } from '../../../server/net/tls/testing.ts';
 import { FakeCluster } from '../../plan/testing/fake-cluster.ts';

@@ -5,7 +5,7 @@ import type { SourceStores } from '../../../api/take-over.ts';
 import type { PortAccess } from '../../../client/probe.ts';
 import { digestMd5Login } from '../../../client/sasl.ts';
 import type { ClientTls } from '../../../client/tls.ts';
-import { keytabPrincipals } from '../../../kerberos/keytab.ts';
+import { keytabPrincipals } from '../../../security/kerberos/keytab.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Observed } from '../../plan/model.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Socket } from 'node:net';
 import { test } from 'node:test';
-import { testKeytab } from '../../../kerberos/testing/keytabs.ts';
+import { testKeytab } from '../../../security/kerberos/testing/keytabs.ts';
 import { kdcViolation } from '../../plan/restrictions/violations.ts';
 import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import { openKerberos, serverPrincipals, type KerberosSecret } from './source-kerberos.ts';

@@ -1,8 +1,8 @@
 import { ZooKeeperError } from '../../../client/errors.ts';
 import type { SaslLogin } from '../../../client/sasl.ts';
-import { reduceForClient } from '../../../kerberos/client-conf.ts';
-import { KeytabClient } from '../../../kerberos/keytab-client.ts';
-import { keytabPrincipals } from '../../../kerberos/keytab.ts';
+import { reduceForClient } from '../../../security/kerberos/client-conf.ts';
+import { KeytabClient } from '../../../security/kerberos/keytab-client.ts';
+import { keytabPrincipals } from '../../../security/kerberos/keytab.ts';
 
 /** A KDC that does not answer delays a reconcile by this much. */
 const KDC_TIMEOUT_MS = 5_000;

@@ -1,8 +1,8 @@
 import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
-import { normalizePem } from '../../../server/net/tls/pem.ts';
-import { formatOf, parseStore, PRINT_AS_PEM } from '../../../server/net/tls/store-formats.ts';
+import { normalizePem } from '../../../security/key-stores/pem.ts';
+import { formatOf, parseStore, PRINT_AS_PEM } from '../../../security/key-stores/store-formats.ts';
 
 const DECRYPTION_TIMEOUT_MS = 10_000;
 

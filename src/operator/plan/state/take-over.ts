@@ -9,7 +9,7 @@ import {
   type ServerProbe,
   type SourceConfiguration,
   type SourceServer,
-} from '../../../take-over/source-ensemble.ts';
+} from '../../../client/take-over/source-ensemble.ts';
 import { isPodReady, type Pod } from '../../resources/kubernetes.ts';
 import { joinHostPort, type MemberRole } from '../../resources/names.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';

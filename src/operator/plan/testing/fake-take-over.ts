@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOver } from '../../../api/take-over.ts';
-import { isDynamic, parseSourceConfiguration, type ServerProbe } from '../../../take-over/source-ensemble.ts';
+import { isDynamic, parseSourceConfiguration, type ServerProbe } from '../../../client/take-over/source-ensemble.ts';
 import type { ConfigMap, Pod, StatefulSet } from '../../resources/kubernetes.ts';
 import { superUser } from '../../resources/operator-secret.ts';
 import { revisionOf } from '../../resources/take-over/interim-sets.ts';

@@ -1,7 +1,7 @@
 import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOverStatus } from '../../../api/take-over.ts';
-import { peerLine } from '../../../take-over/source-ensemble.ts';
+import { peerLine } from '../../../client/take-over/source-ensemble.ts';
 import { memberSlots, PORTS, type MemberRole, type MemberSlot } from '../names.ts';
 
 /** The take-over of this cluster. One with the UID of another resource was copied by a backup tool, and is ignored. */

@@ -3,7 +3,7 @@ import type { Listener } from '../../../api/listeners.ts';
 import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
 import type { SourceLayout } from '../../../api/take-over.ts';
 import type { TlsMode } from '../../../api/tls.ts';
-import { JAAS_KEY } from '../../../take-over/source-settings.ts';
+import { JAAS_KEY } from '../../../client/take-over/source-settings.ts';
 import type { Ensemble } from '../ensemble.ts';
 import { clientCaFile, listenerSettings } from '../listeners/member-ports.ts';
 import { hasTlsListener } from '../tls/mode.ts';

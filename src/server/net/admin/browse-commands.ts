@@ -1,9 +1,9 @@
 import type { ConnectedSession, SubtreeEntry } from '../../../common/admin-api.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
-import { ancestorsOf, childPath, isAtOrBelow, parentOf } from '../../../history/tree.ts';
+import { ancestorsOf, childPath, isAtOrBelow, parentOf } from '../../../state/replay/tree.ts';
 import type { Inspection } from '../../pipeline/member-status.ts';
 import { usersOf } from '../../pipeline/sessions/session-origins.ts';
-import { isValidPath } from '../../protocol/valid-path.ts';
+import { isValidPath } from '../../../protocol/valid-path.ts';
 import type { ServerView } from '../server-view.ts';
 import { openConnections } from './connection-report.ts';
 

@@ -17,8 +17,8 @@ import {
   type ChangeRequest,
 } from '../../../common/change-stream.ts';
 import { formatZxid } from '../../../common/zxid.ts';
-import { CommittedLogReader, type Reading } from '../../storage/committed-log.ts';
-import { VERSION_DIRECTORY } from '../../storage/formats/file-names.ts';
+import { CommittedLogReader, type Reading } from '../../../state/storage/committed-log.ts';
+import { VERSION_DIRECTORY } from '../../../state/storage/formats/file-names.ts';
 import type { ZabRole } from '../../zab/types.ts';
 import { isServing, timelineOf, type ServerView } from '../server-view.ts';
 import type { AdminAuth } from './admin-auth.ts';

@@ -1,6 +1,6 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { ClientInfo } from '../../pipeline/member-status.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
 import type { ConnectionInfo, ServerView } from '../server-view.ts';
 import { jsonInteger } from './admin-response.ts';
 import { formerStatsFields } from './former-names.ts';

@@ -1,7 +1,7 @@
 import { arch, homedir, hostname, release, type } from 'node:os';
 import { join } from 'node:path';
 import { VERSION } from '../../../common/version.ts';
-import { VERSION_DIRECTORY } from '../../storage/formats/file-names.ts';
+import { VERSION_DIRECTORY } from '../../../state/storage/formats/file-names.ts';
 import { FULL_VERSION } from '../../version.ts';
 import { directoryBytes } from '../data-directory.ts';
 import type { ServerView } from '../server-view.ts';

@@ -11,8 +11,8 @@ import {
   TIMELINE_HEADER,
 } from '../../../common/admin-api.ts';
 import { formatZxid } from '../../../common/zxid.ts';
-import { streamSnapshotFile, snapshotFileBytes } from '../../backup/snapshot-stream.ts';
-import type { DatabaseSnapshot } from '../../database/types.ts';
+import { streamSnapshotFile, snapshotFileBytes } from '../../../state/snapshots/snapshot-stream.ts';
+import type { DatabaseSnapshot } from '../../../state/database/types.ts';
 import { timelineOf, type ServerView } from '../server-view.ts';
 import type { AdminAuth } from './admin-auth.ts';
 import { NOT_SERVING, sendError, type AdminError } from './admin-response.ts';

@@ -1,8 +1,8 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { SessionId } from '../../../common/types.ts';
-import type { ApplyResult } from '../../database/types.ts';
+import type { ApplyResult } from '../../../state/database/types.ts';
 import type { ClientWrite, WriteAuditor } from '../../pipeline/member-observer.ts';
-import type { Identity } from '../../protocol/records.ts';
+import type { Identity } from '../../../protocol/records.ts';
 import { userName } from '../user-name.ts';
 import { auditedOperations } from './audited-operations.ts';
 

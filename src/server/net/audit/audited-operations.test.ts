@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { ApplyResult } from '../../database/types.ts';
+import type { ApplyResult } from '../../../state/database/types.ts';
 import { keeper } from '../../pipeline/testing/keeper-requests.ts';
 import type { ClientWrite } from '../../pipeline/member-observer.ts';
-import { writeSetAclRequest } from '../../protocol/client/requests.ts';
-import { JuteWriter } from '../../protocol/jute-writer.ts';
-import { OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
+import { writeSetAclRequest } from '../../../protocol/client/requests.ts';
+import { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
 import { auditedOperations } from './audited-operations.ts';
 
 // Which entries each operation has is tested with Apache ZooKeeper as the reference, in e2e/interop/audit.test.ts.

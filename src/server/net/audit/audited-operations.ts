@@ -1,18 +1,18 @@
-import type { ApplyResult } from '../../database/types.ts';
+import type { ApplyResult } from '../../../state/database/types.ts';
 import { withoutHash } from '../../pipeline/auth/access.ts';
 import { keeperResults } from '../../pipeline/clients/keeper-results.ts';
 import type { ClientWrite } from '../../pipeline/member-observer.ts';
-import { isKeeperWrite, type KeeperOperation } from '../../protocol/client/keeper.ts';
-import { readMultiRequest } from '../../protocol/client/multi.ts';
+import { isKeeperWrite, type KeeperOperation } from '../../../protocol/client/keeper.ts';
+import { readMultiRequest } from '../../../protocol/client/multi.ts';
 import {
   readCreateRequest,
   readPathVersionRequest,
   readSetAclRequest,
   readSetDataRequest,
-} from '../../protocol/client/requests.ts';
-import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
-import { CreateMode, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
-import type { Acl } from '../../protocol/records.ts';
+} from '../../../protocol/client/requests.ts';
+import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
+import { CreateMode, OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
+import type { Acl } from '../../../protocol/records.ts';
 
 /** A change that a client made or tried to make, with the field names of ZooKeeper's audit log. */
 export interface AuditedOperation {

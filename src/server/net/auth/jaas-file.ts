@@ -3,7 +3,7 @@ import { homedir, tmpdir } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { JaasConfig } from '../../config/login-settings.ts';
-import { parseJaas, type JaasSection } from '../../sasl/jaas.ts';
+import { parseJaas, type JaasSection } from '../../../security/sasl/jaas.ts';
 import { userName } from '../user-name.ts';
 
 /** Those of Java's own system properties that have a meaning here. */

@@ -1,14 +1,14 @@
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
-import { Acceptor, type AcceptorOptions } from '../../../kerberos/contexts.ts';
-import { gssLibrary } from '../../../kerberos/library.ts';
+import { Acceptor, type AcceptorOptions } from '../../../security/kerberos/contexts.ts';
+import { gssLibrary } from '../../../security/kerberos/library.ts';
 import { userOfPrincipal } from '../../config/auth-to-local.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { KerberosConfig } from '../../config/login-settings.ts';
 import type { ZooConfig } from '../../config/zoo-cfg.ts';
-import { GssapiServer, GssError } from '../../sasl/gssapi.ts';
-import type { JaasSection } from '../../sasl/jaas.ts';
-import type { KerberosFailure, SaslMechanism } from '../../sasl/mechanism.ts';
+import { GssapiServer, GssError } from '../../../security/sasl/gssapi.ts';
+import type { JaasSection } from '../../../security/sasl/jaas.ts';
+import type { KerberosFailure, SaslMechanism } from '../../../security/sasl/mechanism.ts';
 import { pathOf } from './jaas-file.ts';
 import { ReducedKrb5Conf } from './krb5-conf.ts';
 

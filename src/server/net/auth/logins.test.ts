@@ -3,16 +3,16 @@ import { test, type TestContext } from 'node:test';
 import type { Connection, Request } from '../../../client/connection.ts';
 import { findOwnServer } from '../../config/own-server.ts';
 import { parseZooCfg } from '../../config/zoo-cfg.ts';
-import { readSaslToken, writeSaslToken } from '../../protocol/client/requests.ts';
-import type { JuteReader } from '../../protocol/jute-reader.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
-import { DigestMd5Client } from '../../sasl/digest-md5.ts';
-import type { SaslStep } from '../../sasl/mechanism.ts';
+import { readSaslToken, writeSaslToken } from '../../../protocol/client/requests.ts';
+import type { JuteReader } from '../../../protocol/jute-reader.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
+import { DigestMd5Client } from '../../../security/sasl/digest-md5.ts';
+import type { SaslStep } from '../../../security/sasl/mechanism.ts';
 import { memberConfig } from '../member-config.ts';
 import { handshake } from '../testing/handshake.ts';
 import { directoryWith, startSecuredServer } from '../testing/secured-server.ts';
 import { SILENT } from '../testing/silent-logger.ts';
-import { SASL_CRYPTO } from './sasl-crypto.ts';
+import { SASL_CRYPTO } from '../../../security/sasl-crypto.ts';
 
 const LOGIN_REQUIRED = { failure: 'sessionClosedRequireSaslAuth' };
 

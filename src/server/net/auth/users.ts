@@ -4,13 +4,13 @@ import type { Logger } from '../../../common/types.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { ZooConfig } from '../../config/zoo-cfg.ts';
 import type { Users } from '../../pipeline/auth/login-settings.ts';
-import { CLIENT_LOGIN_TARGET, DigestMd5Server } from '../../sasl/digest-md5.ts';
-import { isGssapiToken } from '../../sasl/gssapi.ts';
-import { usersOf, type JaasSection } from '../../sasl/jaas.ts';
-import type { SaslMechanism } from '../../sasl/mechanism.ts';
+import { CLIENT_LOGIN_TARGET, DigestMd5Server } from '../../../security/sasl/digest-md5.ts';
+import { isGssapiToken } from '../../../security/sasl/gssapi.ts';
+import { usersOf, type JaasSection } from '../../../security/sasl/jaas.ts';
+import type { SaslMechanism } from '../../../security/sasl/mechanism.ts';
 import { readJaas } from './jaas-file.ts';
 import { loadKerberos, type KerberosLogins } from './kerberos-logins.ts';
-import { SASL_CRYPTO } from './sasl-crypto.ts';
+import { SASL_CRYPTO } from '../../../security/sasl-crypto.ts';
 
 type Passwords = ReadonlyMap<string, string>;
 

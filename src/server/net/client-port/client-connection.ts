@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import { BytePool } from '../../../common/byte-pool.ts';
 import type { ConnectionSecurity } from '../../pipeline/auth/login-settings.ts';
-import { FrameSplitter } from '../../protocol/client/framing.ts';
-import { int32At } from '../../protocol/jute-reader.ts';
+import { FrameSplitter } from '../../../protocol/client/framing.ts';
+import { int32At } from '../../../protocol/jute-reader.ts';
 import { ConnectionLatency } from '../monitoring/request-latencies.ts';
 import { rejectionOf } from '../rejection-log.ts';
 import { DirectWriter, readDirectly } from '../tcp/direct-io.ts';

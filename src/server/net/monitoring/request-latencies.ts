@@ -1,6 +1,6 @@
 import { requestKind } from '../../pipeline/clients/request-kind.ts';
-import { int32At } from '../../protocol/jute-reader.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
+import { int32At } from '../../../protocol/jute-reader.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
 import { Summary } from './summary.ts';
 
 /** The offset of the request type in a frame, after the xid. */

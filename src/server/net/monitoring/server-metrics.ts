@@ -1,6 +1,6 @@
 import { FULL_VERSION } from '../../version.ts';
 import { votersOf } from '../../config/ensemble.ts';
-import type { Quota, QuotaAmount } from '../../database/types.ts';
+import type { Quota, QuotaAmount } from '../../../state/database/types.ts';
 import { NamespaceMap, namespaceOf, QUOTA_NAMESPACES_MAX } from '../../pipeline/services/namespaces.ts';
 import { fileDescriptors } from '../process-limits.ts';
 import { isServing, serverState } from '../server-view.ts';

@@ -1,5 +1,5 @@
 import type { MemberObserver } from '../../pipeline/member-observer.ts';
-import { EventType } from '../../protocol/opcodes.ts';
+import { EventType } from '../../../protocol/opcodes.ts';
 import { NamespaceMeter } from './namespace-meter.ts';
 import { Summary } from './summary.ts';
 

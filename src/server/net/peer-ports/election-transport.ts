@@ -7,8 +7,8 @@ import {
   ElectionStream,
   encodeElectionHandshake,
   encodeNotification,
-} from '../../protocol/quorum/election-codec.ts';
-import { PeerState, type Notification } from '../../protocol/quorum/messages.ts';
+} from '../../../protocol/quorum/election-codec.ts';
+import { PeerState, type Notification } from '../../../protocol/quorum/messages.ts';
 import { throwViolation } from '../../zab/protocol-violation.ts';
 import { rejectionOf, type RejectionLog } from '../rejection-log.ts';
 import { dial, resolver } from '../tcp/dial.ts';

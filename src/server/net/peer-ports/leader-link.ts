@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import type { HostPort } from '../../config/servers.ts';
-import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
-import { QuorumPacketStream } from '../../protocol/quorum/packet-stream.ts';
-import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import type { QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { QuorumPacketStream } from '../../../protocol/quorum/packet-stream.ts';
+import type { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import { dial } from '../tcp/dial.ts';
 import { DirectWriter, readDirectly } from '../tcp/direct-io.ts';
 import { closeGracefully } from '../tcp/sockets.ts';

@@ -1,8 +1,8 @@
 import type { Socket } from 'node:net';
 import type { StateSnapshot } from '../../pipeline/types.ts';
-import { JuteWriter } from '../../protocol/jute-writer.ts';
-import { SNAPSHOT_SIGNATURE, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { SNAPSHOT_SIGNATURE, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import { DirectWriter } from '../tcp/direct-io.ts';
 import { PacketWriter } from './packet-writer.ts';
 

@@ -1,6 +1,6 @@
-import { JuteWriter } from '../../protocol/jute-writer.ts';
-import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
-import { writeQuorumPacket } from '../../protocol/quorum/packet-codec.ts';
+import { JuteWriter } from '../../../protocol/jute-writer.ts';
+import type { QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { writeQuorumPacket } from '../../../protocol/quorum/packet-codec.ts';
 
 /** The packets of a longer turn leave in several writes. The receiver can begin earlier, and the buffer stays small. */
 const WRITE_BYTES = 256 * 1024;

@@ -1,7 +1,7 @@
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
-import { DigestMd5Client, DigestMd5Server } from '../../sasl/digest-md5.ts';
-import { usersOf, type JaasSection } from '../../sasl/jaas.ts';
-import { SASL_CRYPTO } from '../auth/sasl-crypto.ts';
+import { DigestMd5Client, DigestMd5Server } from '../../../security/sasl/digest-md5.ts';
+import { usersOf, type JaasSection } from '../../../security/sasl/jaas.ts';
+import { SASL_CRYPTO } from '../../../security/sasl-crypto.ts';
 import type { PeerInitiator, PeerVerifier } from './peer-mechanism.ts';
 
 // Logins between members with DIGEST-MD5, which prove a shared password.

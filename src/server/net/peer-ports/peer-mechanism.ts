@@ -1,5 +1,5 @@
 import { CodedError } from '../../../common/errors.ts';
-import type { SaslMechanism, SaslStep } from '../../sasl/mechanism.ts';
+import type { SaslMechanism, SaslStep } from '../../../security/sasl/mechanism.ts';
 
 /** One login of this member to another. */
 export interface OutgoingLogin {

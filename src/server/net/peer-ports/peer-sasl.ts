@@ -1,9 +1,14 @@
 import type { Socket } from 'node:net';
 import type { PeerSaslConfig } from '../../config/peer-security-settings.ts';
-import { AuthStatus, decodeAuthPacket, encodeAuthPacket, type AuthPacket } from '../../protocol/quorum/auth-codec.ts';
-import { GSSAPI_TOKEN_BYTES_MAX } from '../../sasl/gssapi.ts';
-import type { JaasSection } from '../../sasl/jaas.ts';
-import type { SaslMechanism, SaslStep } from '../../sasl/mechanism.ts';
+import {
+  AuthStatus,
+  decodeAuthPacket,
+  encodeAuthPacket,
+  type AuthPacket,
+} from '../../../protocol/quorum/auth-codec.ts';
+import { GSSAPI_TOKEN_BYTES_MAX } from '../../../security/sasl/gssapi.ts';
+import type { JaasSection } from '../../../security/sasl/jaas.ts';
+import type { SaslMechanism, SaslStep } from '../../../security/sasl/mechanism.ts';
 import { readJaas } from '../auth/jaas-file.ts';
 import { digestInitiator, digestVerifier } from './peer-digest.ts';
 import {

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import type { Decoded } from '../../protocol/quorum/messages.ts';
+import type { Decoded } from '../../../protocol/quorum/messages.ts';
 
 /**
  * Reads one message of a handshake. Afterwards the socket is paused, and still has the bytes that follow.

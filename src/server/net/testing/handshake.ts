@@ -1,6 +1,6 @@
 import { Connection } from '../../../client/connection.ts';
 import { openSocket, type ClientTls } from '../../../client/tls.ts';
-import type { ConnectResponse } from '../../protocol/client/connect.ts';
+import type { ConnectResponse } from '../../../protocol/client/connect.ts';
 
 const TIMEOUT_MS = 60_000;
 const ignore = (): void => undefined;

@@ -7,8 +7,8 @@ import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { StoreConfig, TlsConfig } from '../../config/tls-settings.ts';
 import { certificateLabel } from './certificates.ts';
 import { nodeTls } from './node-tls.ts';
-import { normalizePem } from './pem.ts';
-import { formatOf, parseStore, type StoreContent } from './store-formats.ts';
+import { normalizePem } from '../../../security/key-stores/pem.ts';
+import { formatOf, parseStore, type StoreContent } from '../../../security/key-stores/store-formats.ts';
 
 /** The content of a key store and its trust store. */
 export interface Stores {

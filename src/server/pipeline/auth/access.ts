@@ -1,6 +1,6 @@
-import { checkAcl, resolveAcl } from '../../database/acl/acl.ts';
-import type { AclCheck } from '../../database/types.ts';
-import type { Acl, Identity } from '../../protocol/records.ts';
+import { checkAcl, resolveAcl } from '../../../state/database/acl/acl.ts';
+import type { AclCheck } from '../../../state/database/types.ts';
+import type { Acl, Identity } from '../../../protocol/records.ts';
 import type { DigestAuth } from './authenticate.ts';
 import type { LoginSettings } from './login-settings.ts';
 

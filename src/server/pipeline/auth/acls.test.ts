@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { digestIdentity, HASHES } from '../../../common/digest-hashes.ts';
-import { readMultiResponse } from '../../protocol/client/multi.ts';
-import { readGetAclResponse } from '../../protocol/client/responses.ts';
-import { OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
-import { readAcl } from '../../protocol/record-codecs.ts';
+import { readMultiResponse } from '../../../protocol/client/multi.ts';
+import { readGetAclResponse } from '../../../protocol/client/responses.ts';
+import { OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
+import { readAcl } from '../../../protocol/record-codecs.ts';
 import { OPEN_ACL, send, statOf } from '../testing/requests.ts';
 import { errorOf, replyTo, startSingleMember } from '../testing/single-member.ts';
 import { createAccess } from './access.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HASHES } from '../../../common/digest-hashes.ts';
-import { OPEN_ACL_UNSAFE } from '../../database/tree/acl-table.ts';
-import type { Acl } from '../../protocol/records.ts';
+import { OPEN_ACL_UNSAFE } from '../../../state/database/tree/acl-table.ts';
+import type { Acl } from '../../../protocol/records.ts';
 import { checkAdminAccess } from './admin-access.ts';
 
 // The digest of user:password, as DigestAuthenticationProvider.generateDigest creates it.

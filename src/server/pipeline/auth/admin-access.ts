@@ -1,7 +1,7 @@
 import { encodeUtf8 } from '../../../common/utf8.ts';
-import { checkAcl } from '../../database/acl/acl.ts';
-import { Perm } from '../../protocol/opcodes.ts';
-import type { Acl } from '../../protocol/records.ts';
+import { checkAcl } from '../../../state/database/acl/acl.ts';
+import { Perm } from '../../../protocol/opcodes.ts';
+import type { Acl } from '../../../protocol/records.ts';
 import { authenticate, type AuthSettings, type Origin } from './authenticate.ts';
 
 /** Result of {@link checkAdminAccess}; `missing` means that the request has no Authorization header. */

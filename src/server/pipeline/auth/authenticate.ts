@@ -1,8 +1,8 @@
 import { equalsInConstantTime } from '../../../common/constant-time.ts';
 import { hashCredentials, type HashFunction } from '../../../common/digest-auth.ts';
 import { decodeUtf8 } from '../../../common/utf8.ts';
-import type { AuthPacket } from '../../protocol/client/requests.ts';
-import type { Identity } from '../../protocol/records.ts';
+import type { AuthPacket } from '../../../protocol/client/requests.ts';
+import type { Identity } from '../../../protocol/records.ts';
 import type { LoginSettings } from './login-settings.ts';
 
 /** The settings of the `digest` scheme. */

@@ -1,4 +1,4 @@
-import type { SaslMechanism } from '../../sasl/mechanism.ts';
+import type { SaslMechanism } from '../../../security/sasl/mechanism.ts';
 
 /**
  * What a port can require of a client: an authentication scheme, or `password`. That is the scheme `digest` with the

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readMultiResponse, type MultiOperation } from '../../protocol/client/multi.ts';
-import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { readMultiResponse, type MultiOperation } from '../../../protocol/client/multi.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf, replyTo, startSingleMember, type SingleMember } from '../testing/single-member.ts';

@@ -1,10 +1,10 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { ApplyResult } from '../../database/types.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
-import type { Identity } from '../../protocol/records.ts';
-import type { SaslMechanism } from '../../sasl/mechanism.ts';
+import type { ApplyResult } from '../../../state/database/types.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
+import type { Identity } from '../../../protocol/records.ts';
+import type { SaslMechanism } from '../../../security/sasl/mechanism.ts';
 import type { Expirable } from '../sessions/expiry-queue.ts';
 import type { RecordedOrigin } from '../sessions/session-origins.ts';
 import type { TrackedSession } from '../sessions/session-tracker.ts';

@@ -1,7 +1,7 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { Random, SessionId } from '../../../common/types.ts';
-import type { ApplyResult, Database } from '../../database/types.ts';
-import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import type { ApplyResult, Database } from '../../../state/database/types.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
 import { ExpiryQueue } from '../sessions/expiry-queue.ts';
 import type { SessionIds } from '../sessions/session-ids.ts';

@@ -1,5 +1,5 @@
-import { isKeeperWrite } from '../../protocol/client/keeper.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
+import { isKeeperWrite } from '../../../protocol/client/keeper.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
 
 /**
  * The requests that a connection may send: those of ZooKeeper, also the reads of ClickHouse Keeper, or also its writes.

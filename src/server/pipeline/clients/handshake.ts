@@ -1,7 +1,7 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import { epochOf, formatZxid, type Zxid } from '../../../common/zxid.ts';
-import { readConnectRequest, writeConnectResponse, type ConnectRequest } from '../../protocol/client/connect.ts';
-import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
+import { readConnectRequest, writeConnectResponse, type ConnectRequest } from '../../../protocol/client/connect.ts';
+import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { isSessionPassword, PASSWORD_BYTES, sessionPassword } from '../sessions/session-password.ts';
 import type { CloseReason } from '../client-connection.ts';
 import type { MemberConfig } from '../member-config.ts';

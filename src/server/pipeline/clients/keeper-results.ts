@@ -1,7 +1,7 @@
-import type { ApplyResult } from '../../database/types.ts';
-import { readKeeperOperations, type KeeperOperation } from '../../protocol/client/keeper.ts';
-import { JuteReader } from '../../protocol/jute-reader.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
+import type { ApplyResult } from '../../../state/database/types.ts';
+import { readKeeperOperations, type KeeperOperation } from '../../../protocol/client/keeper.ts';
+import { JuteReader } from '../../../protocol/jute-reader.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
 import type { ClientWrite } from '../member-observer.ts';
 
 /** An operation of a request, and the parts of the transaction that it became. */

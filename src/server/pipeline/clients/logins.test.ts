@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { retainedBytes } from '../../../common/testing/retained-bytes.ts';
-import { ReplyCode } from '../../protocol/opcodes.ts';
+import { ReplyCode } from '../../../protocol/opcodes.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf, startSingleMember } from '../testing/single-member.ts';
 

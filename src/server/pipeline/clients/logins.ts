@@ -1,10 +1,10 @@
 import { detached } from '../../../common/text.ts';
 import { decodeUtf8 } from '../../../common/utf8.ts';
-import { readAuthPacket, readSaslToken, writeSaslToken, type AuthPacket } from '../../protocol/client/requests.ts';
-import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
-import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
-import type { Identity } from '../../protocol/records.ts';
-import type { SaslStep } from '../../sasl/mechanism.ts';
+import { readAuthPacket, readSaslToken, writeSaslToken, type AuthPacket } from '../../../protocol/client/requests.ts';
+import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
+import type { Identity } from '../../../protocol/records.ts';
+import type { SaslStep } from '../../../security/sasl/mechanism.ts';
 import { authenticate, certificateIdentities, isUserPassword, saslIdentities } from '../auth/authenticate.ts';
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
 import type { MemberConfig } from '../member-config.ts';

@@ -1,7 +1,7 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import { writeReplyHeader } from '../../protocol/client/headers.ts';
-import { JuteWriter } from '../../protocol/jute-writer.ts';
+import { writeReplyHeader } from '../../../protocol/client/headers.ts';
+import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { MemberOutput } from '../types.ts';
 import type { Client } from './client.ts';

@@ -1,4 +1,4 @@
-import { OpCode } from '../../protocol/opcodes.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
 
 /**
  * How a request is processed. A `read` is answered from this member's state, a `write` becomes a transaction, and a

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
-import { readGetDataResponse } from '../../protocol/client/responses.ts';
-import { EventType, OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { readGetDataResponse } from '../../../protocol/client/responses.ts';
+import { EventType, OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { Ensemble } from '../testing/ensemble.ts';
 import { send, statOf } from '../testing/requests.ts';
 import type { TestClient } from '../testing/test-client.ts';

@@ -1,5 +1,5 @@
-import type { ApplyResult } from '../../database/types.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
+import type { ApplyResult } from '../../../state/database/types.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
 import type { CloseReason } from '../client-connection.ts';
 import { QUEUED_READ_COST_MAX } from './client-backpressure.ts';
 import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';

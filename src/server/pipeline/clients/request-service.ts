@@ -1,4 +1,4 @@
-import type { Identity } from '../../protocol/records.ts';
+import type { Identity } from '../../../protocol/records.ts';
 import type { Client, PendingRequest } from './client.ts';
 
 /**

@@ -1,4 +1,4 @@
-import { OpCode } from '../../protocol/opcodes.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
 import type { Step } from '../step.ts';
 import { readRequestType, type Client, type DeferredFrame } from './client.ts';
 import type { LimitLog } from './limit-log.ts';

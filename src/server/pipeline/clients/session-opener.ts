@@ -1,6 +1,6 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { SessionId } from '../../../common/types.ts';
-import type { Database } from '../../database/types.ts';
+import type { Database } from '../../../state/database/types.ts';
 import type { CloseReason } from '../client-connection.ts';
 import type { MemberConfig } from '../member-config.ts';
 import { type SessionIds } from '../sessions/session-ids.ts';

@@ -1,9 +1,9 @@
-import type { ApplyResult, Database } from '../../database/types.ts';
-import { readMultiRequest, writeMultiResponse, type MultiResult } from '../../protocol/client/multi.ts';
-import { writeGetDataResponse } from '../../protocol/client/responses.ts';
-import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
-import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
-import { writeStat } from '../../protocol/record-codecs.ts';
+import type { ApplyResult, Database } from '../../../state/database/types.ts';
+import { readMultiRequest, writeMultiResponse, type MultiResult } from '../../../protocol/client/multi.ts';
+import { writeGetDataResponse } from '../../../protocol/client/responses.ts';
+import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
+import { writeStat } from '../../../protocol/record-codecs.ts';
 import type { PendingRequest } from './client.ts';
 import { keeperResults } from './keeper-results.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';

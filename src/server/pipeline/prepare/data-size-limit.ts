@@ -1,6 +1,6 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { Database } from '../../database/types.ts';
+import type { Database } from '../../../state/database/types.ts';
 
 /** The limit for the size of all data. */
 export interface DataSizeSettings {

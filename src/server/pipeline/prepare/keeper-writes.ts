@@ -1,11 +1,11 @@
 import { encodeUtf8 } from '../../../common/utf8.ts';
-import type { KeeperWrite, RemoveRecursiveRequest } from '../../protocol/client/keeper.ts';
-import type { CreateRequest, PathVersionRequest } from '../../protocol/client/requests.ts';
-import { CreateMode, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
-import type { Txn } from '../../protocol/transactions.ts';
+import type { KeeperWrite, RemoveRecursiveRequest } from '../../../protocol/client/keeper.ts';
+import type { CreateRequest, PathVersionRequest } from '../../../protocol/client/requests.ts';
+import { CreateMode, OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
+import type { Txn } from '../../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
-import { isValidPath } from '../../protocol/valid-path.ts';
+import { isValidPath } from '../../../protocol/valid-path.ts';
 import { parentForDelete, parentPath } from './paths.ts';
 import type { MultiWrite, Prepared, PrepareContext } from './prepare-context.ts';
 

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeUtf8 } from '../../../common/utf8.ts';
-import { readMultiResponse } from '../../protocol/client/multi.ts';
-import { readPathResponse } from '../../protocol/client/responses.ts';
-import { CreateMode, OpCode, ReplyCode } from '../../protocol/opcodes.ts';
-import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
+import { readMultiResponse } from '../../../protocol/client/multi.ts';
+import { readPathResponse } from '../../../protocol/client/responses.ts';
+import { CreateMode, OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
+import { decodeLogEntry } from '../../../protocol/transaction-codec.ts';
 import { OPEN_ACL, send } from '../testing/requests.ts';
 import { errorOf, replyTo, startSingleMember } from '../testing/single-member.ts';
 

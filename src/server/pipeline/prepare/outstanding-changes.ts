@@ -1,8 +1,8 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { Database } from '../../database/types.ts';
-import type { Acl } from '../../protocol/records.ts';
+import type { Database } from '../../../state/database/types.ts';
+import type { Acl } from '../../../protocol/records.ts';
 import { ChildIndex } from './child-index.ts';
 import { OutstandingQuotaUsage } from './outstanding-quota-usage.ts';
 import { PathTable } from './path-table.ts';

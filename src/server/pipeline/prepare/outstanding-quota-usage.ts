@@ -1,6 +1,6 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { Database, QuotaAmount } from '../../database/types.ts';
+import type { Database, QuotaAmount } from '../../../state/database/types.ts';
 
 interface UsageChange extends QuotaAmount {
   readonly quotaPath: string;

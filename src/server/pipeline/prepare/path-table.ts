@@ -1,4 +1,4 @@
-import { hashByte } from '../../database/tree/path-key.ts';
+import { hashByte } from '../../../state/database/tree/path-key.ts';
 
 const BUCKETS_MIN = 1024;
 

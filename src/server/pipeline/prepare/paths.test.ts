@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isValidPath } from '../../protocol/valid-path.ts';
+import { isValidPath } from '../../../protocol/valid-path.ts';
 import { parentForDelete, parentPath, sequentialPath } from './paths.ts';
 
 test('paths are valid by the same rules as in ZooKeeper', () => {

@@ -1,5 +1,5 @@
-import { CONFIG_PATH } from '../../database/state.ts';
-import { TIMELINE_PATH } from '../../database/timeline-znode.ts';
+import { CONFIG_PATH } from '../../../state/database/state.ts';
+import { TIMELINE_PATH } from '../../../state/database/timeline-znode.ts';
 
 /** Znodes that ZooKeeper creates itself and that cannot be deleted (DataTree.isSpecialPath), and the timeline. */
 const SPECIAL_PATHS: ReadonlySet<string> = new Set(['/', '/zookeeper', '/zookeeper/quota', CONFIG_PATH, TIMELINE_PATH]);

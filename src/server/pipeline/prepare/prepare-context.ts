@@ -1,11 +1,11 @@
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import { ownerHigh, ownerKind, ownerLow } from '../../database/tree/ephemeral-owner.ts';
-import type { MultiOperation } from '../../protocol/client/multi.ts';
-import type { ReconfigRequest } from '../../protocol/client/requests.ts';
-import type { OpCode } from '../../protocol/opcodes.ts';
-import type { Identity } from '../../protocol/records.ts';
-import type { Txn } from '../../protocol/transactions.ts';
+import { ownerHigh, ownerKind, ownerLow } from '../../../state/database/tree/ephemeral-owner.ts';
+import type { MultiOperation } from '../../../protocol/client/multi.ts';
+import type { ReconfigRequest } from '../../../protocol/client/requests.ts';
+import type { OpCode } from '../../../protocol/opcodes.ts';
+import type { Identity } from '../../../protocol/records.ts';
+import type { Txn } from '../../../protocol/transactions.ts';
 import type { Membership } from '../../zab/types.ts';
 import type { DataSizeSettings } from './data-size-limit.ts';
 import type { QuotaSettings } from './quota-check.ts';

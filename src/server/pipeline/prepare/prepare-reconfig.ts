@@ -1,10 +1,10 @@
 import { CodedError, UnsupportedConfigError } from '../../../common/errors.ts';
 import { encodeUtf8 } from '../../../common/utf8.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import { CONFIG_PATH, CONFIG_VERSION } from '../../database/state.ts';
-import type { ReconfigRequest } from '../../protocol/client/requests.ts';
-import { OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
-import type { Txn } from '../../protocol/transactions.ts';
+import { CONFIG_PATH, CONFIG_VERSION } from '../../../state/database/state.ts';
+import type { ReconfigRequest } from '../../../protocol/client/requests.ts';
+import { OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
+import type { Txn } from '../../../protocol/transactions.ts';
 import type { Membership } from '../../zab/types.ts';
 import type { Access } from '../auth/access.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';

@@ -1,22 +1,22 @@
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import { CONFIG_PATH, CONFIG_VERSION } from '../../database/state.ts';
-import { TIMELINE_PATH } from '../../database/timeline-znode.ts';
-import { aclBytes } from '../../database/tree/size-estimate.ts';
-import type { Database } from '../../database/types.ts';
-import { readKeeperOperations, type KeeperOperation, type KeeperWrite } from '../../protocol/client/keeper.ts';
-import { readMultiRequest, type MultiOperation } from '../../protocol/client/multi.ts';
-import * as requests from '../../protocol/client/requests.ts';
-import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
-import { CreateMode, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
-import type { Acl, Identity } from '../../protocol/records.ts';
-import type { Txn } from '../../protocol/transactions.ts';
+import { CONFIG_PATH, CONFIG_VERSION } from '../../../state/database/state.ts';
+import { TIMELINE_PATH } from '../../../state/database/timeline-znode.ts';
+import { aclBytes } from '../../../state/database/tree/size-estimate.ts';
+import type { Database } from '../../../state/database/types.ts';
+import { readKeeperOperations, type KeeperOperation, type KeeperWrite } from '../../../protocol/client/keeper.ts';
+import { readMultiRequest, type MultiOperation } from '../../../protocol/client/multi.ts';
+import * as requests from '../../../protocol/client/requests.ts';
+import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
+import { CreateMode, OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
+import type { Acl, Identity } from '../../../protocol/records.ts';
+import type { Txn } from '../../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
 import type { SessionOwner, SessionTracker } from '../sessions/session-tracker.ts';
 import { DataSizeLimit } from './data-size-limit.ts';
 import { flattenParts, KeeperWrites } from './keeper-writes.ts';
 import { OutstandingChanges } from './outstanding-changes.ts';
-import { isValidPath } from '../../protocol/valid-path.ts';
+import { isValidPath } from '../../../protocol/valid-path.ts';
 import { parentForDelete } from './paths.ts';
 import {
   isEphemeralOwner,

@@ -1,4 +1,4 @@
-import type { Database, Quota, QuotaAmount } from '../../database/types.ts';
+import type { Database, Quota, QuotaAmount } from '../../../state/database/types.ts';
 import type { OutstandingQuotaUsage } from './outstanding-quota-usage.ts';
 
 /** A write that exceeds a limit of a quota. */

@@ -1,19 +1,19 @@
 import { encodeUtf8 } from '../../../common/utf8.ts';
-import type { Database, Znode } from '../../database/types.ts';
-import { writeMultiEnd, writeMultiHeader } from '../../protocol/client/headers.ts';
+import type { Database, Znode } from '../../../state/database/types.ts';
+import { writeMultiEnd, writeMultiHeader } from '../../../protocol/client/headers.ts';
 import {
   API_VERSION_PATH,
   FEATURE_FLAGS_PATH,
   KeeperFeature,
   readKeeperRead,
   type KeeperRead,
-} from '../../protocol/client/keeper.ts';
-import { readOperations } from '../../protocol/client/multi.ts';
-import { writeGetDataResponse } from '../../protocol/client/responses.ts';
-import type { JuteReader } from '../../protocol/jute-reader.ts';
-import { JuteWriter } from '../../protocol/jute-writer.ts';
-import { OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
-import { EMPTY_STAT, type Identity } from '../../protocol/records.ts';
+} from '../../../protocol/client/keeper.ts';
+import { readOperations } from '../../../protocol/client/multi.ts';
+import { writeGetDataResponse } from '../../../protocol/client/responses.ts';
+import type { JuteReader } from '../../../protocol/jute-reader.ts';
+import { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
+import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import type { Access } from '../auth/access.ts';
 import type { Client } from '../clients/client.ts';
 import type { Dialect } from '../clients/dialect.ts';

@@ -1,16 +1,16 @@
-import type { Database, Znode } from '../../database/types.ts';
+import type { Database, Znode } from '../../../state/database/types.ts';
 import {
   readMultiRequest,
   writeMultiResponse,
   type MultiOperation,
   type MultiResult,
-} from '../../protocol/client/multi.ts';
-import * as requests from '../../protocol/client/requests.ts';
-import { writeWhoAmIResponse } from '../../protocol/client/responses.ts';
-import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
-import { OpCode, Perm, ReplyCode, SpecialXid } from '../../protocol/opcodes.ts';
-import { writeAcl } from '../../protocol/record-codecs.ts';
-import type { Identity } from '../../protocol/records.ts';
+} from '../../../protocol/client/multi.ts';
+import * as requests from '../../../protocol/client/requests.ts';
+import { writeWhoAmIResponse } from '../../../protocol/client/responses.ts';
+import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
+import { OpCode, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
+import { writeAcl } from '../../../protocol/record-codecs.ts';
+import type { Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
 import type { Client, CloseClient } from '../clients/client.ts';
 import type { ReplyBuffer } from '../clients/reply-buffer.ts';

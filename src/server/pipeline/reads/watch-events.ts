@@ -1,8 +1,8 @@
-import type { WatchEvent, Watcher } from '../../database/types.ts';
-import { writeReplyHeader } from '../../protocol/client/headers.ts';
-import { writeWatcherEvent } from '../../protocol/client/responses.ts';
-import { KeeperState, Perm, ReplyCode, SpecialXid } from '../../protocol/opcodes.ts';
-import type { Acl } from '../../protocol/records.ts';
+import type { WatchEvent, Watcher } from '../../../state/database/types.ts';
+import { writeReplyHeader } from '../../../protocol/client/headers.ts';
+import { writeWatcherEvent } from '../../../protocol/client/responses.ts';
+import { KeeperState, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
+import type { Acl } from '../../../protocol/records.ts';
 import type { Access } from '../auth/access.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { ReplyBuffer } from '../clients/reply-buffer.ts';

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readMultiResponse } from '../../protocol/client/multi.ts';
-import * as requests from '../../protocol/client/requests.ts';
-import { EventType, OpCode, ReplyCode, SpecialXid } from '../../protocol/opcodes.ts';
+import { readMultiResponse } from '../../../protocol/client/multi.ts';
+import * as requests from '../../../protocol/client/requests.ts';
+import { EventType, OpCode, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
 import type { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf, replyTo, startSingleMember } from '../testing/single-member.ts';

@@ -1,6 +1,6 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { ErrorCode } from '../../../common/error-codes.ts';
-import type { Watches } from '../../database/types.ts';
+import type { Watches } from '../../../state/database/types.ts';
 import type { Client } from '../clients/client.ts';
 import type { Step } from '../step.ts';
 

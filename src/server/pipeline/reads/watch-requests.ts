@@ -1,8 +1,8 @@
-import type { Database, WatchKind, WatcherType } from '../../database/types.ts';
-import type { SetWatchesRequest, WatchRequest } from '../../protocol/client/requests.ts';
-import { writeWatcherEvent } from '../../protocol/client/responses.ts';
-import { EventType, KeeperState, Perm, ReplyCode, SpecialXid } from '../../protocol/opcodes.ts';
-import type { Acl, Identity } from '../../protocol/records.ts';
+import type { Database, WatchKind, WatcherType } from '../../../state/database/types.ts';
+import type { SetWatchesRequest, WatchRequest } from '../../../protocol/client/requests.ts';
+import { writeWatcherEvent } from '../../../protocol/client/responses.ts';
+import { EventType, KeeperState, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
+import type { Acl, Identity } from '../../../protocol/records.ts';
 import type { Access } from '../auth/access.ts';
 import type { Client } from '../clients/client.ts';
 import type { ReplyBuffer } from '../clients/reply-buffer.ts';

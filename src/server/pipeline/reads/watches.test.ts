@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import * as requests from '../../protocol/client/requests.ts';
-import { EventType, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
+import * as requests from '../../../protocol/client/requests.ts';
+import { EventType, OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf, replyTo, startSingleMember } from '../testing/single-member.ts';
 

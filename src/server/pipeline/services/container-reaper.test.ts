@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createDatabase } from '../../database/database.ts';
-import type { Database, Znode } from '../../database/types.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
-import type { Txn } from '../../protocol/transactions.ts';
+import { createDatabase } from '../../../state/database/database.ts';
+import type { Database, Znode } from '../../../state/database/types.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
+import type { Txn } from '../../../protocol/transactions.ts';
 import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS, ZNODES_PER_STEP_MAX } from './container-reaper.ts';
 
 const ACL = [{ perms: 31, scheme: 'world', id: 'anyone' }];

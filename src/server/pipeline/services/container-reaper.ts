@@ -1,5 +1,5 @@
-import { ttlMsOf } from '../../database/tree/ephemeral-owner.ts';
-import type { Database, Znode } from '../../database/types.ts';
+import { ttlMsOf } from '../../../state/database/tree/ephemeral-owner.ts';
+import type { Database, Znode } from '../../../state/database/types.ts';
 
 const MINUTE_MS = 60_000;
 

@@ -1,8 +1,8 @@
 import { BytePool } from '../../../common/byte-pool.ts';
-import { JuteWriter } from '../../protocol/jute-writer.ts';
-import { beginProposal, endProposal, ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
-import { writeTxn, writeTxnHeader } from '../../protocol/transaction-codec.ts';
-import type { Txn, TxnHeader } from '../../protocol/transactions.ts';
+import { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { beginProposal, endProposal, ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
+import { writeTxn, writeTxnHeader } from '../../../protocol/transaction-codec.ts';
+import type { Txn, TxnHeader } from '../../../protocol/transactions.ts';
 
 /**
  * A larger batch takes over the writer's memory instead of being copied, so that the writer does not keep that much

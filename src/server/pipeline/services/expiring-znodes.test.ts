@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { writeCreateTtlRequest } from '../../protocol/client/requests.ts';
-import { CreateMode, OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { writeCreateTtlRequest } from '../../../protocol/client/requests.ts';
+import { CreateMode, OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { Ensemble } from '../testing/ensemble.ts';
 import { OPEN_ACL, send } from '../testing/requests.ts';
 import { errorOf, startSingleMember } from '../testing/single-member.ts';

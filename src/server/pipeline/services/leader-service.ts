@@ -3,16 +3,16 @@ import { assert } from '../../../common/errors.ts';
 import { Fifo } from '../../../common/fifo.ts';
 import type { ServerId, SessionId } from '../../../common/types.ts';
 import { COUNTER_MAX, counterOf, makeZxid, type Zxid } from '../../../common/zxid.ts';
-import type { Database } from '../../database/types.ts';
-import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
-import { OWN_CLIENTS, PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { Database } from '../../../state/database/types.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
+import { OWN_CLIENTS, PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import {
   decodeForwardedRequest,
   decodeRevalidateRequest,
   decodeTouchedSessions,
   encodeRevalidateResponse,
-} from '../../protocol/quorum/packet-codec.ts';
-import type { Txn, TxnHeader } from '../../protocol/transactions.ts';
+} from '../../../protocol/quorum/packet-codec.ts';
+import type { Txn, TxnHeader } from '../../../protocol/transactions.ts';
 import type { LearnerConnection, ZabInput } from '../../zab/types.ts';
 import type { Access } from '../auth/access.ts';
 import type { Client, PendingRequest } from '../clients/client.ts';

@@ -1,8 +1,8 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { SessionId } from '../../../common/types.ts';
-import { isKeeperWrite } from '../../protocol/client/keeper.ts';
-import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
-import { OWN_CLIENTS, PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { isKeeperWrite } from '../../../protocol/client/keeper.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
+import { OWN_CLIENTS, PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import {
   decodeForwardedRequest,
   decodeRevalidateRequest,
@@ -12,8 +12,8 @@ import {
   encodeRevalidateRequest,
   encodeTouchedSessions,
   type TouchedSession,
-} from '../../protocol/quorum/packet-codec.ts';
-import type { TxnHeader } from '../../protocol/transactions.ts';
+} from '../../../protocol/quorum/packet-codec.ts';
+import type { TxnHeader } from '../../../protocol/transactions.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
 import type { Client, PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';

@@ -1,8 +1,8 @@
-import { isKeeperWrite, readKeeperOperations, type KeeperOperation } from '../../protocol/client/keeper.ts';
-import { readMultiRequest } from '../../protocol/client/multi.ts';
-import { readCreateRequest } from '../../protocol/client/requests.ts';
-import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
-import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { isKeeperWrite, readKeeperOperations, type KeeperOperation } from '../../../protocol/client/keeper.ts';
+import { readMultiRequest } from '../../../protocol/client/multi.ts';
+import { readCreateRequest } from '../../../protocol/client/requests.ts';
+import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { createSessionRequest, type Client, type PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { RequestService } from '../clients/request-service.ts';

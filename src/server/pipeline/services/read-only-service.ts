@@ -1,5 +1,5 @@
-import type { ApplyResult } from '../../database/types.ts';
-import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import type { ApplyResult } from '../../../state/database/types.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { Client, PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { RequestService } from '../clients/request-service.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { CreateMode, OpCode, ReplyCode } from '../../protocol/opcodes.ts';
+import { CreateMode, OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { Ensemble } from '../testing/ensemble.ts';
 import { OPEN_ACL, send } from '../testing/requests.ts';
 import { errorOf } from '../testing/single-member.ts';

@@ -1,5 +1,5 @@
 import type { Random, ServerId, SessionId } from '../../../common/types.ts';
-import { CONTAINER_OWNER } from '../../database/tree/ephemeral-owner.ts';
+import { CONTAINER_OWNER } from '../../../state/database/tree/ephemeral-owner.ts';
 
 /**
  * Generates ids for the sessions that one server opens. As in ZooKeeper, the highest byte is the server id, so servers

@@ -2,7 +2,7 @@ import type { SessionOrigin } from '../../../common/change-stream.ts';
 import { Fifo } from '../../../common/fifo.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { Identity } from '../../protocol/records.ts';
+import type { Identity } from '../../../protocol/records.ts';
 
 /** Several seconds of new connections at the highest rate. An archiver collects them more often. */
 const ORIGINS_MAX = 10_000;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { ReplyCode } from '../../protocol/opcodes.ts';
+import { ReplyCode } from '../../../protocol/opcodes.ts';
 import { LOCAL_OWNER, SessionTracker } from './session-tracker.ts';
 
 test('the first connection to use a session owns it; others get SessionMoved until they take it over', () => {

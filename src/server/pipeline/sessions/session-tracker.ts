@@ -1,5 +1,5 @@
 import type { SessionId } from '../../../common/types.ts';
-import { ReplyCode } from '../../protocol/opcodes.ts';
+import { ReplyCode } from '../../../protocol/opcodes.ts';
 import { ExpiryQueue, type Expirable } from './expiry-queue.ts';
 
 /**

@@ -1,6 +1,6 @@
 import { CodedError } from '../../../common/errors.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { Database, SnapshotLoader } from '../../database/types.ts';
+import type { Database, SnapshotLoader } from '../../../state/database/types.ts';
 
 /**
  * Result of receiving a part of a snapshot: more parts follow, the snapshot is complete and loaded, no snapshot was

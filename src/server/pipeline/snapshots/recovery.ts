@@ -1,9 +1,9 @@
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import { Replay } from '../../../history/replay.ts';
-import { CONFIG_PATH, CONFIG_VERSION } from '../../database/state.ts';
-import type { Database } from '../../database/types.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import { Replay } from '../../../state/replay/replay.ts';
+import { CONFIG_PATH, CONFIG_VERSION } from '../../../state/database/state.ts';
+import type { Database } from '../../../state/database/types.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import { HISTORY_BYTES_MAX, newestEntries } from '../../zab/history.ts';
 import type { RecoveredState } from '../../zab/types.ts';
 import type { StateReceiver } from '../types.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { encodeUtf8 } from '../../../common/utf8.ts';
-import { readGetDataResponse } from '../../protocol/client/responses.ts';
+import { readGetDataResponse } from '../../../protocol/client/responses.ts';
 import { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import { replyTo, startSingleMember } from '../testing/single-member.ts';

@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
-import type { MultiOperation } from '../../protocol/client/multi.ts';
-import { CreateMode, OpCode } from '../../protocol/opcodes.ts';
+import type { MultiOperation } from '../../../protocol/client/multi.ts';
+import { CreateMode, OpCode } from '../../../protocol/opcodes.ts';
 import { OPEN_ACL } from './requests.ts';
 
 /** Requests to only a few znodes, so that they affect each other. */

@@ -3,7 +3,7 @@ import { assert } from '../../../common/errors.ts';
 import { SeededRandom } from '../../../common/testing/seeded-random.ts';
 import type { Random, ServerId } from '../../../common/types.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
-import type { QuorumPacket } from '../../protocol/quorum/messages.ts';
+import type { QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import { majorityMembership } from '../../zab/membership.ts';
 import type { LearnerConnection, Membership, PeerMember } from '../../zab/types.ts';
 import { createMember } from '../member.ts';

@@ -1,7 +1,7 @@
-import { writeMultiEnd, writeMultiHeader } from '../../protocol/client/headers.ts';
-import * as requests from '../../protocol/client/requests.ts';
-import type { JuteWriter } from '../../protocol/jute-writer.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
+import { writeMultiEnd, writeMultiHeader } from '../../../protocol/client/headers.ts';
+import * as requests from '../../../protocol/client/requests.ts';
+import type { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
 import { OPEN_ACL } from './requests.ts';
 
 /** The arguments of `TestClient.request`. */

@@ -1,5 +1,5 @@
 import type { Zxid } from '../../../common/zxid.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import type { MemberPersistOperation, StateReceiver, StateSnapshot } from '../types.ts';
 
 const CHUNK_BYTES = 4096;

@@ -1,10 +1,10 @@
 import { encodeUtf8 } from '../../../common/utf8.ts';
-import { writeMultiRequest, type MultiOperation } from '../../protocol/client/multi.ts';
-import * as requests from '../../protocol/client/requests.ts';
-import type { JuteWriter } from '../../protocol/jute-writer.ts';
-import { OpCode, Perm, SpecialXid } from '../../protocol/opcodes.ts';
-import { readStat } from '../../protocol/record-codecs.ts';
-import type { Acl, Stat } from '../../protocol/records.ts';
+import { writeMultiRequest, type MultiOperation } from '../../../protocol/client/multi.ts';
+import * as requests from '../../../protocol/client/requests.ts';
+import type { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { OpCode, Perm, SpecialXid } from '../../../protocol/opcodes.ts';
+import { readStat } from '../../../protocol/record-codecs.ts';
+import type { Acl, Stat } from '../../../protocol/records.ts';
 import type { Reply, TestClient } from './test-client.ts';
 
 /** Every client has all permissions (ZooDefs.Ids.OPEN_ACL_UNSAFE). */

@@ -1,9 +1,9 @@
-import { readConnectResponse, writeConnectRequest, type ConnectResponse } from '../../protocol/client/connect.ts';
-import { readReplyHeader, writeRequestHeader } from '../../protocol/client/headers.ts';
-import { readWatcherEvent, type WatcherEvent } from '../../protocol/client/responses.ts';
-import { JuteReader } from '../../protocol/jute-reader.ts';
-import { JuteWriter } from '../../protocol/jute-writer.ts';
-import { OpCode, SpecialXid } from '../../protocol/opcodes.ts';
+import { readConnectResponse, writeConnectRequest, type ConnectResponse } from '../../../protocol/client/connect.ts';
+import { readReplyHeader, writeRequestHeader } from '../../../protocol/client/headers.ts';
+import { readWatcherEvent, type WatcherEvent } from '../../../protocol/client/responses.ts';
+import { JuteReader } from '../../../protocol/jute-reader.ts';
+import { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { OpCode, SpecialXid } from '../../../protocol/opcodes.ts';
 import type { ClientId } from '../client-connection.ts';
 
 /** A reply whose body is not parsed yet. */

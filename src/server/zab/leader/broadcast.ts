@@ -1,10 +1,10 @@
 import { assert } from '../../../common/errors.ts';
 import { COUNTER_MAX, counterOf, formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
 import type { ServerId } from '../../../common/types.ts';
-import { encodeDesignatedLeader } from '../../protocol/quorum/packet-codec.ts';
-import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import { encodeDesignatedLeader } from '../../../protocol/quorum/packet-codec.ts';
+import { PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import type { PeerContext } from '../context.ts';
 import { entryPacket, packet } from '../packets.ts';
 import { AckTracker } from '../quorum-tracker.ts';

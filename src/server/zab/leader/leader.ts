@@ -1,8 +1,8 @@
 import { assert } from '../../../common/errors.ts';
 import type { ServerId } from '../../../common/types.ts';
 import { formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
-import { PacketType, PeerState, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import { PacketType, PeerState, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import type { LearnerMaster, PeerContext, Role } from '../context.ts';
 import { leaderInfoPacket, packet, upToDatePacket } from '../packets.ts';
 import { throwViolation } from '../protocol-violation.ts';

@@ -1,6 +1,6 @@
 import type { ServerId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import { PeerState } from '../../protocol/quorum/messages.ts';
+import { PeerState } from '../../../protocol/quorum/messages.ts';
 import type { PeerContext } from '../context.ts';
 import type { LearnerTable } from './learner-table.ts';
 

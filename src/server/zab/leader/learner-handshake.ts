@@ -1,8 +1,8 @@
 import { dataEpoch } from '../../../common/timeline.ts';
 import type { ServerId } from '../../../common/types.ts';
 import { epochOf, formatZxid, makeZxid } from '../../../common/zxid.ts';
-import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import { decodeEpochAck, decodeLearnerInfo } from '../../protocol/quorum/packet-codec.ts';
+import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { decodeEpochAck, decodeLearnerInfo } from '../../../protocol/quorum/packet-codec.ts';
 import type { PeerContext } from '../context.ts';
 import { isPlausibleEpoch } from '../epoch-bounds.ts';
 import { throwViolation } from '../protocol-violation.ts';

@@ -1,5 +1,5 @@
 import { epochOf, formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
-import { PacketType } from '../../protocol/quorum/messages.ts';
+import { PacketType } from '../../../protocol/quorum/messages.ts';
 import type { PeerContext } from '../context.ts';
 import { entryPacket, newLeaderPacket, packet } from '../packets.ts';
 import type { LearnerHandler } from './learner-handler.ts';

@@ -1,7 +1,7 @@
 import type { ServerId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import { PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import type { PeerContext } from '../context.ts';
 import { maxWeightOf } from '../membership.ts';
 import { packet } from '../packets.ts';

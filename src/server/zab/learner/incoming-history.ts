@@ -1,5 +1,5 @@
 import { formatZxid, type Zxid } from '../../../common/zxid.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import { isContiguous } from '../history.ts';
 import { throwViolation } from '../protocol-violation.ts';
 

@@ -1,9 +1,9 @@
 import { Fifo } from '../../../common/fifo.ts';
 import { formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
-import { decodeDesignatedLeader } from '../../protocol/quorum/packet-codec.ts';
-import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import { decodeDesignatedLeader } from '../../../protocol/quorum/packet-codec.ts';
+import { PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import type { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import type { PeerContext } from '../context.ts';
 import { packet } from '../packets.ts';
 import type { Ticket } from '../types.ts';

@@ -1,7 +1,7 @@
 import type { ServerId } from '../../../common/types.ts';
 import { makeZxid } from '../../../common/zxid.ts';
-import { PacketType, PeerState, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import { PacketType, PeerState, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import type { PeerContext, Role } from '../context.ts';
 import { votersOf } from '../membership.ts';
 import { entryPacket, leaderFeaturesOf } from '../packets.ts';

@@ -1,7 +1,7 @@
 import { counterOf, epochOf } from '../../../common/zxid.ts';
-import { PacketType, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import { decodeDesignatedLeader, encodeDesignatedLeader } from '../../protocol/quorum/packet-codec.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import { PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { decodeDesignatedLeader, encodeDesignatedLeader } from '../../../protocol/quorum/packet-codec.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import type { LearnerMaster, PeerContext } from '../context.ts';
 import type { LearnerHandler } from '../leader/learner-handler.ts';
 import { checkHistoryAck, readEpochAck, readLearnerInfo } from '../leader/learner-handshake.ts';

@@ -1,6 +1,6 @@
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import { epochOf, formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
-import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import type { PeerContext } from '../context.ts';
 import { isPlausibleLeaderEpoch } from '../epoch-bounds.ts';
 import { ackEpochPacket, learnerInfoPacket, packet } from '../packets.ts';

@@ -1,5 +1,5 @@
 import { assert } from '../../../common/errors.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import type { TestServer } from './server.ts';
 import { showEntry } from './trace.ts';
 

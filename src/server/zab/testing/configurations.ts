@@ -1,9 +1,9 @@
 import type { ServerId } from '../../../common/types.ts';
 import { encodeUtf8 } from '../../../common/utf8.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import { OpCode } from '../../protocol/opcodes.ts';
-import { encodeLogEntry } from '../../protocol/transaction-codec.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
+import { encodeLogEntry } from '../../../protocol/transaction-codec.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import { parseReconfigEntry } from '../reconfig-entry.ts';
 
 /** The text of a configuration with these voters and observers. */

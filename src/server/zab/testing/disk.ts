@@ -1,6 +1,6 @@
 import { assert } from '../../../common/errors.ts';
 import { epochOf, type Zxid } from '../../../common/zxid.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import type { PersistOperation, RecoveredState, Ticket } from '../types.ts';
 
 /** The replicated state in tests: simply all entries applied so far. */

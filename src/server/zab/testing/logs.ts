@@ -1,6 +1,6 @@
 import * as fc from 'fast-check';
 import { makeZxid, type Zxid } from '../../../common/zxid.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 
 /** A log entry without a transaction, for tests that only need its zxid. */
 export const emptyEntry = (zxid: Zxid): LogEntry => ({ zxid, bytes: new Uint8Array(0) });

@@ -1,5 +1,5 @@
 import type { ServerId } from '../../../common/types.ts';
-import { PacketType, type Notification, type QuorumPacket } from '../../protocol/quorum/messages.ts';
+import { PacketType, type Notification, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import type { LearnerConnection, ZabInput } from '../types.ts';
 import { newestConfiguration } from './configurations.ts';
 import type { TestState } from './disk.ts';

@@ -2,9 +2,9 @@ import type { ServerId } from '../../../common/types.ts';
 import { encodeUtf8 } from '../../../common/utf8.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
-import { encodeInt, encodeLearnerInfo } from '../../protocol/quorum/packet-codec.ts';
-import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import { encodeInt, encodeLearnerInfo } from '../../../protocol/quorum/packet-codec.ts';
+import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import { entryPacket, learnerInfoPacket, packet } from '../packets.ts';
 import { createZabPeer } from '../peer.ts';
 import type {

@@ -1,7 +1,7 @@
 import type { ServerId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { Notification } from '../../protocol/quorum/messages.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import type { Notification } from '../../../protocol/quorum/messages.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import type { Membership, ZabPeer, ZabRole } from '../types.ts';
 import { TestDisk } from './disk.ts';
 

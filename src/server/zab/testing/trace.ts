@@ -1,8 +1,8 @@
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import { counterOf, epochOf, type Zxid } from '../../../common/zxid.ts';
-import { decodeEpochAck } from '../../protocol/quorum/packet-codec.ts';
-import { PacketType, PeerState, type Notification, type QuorumPacket } from '../../protocol/quorum/messages.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
+import { decodeEpochAck } from '../../../protocol/quorum/packet-codec.ts';
+import { PacketType, PeerState, type Notification, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
 import { parseReconfigEntry } from '../reconfig-entry.ts';
 import type { PersistOperation, ZabOutput, ZabRole } from '../types.ts';

@@ -1,5 +1,5 @@
 import { makeZxid } from '../../../common/zxid.ts';
-import { PeerState } from '../../protocol/quorum/messages.ts';
+import { PeerState } from '../../../protocol/quorum/messages.ts';
 import { threeVoters } from '../testing/memberships.ts';
 import { entry, packets, PeerHarness } from '../testing/peer-harness.ts';
 import { transcriptsIn } from '../testing/transcript.ts';

@@ -1,6 +1,6 @@
 import { makeZxid } from '../../../common/zxid.ts';
-import { PeerState } from '../../protocol/quorum/messages.ts';
-import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import { PeerState } from '../../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import { threeVoters, threeVotersAndAnObserver } from '../testing/memberships.ts';
 import { entry, packets, PeerHarness } from '../testing/peer-harness.ts';
 import { transcriptsIn } from '../testing/transcript.ts';

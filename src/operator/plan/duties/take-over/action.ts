@@ -1,5 +1,5 @@
 import type { TakeOverStatus } from '../../../../api/take-over.ts';
-import { whyNotServing } from '../../../../take-over/source-ensemble.ts';
+import { whyNotServing } from '../../../../client/take-over/source-ensemble.ts';
 import type { Report, Step } from '../../model.ts';
 import { explainBriefly } from '../../shared/pod-diagnosis.ts';
 import type { StateIn } from '../../state/cluster-state.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { TakeOver } from '../../../../api/take-over.ts';
-import { parseSourceConfiguration, peerLine, type ServerProbe } from '../../../../take-over/source-ensemble.ts';
+import { parseSourceConfiguration, peerLine, type ServerProbe } from '../../../../client/take-over/source-ensemble.ts';
 import type { SourceContainer } from '../../../resources/take-over/source-objects.ts';
 import { FakeTakeOver } from '../../testing/fake-take-over.ts';
 import { sourceService, sourceSet } from '../../testing/sources.ts';

@@ -6,13 +6,13 @@ import {
   listObstacles,
   representative,
   type SourceServer,
-} from '../../../../take-over/source-ensemble.ts';
+} from '../../../../client/take-over/source-ensemble.ts';
 import {
   explainMissingCredentials,
   explainRevocation,
   explainStricterPeers,
   explainUnsupportedSettings,
-} from '../../../../take-over/source-settings.ts';
+} from '../../../../client/take-over/source-settings.ts';
 import { assert } from '../../../../common/errors.ts';
 import { formatZxid } from '../../../../common/zxid.ts';
 import { namespaceOf } from '../../../resources/names.ts';

@@ -1,4 +1,4 @@
-import { peerLine } from '../../../../take-over/source-ensemble.ts';
+import { peerLine } from '../../../../client/take-over/source-ensemble.ts';
 import { isFinal } from '../../state/take-over.ts';
 import { hold, type Action, type TakeOverState } from './action.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { QuorumKerberos } from '../../../../api/take-over.ts';
-import { parseSettings } from '../../../../take-over/source-ensemble.ts';
+import { parseSettings } from '../../../../client/take-over/source-ensemble.ts';
 import type { ConfigMap } from '../../../resources/kubernetes.ts';
 import { memberSlots } from '../../../resources/names.ts';
 import { clusterReferences } from '../../restrictions/references.ts';

@@ -1,8 +1,8 @@
 import { DEFAULT_CLIENT_PORT } from '../../../../api/ports.ts';
 import type { SourceLayout, TakeOver } from '../../../../api/take-over.ts';
-import { BITNAMI_VOLUME, keyOfVariable } from '../../../../take-over/image-variables.ts';
-import { parseSettings } from '../../../../take-over/source-ensemble.ts';
-import { SASL_PROVIDER } from '../../../../take-over/source-settings.ts';
+import { BITNAMI_VOLUME, keyOfVariable } from '../../../../client/take-over/image-variables.ts';
+import { parseSettings } from '../../../../client/take-over/source-ensemble.ts';
+import { SASL_PROVIDER } from '../../../../client/take-over/source-settings.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
 import {
   persistentMounts,

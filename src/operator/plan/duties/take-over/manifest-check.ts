@@ -7,8 +7,13 @@ import {
   requiredSchemes,
   type ServerProbe,
   type SourceServer,
-} from '../../../../take-over/source-ensemble.ts';
-import { limitsToRaise, settingsToKeep, usesSasl, withoutPeerLogins } from '../../../../take-over/source-settings.ts';
+} from '../../../../client/take-over/source-ensemble.ts';
+import {
+  limitsToRaise,
+  settingsToKeep,
+  usesSasl,
+  withoutPeerLogins,
+} from '../../../../client/take-over/source-settings.ts';
 import { parseQuantity } from '../../shared/quantity.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
 import { hold, type Action } from './action.ts';

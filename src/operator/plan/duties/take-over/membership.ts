@@ -1,5 +1,5 @@
 import { SUPER_DIGEST_KEY } from '../../../../api/zoo-cfg-keys.ts';
-import { isDynamic } from '../../../../take-over/source-ensemble.ts';
+import { isDynamic } from '../../../../client/take-over/source-ensemble.ts';
 import type { MemberRole } from '../../../resources/names.ts';
 import { superDigest } from '../../../resources/operator-secret.ts';
 import { joiningLine } from '../../../resources/take-over/member-config.ts';

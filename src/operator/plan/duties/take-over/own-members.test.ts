@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { CoordinationClusterStatus } from '../../../../api/coordination-cluster.ts';
-import { DNS_CACHE_MS } from '../../../../take-over/source-ensemble.ts';
+import { DNS_CACHE_MS } from '../../../../client/take-over/source-ensemble.ts';
 import { readyCluster } from '../../testing/fake-cluster.ts';
 import { FakeTakeOver } from '../../testing/fake-take-over.ts';
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { Listener } from '../../../../api/listeners.ts';
 import type { TakeOver } from '../../../../api/take-over.ts';
-import { parseSettings } from '../../../../take-over/source-ensemble.ts';
+import { parseSettings } from '../../../../client/take-over/source-ensemble.ts';
 import type { ConfigMap, Pod } from '../../../resources/kubernetes.ts';
 import type { SourceContainer, SourceService } from '../../../resources/take-over/source-objects.ts';
 import { clusterReferences } from '../../restrictions/references.ts';

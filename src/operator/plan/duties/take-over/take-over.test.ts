@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseSourceConfiguration } from '../../../../take-over/source-ensemble.ts';
+import { parseSourceConfiguration } from '../../../../client/take-over/source-ensemble.ts';
 import type { ConfigMap } from '../../../resources/kubernetes.ts';
 import { revisionOf } from '../../../resources/take-over/interim-sets.ts';
 import { FakeTakeOver } from '../../testing/fake-take-over.ts';

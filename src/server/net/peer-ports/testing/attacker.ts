@@ -1,16 +1,16 @@
 import { connect, type Socket } from 'node:net';
 import { connect as connectTls } from 'node:tls';
 import type { HostPort } from '../../../config/servers.ts';
-import { encodeElectionHandshake, encodeNotification } from '../../../protocol/quorum/election-codec.ts';
+import { encodeElectionHandshake, encodeNotification } from '../../../../protocol/quorum/election-codec.ts';
 import {
   PacketType,
   PeerState,
   QUORUM_PROTOCOL_VERSION,
   type Notification,
   type QuorumPacket,
-} from '../../../protocol/quorum/messages.ts';
-import { encodeQuorumPacket } from '../../../protocol/quorum/packet-codec.ts';
-import { QuorumPacketStream } from '../../../protocol/quorum/packet-stream.ts';
+} from '../../../../protocol/quorum/messages.ts';
+import { encodeQuorumPacket } from '../../../../protocol/quorum/packet-codec.ts';
+import { QuorumPacketStream } from '../../../../protocol/quorum/packet-stream.ts';
 import { learnerInfoPacket } from '../../../zab/packets.ts';
 import { packets } from '../../../zab/testing/peer-harness.ts';
 import { onBytes } from '../../tcp/sockets.ts';

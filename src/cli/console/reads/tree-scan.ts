@@ -1,0 +1,169 @@
+import { setTimeout as delay } from 'node:timers/promises';
+import { isFailure } from '../../../client/errors.ts';
+import type { EventLoopTimes, SubtreeEntry } from '../../../common/admin-api.ts';
+import { childPath, parentOf } from '../../../state/replay/tree.ts';
+import type { ScanProgress } from '../api.ts';
+import { isOutage, Outage, reasonOf } from '../failures.ts';
+import type { Ensemble } from './ensemble.ts';
+import type { Member } from './member.ts';
+import { TreeIndex } from './tree-index.ts';
+import { REST_MS_MAX, WalkPace } from './walk-pace.ts';
+import { readEntries } from './znodes.ts';
+
+/** Bounds the memory of the console. */
+const ZNODES_MAX = 5_000_000;
+/** Without the admin port, each znode is a request, and all names of a parent are one reply. */
+const CLIENT_ZNODES_MAX = 200_000;
+const CLIENT_BATCH = 100;
+/** The walk pauses if no viewer has asked for this long. */
+const IDLE_MS = 10_000;
+/** A finished walk is repeated on demand after ten times its duration, or this. */
+const KEEP_MS_MIN = 5000;
+
+/** One walk of the tree. It is not a snapshot: znodes change while it runs. */
+class Walk {
+  readonly index = new TreeIndex();
+  readonly startedAtMs = Date.now();
+  endedAtMs: number | undefined;
+  askedAtMs = Date.now();
+  readonly #ensemble: Ensemble;
+  /** Kept until an outage: choosing one asks all members for their status. */
+  #reader: Member | undefined;
+  readonly #pace = new WalkPace();
+  #waitReason: string | undefined;
+  #omission: string | undefined;
+
+  constructor(ensemble: Ensemble) {
+    this.#ensemble = ensemble;
+  }
+
+  get progress(): ScanProgress {
+    const result = this.#omission === undefined ? 'complete' : 'partial';
+    const state = this.endedAtMs === undefined ? 'running' : result;
+    return {
+      state,
+      znodes: this.index.znodes,
+      startedAtMs: this.startedAtMs,
+      note: this.#waitReason ?? this.#omission,
+    };
+  }
+
+  async run(): Promise<void> {
+    try {
+      if (!(await this.#walkPages())) await this.#walkAsClient();
+    } catch (error) {
+      this.#omission = reasonOf(error);
+    }
+    this.endedAtMs = Date.now();
+  }
+
+  /** False if the member has no pages for this console. */
+  async #walkPages(): Promise<boolean> {
+    let cursors = ['/'];
+    let recent = new Set<string>();
+    for (let after = cursors.pop(); after !== undefined; after = cursors.pop()) {
+      const query = { path: '/', after };
+      const page = await this.#paced(
+        async () => {
+          const answer = await (await this.#member()).subtree(query);
+          if (answer === undefined && recent.size > 0) throw new Outage('the admin port does not answer');
+          return answer;
+        },
+        (answer) => answer?.eventLoop,
+      );
+      if (page === undefined) return false;
+      if (page.znodes === undefined) {
+        // The znode was deleted meanwhile. Go back to an earlier one, and at last to its parent.
+        if (cursors.length === 0) cursors = [parentOf(after)];
+        continue;
+      }
+      if (page.znodes.length === 0) break;
+      this.index.add(page.znodes.filter(([path]) => !recent.has(path)));
+      const paths = page.znodes.map(([path]) => path);
+      recent = new Set(paths);
+      cursors = paths.filter((_, index) => (paths.length - 1 - index) % 32 === 0);
+      if (this.index.znodes < ZNODES_MAX) continue;
+      this.#omission = `The walk stops after ${ZNODES_MAX.toLocaleString('en-US')} znodes.`;
+      break;
+    }
+    return true;
+  }
+
+  async #walkAsClient(): Promise<void> {
+    const client = async () => await (await this.#member()).client();
+    const parents: SubtreeEntry[] = [['/', 0, 0]];
+    // Breadth first, so that the limit cuts off the depths and not whole applications.
+    for (const [parent, , numChildren] of parents) {
+      if (this.index.znodes + numChildren > CLIENT_ZNODES_MAX) {
+        this.#omission = `Without an admin port, the walk reads at most ${CLIENT_ZNODES_MAX.toLocaleString('en-US')} znodes. It omits, for example, those below ${parent}.`;
+        continue;
+      }
+      const names = await this.#paced(async () => (await (await client()).children(parent)).children).catch(
+        (error: unknown) => {
+          if (isFailure(error, 'noAuth')) this.#omission = `This login may not read some znodes, such as ${parent}.`;
+          else if (!isFailure(error, 'noNode')) throw error;
+          return [];
+        },
+      );
+      for (let start = 0; start < names.length; start += CLIENT_BATCH) {
+        const paths = names.slice(start, start + CLIENT_BATCH).map((name) => childPath(parent, name));
+        const entries = await this.#paced(async () => await readEntries(await client(), paths));
+        this.index.add(entries);
+        parents.push(...entries.filter(([, , children]) => children > 0));
+      }
+    }
+  }
+
+  async #member(): Promise<Member> {
+    return (this.#reader ??= (await this.#ensemble.reader()).member);
+  }
+
+  /** Sends a request when it is its turn, and repeats it through an outage. */
+  async #paced<T>(request: () => Promise<T>, timesOf?: (answer: T) => EventLoopTimes | undefined): Promise<T> {
+    for (;;) {
+      while (Date.now() - this.askedAtMs > IDLE_MS) await delay(REST_MS_MAX, undefined, { ref: false });
+      const startedMs = performance.now();
+      try {
+        const answer = await request();
+        this.#waitReason = undefined;
+        const restMs = this.#pace.restMsAfter(performance.now() - startedMs, timesOf?.(answer));
+        // A small tree is read at once.
+        if (this.index.znodes > 1000) await delay(restMs, undefined, { ref: false });
+        return answer;
+      } catch (error) {
+        if (!isOutage(error)) throw error;
+        this.#reader = undefined;
+        this.#waitReason = `The walk waits: ${reasonOf(error)}`;
+        await delay(REST_MS_MAX, undefined, { ref: false });
+      }
+    }
+  }
+}
+
+/** Walks the tree while a viewer wants a search or sizes. All viewers share the walk. */
+export class TreeScan {
+  readonly #ensemble: Ensemble;
+  #newest: Walk | undefined;
+  #finished: Walk | undefined;
+
+  constructor(ensemble: Ensemble) {
+    this.#ensemble = ensemble;
+  }
+
+  /** The last finished walk, or what the first one has so far. */
+  async read(): Promise<{ readonly index: TreeIndex; readonly scan: ScanProgress }> {
+    let walk = this.#newest;
+    if (walk === undefined || isDue(walk)) {
+      const started = (this.#newest = walk = new Walk(this.#ensemble));
+      const finished = started.run().then(() => (this.#finished = started));
+      await Promise.race([finished, delay(300)]);
+    }
+    walk.askedAtMs = Date.now();
+    const { index, progress } = this.#finished ?? walk;
+    return { index, scan: progress };
+  }
+}
+
+function isDue({ startedAtMs, endedAtMs }: Walk): boolean {
+  return endedAtMs !== undefined && Date.now() - endedAtMs > Math.max(KEEP_MS_MIN, 10 * (endedAtMs - startedAtMs));
+}

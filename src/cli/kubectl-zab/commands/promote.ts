@@ -1,0 +1,30 @@
+import { isFenced } from '../../../operator/resources/names.ts';
+import { membersOf, nameOf, rejected, type MemberTarget } from '../clusters.ts';
+import type { Result } from '../format.ts';
+import { askMember, readLiveStatus, readSuperUser } from '../member-admin.ts';
+import { waitUntilDone, type WaitOptions } from '../wait.ts';
+
+/** `kubectl zab promote`. It asks the leader directly: the leadership is not a desired state that the operator should restore. */
+export async function promote(target: MemberTarget, { timeoutMs }: WaitOptions): Promise<Result> {
+  const { cluster, member } = target;
+  const { name, id } = member;
+  if (isFenced(cluster, name)) throw rejected(`${name} is fenced; run kubectl zab unfence ${name} first`);
+  if (member.voting === false) throw rejected(`${name} does not vote, so it cannot lead; choose a follower`);
+  const before = await readLiveStatus(target, name);
+  const leader = membersOf(cluster).find((one) => one.id === before.leaderId);
+  if (!before.serving || leader === undefined) {
+    throw rejected(`${name} is not synchronized with a leader; wait until kubectl zab status shows it as ready`);
+  }
+  const data = { cluster: nameOf(cluster), leader: name, previousLeader: leader.name };
+  if (leader.id === id) return { text: `${name} is already the leader`, data };
+  await askMember(target, leader.name, (admin) => admin.transferLeadership(id), await readSuperUser(target));
+  await waitUntilDone(timeoutMs, async () => {
+    const { serving, epoch, leaderId } = await readLiveStatus(target, name);
+    if (!serving || epoch === before.epoch) return 'Waiting for the election';
+    if (leaderId === id) return undefined;
+    throw rejected(
+      `another member than ${name} won the election; check its lag with kubectl zab status, and try again`,
+    );
+  });
+  return { text: `${name} has taken over the leadership from ${leader.name}`, data };
+}

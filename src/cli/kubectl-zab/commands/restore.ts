@@ -1,0 +1,42 @@
+import { createInterface } from 'node:readline/promises';
+import { invalidArgument } from '../../command-line/arguments.ts';
+import { nameOf, rejected, type Target } from '../clusters.ts';
+import type { Result } from '../format.ts';
+import { requireToken, submitRequest } from '../recovery-request.ts';
+import type { WaitOptions } from '../wait.ts';
+
+/** The options of `kubectl zab restore`. */
+export interface RestoreOptions extends WaitOptions {
+  readonly to?: string;
+  readonly timeline?: string;
+  readonly backup?: string;
+  readonly yes?: boolean;
+}
+
+/** `kubectl zab restore`. */
+export async function restore(target: Target, options: RestoreOptions): Promise<Result> {
+  const { to, timeline, backup, yes = false } = options;
+  const name = nameOf(target.cluster);
+  if (backup === undefined && to === undefined) {
+    throw invalidArgument('name the source with --to TIME, --to ZXID, --to latest or --backup NAME');
+  }
+  if (backup === undefined && target.cluster.spec.archive === undefined) {
+    throw invalidArgument(`${name} has no spec.archive; use --backup NAME, or name another archive in spec.restore`);
+  }
+  requireToken(target);
+  if (!yes) await confirmByName(name);
+  const source = backup === undefined ? { archive: { to, timeline } } : { backup: { name: backup } };
+  return await submitRequest(target, { restore: source }, options);
+}
+
+async function confirmByName(name: string): Promise<void> {
+  const consequence = `This replaces all data of ${name}, and all sessions expire`;
+  if (!process.stdin.isTTY) throw invalidArgument(`${consequence}; confirm that with --yes`);
+  const terminal = createInterface({ input: process.stdin, output: process.stderr });
+  try {
+    const answer = await terminal.question(`${consequence}. Type its name to continue: `);
+    if (answer.trim() !== name) throw rejected(`the answer is not ${name}; nothing was changed`);
+  } finally {
+    terminal.close();
+  }
+}

@@ -1,0 +1,222 @@
+import { Command, Option } from 'commander';
+import { parseCount, parseTimeoutMs } from '../command-line/arguments.ts';
+import { consoleCommand } from '../command-line/console-options.ts';
+import { formatUsageError } from '../command-line/format-error.ts';
+import { authOption } from '../command-line/global-options.ts';
+import { examples } from '../command-line/help.ts';
+import { print, printUnchanged } from '../command-line/output.ts';
+import { VERSION } from '../../common/version.ts';
+import { findCluster, findMember } from './clusters.ts';
+import { admin } from './commands/admin.ts';
+import { backup } from './commands/backup.ts';
+import { connect } from './commands/connect.ts';
+import { fence, findFence, unfence } from './commands/fence.ts';
+import { DEFAULT_TAIL, logs } from './commands/logs.ts';
+import { promote } from './commands/promote.ts';
+import { recover } from './commands/recover.ts';
+import { report } from './commands/report.ts';
+import { restart } from './commands/restart.ts';
+import { restore } from './commands/restore.ts';
+import { status } from './commands/status.ts';
+import { COMPLETION_SCRIPT } from './completion.ts';
+import { OUTPUT_FORMATS, render, type OutputFormat, type Result } from './format.ts';
+import { Kubectl, type KubectlOptions } from './kubectl.ts';
+import { addLookBackCommands } from './look-back-program.ts';
+
+const NOTES = `
+A cluster need not be named if its namespace has only one. A member is named by its pod.
+`;
+
+/** All commands of `kubectl zab` with their help. Has no effect until it is given arguments to parse. */
+export function createPlugin(): Command {
+  const program = new Command('kubectl zab')
+    .description('Inspect and operate the ensembles that the zabkeeper operator runs.')
+    .configureHelp({ showGlobalOptions: true, subcommandTerm: (command) => command.name() })
+    .configureOutput({ outputError: (message, write) => write(formatUsageError(message)) })
+    .option('-n, --namespace <name>', 'the namespace (default: that of the context)')
+    .option('--context <name>', 'the context of the kubeconfig')
+    .option('--kubeconfig <file>', 'the kubeconfig')
+    .version(VERSION, '--version', 'print the version of the plugin')
+    .addHelpText('after', NOTES + examples('kubectl zab status', 'kubectl zab -n kafka promote example-1'));
+  addInspectionCommands(program.commandsGroup('Inspect:'));
+  addLookBackCommands(program.commandsGroup('Look back:'));
+  addOperationCommands(program.commandsGroup('Operate:'));
+  program
+    .commandsGroup('Shell:')
+    .command('completion')
+    .summary('print the completion program')
+    .description(
+      'Print the program with which kubectl completes the arguments of this plugin, in every shell. Save it as kubectl_complete-zab in a directory of PATH.',
+    )
+    .addHelpText(
+      'after',
+      examples(
+        'kubectl zab completion > ~/.local/bin/kubectl_complete-zab',
+        'chmod +x ~/.local/bin/kubectl_complete-zab',
+      ),
+    )
+    .action(() => print(COMPLETION_SCRIPT));
+  return program;
+}
+
+function addInspectionCommands(program: Command): void {
+  program
+    .command('status [cluster]')
+    .summary('show members, conditions and Events')
+    .description(
+      'Show the members with their roles, lag, memory, data size and disks, the conditions, and the last Events.',
+    )
+    .addOption(outputOption())
+    .action(action(findCluster, status));
+
+  consoleCommand(program, 'console [cluster]')
+    .addHelpText('after', examples('kubectl zab console', 'kubectl zab -n kafka console --port 8181 --no-open'))
+    .action(
+      action(findCluster, async (target, options) =>
+        (await import('./console/deployment.ts')).runConsole(target, options),
+      ),
+    );
+
+  program
+    .command('logs [cluster]')
+    .summary('print the logs of all members')
+    .description('Print the logs of all members, merged by time.')
+    .option('-f, --follow', 'keep printing new lines, also after a member has restarted')
+    .addOption(new Option('-p, --previous', 'print the logs of containers that have crashed').conflicts('follow'))
+    .option('--since <duration>', 'only lines that are newer, such as 30s, 10m or 2h')
+    .option('--tail <lines>', `lines of each member (default: ${DEFAULT_TAIL}; all with --since)`, (text) =>
+      parseCount('--tail', text),
+    )
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      examples('kubectl zab logs -f', `kubectl zab logs --since 1h -o json | jq 'select(.level == "warn")'`),
+    )
+    .action(action(findCluster, logs));
+
+  program
+    .command('connect [cluster]')
+    .summary('open a shell on the znodes')
+    .description(
+      'Open the shell of zabctl through a port-forward. If stdin is not a terminal, its lines are run until one fails.',
+    )
+    .option('--member <name>', 'the member to connect to (default: a ready one)')
+    .addOption(authOption())
+    .option('--super-user', 'log in as the super user instead, which ACLs do not restrict')
+    .addOption(timeoutOption(10))
+    .addHelpText('after', examples('kubectl zab connect', "echo 'tree /brokers' | kubectl zab connect"))
+    .action(action(findCluster, connect));
+
+  program
+    .command('admin <member> <command>')
+    .summary('run an admin command on a member')
+    .description("Run one of ZooKeeper's admin commands on a member, as the super user, and print the answer.")
+    .addOption(outputOption())
+    .addHelpText('after', examples('kubectl zab admin example-0 connections'))
+    .action((member: string, name: string, options: unknown, command: Command) =>
+      action(findMember, (target) => admin(target, name))(member, options, command),
+    );
+
+  program
+    .command('report [cluster]')
+    .summary('write an archive for a support request')
+    .description(
+      'Write an archive with the manifests, Events and logs of a cluster and the logs of the operator. It has no Secrets and no data of znodes.',
+    )
+    .option('--file <file>', 'the archive, which must not exist (default: CLUSTER-report-TIME.tar.gz)')
+    .addOption(outputOption())
+    .action(action(findCluster, report));
+}
+
+function addOperationCommands(program: Command): void {
+  const operation = (usage: string, timeoutSeconds: number): Command =>
+    program.command(usage).addOption(timeoutOption(timeoutSeconds)).addOption(outputOption());
+
+  operation('restart [cluster]', 1800)
+    .summary('restart all members, one at a time')
+    .description('Make the operator restart all members, one at a time and the leader last.')
+    .option('--no-wait', 'return when the restart is requested')
+    .action(action(findCluster, restart));
+
+  operation('promote <member>', 60)
+    .summary('make a follower the leader')
+    .description('Transfer the leadership to a synchronized follower. Clients reconnect and keep their sessions.')
+    .action(action(findMember, promote));
+
+  operation('fence <member>', 60)
+    .summary('take the clients away from a member')
+    .description(
+      'Take a member out of the client Service, and move its clients and its leadership to other members. It keeps running and voting.',
+    )
+    .action(action(findMember, fence));
+
+  operation('unfence <member>', 60)
+    .summary('undo fence')
+    .description('Return a fenced member to the client Service.')
+    .action(action(findFence, unfence));
+
+  operation('backup [cluster]', 3600)
+    .summary('take a backup now')
+    .description(
+      "Create a CoordinationBackup and wait until it is complete. The default destination is that of the cluster's schedule, or else of its last complete backup.",
+    )
+    .option('--name <name>', 'the name of the backup (default: CLUSTER-manual-SUFFIX)')
+    .option('--schedule <name>', 'use the destination of this CoordinationBackupSchedule')
+    .addOption(new Option('--volume <claim>', 'store the backup on this PersistentVolumeClaim').conflicts('schedule'))
+    .option('--no-wait', 'return when the backup is requested')
+    .addHelpText('after', examples('kubectl zab backup', 'kubectl zab backup --volume backups --name before-upgrade'))
+    .action(action(findCluster, backup));
+
+  operation('restore [cluster]', 3600)
+    .summary('replace the data by a backup or a point in time')
+    .description(
+      'Replace all data of a cluster, which keeps its name, Services and CA. The source is checked first. Then all members stop, and all sessions expire.',
+    )
+    .option('--to <point>', 'a point of the archive: a time with its zone, a zxid, or latest')
+    .option('--timeline <id>', 'the timeline of the archive (default: the one that was archived last)')
+    .addOption(new Option('--backup <name>', 'a complete CoordinationBackup').conflicts(['to', 'timeline']))
+    .option('-y, --yes', 'do not ask')
+    .option('--no-wait', 'return when the restore is requested')
+    .addHelpText(
+      'after',
+      examples('kubectl zab restore --to 2026-05-04T14:02:00Z', 'kubectl zab restore --backup example-1'),
+    )
+    .action(action(findCluster, restore));
+
+  operation('recover [cluster]', 3600)
+    .summary('continue after a quorum is lost for good')
+    .description(
+      'Show what each volume and the archive have, and what may be lost. With --survivor and --zxid, form a new ensemble from that volume.',
+    )
+    .option('--survivor <member>', 'the voter with the newest data')
+    .option('--zxid <zxid>', 'its last transaction, as the plan shows it')
+    .option('--foreign-servers-are-off', 'confirm that all servers outside this cluster are stopped for good')
+    .option('--no-wait', 'return when the recovery is requested')
+    .addHelpText(
+      'after',
+      examples('kubectl zab recover', 'kubectl zab recover --survivor example-0 --zxid 0x400000008'),
+    )
+    .action(action(findCluster, recover));
+}
+
+/** The action of a command: finds what its argument names, runs it with its options, and prints the result if it has one. */
+function action<Name, Found>(
+  find: (kubectl: Kubectl, name: Name) => Promise<Found>,
+  run: (found: Found, options: never) => Promise<Result | void>,
+) {
+  return async (name: Name, _: unknown, command: Command): Promise<void> => {
+    const options = command.optsWithGlobals<KubectlOptions & { output: OutputFormat; timeout?: string }>();
+    const timeoutMs = options.timeout === undefined ? undefined : parseTimeoutMs(options.timeout);
+    // The argument parser has no types for the options that a command declares.
+    const result = await run(await find(new Kubectl(options), name), { ...options, timeoutMs } as never);
+    if (result !== undefined) await printUnchanged(render(result, options.output));
+  };
+}
+
+function outputOption(): Option {
+  return new Option('-o, --output <format>', 'format of the result').choices(OUTPUT_FORMATS).default('text');
+}
+
+function timeoutOption(seconds: number): Option {
+  return new Option('--timeout <seconds>', 'how long to wait').default(String(seconds));
+}

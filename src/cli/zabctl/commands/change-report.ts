@@ -1,0 +1,58 @@
+import type { AttributedChange } from '../../../history/look-back/path-history.ts';
+import { formatSessionId } from '../../../common/session-id.ts';
+import { printableLine } from '../../../common/text.ts';
+import { formatZxid } from '../../../common/zxid.ts';
+import type { ZnodeValue } from '../../../history/changes/path-changes.ts';
+import { formatTime } from '../../../history/timeline/target.ts';
+import type { ZnodeAspect, ZnodeDifference } from '../../../history/changes/tree-diff.ts';
+import { formatAcl } from '../../command-line/acl-text.ts';
+import type { OutputArguments } from '../../command-line/output.ts';
+import { dataFields, previewData } from '../../command-line/znode-format.ts';
+
+// The lines of `diff` and `history`. Programs read the JSON: never rename or remove a field.
+
+type Format = OutputArguments['output'];
+
+const UNKNOWN = 'unknown';
+const CAUSES = { sessionEnded: '(its session ended)', expired: '(empty container, or expired TTL)' } as const;
+
+export function differenceLine(difference: ZnodeDifference, format: Format): string {
+  const { type, path } = difference;
+  const before = type === 'created' ? undefined : difference.before;
+  const after = type === 'deleted' ? undefined : difference.after;
+  const aspects = type === 'changed' ? difference.aspects : undefined;
+  if (format === 'json') return JSON.stringify({ type, path, aspects, ...valueFields(before, after) });
+  if (aspects === undefined) return `${type === 'created' ? '+' : '-'} ${path}`;
+  return printableLine(`~ ${path}  ${aspects.map((aspect) => describe(aspect, before, after)).join('  ')}`);
+}
+
+/** @param path That of the change, without the chroot. */
+export function changeLine(change: AttributedChange, path: string, format: Format): string {
+  const { header, type, cause, before, after, origin } = change;
+  const [time, zxid, session] = [formatTime(header.timeMs), formatZxid(header.zxid), formatSessionId(header.sessionId)];
+  if (format === 'json') {
+    const [users, address] = [origin?.users ?? null, origin?.address ?? null];
+    return JSON.stringify({ time, zxid, type, path, cause, session, users, address, ...valueFields(before, after) });
+  }
+  const user = origin === undefined ? UNKNOWN : origin.users.join(',') || 'anonymous';
+  const who = `session=${session} user=${user} address=${origin?.address ?? UNKNOWN}`;
+  const what =
+    before && after
+      ? describe(type === 'setAcl' ? 'acl' : 'data', before, after)
+      : `data ${previewData((before ?? after)?.data ?? null)}`;
+  return printableLine([time, zxid, type, path, who, what, ...(cause ? [CAUSES[cause]] : [])].join('  '));
+}
+
+function describe(aspect: ZnodeAspect, before: ZnodeValue | undefined, after: ZnodeValue | undefined): string {
+  if (aspect === 'recreated') return 'deleted and created again';
+  const values = [before, after].map((value) =>
+    aspect === 'acl' ? formatAcl(value?.acl ?? []) : previewData(value?.data ?? null),
+  );
+  return `${aspect} ${values.join(' -> ')}`;
+}
+
+function valueFields(before: ZnodeValue | undefined, after: ZnodeValue | undefined): object {
+  const fields = (value: ZnodeValue | undefined): object | undefined =>
+    value && { ...dataFields(value.data), acl: value.acl };
+  return { before: fields(before), after: fields(after) };
+}

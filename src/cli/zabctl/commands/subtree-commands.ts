@@ -1,0 +1,157 @@
+import { open, readFile, rm } from 'node:fs/promises';
+import type { Command } from 'commander';
+import { isMasked } from '../../../history/look-back/live-tree.ts';
+import { ZooKeeperError } from '../../../client/errors.ts';
+import type { ZooKeeper } from '../../../client/zookeeper.ts';
+import { CodedError } from '../../../common/errors.ts';
+import {
+  isAtOrBelow,
+  lifetimeOf,
+  rebase,
+  walkTree,
+  type TreeView,
+  type ZnodeContent,
+} from '../../../state/replay/tree.ts';
+import { isSystemPath, SYSTEM_PATH, type LiveZnode } from '../../../history/changes/write-plan.ts';
+import { invalidArgument, parsePath } from '../../command-line/arguments.ts';
+import { examples } from '../../command-line/help.ts';
+import { planOptions } from '../../command-line/look-back-options.ts';
+import { asLines, outputOption, print, printLines, printWarning } from '../../command-line/output.ts';
+import type { CommandContext } from './command-context.ts';
+import { loginSchemes, readSubtree, writeSubtree, type PlanArguments, type SubtreeWrite } from './subtree-writes.ts';
+
+/** Loaded on demand, because its schemas would delay the start of every command. */
+const exportFile = () => import('./export-file.ts');
+
+const ABOUT_SOURCES =
+  'Ephemeral znodes are left out. Containers and TTL znodes become persistent, unless they are read from the past.';
+const ABOUT_PLANS =
+  'Znodes that exist and differ are reported and kept, unless an option says otherwise. After an interruption, run the same command again.';
+
+/** What is copied or exported. */
+interface Source extends TreeView<LiveZnode> {
+  readonly chroot: string;
+  /** Otherwise a digest with the hash `x` is stored like that, as by a tool that has copied a masked ACL. */
+  readonly mayMaskHashes?: boolean;
+}
+
+/** Adds `copy`, `export` and `import`. */
+export function addSubtreeCommands(program: Command, context: CommandContext): void {
+  const withPast = (command: Command): Command => context.past?.addOptions(command) ?? command;
+  const withPlan = (command: Command): Command => {
+    for (const option of [...planOptions(), outputOption()]) command.addOption(option);
+    return command;
+  };
+
+  withPast(withPlan(program.command('copy <path> <destination>')))
+    .summary('copy a subtree to another path')
+    .description(`Copy a subtree with its ACLs and sequence counters. ${ABOUT_SOURCES} ${ABOUT_PLANS}`)
+    .addHelpText('after', examples('zabctl copy /app /app-test', 'zabctl copy /app /app-old --from backup.gz'))
+    .action(async (path: string, destination: string, options: PlanArguments, command: Command) => {
+      const [source, root] = [parsePath(path), parsePath(destination)];
+      const past = await context.past?.open(command);
+      if (past === undefined && (isAtOrBelow(root, source) || isAtOrBelow(source, root))) {
+        throw invalidArgument(`${source} and ${root} overlap; choose a destination outside of the subtree`);
+      }
+      await context.run(async (zk, signal) => {
+        const znodes = transferable(past ?? (await readSource(zk, source, signal)), source);
+        const wanted = rebase({ znode: (each) => znodes.get(each) }, source, root);
+        return await writeCopy(zk, { root, wanted }, options, signal);
+      });
+    });
+
+  withPast(program.command('export <path> [file]'))
+    .summary('write a subtree to a file')
+    .description(
+      `Write a subtree with its ACLs and sequence counters as JSON lines, to a new file or to stdout. ${ABOUT_SOURCES}`,
+    )
+    .addHelpText('after', examples('zabctl export /app app.jsonl', 'zabctl export /app --from backup.gz > app.jsonl'))
+    .action(async (path: string, file: string | undefined, _: unknown, command: Command) => {
+      const root = parsePath(path);
+      const write = async (tree: Source): Promise<''> => {
+        const lines = (await exportFile()).exportLines(root, transferable(tree, root));
+        if (file === undefined || file === '-') return await printLines(lines);
+        await writeNewFile(file, lines);
+        return '';
+      };
+      const past = await context.past?.open(command);
+      if (past !== undefined) await print(await write(past));
+      else await context.run(async (zk: ZooKeeper, signal) => await write(await readSource(zk, root, signal)));
+    });
+
+  withPlan(program.command('import <file> [path]'))
+    .summary('write an exported subtree to the ensemble')
+    .description(
+      `Write the znodes of an export, at its own path or at another one. With - as the file, it is read from stdin. ${ABOUT_PLANS}`,
+    )
+    .addHelpText(
+      'after',
+      examples('zabctl import app.jsonl', 'zabctl -s old:2181 export /app | zabctl -s new:2181 import - /shop'),
+    )
+    .action(async (file: string, path: string | undefined, options: PlanArguments) => {
+      const bytes = file === '-' ? await context.readInput(file) : await readExport(file);
+      const exported = (await exportFile()).parseExport(bytes, file === '-' ? 'stdin' : file);
+      const root = parsePath(path ?? exported.root);
+      const wanted = rebase(exported, exported.root, root);
+      await context.run((zk, signal) => writeCopy(zk, { root, wanted }, options, signal));
+    });
+}
+
+async function readSource(zk: ZooKeeper, root: string, signal: AbortSignal): Promise<Source> {
+  const tree = await readSubtree(zk, root, signal);
+  return { ...tree, chroot: zk.chroot, mayMaskHashes: (await loginSchemes(zk))?.includes('super') !== true };
+}
+
+function writeCopy(zk: ZooKeeper, write: SubtreeWrite, options: PlanArguments, signal: AbortSignal): Promise<string> {
+  if (write.root === '/' && isSystemPath(SYSTEM_PATH, zk.chroot) && write.wanted.znode(SYSTEM_PATH) !== undefined) {
+    printWarning(
+      `the child zookeeper is left out, because the servers maintain ${SYSTEM_PATH}; to keep it, name a destination other than /`,
+    );
+  }
+  return writeSubtree(zk, write, options, signal);
+}
+
+/** The znodes of a subtree that can be written elsewhere, parents first. @throws ZooKeeperError if one is not completely known. */
+function transferable(tree: Source, root: string): Map<string, ZnodeContent> {
+  if (tree.znode(root) === undefined) throw new ZooKeeperError('noNode', root);
+  const znodes = new Map<string, ZnodeContent>();
+  for (const [path, znode] of walkTree(tree, root)) {
+    if (lifetimeOf(znode).mode === 'ephemeral' || (root === '/' && isSystemPath(path, tree.chroot))) continue;
+    if (znode.isHidden === true || (tree.mayMaskHashes === true && znode.acl.some(isMasked))) {
+      throw new ZooKeeperError('noAuth', path, 'its data and its whole ACL need the permissions read and admin');
+    }
+    znodes.set(path, znode);
+  }
+  if (znodes.size === 0) throw invalidArgument(`${root} is ephemeral; name a znode that belongs to no session`);
+  return znodes;
+}
+
+/** Only its owner may read it, because it has all data without the protection of the ACLs. */
+async function writeNewFile(file: string, lines: Iterable<string>): Promise<void> {
+  const failed = (error: unknown): CodedError =>
+    new CodedError('ZK_OUTPUT_FAILED', `cannot write ${file}: ${String(error)}; name a new file on a disk with space`);
+  const handle = await open(file, 'wx', 0o600).catch((error: unknown) => Promise.reject(failed(error)));
+  try {
+    await handle.writeFile(inChunks(lines));
+    await handle.sync();
+  } catch (error) {
+    await rm(file, { force: true });
+    throw failed(error);
+  } finally {
+    await handle.close();
+  }
+}
+
+function* inChunks(lines: Iterable<string>): Generator<string> {
+  const chunk: string[] = [];
+  for (const line of lines) if (chunk.push(line) === 100) yield asLines(chunk.splice(0));
+  yield asLines(chunk);
+}
+
+async function readExport(file: string): Promise<Uint8Array> {
+  try {
+    return await readFile(file);
+  } catch (error) {
+    throw invalidArgument(`cannot read ${file} (${String(error)}); name a file that zabctl export has written`);
+  }
+}

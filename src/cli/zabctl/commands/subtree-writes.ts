@@ -1,0 +1,124 @@
+import { readLiveTree } from '../../../history/look-back/live-tree.ts';
+import { writeSteps } from '../../../history/look-back/plan-writer.ts';
+import { ZooKeeperError } from '../../../client/errors.ts';
+import type { ZooKeeper } from '../../../client/zookeeper.ts';
+import { CodedError } from '../../../common/errors.ts';
+import { lifetimeOf, parentOf, type TreeView, type ZnodeContent } from '../../../state/replay/tree.ts';
+import { isSystemPath, OWN_ACCESS, planWrites, SYSTEM_PATH } from '../../../history/changes/write-plan.ts';
+import type { LiveZnode, PlanOptions, WritePlan } from '../../../history/changes/write-plan.ts';
+import { invalidArgument, parsePath } from '../../command-line/arguments.ts';
+import { formatError } from '../../command-line/format-error.ts';
+import { asLines, print, printProgress, type OutputArguments } from '../../command-line/output.ts';
+import { formatCount, withProgress } from '../../command-line/progress.ts';
+import { conflictLines, planFields, planLines } from './plan-report.ts';
+import { jsonLine } from '../../command-line/znode-format.ts';
+
+/** The options of a command that writes a subtree. */
+export interface PlanArguments extends OutputArguments, Pick<PlanOptions, 'overwrite' | 'prune' | 'skipCounters'> {
+  readonly dryRun?: boolean;
+}
+
+/** What `undo`, `copy` and `import` write. */
+export interface SubtreeWrite {
+  readonly root: string;
+  readonly wanted: TreeView<ZnodeContent>;
+  readonly mistake?: TreeView | undefined;
+  /** Further fields of the result in JSON. */
+  readonly fields?: object;
+  /** Called after the plan is shown, unless it is empty. Throws to stop. */
+  readonly confirm?: (() => Promise<void>) | undefined;
+}
+
+/** @throws CodedError ZK_CLI_ARGUMENTS */
+export function parseWritablePath(path: string, { chroot }: ZooKeeper): string {
+  if (!isSystemPath(parsePath(path), chroot)) return path;
+  throw invalidArgument(`the servers maintain ${SYSTEM_PATH}; name a path outside of it`);
+}
+
+/** {@link readLiveTree} with progress. */
+export function readSubtree(
+  zk: ZooKeeper,
+  root: string,
+  signal: AbortSignal,
+  expected?: TreeView<ZnodeContent>,
+): Promise<TreeView<LiveZnode>> {
+  return withProgress((show) => {
+    const onProgress = (count: number): void => show(`Read ${formatCount(count)} znodes of the ensemble`);
+    return readLiveTree(zk, root, { expected, signal, onProgress });
+  });
+}
+
+/** The schemes of the client's identities. Undefined if the server does not tell, as Apache ZooKeeper before 3.7. */
+export function loginSchemes(zk: ZooKeeper): Promise<string[] | undefined> {
+  return zk.whoAmI().then(
+    (identities) => identities.map(({ scheme }) => scheme),
+    () => undefined,
+  );
+}
+
+/**
+ * Plans the writes, shows the plan, and carries it out. Returns what remains to print.
+ * @throws CodedError ZK_WRITE_INCOMPLETE, ZK_CLI_ARGUMENTS
+ */
+export async function writeSubtree(
+  zk: ZooKeeper,
+  { root, wanted, mistake, fields, confirm }: SubtreeWrite,
+  options: PlanArguments,
+  signal: AbortSignal,
+): Promise<string> {
+  const { output, dryRun = false } = options;
+  const live = await readSubtree(zk, parseWritablePath(root, zk), signal, wanted);
+  const parent = parentOf(root);
+  if (wanted.znode(parent) === undefined && wanted.znode(root) !== undefined) {
+    const existing = live.znode(parent);
+    if (existing === undefined) throw new ZooKeeperError('noNode', parent);
+    if (lifetimeOf(existing).mode === 'ephemeral') throw new ZooKeeperError('noChildrenForEphemerals', parent);
+  }
+  const schemes = await loginSchemes(zk);
+  const plan = planWrites(wanted, live, root, {
+    ...options,
+    mistake,
+    chroot: zk.chroot,
+    isSuperUser: schemes?.includes('super') ?? false,
+  });
+  const isWritten = !dryRun && plan.steps.length > 0;
+  if (output === 'text')
+    await print(asLines(planLines(plan)), 'nothing was changed, because the plan could not be shown');
+  else if (isWritten && confirm !== undefined) for (const line of planLines(plan)) printProgress(line);
+  if (schemes?.every((scheme) => scheme === 'ip') === true) requireNoLogin(plan);
+  if (isWritten) await confirm?.();
+  const concurrent = isWritten ? await write(zk, plan, signal) : [];
+  if (output === 'json') return jsonLine({ path: root, ...fields, dryRun, ...planFields(plan, concurrent) });
+  if (!isWritten) return '';
+  const kept = plan.conflicts.length + concurrent.length;
+  return [...conflictLines(concurrent), kept === 0 ? 'Done' : `Done; conflicts: ${formatCount(kept)}`, ''].join('\n');
+}
+
+function requireNoLogin({ steps }: WritePlan): void {
+  const locked = steps.find((step) => step.type === 'create' && step.acl.includes(OWN_ACCESS));
+  if (locked === undefined) return;
+  throw invalidArgument(
+    `nothing was changed: the ACL of ${locked.path} does not let an anonymous client complete it; log in with --auth, as any user`,
+  );
+}
+
+async function write(zk: ZooKeeper, { steps }: WritePlan, signal: AbortSignal): ReturnType<typeof writeSteps> {
+  let written = 0;
+  try {
+    return await withProgress((show) =>
+      writeSteps(zk, steps, {
+        signal,
+        onProgress(count, counting) {
+          written = count;
+          const text = `Wrote ${formatCount(count)} of ${formatCount(steps.length)}`;
+          show(counting ? `${text}; ${formatCount(counting.remaining)} to count at ${counting.path}` : text);
+        },
+      }),
+    );
+  } catch (error) {
+    if (!(error instanceof ZooKeeperError) && !signal.aborted) throw error;
+    const cause = error instanceof ZooKeeperError ? formatError(error) : 'interrupted.';
+    const progress = `stopped after ${formatCount(written)} of ${formatCount(steps.length)} writes`;
+    throw new CodedError('ZK_WRITE_INCOMPLETE', `${progress}: ${cause} The same command continues`, { cause: error });
+  }
+}

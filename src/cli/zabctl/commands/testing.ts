@@ -1,0 +1,38 @@
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtemp, rm } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { after } from 'node:test';
+import { ZooKeeper } from '../../../client/zookeeper.ts';
+import { digestIdentity } from '../../../common/digest-hashes.ts';
+import { freePorts } from '../../../server/net/testing/free-ports.ts';
+import { startServer } from '../../../server/net/testing/start-server.ts';
+
+export const SUPER_USER = 'digest:super:secret';
+
+/** A server for all tests of a file, with a client that is its super user. @param settings Further lines of zoo.cfg. */
+export async function serverForTests(settings = '') {
+  const directory = await mkdtemp(join(tmpdir(), 'zabctl-'));
+  const [port] = await freePorts(1);
+  const address = `127.0.0.1:${port}`;
+  const superDigest = `DigestAuthenticationProvider.superDigest=${digestIdentity('super:secret', 'SHA-1')}`;
+  const server = await startServer(
+    `dataDir=${directory}\nclientPort=${port}\nadmin.enableServer=false\nextendedTypesEnabled=true\n${superDigest}\n${settings}`,
+  );
+  const zk = new ZooKeeper(address);
+  zk.addAuth('digest', 'super:secret');
+  after(async () => {
+    await zk.close();
+    await server.stop();
+    await rm(directory, { recursive: true });
+  });
+  const zabctl = async (args: readonly string[], input = '') => {
+    const child = spawn(process.execPath, [join(import.meta.dirname, '../main.ts'), '--server', address, ...args]);
+    child.stdin.end(input);
+    const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
+    return { exitCode: child.exitCode, stdout, stderr };
+  };
+  return { directory, address, zk, zabctl };
+}

@@ -1,0 +1,265 @@
+import assert from 'node:assert/strict';
+import { readdir, rm, truncate } from 'node:fs/promises';
+import { describe, it, type TestContext } from 'node:test';
+import { AdminClient } from '../../client/admin-client.ts';
+import { ZooKeeper } from '../../client/zookeeper.ts';
+import type { ArchiveStatus } from '../../common/archive-status.ts';
+import { CodedError } from '../../common/errors.ts';
+import { counterOf } from '../../common/zxid.ts';
+import { SegmentChain } from '../archive/segment-chain.ts';
+import { LATEST } from '../timeline/target.ts';
+import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
+import { freePorts } from '../../server/net/testing/free-ports.ts';
+import { SUPER_USER } from '../../server/net/testing/secured-server.ts';
+import { SILENT } from '../../server/net/testing/silent-logger.ts';
+import { startServer } from '../../server/net/testing/start-server.ts';
+import { until } from '../../server/net/testing/until.ts';
+import { portOf } from '../../server/net/tcp/listen.ts';
+import { replayTo } from '../sources/replay-history.ts';
+import { DirectoryObjects } from '../stores/directory-objects.ts';
+import type { ObjectStore } from '../stores/object-store.ts';
+import { openObjects } from '../stores/open-store.ts';
+import { FakeS3 } from '../testing/fake-s3.ts';
+import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { ArchiveService, type ArchiveSettings } from './archive-service.ts';
+import { ArchiveHistory } from '../sources/archive-source.ts';
+import { ArchiveStore } from '../sources/archive-store.ts';
+import { startStatusServer } from './status-server.ts';
+import { verifyArchive } from '../sources/verify-archive.ts';
+
+const AUTH = `digest:${SUPER_USER.credentials}`;
+
+/** A directory whose writes can be made to fail. */
+class FailingObjects extends DirectoryObjects {
+  isFailing = false;
+
+  override async create(key: string, bytes: Uint8Array): Promise<boolean> {
+    if (this.isFailing) throw new CodedError('ZK_ARCHIVE_FAILED', 'the bucket is away');
+    return await super.create(key, bytes);
+  }
+}
+
+/** A standalone server and an archive, with what it takes to start archivers. */
+async function setUp(t: TestContext, config = '') {
+  const stops: (() => Promise<void>)[] = [];
+  t.after(async () => {
+    for (const stop of stops.toReversed()) await stop();
+  });
+  const directory = await temporaryDirectory(t);
+  const [clientPort, adminPort] = await freePorts(2);
+  const start = (): ReturnType<typeof startServer> =>
+    startServer(`dataDir=${directory}/data
+clientPort=${clientPort}
+clientPortAddress=127.0.0.1
+admin.serverAddress=127.0.0.1
+admin.serverPort=${adminPort}
+admin.rateLimiterIntervalInMS=0
+${SUPER_USER.zooCfg}
+${config}`);
+  let server = await start();
+  stops.push(() => server.stop());
+  const objects = new FailingObjects(`${directory}/archive/`);
+  const servers = `127.0.0.1:${adminPort}`;
+  return {
+    directory,
+    objects,
+    admin: (auth?: string) => new AdminClient(servers, { auth }),
+    async bootstrapAgain(): Promise<void> {
+      await server.stop();
+      await rm(`${directory}/data`, { recursive: true });
+      server = await start();
+    },
+    /** Creates znodes in a session of alice, and closes it. */
+    async create(...paths: readonly string[]): Promise<void> {
+      const client = new ZooKeeper(`127.0.0.1:${clientPort}`);
+      client.addAuth('digest', 'alice:password');
+      for (const path of paths) await client.create(path, Buffer.from(path));
+      await client.close();
+    },
+    startArchiver(settings: Partial<ArchiveSettings> = {}, store: ObjectStore = objects) {
+      const defaults = { servers, auth: AUTH, timeoutMs: 10_000, retentionMs: 1e9, baseIntervalMs: 1e9 };
+      const service = new ArchiveService(store, { ...defaults, ensembleId: undefined, ...settings }, SILENT);
+      const finish = new AbortController();
+      const done = service.run(finish.signal, new AbortController().signal);
+      const stop = async (): Promise<void> => {
+        objects.isFailing = false;
+        finish.abort();
+        await done;
+      };
+      stops.push(stop);
+      const untilStatus = (what: string, holds: (status: ArchiveStatus) => unknown): Promise<ArchiveStatus> =>
+        until(what, () => (holds(service.status()) ? service.status() : undefined));
+      const untilComplete = (sinceMs = Date.now()): Promise<ArchiveStatus> =>
+        untilStatus('the archive is complete', ({ completeUntil = '' }) => Date.parse(completeUntil) > sinceMs);
+      return { service, stop, untilStatus, untilComplete };
+    },
+    /** The children of the root in the latest state, after the whole archive was verified. */
+    async archivedNames(timeline?: string, store: ObjectStore = objects): Promise<string[]> {
+      const archive = await ArchiveHistory.open(store);
+      assert.deepEqual((await verifyArchive(archive)).problems, []);
+      const { tree } = await replayTo(archive, await archive.resolve(LATEST, timeline));
+      return [...(tree.znode('/')?.children ?? [])].filter((name) => name !== 'zookeeper').sort();
+    },
+  };
+}
+
+void describe('an archiver', { concurrency: true }, () => {
+  void it('stores what is committed until it is stopped, and who sent it', async (t) => {
+    const world = await setUp(t);
+    await world.create('/in-base');
+    const archiver = world.startArchiver({ ensembleId: 'books' });
+    const { timeline, ranges, bytes } = await archiver.untilComplete(0);
+    assert.deepEqual([timeline, ranges.length, bytes > 0], ['books', 1, true]);
+    await world.create('/later');
+    await archiver.stop();
+    assert.deepEqual(await world.archivedNames(), ['in-base', 'later']);
+
+    const archive = await ArchiveHistory.open(world.objects);
+    const point = await archive.resolve(LATEST);
+    const entries = (await Array.fromAsync(archive.transactions(Number(ranges[0]?.toZxid), point))).flat();
+    const [, create] = entries.map(({ bytes: entry }) => decodeLogEntry(entry).header);
+    assert.ok(create !== undefined);
+    const stranger = { ...create, zxid: create.zxid + 1, sessionId: 1n };
+    const origins = await archive.origins(point, [create, stranger]);
+    assert.deepEqual([...origins.keys()], [create.zxid]);
+    assert.partialDeepStrictEqual(origins.get(create.zxid), { users: ['digest:alice'], address: '127.0.0.1' });
+  });
+
+  void it('confirms an idle ensemble with one mark, and serves its status and metrics', async (t) => {
+    const world = await setUp(t);
+    const archiver = world.startArchiver();
+    await archiver.untilComplete();
+    await archiver.untilComplete();
+    const server = await startStatusServer(archiver.service, 0, '127.0.0.1');
+    t.after(() => server.close().closeAllConnections());
+    const get = (path: string): Promise<Response> => fetch(`http://127.0.0.1:${portOf(server)}${path}`);
+    assert.partialDeepStrictEqual(await (await get('/status')).json(), { timeline: 'initial', lagTransactions: 0 });
+    assert.match(await (await get('/metrics')).text(), /^zabkeeper_archive_stored_bases_total 1$/m);
+    assert.deepEqual([(await get('/livez')).status, (await get('/other')).status], [200, 404]);
+    await archiver.stop();
+    const timeline = `${world.directory}/archive/timelines/initial`;
+    assert.equal((await readdir(`${timeline}/marks`)).length, 1);
+    assert.deepEqual(await readdir(`${timeline}/segments/0000000`), ['0000000000.zst']);
+  });
+
+  void it('reports a store that fails, and catches up afterwards', async (t) => {
+    const world = await setUp(t);
+    const archiver = world.startArchiver();
+    await archiver.untilComplete(0);
+    world.objects.isFailing = true;
+    await world.create('/during');
+    const { failure, lagTransactions, lagMs } = await archiver.untilStatus('it fails', (status) => status.failure);
+    assert.deepEqual([failure?.code, lagTransactions, lagMs > 2000], ['ZK_ARCHIVE_FAILED', 3, true]);
+    world.objects.isFailing = false;
+    await archiver.untilStatus('it has recovered', (status) => !status.failure && status.lagTransactions === 0);
+    assert.deepEqual(await world.archivedNames(), ['during']);
+  });
+
+  void it('stores each transaction once in a bucket that loses the responses to writes', async (t) => {
+    const world = await setUp(t);
+    const s3 = await FakeS3.start(t);
+    s3.intercept = ({ method, key, body }, response) => {
+      if (method !== 'PUT' || s3.objects.has(key)) return false;
+      s3.objects.set(key, body);
+      response.destroy();
+      return true;
+    };
+    const options = { endpoint: s3.endpoint, region: undefined, pathStyle: true, caBundle: undefined };
+    const bucket = await openObjects('s3://bucket/archive/', options);
+    const archiver = world.startArchiver({}, bucket);
+    await archiver.untilComplete(0);
+    await world.create('/once');
+    await archiver.stop();
+    assert.deepEqual(await world.archivedNames(undefined, bucket), ['once']);
+    // The session's start, its write and its end. How many segments they fill depends on when they happen.
+    const chain = new SegmentChain(new ArchiveStore(bucket), 'initial');
+    const keys = [...s3.objects.keys()].filter((key) => key.includes('/segments/'));
+    const headers = await Promise.all(keys.map((_key, number) => chain.header(number)));
+    const counts = headers.map((header) =>
+      header === undefined ? NaN : counterOf(header.last.zxid) - counterOf(header.after),
+    );
+    assert.equal(
+      counts.reduce((sum, count) => sum + count),
+      3,
+    );
+    assert.deepEqual(
+      counts.map((count) => count > 0),
+      keys.map((_key, number) => number > 0),
+    );
+  });
+
+  void it('starts with a full store, so that retention can free it', async (t) => {
+    const world = await setUp(t);
+    const first = world.startArchiver({ baseIntervalMs: 500 });
+    await until('there are two bases', () => first.service.context.counts.bases >= 2);
+    await first.stop();
+    world.objects.isFailing = true;
+    world.startArchiver({ retentionMs: 100 });
+    const bases = `${world.directory}/archive/timelines/initial/bases`;
+    await until('one base is left', async () => (await readdir(bases)).length === 1);
+  });
+
+  void it('reads the transactions of a damaged last segment again', async (t) => {
+    const world = await setUp(t);
+    const first = world.startArchiver();
+    await first.untilComplete(0);
+    await world.create('/again');
+    await first.stop();
+    const segments = `${world.directory}/archive/timelines/initial/segments/0000000`;
+    await truncate(`${segments}/${(await readdir(segments)).sort().at(-1)}`, 10);
+    await world.startArchiver().untilComplete();
+    assert.deepEqual(await world.archivedNames(), ['again']);
+  });
+
+  void it('records a gap if the log was purged while it did not run', async (t) => {
+    const world = await setUp(t, 'snapCount=4');
+    const first = world.startArchiver();
+    const { lastZxid = '' } = await first.untilComplete(0);
+    await first.stop();
+    let znodes = 0;
+    await until('the log is purged', async () => {
+      await world.create(`/${znodes++}`);
+      return (await world.admin(AUTH).changes({ after: { zxid: Number(lastZxid) } })).type === 'tooOld';
+    });
+    const { gaps } = await world.startArchiver().untilStatus('there is a gap', (status) => status.gaps.length === 1);
+    assert.equal(gaps[0]?.fromZxid, lastZxid);
+    assert.equal((await world.archivedNames()).length, znodes);
+  });
+
+  void it('begins another timeline if the ensemble is bootstrapped again with the same zxids', async (t) => {
+    const world = await setUp(t);
+    await world.create('/old');
+    const first = world.startArchiver();
+    await first.untilComplete(0);
+    await first.stop();
+    await world.bootstrapAgain();
+    await world.create('/new', '/newer');
+    await world.startArchiver().untilStatus('the second timeline has a base', ({ ranges }) => ranges.length === 2);
+    assert.deepEqual(await world.archivedNames('initial'), ['old']);
+    assert.deepEqual(await world.archivedNames('initial-2'), ['new', 'newer']);
+    assert.deepEqual(await world.archivedNames(), ['new', 'newer']);
+  });
+
+  void it('shares one chain with a second archiver, and both apply the retention', async (t) => {
+    const world = await setUp(t);
+    const archivers = [1, 2].map(() => world.startArchiver({ baseIntervalMs: 1000, retentionMs: 1000 }));
+    let znodes = 0;
+    await until('the first segment has expired', async () => {
+      await world.create(`/${znodes++}`);
+      return (await ArchiveHistory.open(world.objects)).timelines.some(({ firstSegment }) => firstSegment > 0);
+    });
+    await Promise.all(archivers.map(({ stop }) => stop()));
+    assert.equal((await world.archivedNames()).length, znodes);
+    assert.equal((await ArchiveHistory.open(world.objects)).restorable.length, 1);
+  });
+
+  void it('needs the super user', async (t) => {
+    const world = await setUp(t);
+    await assert.rejects(world.admin().changes({}), { statusCode: 401 });
+    await assert.rejects(world.admin('digest:alice:password').changes({}), { statusCode: 403 });
+    await assert.rejects(world.admin().sessionOrigins(0), { statusCode: 401 });
+    await assert.rejects(world.admin(AUTH).command('changes?after=5'), { statusCode: 400 });
+    const { failure } = await world.startArchiver({ auth: undefined }).untilStatus('it fails', (each) => each.failure);
+    assert.match(`${failure?.code}: ${failure?.message}`, /^ZK_CHANGES_UNAVAILABLE: .* answered 401 .*set --auth/);
+  });
+});

@@ -1,0 +1,86 @@
+import { CodedError } from '../../common/errors.ts';
+import { formatZxid, type Zxid } from '../../common/zxid.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
+import { logFiles, type ZxidFileName } from '../../state/storage/formats/file-names.ts';
+import { followsInLog } from '../../state/storage/formats/log-format.ts';
+import { LogReader } from '../../state/storage/log-scan.ts';
+import type { ReadableDisk } from '../../state/storage/types.ts';
+
+/** Small enough that a batch is garbage before it is promoted to the old generation. */
+const BATCH_BYTES = 128 * 1024;
+
+interface LogFile extends ZxidFileName {
+  readonly disk: ReadableDisk;
+}
+
+/** The log of a data directory, ours or Apache ZooKeeper's. Unlike start-up recovery, it repairs nothing, and a server may be writing. */
+export class LogHistory {
+  readonly #files: readonly LogFile[];
+  readonly #snapshotZxids: readonly Zxid[];
+
+  /**
+   * @param disks The directories that may contain log files. Of two files with one name, that of the first directory counts.
+   * @param snapshotZxids Of all snapshots, valid or not. A leader's snapshot leaves a hole in the log, and only its zxid reveals a hole
+   *   at the end of an epoch.
+   */
+  constructor(disks: readonly ReadableDisk[], snapshotZxids: readonly Zxid[]) {
+    const files = disks
+      .toReversed()
+      .flatMap((disk) => logFiles(disk.list()).map(({ name, zxid }) => ({ name, zxid, disk })));
+    this.#files = [...new Map(files.map((file) => [file.zxid, file])).values()].sort((a, b) => a.zxid - b.zxid);
+    this.#snapshotZxids = snapshotZxids.toSorted((a, b) => a - b);
+  }
+
+  /** The zxid in the name of the oldest file. */
+  get firstZxid(): Zxid | undefined {
+    return this.#files[0]?.zxid;
+  }
+
+  /**
+   * The entries after a zxid, in batches, up to `through` or the end of the log. A torn last write is left out.
+   * @throws CodedError ZK_LOG_CORRUPT at a hole or at damaged entries, after all entries before them.
+   */
+  *entries(after: Zxid, through: Zxid = Infinity): Generator<readonly LogEntry[]> {
+    const snapshots = this.#snapshotZxids.filter((zxid) => zxid > after);
+    const first = this.#files.findLastIndex((file) => file.zxid <= after + 1);
+    const files = this.#files.slice(Math.max(0, first));
+    let last = after;
+    for (const [index, file] of files.entries()) {
+      if (last >= through) return;
+      const reader = new LogReader(file.disk, file.name);
+      let batch: LogEntry[] = [];
+      let batchStart = reader.end;
+      for (let entry = reader.next(); entry !== undefined; entry = reader.next()) {
+        if (entry.zxid <= after) continue;
+        if (!followsInLog(last, entry.zxid) || entry.zxid > Math.min(through, snapshots[0] ?? Infinity)) {
+          yield batch;
+          throw missingEntries(last, `${formatZxid(entry.zxid)} in ${file.name}`);
+        }
+        last = entry.zxid;
+        while (snapshots[0] === last) snapshots.shift();
+        batch.push(entry);
+        if (last === through) break;
+        if (entry.end - batchStart < BATCH_BYTES) continue;
+        yield batch;
+        batch = [];
+        batchStart = entry.end;
+      }
+      yield batch;
+      if (last < through) checkEnd(file, reader, index === files.length - 1);
+    }
+    const missing = through === Infinity ? snapshots[0] : through;
+    if (missing !== undefined && last < missing) throw missingEntries(last, formatZxid(missing));
+  }
+}
+
+function checkEnd({ name }: LogFile, reader: LogReader, isLast: boolean): void {
+  const tail = reader.tail();
+  // Apache ZooKeeper leaves a torn end behind when it begins the next file. This server truncates it.
+  const isDamaged = tail === 'corrupt' || (tail === 'torn' && !isLast && reader.writer === 'zabkeeper');
+  if (!isDamaged || (isLast && reader.hasGrown())) return;
+  throw new CodedError('ZK_LOG_CORRUPT', `${name} is corrupt at byte ${reader.end}, and durable entries follow`);
+}
+
+function missingEntries(last: Zxid, next: string): CodedError {
+  return new CodedError('ZK_LOG_CORRUPT', `the log lacks transactions between ${formatZxid(last)} and ${next}`);
+}

@@ -1,0 +1,86 @@
+import type { ServerId } from '../../common/types.ts';
+import type { Zxid } from '../../common/zxid.ts';
+import type { Identity } from '../records.ts';
+
+/** The types of the packets between a leader and its learners (constants of Leader.java). */
+export const PacketType = {
+  request: 1,
+  proposal: 2,
+  ack: 3,
+  commit: 4,
+  ping: 5,
+  revalidate: 6,
+  sync: 7,
+  inform: 8,
+  commitAndActivate: 9,
+  newLeader: 10,
+  followerInfo: 11,
+  upToDate: 12,
+  diff: 13,
+  trunc: 14,
+  snap: 15,
+  observerInfo: 16,
+  leaderInfo: 17,
+  ackEpoch: 18,
+  informAndActivate: 19,
+} as const;
+
+/** A packet between a leader and a learner. Null fields are encoded as length -1. */
+export interface QuorumPacket {
+  readonly type: number;
+  readonly zxid: Zxid;
+  readonly data: Uint8Array | null;
+  readonly authinfo: readonly Identity[] | null;
+}
+
+/**
+ * The zxid of a REQUEST or REVALIDATE that a learner sends for its own clients. ZooKeeper ignores the field. An observer master
+ * of zabkeeper puts the number of the observer's connection there. The leader can then reject a late request of a session that
+ * has moved between two observers of one master (ZOOKEEPER-417).
+ */
+export const OWN_CLIENTS = -1;
+
+/** The data of FOLLOWERINFO and OBSERVERINFO. */
+export interface LearnerInfo {
+  readonly serverId: ServerId;
+  readonly protocolVersion: number;
+  readonly configVersion: Zxid;
+}
+
+/** The version of the protocol between leader and learners, as sent in LEADERINFO and {@link LearnerInfo}. */
+export const QUORUM_PROTOCOL_VERSION = 0x10000;
+
+/** The string that follows a snapshot on the connection to a learner. */
+export const SNAPSHOT_SIGNATURE = 'BenWasHere';
+
+/** The state of a server in election messages (QuorumPeer.ServerState). */
+export const PeerState = { looking: 0, following: 1, leading: 2, observing: 3 } as const;
+
+/** An election message (FastLeaderElection.Notification): the vote and state of a server. */
+export interface Notification {
+  /** A {@link PeerState}. */
+  readonly state: number;
+  /** The proposed leader; -2^63 if the sender proposes none. */
+  readonly leader: ServerId;
+  /** The last logged zxid of the proposed leader. */
+  readonly zxid: Zxid;
+  /** The sender's election round (its logical clock). */
+  readonly electionEpoch: number;
+  /** The epoch of the proposed leader. */
+  readonly peerEpoch: number;
+  /** The sender's committed configuration in ZooKeeper's text format; empty if it was not sent. */
+  readonly config: string;
+  /**
+   * A newer configuration in the sender's log that is not known to be committed; empty if there is none. An extension
+   * of zabkeeper.
+   */
+  readonly nextConfig: string;
+  /** The epoch of the sender's own data, if it has any and that is below `peerEpoch`. An extension of zabkeeper. */
+  readonly senderEpoch?: number;
+}
+
+/** A message from the start of a stream, and its length in bytes. */
+export interface Decoded<Value> {
+  readonly value: Value;
+  readonly length: number;
+}

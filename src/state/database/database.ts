@@ -1,0 +1,155 @@
+import type { SessionId } from '../../common/types.ts';
+import type { Zxid } from '../../common/zxid.ts';
+import type { Txn, TxnHeader } from '../../protocol/transactions.ts';
+import { SnapshotBodyLoader } from './snapshot/snapshot-loader.ts';
+import { SnapshotBodyWriter } from './snapshot/snapshot-writer.ts';
+import { initialState, setConfig, type State } from './state.ts';
+import { TransactionApplier } from './transaction-applier.ts';
+import type { DataTree, TreeOptions } from './tree/data-tree.ts';
+import { NO_NODE, type NodeId, walkSubtree } from './tree/node-records.ts';
+import { PathKey } from './tree/path-key.ts';
+import { ZNODE_BYTES } from './tree/size-estimate.ts';
+import { TreeZnode } from './tree/znode.ts';
+import type { ApplyResult, Database, DatabaseSnapshot, Quota, SnapshotLoader, WatchSink, Znode } from './types.ts';
+import { ClientWatches } from './watches/client-watches.ts';
+
+/** Options of {@link createDatabase}. */
+export interface DatabaseOptions {
+  readonly watchSink: WatchSink;
+  /**
+   * Whether to keep the digest of the tree up to date. This costs a checksum of every changed znode. Default: false.
+   */
+  readonly keepDigest?: boolean;
+  /**
+   * A 32-bit integer from which the hashes of paths are computed. Use a random one in production: a client that knows
+   * it could create paths with colliding hashes, which makes lookups slow. The state does not depend on it. Default: 0.
+   */
+  readonly hashSeed?: number;
+}
+
+/** Creates a database with the system znodes that every ZooKeeper server starts with. */
+export function createDatabase(options: DatabaseOptions): Database {
+  return new TreeDatabase(options);
+}
+
+class TreeDatabase implements Database {
+  readonly watches: ClientWatches;
+  readonly hashSeed: number;
+  readonly #options: TreeOptions;
+  readonly #applier: TransactionApplier;
+  /** For lookups, see {@link PathKey}. */
+  readonly #key: PathKey;
+  #state: State;
+
+  constructor({ watchSink, keepDigest = false, hashSeed = 0 }: DatabaseOptions) {
+    this.hashSeed = hashSeed;
+    this.#options = { keepDigest, hashSeed };
+    this.#state = initialState(this.#options);
+    this.#key = new PathKey(hashSeed);
+    this.watches = new ClientWatches(watchSink, hashSeed);
+    this.#applier = new TransactionApplier(this.watches, hashSeed);
+  }
+
+  get lastZxid(): Zxid {
+    return this.#state.lastZxid;
+  }
+
+  get znodeCount(): number {
+    return this.#tree.paths.size + 1;
+  }
+
+  get ephemeralCount(): number {
+    return this.#tree.owners.ephemeralCount;
+  }
+
+  get dataBytes(): number {
+    return this.#tree.pathAndDataBytes;
+  }
+
+  get sizeBytes(): number {
+    const { blocks, acls } = this.#tree;
+    // Deleted znodes leave gaps that only data of the same size can fill. They count once they exceed the data.
+    return Math.max(this.dataBytes, Math.ceil(blocks.allocatedBytes / 2)) + this.znodeCount * ZNODE_BYTES + acls.bytes;
+  }
+
+  get sessions(): ReadonlyMap<SessionId, number> {
+    return this.#state.sessions;
+  }
+
+  apply(header: TxnHeader, txn: Txn): ApplyResult {
+    return this.#applier.apply(this.#state, header, txn);
+  }
+
+  znode(path: string): Znode | undefined {
+    const id = this.#find(path);
+    return id === NO_NODE ? undefined : new TreeZnode(this.#tree, id);
+  }
+
+  descendantCount(path: string): number {
+    if (path === '/') return this.#tree.paths.size - 1;
+    const id = this.#find(path);
+    let count = 0;
+    if (id !== NO_NODE) walkSubtree(this.#tree.records, id, () => count++);
+    return Math.max(0, count - 1);
+  }
+
+  quotaPath(path: string): string | undefined {
+    return this.#state.quotas.quotaPath(path);
+  }
+
+  quota(path: string): Quota | undefined {
+    return this.#state.quotas.quota(path);
+  }
+
+  quotas(): Iterable<Quota> {
+    return this.#state.quotas.all();
+  }
+
+  *ephemerals(session: SessionId): Generator<string> {
+    const { owners, paths } = this.#tree;
+    for (const id of owners.ephemerals(session)) yield paths.pathOf(id);
+  }
+
+  containers(): Iterable<Znode> {
+    return this.#znodes(this.#tree.owners.containers);
+  }
+
+  ttlZnodes(): Iterable<Znode> {
+    return this.#znodes(this.#tree.owners.ttlNodes);
+  }
+
+  clear(): void {
+    this.#state = initialState(this.#options);
+  }
+
+  setConfig(text: string, version: Zxid, timeMs: number): void {
+    setConfig(this.#state, text, version, timeMs);
+  }
+
+  snapshot(): DatabaseSnapshot {
+    return new SnapshotBodyWriter(this.#state);
+  }
+
+  loader(): SnapshotLoader {
+    return new SnapshotBodyLoader(this.#options, (state) => {
+      this.#state = state;
+    });
+  }
+
+  digest(): bigint | undefined {
+    return this.#tree.digest?.value;
+  }
+
+  get #tree(): DataTree {
+    return this.#state.tree;
+  }
+
+  #find(path: string): NodeId {
+    this.#key.set(path);
+    return this.#tree.paths.find(this.#key);
+  }
+
+  *#znodes(ids: Iterable<NodeId>): Generator<Znode> {
+    for (const id of ids) yield new TreeZnode(this.#tree, id);
+  }
+}

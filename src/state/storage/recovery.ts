@@ -1,0 +1,307 @@
+import { CodedError } from '../../common/errors.ts';
+import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
+import { readEpoch, readUnfinishedEpoch, writeEpoch } from './epoch-files.ts';
+import type { EpochFile } from './formats/epoch-format.ts';
+import {
+  corruptSnapshotName,
+  installingFiles,
+  isLeftover,
+  logFiles,
+  savingName,
+  snapshotFiles,
+  snapshotName,
+  type SnapshotFileName,
+  type ZxidFileName,
+} from './formats/file-names.ts';
+import { followsInLog } from './formats/log-format.ts';
+import { scanLog, type LogScan } from './log-scan.ts';
+import {
+  allSnapshotsCorruptError,
+  corruptLogError,
+  misplacedFileError,
+  missingEntriesError,
+  noLogHeaderError,
+  snapshotMissingError,
+  snapshotNotReachedError,
+  wrongFirstEntryError,
+} from './recovery-errors.ts';
+import { isValidSnapshot, readSnapshot, SnapshotWriter, type Decompressors } from './snapshot-files.ts';
+import { dropEntriesBeyond, syncFile, truncateLogFile } from './transaction-log.ts';
+import type { Disk, Recovery, RecoveryReceiver, SnapshotSource, StorageDisks } from './types.ts';
+
+/** Options of {@link recoverFromDisk}. */
+export interface RecoveryOptions {
+  readonly decompressors: Decompressors;
+  /**
+   * Whether to accept a log without any snapshot (`snapshot.trust.empty`), for data of ZooKeeper before 3.5. Later
+   * servers write a snapshot before their first log entry, so a missing snapshot means data loss (ZOOKEEPER-2325).
+   */
+  readonly trustEmptySnapshot: boolean;
+  /** Whether the server has no peers. Then unreadable epochs do not stop it, because no other server depends on them. */
+  readonly isStandalone: boolean;
+  /** See {@link StorageEvents.initialState}. */
+  readonly initialState: () => SnapshotSource;
+}
+
+/**
+ * Loads the durable state of the previous process, and repairs its files:
+ * 1. Completes or discards the interrupted installation of a leader's snapshot.
+ * 2. Loads the newest valid snapshot, and replays the log after it. Truncates a torn log.
+ * 3. Syncs the files. After a kill, the page cache can contain data that is not on the disk yet.
+ *
+ * @throws CodedError ZK_LOG_CORRUPT, ZK_SNAPSHOT_CORRUPT, ZK_STORAGE_MISSING or ZK_EPOCH_CORRUPT if the server could lose
+ *   acknowledged writes by starting.
+ */
+export function recoverFromDisk(disks: StorageDisks, receiver: RecoveryReceiver, options: RecoveryOptions): Recovery {
+  const warnings: string[] = [];
+  rejectMisplacedFiles(disks);
+  resumeInstalls(disks, warnings);
+
+  const { base, corrupt } = loadNewestSnapshot(disks.snapshots, receiver, options, warnings);
+  if (base === undefined && corrupt.length > 0) throw allSnapshotsCorruptError(corrupt);
+  const replay = new LogReplay(disks.logs, base?.zxid ?? 0, receiver, warnings);
+  if (base === undefined && !options.trustEmptySnapshot && replay.hasEntries()) throw snapshotMissingError();
+  replay.run(corrupt);
+
+  for (const { name } of corrupt) disks.snapshots.rename(name, corruptSnapshotName(name));
+  if (base !== undefined) syncFile(disks.snapshots, base.name);
+  const epochs = recoverEpochs(disks.snapshots, replay.lastZxid, options.isStandalone, warnings);
+  for (const name of disks.snapshots.list()) if (isLeftover(name)) disks.snapshots.remove(name);
+  disks.snapshots.syncDirectory();
+  disks.logs.syncDirectory();
+  return {
+    ...epochs,
+    isEmpty: base === undefined && replay.entries === 0,
+    lastZxid: replay.lastZxid,
+    snapshotZxid: base?.zxid,
+    warnings,
+  };
+}
+
+/** Rejects files that were not moved after a change of dataLogDir, because the server would ignore them (ZOOKEEPER-2967). */
+function rejectMisplacedFiles({ snapshots, logs }: StorageDisks): void {
+  if (snapshots === logs) return;
+  const log = logFiles(snapshots.list())[0];
+  if (log !== undefined) throw misplacedFileError(log.name, 'dataDir', 'dataLogDir');
+  const snapshot = snapshotFiles(logs.list())[0];
+  if (snapshot !== undefined) throw misplacedFileError(snapshot.name, 'dataLogDir', 'dataDir');
+}
+
+/** Completes the installation of a leader's snapshot that was received completely. Removes an incomplete one. */
+function resumeInstalls(disks: StorageDisks, warnings: string[]): void {
+  for (const file of installingFiles(disks.snapshots.list())) {
+    if (isValidSnapshot(disks.snapshots, file)) {
+      warnings.push(`completing the interrupted installation of the leader's snapshot ${formatZxid(file.zxid)}`);
+      syncFile(disks.snapshots, file.name);
+      finishInstall(disks, file);
+    } else {
+      disks.snapshots.remove(file.name);
+    }
+  }
+}
+
+/**
+ * Replaces newer snapshots and the log by a leader's snapshot. Its file must be complete and synced. If a crash
+ * interrupts this, {@link recoverFromDisk} completes it.
+ */
+export function finishInstall(disks: StorageDisks, file: ZxidFileName): void {
+  disks.snapshots.syncDirectory();
+  disks.logs.syncDirectory();
+  for (const { name, zxid } of snapshotFiles(disks.snapshots.list())) {
+    if (zxid > file.zxid) disks.snapshots.remove(name);
+  }
+  disks.snapshots.syncDirectory();
+  dropEntriesBeyond(disks.logs, file.zxid, 'truncate');
+  disks.snapshots.rename(file.name, snapshotName(file.zxid));
+  disks.snapshots.syncDirectory();
+}
+
+/** Loads the newest valid snapshot into the receiver. `corrupt` are the newer snapshots, which are not valid. */
+function loadNewestSnapshot(
+  disk: Disk,
+  receiver: RecoveryReceiver,
+  options: RecoveryOptions,
+  warnings: string[],
+): { readonly base: SnapshotFileName | undefined; readonly corrupt: readonly SnapshotFileName[] } {
+  const corrupt: SnapshotFileName[] = [];
+  for (const file of snapshotFiles(disk.list())) {
+    const error = loadSnapshot(disk, file, receiver, options);
+    if (error === undefined) return { base: file, corrupt };
+    if (file.zxid === 0) {
+      warnings.push(`ZK_SNAPSHOT_CORRUPT: ${error.message}; writing it again, because it contains the initial state`);
+      const base = rewriteInitialSnapshot(disk, file, options.initialState());
+      const failure = loadSnapshot(disk, base, receiver, options);
+      if (failure !== undefined) throw failure;
+      return { base, corrupt };
+    }
+    corrupt.push(file);
+    warnings.push(`ZK_SNAPSHOT_CORRUPT: ${error.message}; trying the previous snapshot`);
+  }
+  receiver.begin();
+  return { base: undefined, corrupt };
+}
+
+/** Loads a snapshot into the receiver. Returns the error if it is corrupt. */
+function loadSnapshot(
+  disk: Disk,
+  file: SnapshotFileName,
+  receiver: RecoveryReceiver,
+  { decompressors }: RecoveryOptions,
+): CodedError | undefined {
+  receiver.begin();
+  try {
+    const { digest } = readSnapshot(disk, file, decompressors, (bytes) => receiver.snapshotChunk(bytes));
+    receiver.snapshotEnd(file.zxid, digest);
+    return undefined;
+  } catch (error) {
+    if (error instanceof CodedError && CORRUPT_SNAPSHOT_CODES.has(error.code)) return error;
+    throw error;
+  }
+}
+
+/**
+ * Replaces the corrupt snapshot of the initial state. Apache ZooKeeper writes it without a sync when it starts for the first time, so a
+ * crash can tear it.
+ */
+function rewriteInitialSnapshot(disk: Disk, { name }: SnapshotFileName, source: SnapshotSource): SnapshotFileName {
+  const writer = new SnapshotWriter(disk, savingName(0), 0);
+  for (let chunk = source.next(CHUNK_BYTES); chunk !== undefined; chunk = source.next(CHUNK_BYTES)) writer.push(chunk);
+  writer.finish(source.digest());
+  disk.rename(savingName(0), snapshotName(0));
+  if (name !== snapshotName(0)) disk.remove(name);
+  disk.syncDirectory();
+  return { name: snapshotName(0), zxid: 0, compression: 'plain' };
+}
+
+const CHUNK_BYTES = 64 * 1024;
+
+/** The codes with which a receiver rejects the bytes of a corrupt snapshot. */
+const CORRUPT_SNAPSHOT_CODES: ReadonlySet<string> = new Set([
+  'ZK_SNAPSHOT_CORRUPT',
+  'ZK_FRAME_MALFORMED',
+  'ZK_FRAME_TOO_LONG',
+]);
+
+/** Passes the log entries after a snapshot to the receiver, and repairs the end of the log. */
+class LogReplay {
+  /** The zxid of the last entry so far; at first that of the snapshot. */
+  lastZxid: Zxid;
+  /** How many entries were replayed. */
+  entries = 0;
+  readonly #disk: Disk;
+  readonly #snapshotZxid: Zxid;
+  readonly #receiver: RecoveryReceiver;
+  readonly #warnings: string[];
+  readonly #files: readonly ZxidFileName[];
+  #corruptSnapshotZxids: ReadonlySet<Zxid> = new Set();
+  #corruptSnapshotsReached = 0;
+
+  constructor(disk: Disk, snapshotZxid: Zxid, receiver: RecoveryReceiver, warnings: string[]) {
+    this.#disk = disk;
+    this.#snapshotZxid = snapshotZxid;
+    this.lastZxid = snapshotZxid;
+    this.#receiver = receiver;
+    this.#warnings = warnings;
+    const all = logFiles(disk.list());
+    const first = all.findLastIndex((file) => file.zxid <= snapshotZxid + 1);
+    this.#files = all.slice(Math.max(0, first));
+  }
+
+  hasEntries(): boolean {
+    return this.#files.some(({ name }) => {
+      let found = false;
+      scanLog(this.#disk, name, () => {
+        found = true;
+        return false;
+      });
+      return found;
+    });
+  }
+
+  /**
+   * Replays the log. It must contain the last entry of every corrupt snapshot. If it does not, the snapshot came from a
+   * leader, and the entries before it were never in this log.
+   */
+  run(corruptSnapshots: readonly ZxidFileName[]): void {
+    this.#corruptSnapshotZxids = new Set(corruptSnapshots.map((file) => file.zxid));
+    for (const [index, file] of this.#files.entries()) {
+      let first: Zxid | undefined;
+      const scan = scanLog(this.#disk, file.name, (entry) => {
+        first ??= entry.zxid;
+        if (entry.zxid > this.#snapshotZxid) this.#replay(entry, file.name);
+      });
+      if (first !== undefined && first !== file.zxid) throw wrongFirstEntryError(file, first);
+      this.#repairEnd(file.name, scan, index === this.#files.length - 1);
+    }
+    if (this.#corruptSnapshotsReached < this.#corruptSnapshotZxids.size) {
+      throw snapshotNotReachedError(corruptSnapshots, this.#snapshotZxid);
+    }
+  }
+
+  #replay({ zxid, bytes }: LogEntry, name: string): void {
+    if (!followsInLog(this.lastZxid, zxid)) throw missingEntriesError(name, this.lastZxid, zxid);
+    this.#receiver.entry({ zxid, bytes });
+    this.lastZxid = zxid;
+    this.entries++;
+    if (this.#corruptSnapshotZxids.has(zxid)) this.#corruptSnapshotsReached++;
+  }
+
+  /** Truncates a torn end of the last file. Any other invalid data is an error. */
+  #repairEnd(name: string, { entries, end, size, tail, writer }: LogScan, isLast: boolean): void {
+    if (tail === 'corrupt') throw writer === undefined ? noLogHeaderError(name) : corruptLogError(name, end);
+    if (tail === 'torn') {
+      // This server truncates a torn end before it begins the next file. Apache ZooKeeper skips it when it reads the log.
+      if (!isLast && writer === 'zabkeeper') throw corruptLogError(name, end);
+      this.#warnings.push(
+        `${name} ends with an incomplete write at byte ${end} of ${size}; no acknowledged write is lost`,
+      );
+    }
+    if (writer === undefined) {
+      this.#warnings.push(
+        `${name} has no entries, because a crash interrupted its creation; no acknowledged write is lost`,
+      );
+    }
+    if (!isLast) return;
+    if (tail === 'torn' || entries === 0) truncateLogFile(this.#disk, name, entries === 0 ? 0 : end);
+    else syncFile(this.#disk, name);
+  }
+}
+
+/** Reads the epochs, and repairs them if a crash left them behind the log or each other. */
+function recoverEpochs(
+  disk: Disk,
+  lastZxid: Zxid,
+  isStandalone: boolean,
+  warnings: string[],
+): Pick<Recovery, 'acceptedEpoch' | 'currentEpoch'> {
+  const lastEpoch = epochOf(lastZxid);
+  const read = (name: EpochFile): number | undefined => {
+    try {
+      return readEpoch(disk, name);
+    } catch (error) {
+      if (!isStandalone || !(error instanceof CodedError) || error.code !== 'ZK_EPOCH_CORRUPT') throw error;
+      warnings.push(
+        `${name} is not readable; using epoch ${lastEpoch} of the log, because a standalone server has no peers`,
+      );
+      return undefined;
+    }
+  };
+  let currentEpoch = read('currentEpoch') ?? lastEpoch;
+  const unfinished = readUnfinishedEpoch(disk, 'currentEpoch');
+  if (lastEpoch > currentEpoch && unfinished !== undefined && unfinished >= lastEpoch) {
+    warnings.push(
+      `currentEpoch is ${currentEpoch}, but the log is at epoch ${lastEpoch}; using ${unfinished} from currentEpoch.tmp`,
+    );
+    currentEpoch = unfinished;
+    writeEpoch(disk, 'currentEpoch', currentEpoch);
+  }
+  let acceptedEpoch = read('acceptedEpoch') ?? Math.max(lastEpoch, currentEpoch);
+  if (acceptedEpoch < currentEpoch) {
+    // Raising the accepted epoch is always safe: it only makes the server reject more of the older leaders.
+    warnings.push(`acceptedEpoch ${acceptedEpoch} is less than currentEpoch ${currentEpoch}; raising it`);
+    acceptedEpoch = currentEpoch;
+    writeEpoch(disk, 'acceptedEpoch', acceptedEpoch);
+  }
+  return { acceptedEpoch, currentEpoch };
+}

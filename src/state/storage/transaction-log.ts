@@ -1,0 +1,228 @@
+import { assert } from '../../common/errors.ts';
+import { formatZxid, type Zxid } from '../../common/zxid.ts';
+import type { LogEntry } from '../../protocol/transactions.ts';
+import type { StorageCounters } from './counters.ts';
+import { logFiles, logName } from './formats/file-names.ts';
+import {
+  LOG_HEADER_BYTES,
+  MARK_BYTES,
+  RECORD_OVERHEAD_BYTES,
+  encodeLogHeader,
+  encodeMark,
+  encodeRecord,
+  followsInLog,
+  viewOf,
+} from './formats/log-format.ts';
+import { BATCH_BYTES_MAX, scanLog } from './log-scan.ts';
+import { corruptLogError } from './recovery-errors.ts';
+import type { Disk, DiskFile } from './types.ts';
+
+/** The settings of a {@link TransactionLog}; see `StorageSettings`. */
+export interface TransactionLogOptions {
+  readonly forceSync: boolean;
+  readonly preallocateBytes: number;
+  /** Called after every sync of the log. */
+  readonly onSync: (durationMs: number) => void;
+  readonly nowMs: () => number;
+}
+
+/**
+ * A larger batch preallocates nothing. Zeros spare a sync the update of the file's size, but every byte is then written twice, which costs
+ * more under a load with such batches.
+ */
+const PADDED_BATCH_BYTES_MAX = 16 * 1024;
+
+const ZEROS = new Uint8Array(256 * 1024);
+
+/** Appends entries to the newest log file. {@link append} collects a batch, and {@link commit} makes it durable with one sync. */
+export class TransactionLog {
+  readonly #disk: Disk;
+  readonly #options: TransactionLogOptions;
+  readonly #counters: StorageCounters;
+  #lastZxid: Zxid;
+  #file: DiskFile | undefined;
+  /** The file offset after the last durable record. */
+  #position = 0;
+  #allocated = 0;
+  #batch = new Uint8Array(64 * 1024);
+  #batchView = viewOf(this.#batch);
+  #batchBytes = 0;
+  #batchFirstZxid: Zxid = 0;
+
+  /** @param lastZxid The zxid of the last entry on the disk. The next entry must follow it. */
+  constructor(disk: Disk, lastZxid: Zxid, options: TransactionLogOptions, counters: StorageCounters) {
+    this.#disk = disk;
+    this.#lastZxid = lastZxid;
+    this.#options = options;
+    this.#counters = counters;
+  }
+
+  get lastZxid(): Zxid {
+    return this.#lastZxid;
+  }
+
+  /** Adds a copy of the entry to the batch. Commits first if the batch would exceed {@link BATCH_BYTES_MAX}. */
+  append(entry: LogEntry): void {
+    // Hot path: format the message only if the check fails.
+    if (!followsInLog(this.#lastZxid, entry.zxid)) {
+      assert(false, `log entry ${formatZxid(entry.zxid)} cannot follow ${formatZxid(this.#lastZxid)}`);
+    }
+    const bytes = entry.bytes.length + RECORD_OVERHEAD_BYTES;
+    if (this.#batchBytes > 0 && this.#batchBytes + bytes > BATCH_BYTES_MAX) this.commit();
+    this.#reserve(this.#batchBytes + bytes + MARK_BYTES);
+    if (this.#batchBytes === 0) this.#batchFirstZxid = entry.zxid;
+    this.#batchBytes = encodeRecord(this.#batch, this.#batchView, this.#batchBytes, entry.bytes);
+    this.#lastZxid = entry.zxid;
+    this.#counters.add('entriesAppended', 1);
+  }
+
+  /** Writes and syncs the batch. Its entries are durable when this returns. */
+  commit(): void {
+    const bytes = this.#batchBytes;
+    if (bytes === 0) return;
+    const file = this.#file ?? this.#create(this.#batchFirstZxid);
+    const end = this.#position + bytes;
+    encodeMark(this.#batch, this.#batchView, bytes, { start: this.#position, end });
+    const written = this.#batch.subarray(0, bytes + MARK_BYTES);
+    const padding = bytes < PADDED_BATCH_BYTES_MAX ? this.#padding(this.#position + written.length) : [];
+    file.write(this.#position, [written, ...padding]);
+    this.#sync(file);
+    this.#position = end;
+    this.#batchBytes = 0;
+    this.#counters.add('bytesAppended', bytes);
+  }
+
+  /** Commits and closes the file. The next entry begins a new one. */
+  roll(): void {
+    this.commit();
+    if (this.#file !== undefined) {
+      // The seal overwrites the mark of the last batch. It must be durable before the next file exists, because a crash can tear the seal
+      // itself, and only the last file may have a torn end.
+      this.#file.write(this.#position, [sealAt(this.#position)]);
+      this.#sync(this.#file);
+      // Frees the preallocated space. No sync is needed, because zeros after the end are valid.
+      this.#file.truncate(this.#position + MARK_BYTES);
+      this.#file.close();
+    }
+    this.#file = undefined;
+  }
+
+  /** Sets the zxid that the next entry must follow, after the log was truncated or replaced by a snapshot. Call {@link roll} before. */
+  continueAfter(zxid: Zxid): void {
+    assert(this.#file === undefined, 'the log was truncated or replaced while one of its files is open');
+    this.#lastZxid = zxid;
+  }
+
+  close(): void {
+    this.roll();
+  }
+
+  #create(firstZxid: Zxid): DiskFile {
+    const name = logName(firstZxid);
+    assert(!this.#disk.exists(name), `${name} exists, although the log ends before its first entry`);
+    const file = this.#disk.open(name);
+    const header = encodeLogHeader();
+    this.#allocated = 0;
+    file.write(0, [header, ...this.#padding(header.length)]);
+    // The header must be durable before the first record. A torn record after it is then known to be from this server.
+    file.sync();
+    this.#disk.syncDirectory();
+    this.#file = file;
+    this.#position = LOG_HEADER_BYTES;
+    return file;
+  }
+
+  /** The zeros to write at `end`, if the preallocated space is used up. */
+  #padding(end: number): Uint8Array[] {
+    const step = this.#options.preallocateBytes;
+    if (end <= this.#allocated || step === 0) return [];
+    this.#allocated = Math.ceil((end + 1) / step) * step;
+    const parts: Uint8Array[] = [];
+    for (let bytes = this.#allocated - end; bytes > 0; bytes -= ZEROS.length) {
+      parts.push(bytes < ZEROS.length ? ZEROS.subarray(0, bytes) : ZEROS);
+    }
+    return parts;
+  }
+
+  #sync(file: DiskFile): void {
+    if (!this.#options.forceSync) return;
+    const startMs = this.#options.nowMs();
+    file.sync();
+    const durationMs = this.#options.nowMs() - startMs;
+    this.#counters.recordDuration('sync', durationMs);
+    this.#options.onSync(durationMs);
+  }
+
+  #reserve(bytes: number): void {
+    if (bytes <= this.#batch.length) return;
+    const larger = new Uint8Array(Math.max(bytes, this.#batch.length * 2));
+    larger.set(this.#batch.subarray(0, this.#batchBytes));
+    this.#batch = larger;
+    this.#batchView = viewOf(larger);
+  }
+}
+
+/**
+ * Durably removes every entry after `zxid`. It removes the newest first, so that a crash leaves no gap.
+ *
+ * @param onCorruption What to do if corrupt entries before `zxid` hide the end. `truncate` there is only safe if a snapshot contains the
+ *   entries that are lost.
+ * @throws CodedError ZK_LOG_CORRUPT for corrupt entries, if `onCorruption` is `throw`.
+ */
+export function dropEntriesBeyond(disk: Disk, zxid: Zxid, onCorruption: 'throw' | 'truncate'): void {
+  for (const { name, zxid: first } of logFiles(disk.list()).reverse()) {
+    if (first > zxid) {
+      disk.remove(name);
+      disk.syncDirectory();
+      continue;
+    }
+    const { end, size, tail } = scanLog(disk, name, (entry) => entry.zxid <= zxid);
+    if (tail === 'corrupt' && onCorruption === 'throw') throw corruptLogError(name, end);
+    if (end < size) truncateLogFile(disk, name, end);
+    // A killed process may have truncated the file without a sync.
+    else syncFile(disk, name);
+    break;
+  }
+}
+
+/** True if the log contains the entry with this zxid. */
+export function logContains(disk: Disk, zxid: Zxid): boolean {
+  const file = logFiles(disk.list()).findLast((file) => file.zxid <= zxid);
+  if (file === undefined) return false;
+  let found = false;
+  scanLog(disk, file.name, (entry) => {
+    found = entry.zxid === zxid;
+    return entry.zxid < zxid;
+  });
+  return found;
+}
+
+/** A commit mark with an empty batch. It says that the whole file is durable, so invalid data in it is corrupt and never torn. */
+function sealAt(end: number): Uint8Array {
+  const seal = new Uint8Array(MARK_BYTES);
+  encodeMark(seal, viewOf(seal), 0, { start: end, end });
+  return seal;
+}
+
+/** Durably truncates a log file at `end`, and seals it. Removes the file if no record would be left. */
+export function truncateLogFile(disk: Disk, name: string, end: number): void {
+  if (end <= LOG_HEADER_BYTES) {
+    disk.remove(name);
+    disk.syncDirectory();
+    return;
+  }
+  const file = disk.open(name);
+  file.truncate(end);
+  // The data before `end` may still be in the page cache, if a killed process wrote it. It must be durable before the seal.
+  file.sync();
+  file.write(end, [sealAt(end)]);
+  file.sync();
+  file.close();
+}
+
+/** Makes a file durable that an earlier process wrote and may not have synced. */
+export function syncFile(disk: Disk, name: string): void {
+  const file = disk.open(name);
+  file.sync();
+  file.close();
+}
