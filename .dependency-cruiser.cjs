@@ -27,7 +27,7 @@ const narrower = {
   'operator/resources': ['api', 'common', 'client/take-over'],
   'operator/plan': ['api', 'common', 'client/take-over', 'operator/resources'],
   'operator/kube': ['api', 'common'],
-  'operator/pki': ['api', 'common', 'operator/resources'],
+  'operator/pki': ['api', 'common', 'security/certificates', 'operator/resources'],
   operator: ['api', 'common', 'security', 'client'],
   'cli/console': ['common', 'protocol', 'state/replay', 'client', 'history/timeline', 'cli/command-line'],
   'cli/zabctl': ['api', 'common', 'protocol', 'state', 'client', 'history', 'cli'],

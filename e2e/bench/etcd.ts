@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import { join } from 'node:path';
-import { freePorts } from '../support/free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { killOnExit } from '../support/kill-on-exit.ts';
 import { benchPrograms } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';

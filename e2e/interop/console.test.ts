@@ -13,7 +13,7 @@ import { Workload } from '../console/workload.ts';
 import type { BackgroundScript } from '../suites/support/client-pod.ts';
 import { archivedSettings, Archiver } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
-import { freePorts } from '../support/free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';

@@ -7,7 +7,7 @@ import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { Ensemble } from '../support/ensemble.ts';
 import { serverMode } from '../support/four-letter.ts';
-import { freePorts } from '../support/free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { killOnExit } from '../support/kill-on-exit.ts';
 import { runProgram, type ProgramResult } from '../support/run-program.ts';
 import { testJvmFlags } from '../support/server-programs.ts';

@@ -3,7 +3,7 @@ import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, it } from 'node:test';
-import { freePorts } from '../support/free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { runProgram } from '../support/run-program.ts';
 import { serverCommand, serverUnderTest } from '../support/server-programs.ts';
 

@@ -9,7 +9,7 @@ import { after, test, type TestContext } from 'node:test';
 import { connect } from 'node:tls';
 import { CertificateAuthority, type CertificateWithKey } from '../support/certificates.ts';
 import { Ensemble } from '../support/ensemble.ts';
-import { freePorts } from '../support/free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import type { Member } from '../support/member.ts';
 
 // Key stores and trust stores as keytool and OpenSSL write them.

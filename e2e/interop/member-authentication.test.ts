@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { AdminClient } from '../../src/client/admin-client.ts';
-import { issue, StoreFiles, testCa, type Credentials } from '../../src/server/net/testing/certificates.ts';
+import { issue, StoreFiles, testCa, type Credentials } from '../../src/security/testing/certificates.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import type { Member, Settings } from '../support/member.ts';
 import { testJvmFlags } from '../support/server-programs.ts';

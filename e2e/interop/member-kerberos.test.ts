@@ -5,7 +5,7 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { after, test, type TestContext } from 'node:test';
 import { KerberosInitiator } from '../../src/server/net/peer-ports/peer-kerberos.ts';
-import { SILENT } from '../../src/server/net/testing/silent-logger.ts';
+import { SILENT } from '../../src/common/testing/silent-logger.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { serverMode } from '../support/four-letter.ts';
 import { Kdc, shiftedClock } from '../support/kdc.ts';

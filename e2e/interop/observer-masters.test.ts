@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ensemble } from '../support/ensemble.ts';
 import { fourLetterWord } from '../support/four-letter.ts';
-import { freePorts } from '../support/free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import type { Member } from '../support/member.ts';
 import type { ServerKind } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';

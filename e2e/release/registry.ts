@@ -4,7 +4,7 @@ import { writeFile } from 'node:fs/promises';
 import { createServer, request, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { stringify } from 'yaml';
-import { freePorts } from '../support/free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { waitFor } from '../support/wait-for.ts';
 
 /** A real registry (distribution/distribution) on the loopback interface, behind a proxy that can reject requests. */

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { after, before, test, type TestContext } from 'node:test';
 import { kerberosUser } from '../interop/support/kerberos-clients.ts';
-import { freePorts } from '../support/free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { Kdc } from '../support/kdc.ts';
 import { killOnExit } from '../support/kill-on-exit.ts';
 import { waitFor } from '../support/wait-for.ts';

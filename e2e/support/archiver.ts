@@ -1,7 +1,7 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { once } from 'node:events';
-import { freePorts } from './free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { killOnExit } from './kill-on-exit.ts';
 import type { Member } from './member.ts';
 import { nodeCommand } from './server-programs.ts';

@@ -2,7 +2,7 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { serverMode } from './four-letter.ts';
-import { freePorts } from './free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { Member, type MemberPorts, type MemberSpec, type Settings } from './member.ts';
 import type { ServerKind } from './server-programs.ts';
 import { waitFor } from './wait-for.ts';

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { freePorts } from './free-ports.ts';
+import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { killOnExit } from './kill-on-exit.ts';
 import { waitFor } from './wait-for.ts';
 

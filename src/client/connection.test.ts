@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { createServer } from 'node:net';
 import type { Socket } from 'node:net';
 import { test } from 'node:test';
-import { portOf, stopListening, listen } from '../server/net/tcp/listen.ts';
+import { portOf } from '../common/testing/free-ports.ts';
 import { writeConnectResponse } from '../protocol/client/connect.ts';
 import { FrameSplitter } from '../protocol/client/framing.ts';
 import { readRequestHeader, writeReplyHeader } from '../protocol/client/headers.ts';
@@ -38,11 +39,11 @@ function answerWithoutBody(socket: Socket): void {
 
 test('a malformed reply fails the request with connectionLoss', async (t) => {
   const server = createServer(answerWithoutBody);
-  await listen(server, { host: '127.0.0.1', port: 0 }, 'tests');
+  await once(server.listen(0, '127.0.0.1'), 'listening');
   const zk = new ZooKeeper(`127.0.0.1:${portOf(server)}`);
   t.after(async () => {
     await zk.close();
-    await stopListening(server);
+    await once(server.close(), 'close');
   });
   await assert.rejects(zk.get('/any'), { failure: 'connectionLoss', path: '/any' });
 });

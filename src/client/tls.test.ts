@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { createServer } from 'node:https';
 import { test } from 'node:test';
-import { portOf } from '../server/net/tcp/listen.ts';
-import { issueWithOpenSsl } from '../server/net/testing/certificates.ts';
+import { portOf } from '../common/testing/free-ports.ts';
+import { issueWithOpenSsl } from '../security/testing/certificates.ts';
 import { adminRequest, readText } from './admin-request.ts';
 import { openSocket } from './tls.ts';
 

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startSecuredServer } from '../server/net/testing/secured-server.ts';
-import { until } from '../server/net/testing/until.ts';
+import { until } from '../common/testing/until.ts';
 
 test('a recursive watch stays after it has fired, and after a reconnect', async (t) => {
   const { connect, port, restart } = await startSecuredServer(t);

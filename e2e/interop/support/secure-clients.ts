@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { TestContext } from 'node:test';
 import { serverMode } from '../../support/four-letter.ts';
-import { freePorts } from '../../support/free-ports.ts';
+import { freePorts } from '../../../src/common/testing/free-ports.ts';
 import { killOnExit } from '../../support/kill-on-exit.ts';
 import type { ProgramRun } from '../../support/run-program.ts';
 import { interopPaths, javaCommand, nodeCommand, testJvmFlags } from '../../support/server-programs.ts';

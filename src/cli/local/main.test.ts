@@ -10,8 +10,8 @@ import { promisify } from 'node:util';
 import { probeServer } from '../../client/probe.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { listen, stopListening } from '../../server/net/tcp/listen.ts';
-import { freePorts } from '../../server/net/testing/free-ports.ts';
-import { until } from '../../server/net/testing/until.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
+import { until } from '../../common/testing/until.ts';
 import { findBusyPort } from './prepare.ts';
 import { HOST } from './settings.ts';
 

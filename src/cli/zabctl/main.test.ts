@@ -8,7 +8,7 @@ import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { BOOTSTRAPPED_VARIABLE } from '../../common/environment-variables.ts';
 import { digestIdentity } from '../../common/digest-hashes.ts';
-import { temporaryDirectory } from '../../history/testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import { EMPTY_SNAPSHOT } from '../../history/testing/snapshots.ts';
 
 const MAIN = fileURLToPath(new URL('./main.ts', import.meta.url));

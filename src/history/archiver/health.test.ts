@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodedError } from '../../common/errors.ts';
-import { SILENT } from '../../server/net/testing/silent-logger.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
 import { Health } from './health.ts';
 
 test('a failure is reported and logged once when it has lasted, and until the task succeeds', (t) => {

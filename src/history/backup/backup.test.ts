@@ -9,7 +9,7 @@ import { FileStore } from '../stores/file-store.ts';
 import type { VerifySnapshot, SnapshotStore } from '../stores/snapshot-store.ts';
 import { inspectSnapshot, type InspectedFile } from '../streams/snapshot-file.ts';
 import { FakeS3, respondWithError } from '../testing/fake-s3.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import { startHttpServer, startFakeMember } from '../testing/http-server.ts';
 import { sampleSnapshot } from '../testing/snapshots.ts';
 

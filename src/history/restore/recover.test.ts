@@ -10,7 +10,7 @@ import { restore } from './restore.ts';
 import { creates, filesBelow, writeDataFile, writeLog, writeSnapshot } from '../testing/data-directories.ts';
 import { FaultyDisk } from '../testing/faulty-disk.ts';
 import { backupAt, sampleSnapshot } from '../testing/snapshots.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 
 const LAST_ZXID = 0x900000004;
 

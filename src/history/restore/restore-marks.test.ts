@@ -5,7 +5,7 @@ import { ArchiveHistory } from '../sources/archive-source.ts';
 import { ArchiveBuilder } from '../testing/archive-builder.ts';
 import { restore, type RestoreOptions } from './restore.ts';
 import { DirectoryObjects } from '../stores/directory-objects.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 
 async function warningsOf(location: string, dataDir: string, options: RestoreOptions): Promise<string> {
   const warnings: string[] = [];

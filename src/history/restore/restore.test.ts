@@ -10,7 +10,7 @@ import { nextEpochOf } from './restore-marks.ts';
 import { FileStore } from '../stores/file-store.ts';
 import { restore } from './restore.ts';
 import { inspectSnapshot } from '../streams/snapshot-file.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import { backupAt, EMPTY_SNAPSHOT, sampleSnapshot } from '../testing/snapshots.ts';
 
 test('a restore writes the tree and the epochs, without sessions and ephemeral znodes, and with the same bytes for every member', async (t) => {

@@ -11,7 +11,7 @@ import { replayTo } from './replay-history.ts';
 import { nextEpochOf } from '../restore/restore-marks.ts';
 import { restore } from '../restore/restore.ts';
 import { DirectoryObjects } from '../stores/directory-objects.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import { ArchiveHistory } from './archive-source.ts';
 import { ArchiveStore } from './archive-store.ts';
 import { ArchiveBuilder, createTxn } from '../testing/archive-builder.ts';

@@ -8,7 +8,7 @@ import { parseTarget } from '../timeline/target.ts';
 import { DirectoryHistory, type DirectoryOptions } from './directory-history.ts';
 import { continueReplay, replayTo } from './replay-history.ts';
 import { creates, filesBelow, writeDataFile, writeLog, writeSnapshot } from '../testing/data-directories.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 
 const [FIRST, SECOND] = [creates(2, 6), creates(3, 3)];
 

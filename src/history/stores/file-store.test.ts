@@ -11,7 +11,7 @@ import { FileStore } from './file-store.ts';
 import { restore } from '../restore/restore.ts';
 import type { VerifySnapshot } from './snapshot-store.ts';
 import type { InspectedFile } from '../streams/snapshot-file.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 
 const acceptAll: VerifySnapshot = async (stored) => ({ bytes: (await buffer(stored)).length }) as InspectedFile;
 

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { mkdir, readdir, utimes, writeFile } from 'node:fs/promises';
 import { test, type TestContext } from 'node:test';
 import { expectBytes, FakeS3, LARGE, respondWithError, SMALL, streamOf } from '../testing/fake-s3.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import type { ObjectStore } from './object-store.ts';
 import { openObjects } from './open-store.ts';
 

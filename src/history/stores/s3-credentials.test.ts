@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { FakeS3 } from '../testing/fake-s3.ts';
 import { startHttpServer } from '../testing/http-server.ts';
-import { temporaryDirectory } from '../testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import { setVariables } from '../testing/variables.ts';
 import { mayReceiveToken } from './s3-credentials.ts';
 

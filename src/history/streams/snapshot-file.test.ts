@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { gzipSync } from 'node:zlib';
-import { inspectFields, render } from '../../cli/zabctl/commands/backup-report.ts';
 import { inspectSnapshot } from './snapshot-file.ts';
 import { EMPTY_SNAPSHOT as plain, sampleSnapshot } from '../testing/snapshots.ts';
 
@@ -72,22 +71,13 @@ test('a compressed snapshot is rejected if any byte is changed, the end is missi
   }
 });
 
-test('the result of inspect, as JSON and as text', async () => {
+test('the summary of a snapshot does not depend on its compression', async () => {
   const bytes = sampleSnapshot();
   const [plain, packed] = await Promise.all([inspectBytes(bytes, 1000), inspectBytes(gzipSync(bytes), 1000)]);
   assert.deepEqual(plain.summary, packed.summary);
   assert.deepEqual([plain.compression, plain.bytes, packed.compression], ['plain', bytes.length, 'gzip']);
-  const fields = JSON.parse(render(inspectFields('f', plain), 'json')) as Record<string, unknown>;
-  assert.deepEqual(
-    [fields['zxid'], fields['znodes'], fields['ephemerals'], fields['containers'], fields['sessions']],
-    ['0x700000003', 7, 1, 1, 1],
-  );
   const largest = plain.summary.subtrees.find(({ path }) => !path.startsWith('/zookeeper'));
   assert.deepEqual(largest, { path: '/kept', znodes: 2, bytes: 24 });
-  assert.match(
-    render(inspectFields('f', plain), 'text'),
-    /^zxid = 0x700000003\n(.*\n)*largestSubtrees = \n(.*\n)* {2}\/kept {2}2 znodes, 24 bytes$/m,
-  );
 });
 
 test('a truncated or changed snapshot is rejected, compressed or not', async () => {

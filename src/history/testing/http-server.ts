@@ -1,7 +1,7 @@
 import { once } from 'node:events';
 import { createServer, type RequestListener } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import type { TestContext } from 'node:test';
+import { portOf } from '../../common/testing/free-ports.ts';
 
 /** Starts an HTTP server that runs until the test ends, and returns its `host:port`. */
 export async function startHttpServer(t: TestContext, answer: RequestListener): Promise<string> {
@@ -11,7 +11,7 @@ export async function startHttpServer(t: TestContext, answer: RequestListener): 
     server.closeAllConnections();
     server.close();
   });
-  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  return `127.0.0.1:${portOf(server)}`;
 }
 
 /** Starts the admin server of a member without `/status`, as Apache ZooKeeper. `answer` gets the requests for a snapshot. */

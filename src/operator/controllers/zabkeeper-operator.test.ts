@@ -6,9 +6,9 @@ import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, test } from 'node:test';
-import { waitFor } from '../../../e2e/support/wait-for.ts';
+import { until } from '../../common/testing/until.ts';
 import { Metrics } from '../kube/metrics.ts';
-import { silentLogger } from '../kube/silent-logger.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
 import { ZabkeeperOperator } from './zabkeeper-operator.ts';
 
 const CLUSTERS = 30;
@@ -72,7 +72,7 @@ after(async () => {
 test('a standby replica exports the metrics of all clusters and does not enqueue reconciles', async (context) => {
   const metrics = new Metrics();
   const operator = new ZabkeeperOperator({
-    logger: silentLogger,
+    logger: SILENT,
     metrics,
     watchNamespaces: ['deleted', 'default', 'empty'],
     leaseNamespace: 'default',
@@ -87,7 +87,7 @@ test('a standby replica exports the metrics of all clusters and does not enqueue
   const { registry } = metrics;
   const phases = async (): Promise<string> => registry.getSingleMetricAsString('zabkeeper_operator_cluster_phase');
   // The change comes after the initial list.
-  await waitFor('the change is observed', async () => /phase="Ready"\} 1$/m.test(await phases()));
+  await until('the change is observed', async () => /phase="Ready"\} 1$/m.test(await phases()));
   assert.equal((await phases()).match(/phase="Bootstrapping"\} 1$/gm)?.length, CLUSTERS - 1);
   const depths = await registry.getSingleMetricAsString('zabkeeper_operator_queue_depth');
   assert.match(depths, /kind="CoordinationCluster"\} 0$/m);

@@ -4,7 +4,7 @@ import type { KubeObject, ResourceType } from '../../api/objects.ts';
 import type { KubeClient } from './client/kube-client.ts';
 import { ApiError } from './client/errors.ts';
 import { EventRecorder } from './event-recorder.ts';
-import { silentLogger } from './silent-logger.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
 
 const CLUSTER: ResourceType = {
   group: 'zabkeeper.dev',
@@ -36,7 +36,7 @@ function fakeEventApi() {
       events.set(name, patch);
     },
   } as unknown as KubeClient;
-  return { events, startRecorder: () => new EventRecorder(client, 'operator', 'operator-0', silentLogger) };
+  return { events, startRecorder: () => new EventRecorder(client, 'operator', 'operator-0', SILENT) };
 }
 
 test('after a restart, the operator does not record the same Event for the same resource version again', async () => {
@@ -79,7 +79,7 @@ test('a unique Event is not recorded again after a restart, although the object 
 test('a message is cut to 1,024 bytes, between two characters', async () => {
   const messages: string[] = [];
   const client = { create: async (_: unknown, { message }: { message: string }) => messages.push(message) };
-  const recorder = new EventRecorder(client as unknown as KubeClient, 'operator', 'operator-0', silentLogger);
+  const recorder = new EventRecorder(client as unknown as KubeClient, 'operator', 'operator-0', SILENT);
   await recorder.record(CLUSTER, atVersion('1'), { ...restarting, message: `a${'🐘'.repeat(300)}` });
   assert.deepEqual(messages, [`a${'🐘'.repeat(255)}`]);
 });

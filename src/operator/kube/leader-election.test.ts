@@ -4,7 +4,7 @@ import type { KubeObject } from '../../api/objects.ts';
 import { WRITE_TIMEOUT_MS, type KubeClient } from './client/kube-client.ts';
 import { ApiError } from './client/errors.ts';
 import { DEFAULT_LEASE_TIMING, LeaderElection, type LeaseTiming } from './leader-election.ts';
-import { silentLogger } from './silent-logger.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
 
 const timing: LeaseTiming = { leaseDurationMs: 1000, renewDeadlineMs: 300, retryPeriodMs: 20 };
 
@@ -62,7 +62,7 @@ function replica(store: FakeLeaseApi, identity: string, leading: Set<string>) {
     name: 'lease',
     identity,
     timing,
-    logger: silentLogger,
+    logger: SILENT,
     lead: async (lost) => {
       leading.add(identity);
       assert.deepEqual([...leading], [identity], 'only one replica leads');

@@ -29,7 +29,7 @@ export class X509Pki implements Pki {
 
   async issue({ authority, identities, notBeforeMs, lifetimeMs }: CertificateOrder): Promise<Record<string, string>> {
     // The library is slow to load, and needed only every few weeks.
-    const { createAuthority, issueCertificate } = await import('./issue.ts');
+    const { createAuthority, issueCertificate } = await import('../../security/certificates/issue.ts');
     const validFor = (ms: number) => ({ notBefore: new Date(notBeforeMs), notAfter: new Date(notBeforeMs + ms) });
     const ca =
       'key' in authority

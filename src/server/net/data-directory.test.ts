@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ZooKeeper } from '../../client/zookeeper.ts';
-import { freePorts } from './testing/free-ports.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
 import { startServer } from './testing/start-server.ts';
 
 test('a member that lost the separate volume of its log does not start with its snapshots alone', async (t) => {

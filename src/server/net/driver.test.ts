@@ -5,8 +5,8 @@ import type { Member, MemberInput, MemberOutput } from '../pipeline/types.ts';
 import type { Storage, StorageOperation } from '../../state/storage/types.ts';
 import { Driver } from './driver.ts';
 import { MemberMeter } from './monitoring/member-meter.ts';
-import { SILENT } from './testing/silent-logger.ts';
-import { until } from './testing/until.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
+import { until } from '../../common/testing/until.ts';
 
 type Reaction = (inputs: readonly MemberInput[]) => readonly MemberOutput[];
 

@@ -4,7 +4,7 @@ import { registerHooks } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { freePorts } from './testing/free-ports.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
 
 test('a server without TLS and Kerberos does not load their libraries', async (t) => {
   const imported = new Set<string>();

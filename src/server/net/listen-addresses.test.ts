@@ -8,9 +8,9 @@ import type { ServerId } from '../../common/types.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
 import type { ZooServer } from './server.ts';
-import { freePorts } from './testing/free-ports.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
 import { startServer } from './testing/start-server.ts';
-import { until } from './testing/until.ts';
+import { until } from '../../common/testing/until.ts';
 
 const IDS = [1, 2, 3];
 const SETTINGS = 'tickTime=500\nreconfigEnabled=true\nskipACL=yes\nadmin.enableServer=false\ninitLimit=10\nsyncLimit=5';

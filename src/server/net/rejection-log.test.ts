@@ -12,10 +12,10 @@ import { writeAuthPacket } from '../../protocol/client/requests.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
 import { RejectionLog } from './rejection-log.ts';
-import { freePorts } from './testing/free-ports.ts';
-import { SILENT } from './testing/silent-logger.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
 import { startServer } from './testing/start-server.ts';
-import { until } from './testing/until.ts';
+import { until } from '../../common/testing/until.ts';
 
 /** A logger that records the warnings. */
 function recorder() {

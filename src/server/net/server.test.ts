@@ -12,9 +12,9 @@ import { fileURLToPath } from 'node:url';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { BOOTSTRAPPED_VARIABLE, STOP_DELAY_VARIABLE } from '../../common/environment-variables.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
-import { freePorts } from './testing/free-ports.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
 import { SUPER_USER } from './testing/secured-server.ts';
-import { until } from './testing/until.ts';
+import { until } from '../../common/testing/until.ts';
 
 const MAIN = fileURLToPath(new URL('../main.ts', import.meta.url));
 

@@ -3,10 +3,10 @@ import { mkdirSync, readdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { writeDataFile } from '../../history/testing/data-directories.ts';
-import { temporaryDirectory } from '../../history/testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import { parseTimelineEpoch } from '../config/timeline-epoch.ts';
 import { parseZooCfg, type ZooConfig } from '../config/zoo-cfg.ts';
-import { SILENT } from './testing/silent-logger.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
 import { prepareTimeline, SetAsideKeeper } from './timeline.ts';
 
 function configOf(dataDir: string): ZooConfig {

@@ -11,12 +11,12 @@ import { probeServer } from '../../client/probe.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { addGauges } from '../../operator/controllers/gauges.ts';
 import { Metrics } from '../../operator/kube/metrics.ts';
-import { createAuthority } from '../../operator/pki/issue.ts';
+import { createAuthority } from '../../security/certificates/issue.ts';
 import type { ZooServer } from '../../server/net/server.ts';
-import { freePorts } from '../../server/net/testing/free-ports.ts';
-import { SILENT } from '../../server/net/testing/silent-logger.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
 import { startServer } from '../../server/net/testing/start-server.ts';
-import { until } from '../../server/net/testing/until.ts';
+import { until } from '../../common/testing/until.ts';
 
 const HOST = '127.0.0.1';
 const IDS = [1, 2, 3];

@@ -1,6 +1,6 @@
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { SUPER_USER } from '../../server/net/testing/secured-server.ts';
-import { until } from '../../server/net/testing/until.ts';
+import { until } from '../../common/testing/until.ts';
 import { keysOf } from './documented.ts';
 
 const HOST = '127.0.0.1';

@@ -6,11 +6,11 @@ import { ArchiveService } from '../../history/archiver/archive-service.ts';
 import { DirectoryObjects } from '../../history/stores/directory-objects.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { ARCHIVE_FORMAT } from '../../history/archive/layout.ts';
-import { freePorts } from '../../server/net/testing/free-ports.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
 import { SUPER_USER } from '../../server/net/testing/secured-server.ts';
-import { SILENT } from '../../server/net/testing/silent-logger.ts';
+import { SILENT } from '../../common/testing/silent-logger.ts';
 import { startServer } from '../../server/net/testing/start-server.ts';
-import { until } from '../../server/net/testing/until.ts';
+import { until } from '../../common/testing/until.ts';
 import { SAMPLE_SETTINGS, writeSampleData } from './sample-data.ts';
 
 // Archives the sample data between two base snapshots, and stores that in archives/format-N.tar.gz.

@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ZooKeeper } from '../../client/zookeeper.ts';
-import { freePorts } from '../../server/net/testing/free-ports.ts';
+import { freePorts } from '../../common/testing/free-ports.ts';
 import { SUPER_USER } from '../../server/net/testing/secured-server.ts';
 import { SAMPLE_SETTINGS, writeSampleData } from './sample-data.ts';
 

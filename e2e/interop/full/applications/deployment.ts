@@ -3,7 +3,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { appendFile, mkdir, open } from 'node:fs/promises';
 import { join } from 'node:path';
-import { freePorts } from '../../../support/free-ports.ts';
+import { freePorts } from '../../../../src/common/testing/free-ports.ts';
 import { killOnExit } from '../../../support/kill-on-exit.ts';
 import { runProgram } from '../../../support/run-program.ts';
 import { testJvmFlags } from '../../../support/server-programs.ts';

@@ -1,5 +1,5 @@
 import { join } from 'node:path';
-import { freePorts } from '../../../support/free-ports.ts';
+import { freePorts } from '../../../../src/common/testing/free-ports.ts';
 import { Kdc } from '../../../support/kdc.ts';
 import { interopPaths } from '../../../support/server-programs.ts';
 import { buildIfChanged, runInstaller } from '../install.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { startSecuredServer, SUPER_USER } from '../../../server/net/testing/secured-server.ts';
-import { until } from '../../../server/net/testing/until.ts';
+import { until } from '../../../common/testing/until.ts';
 import type { Deployment } from '../deployment.ts';
 import { Ensemble } from './ensemble.ts';
 import { TreeScan } from './tree-scan.ts';

@@ -3,7 +3,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { freePorts } from '../../../server/net/testing/free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { serverForTests, SUPER_USER } from './testing.ts';
 
 // One voter. The members that come and go are observers, which need not run.

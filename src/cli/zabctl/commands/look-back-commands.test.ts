@@ -5,7 +5,7 @@ import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { ArchiveBuilder, createTxn } from '../../../history/testing/archive-builder.ts';
 import { DirectoryObjects } from '../../../history/stores/directory-objects.ts';
-import { temporaryDirectory } from '../../../history/testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../../common/testing/temporary-directory.ts';
 import { digestIdentity } from '../../../common/digest-hashes.ts';
 import { formatZxid } from '../../../common/zxid.ts';
 import { Perm } from '../../../protocol/opcodes.ts';

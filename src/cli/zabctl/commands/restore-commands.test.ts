@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { ArchiveBuilder } from '../../../history/testing/archive-builder.ts';
 import { DirectoryObjects } from '../../../history/stores/directory-objects.ts';
 import { creates, filesBelow, writeLog, writeSnapshot } from '../../../history/testing/data-directories.ts';
-import { temporaryDirectory } from '../../../history/testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../../common/testing/temporary-directory.ts';
 
 const MAIN = join(import.meta.dirname, '..', 'main.ts');
 

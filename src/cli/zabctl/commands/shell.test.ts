@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
-import { freePorts } from '../../../server/net/testing/free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { startServer } from '../../../server/net/testing/start-server.ts';
 import { Perm } from '../../../protocol/opcodes.ts';
 import { Shell } from './shell.ts';

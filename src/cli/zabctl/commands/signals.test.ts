@@ -13,7 +13,7 @@ import { takeBackup } from '../../../history/backup/backup.ts';
 import { FileStore } from '../../../history/stores/file-store.ts';
 import { restore } from '../../../history/restore/restore.ts';
 import { FakeS3, LARGE, streamOf, expectBytes } from '../../../history/testing/fake-s3.ts';
-import { temporaryDirectory } from '../../../history/testing/temporary-directory.ts';
+import { temporaryDirectory } from '../../../common/testing/temporary-directory.ts';
 import { startFakeMember } from '../../../history/testing/http-server.ts';
 import { EMPTY_SNAPSHOT } from '../../../history/testing/snapshots.ts';
 

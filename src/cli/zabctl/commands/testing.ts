@@ -7,7 +7,7 @@ import { text } from 'node:stream/consumers';
 import { after } from 'node:test';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
 import { digestIdentity } from '../../../common/digest-hashes.ts';
-import { freePorts } from '../../../server/net/testing/free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { startServer } from '../../../server/net/testing/start-server.ts';
 
 export const SUPER_USER = 'digest:super:secret';

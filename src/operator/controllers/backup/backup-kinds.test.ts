@@ -6,7 +6,7 @@ import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import { ApiError, type ApiStatus } from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import { EventRecorder } from '../../kube/event-recorder.ts';
-import { silentLogger } from '../../kube/silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 import { backupLocation } from '../../resources/backup/backup-jobs.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
 import { backupKind, scheduleKind, scheduleTimes } from './backup-kinds.ts';
@@ -174,8 +174,8 @@ async function reconcileWithRejectedJob({ metadata, status, clusterSpec = {}, an
         confirm: async () => '1',
         setFinalizers: async (_, next) => (finalizersSet.push([...next]), '2'),
       },
-      events: new EventRecorder(client, 'operator', 'operator-0', silentLogger),
-      logger: silentLogger,
+      events: new EventRecorder(client, 'operator', 'operator-0', SILENT),
+      logger: SILENT,
     },
   );
   await controller.reconcile('default/monday');

@@ -9,7 +9,7 @@ import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import { ApiError } from '../../kube/client/errors.ts';
 import type { DeletePreconditions, KubeClient } from '../../kube/client/kube-client.ts';
 import { EventRecorder } from '../../kube/event-recorder.ts';
-import { silentLogger } from '../../kube/silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 import { conditionOf, FakeCluster, readyCluster } from '../../plan/testing/fake-cluster.ts';
 import { fakePki } from '../../plan/testing/fake-pki.ts';
 import { KINDS, type PersistentVolumeClaim, type Pod } from '../../resources/kubernetes.ts';
@@ -87,10 +87,10 @@ function recordingController(cluster: FakeCluster, { listed = [], applyError }: 
       setFinalizers: async () => '2',
       confirm: async () => '1',
     },
-    events: new EventRecorder(client, 'operator', 'operator-0', silentLogger),
+    events: new EventRecorder(client, 'operator', 'operator-0', SILENT),
     reconfigure: async () => ({ result: 'done' }),
     settings: { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
-    logger: silentLogger,
+    logger: SILENT,
   };
   const controller = new Controller(clusterKind(context), context);
   const reconcile = async () => await controller.reconcile('default/test');

@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
 import { digestIdentity } from '../../../common/digest-hashes.ts';
 import type { ZooServer } from '../../../server/net/server.ts';
-import { freePorts } from '../../../server/net/testing/free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { startServer } from '../../../server/net/testing/start-server.ts';
 import { NO_WRITE_HOOKS } from '../../kube/client/kube-client.ts';
 import type { Reconfiguration } from '../../plan/model.ts';

@@ -4,7 +4,7 @@ import { parseCoordinationBackup } from '../../../api/coordination-backup.ts';
 import { parseCoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { ApiError } from '../../kube/client/errors.ts';
-import { silentLogger } from '../../kube/silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 import type { PlannedEvent, Step } from '../../plan/model.ts';
 import { AppliedObjects } from './applied-objects.ts';
 import { executeSteps, type ExecutionFailure, type StepWriters } from './execute-steps.ts';
@@ -62,7 +62,7 @@ class StepExecutor {
         announce: async ({ reason }) => await this.#write(`announce ${reason}`),
         reconfigure: async () => this.#reconfigured,
         issue: async () => ({}),
-        logger: silentLogger,
+        logger: SILENT,
       },
     );
   }

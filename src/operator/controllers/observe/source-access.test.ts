@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import type { SourceStores } from '../../../api/take-over.ts';
 import { probeServer } from '../../../client/probe.ts';
 import { testKeytab } from '../../../security/kerberos/testing/keytabs.ts';
-import { issue, StoreFiles, testCa } from '../../../server/net/testing/certificates.ts';
+import { issue, StoreFiles, testCa } from '../../../security/testing/certificates.ts';
 import { startEchoPort } from '../../../server/net/tls/testing.ts';
 import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import { observeSourceSecrets, readSourceAccess } from './source-access.ts';

@@ -9,7 +9,7 @@ import { CodedError } from '../../../common/errors.ts';
 import type { DeletePreconditions, KubeClient } from '../../kube/client/kube-client.ts';
 import { ApiError } from '../../kube/client/errors.ts';
 import { EventRecorder } from '../../kube/event-recorder.ts';
-import { silentLogger } from '../../kube/silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 import type { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import { fakePki } from '../../plan/testing/fake-pki.ts';
 import { fingerprint } from '../../resources/fingerprint.ts';
@@ -105,7 +105,7 @@ export class FakeClusterApi {
           await this.#writeResource(resource, () => this.#cluster.perform({ do: 'setFinalizers', finalizers })),
         confirm: async (resource) => await this.#writeResource(resource, () => undefined),
       },
-      events: new EventRecorder(client, 'operator', 'operator-0', silentLogger),
+      events: new EventRecorder(client, 'operator', 'operator-0', SILENT),
       reconfigure: async (change) => {
         try {
           await this.#write(() => this.#cluster.perform(change));
@@ -116,7 +116,7 @@ export class FakeClusterApi {
         }
       },
       settings: { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
-      logger: silentLogger,
+      logger: SILENT,
     };
     return new Controller(clusterKind(context), context);
   }

@@ -4,7 +4,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import type { KubeClient, Scope } from '../client/kube-client.ts';
 import { FakeApiServer, jsonResponse, watchResponse, type Responder } from '../client/fake-api-server.ts';
 import { Reflector } from './reflector.ts';
-import { silentLogger } from '../silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 
 const pods = { group: '', version: 'v1', plural: 'pods' };
 
@@ -41,7 +41,7 @@ async function runUntil(count: number, scope: Scope = {}): Promise<{ seen: strin
     client,
     type: pods,
     scope,
-    logger: silentLogger,
+    logger: SILENT,
     onChange: ({ type, object }) => {
       seen.push(`${type} ${object.metadata.name}@${object.metadata.resourceVersion}`);
       if (seen.length === count) resolve();

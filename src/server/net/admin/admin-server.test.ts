@@ -4,7 +4,7 @@ import { parseZooCfg } from '../../config/zoo-cfg.ts';
 import { createAdminServer } from './admin-server.ts';
 import { listen, portOf, stopListening } from '../tcp/listen.ts';
 import type { ServerView } from '../server-view.ts';
-import { SILENT } from '../testing/silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 
 test('a command that fails is answered with status 500 and logged, and the server keeps running', async (t) => {
   const { config } = parseZooCfg('dataDir=/nowhere', 'zoo.cfg', () => '');

@@ -7,10 +7,10 @@ import { digestIdentity } from '../../../common/digest-hashes.ts';
 import { WatchTable } from '../../../state/database/watches/watch-table.ts';
 import { writeSetWatchesRequest } from '../../../protocol/client/requests.ts';
 import { OpCode, Perm, SpecialXid } from '../../../protocol/opcodes.ts';
-import { issue, StoreFiles, testCa } from '../testing/certificates.ts';
+import { issue, StoreFiles, testCa } from '../../../security/testing/certificates.ts';
 import { handshake } from '../testing/handshake.ts';
 import { startSecuredServer, SUPER_USER } from '../testing/secured-server.ts';
-import { until } from '../testing/until.ts';
+import { until } from '../../../common/testing/until.ts';
 
 const STRANGER = { authorization: 'digest nobody:x' };
 

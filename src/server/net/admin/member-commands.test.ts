@@ -8,9 +8,9 @@ import type { SessionState } from '../../../client/session.ts';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
 import { digestIdentity } from '../../../common/digest-hashes.ts';
 import type { ZooServer } from '../server.ts';
-import { freePorts } from '../testing/free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { startServer } from '../testing/start-server.ts';
-import { until } from '../testing/until.ts';
+import { until } from '../../../common/testing/until.ts';
 
 const IDS = [1, 2, 3];
 const PORT_NAMES = ['client', 'admin', 'quorum', 'election'];

@@ -5,7 +5,7 @@ import type { AdminAccess } from '../../pipeline/auth/admin-access.ts';
 import { createAdminServer } from './admin-server.ts';
 import { listen, portOf, stopListening } from '../tcp/listen.ts';
 import type { ServerView } from '../server-view.ts';
-import { SILENT } from '../testing/silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 
 const stops: (() => Promise<unknown>)[] = [];
 after(() => Promise.all(stops.map((stop) => stop())));

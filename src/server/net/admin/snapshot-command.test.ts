@@ -15,8 +15,8 @@ import { OpCode } from '../../../protocol/opcodes.ts';
 import { createAdminServer } from './admin-server.ts';
 import { listen, portOf, stopListening } from '../tcp/listen.ts';
 import type { ServerView } from '../server-view.ts';
-import { SILENT } from '../testing/silent-logger.ts';
-import { until } from '../testing/until.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
+import { until } from '../../../common/testing/until.ts';
 
 const ZXID = 0x300000000;
 const stops: (() => Promise<unknown>)[] = [];

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { fileURLToPath } from 'node:url';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
-import { freePorts } from '../testing/free-ports.ts';
-import { until } from '../testing/until.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
+import { until } from '../../../common/testing/until.ts';
 
 const MAIN = fileURLToPath(new URL('../../main.ts', import.meta.url));
 

@@ -11,7 +11,7 @@ import type { SaslStep } from '../../../security/sasl/mechanism.ts';
 import { memberConfig } from '../member-config.ts';
 import { handshake } from '../testing/handshake.ts';
 import { directoryWith, startSecuredServer } from '../testing/secured-server.ts';
-import { SILENT } from '../testing/silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 import { SASL_CRYPTO } from '../../../security/sasl-crypto.ts';
 
 const LOGIN_REQUIRED = { failure: 'sessionClosedRequireSaslAuth' };

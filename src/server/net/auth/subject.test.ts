@@ -13,7 +13,7 @@ import {
   Utf8String,
   type BaseBlock,
 } from 'asn1js';
-import { testCa } from '../testing/certificates.ts';
+import { testCa } from '../../../security/testing/certificates.ts';
 import { subjectOf } from './subject.ts';
 
 const { raw } = new X509Certificate((await testCa()).certificate);

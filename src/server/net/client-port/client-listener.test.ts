@@ -7,8 +7,8 @@ import { ClientListener } from './client-listener.ts';
 import type { ClientLimits } from './client-listener.ts';
 import { listen, portOf, stopListening } from '../tcp/listen.ts';
 import { RejectionLog } from '../rejection-log.ts';
-import { SILENT } from '../testing/silent-logger.ts';
-import { until } from '../testing/until.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
+import { until } from '../../../common/testing/until.ts';
 
 const LIMITS: ClientLimits = {
   frameBytesMax: 1000,

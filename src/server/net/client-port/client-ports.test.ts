@@ -10,11 +10,11 @@ import { writeConnectRequest } from '../../../protocol/client/connect.ts';
 import { writeRequestHeader } from '../../../protocol/client/headers.ts';
 import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { OpCode, Perm, SpecialXid } from '../../../protocol/opcodes.ts';
-import { days, issue, StoreFiles, testCa, type Credentials } from '../testing/certificates.ts';
-import { freePorts } from '../testing/free-ports.ts';
+import { days, issue, StoreFiles, testCa, type Credentials } from '../../../security/testing/certificates.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { handshake } from '../testing/handshake.ts';
 import { directoryWith, startSecuredServer, SUPER_USER } from '../testing/secured-server.ts';
-import { until } from '../testing/until.ts';
+import { until } from '../../../common/testing/until.ts';
 
 const ca = await testCa();
 const stores = new StoreFiles(await issue(ca), [ca]).zooCfg('ssl');

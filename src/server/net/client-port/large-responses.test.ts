@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
-import { freePorts } from '../testing/free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { startServer } from '../testing/start-server.ts';
 
 test('a client that pipelines reads of more data than the server buffers for it receives all responses', async (t) => {

@@ -11,8 +11,8 @@ import { PacketType, type QuorumPacket } from '../../../protocol/quorum/messages
 import { encodeForwardedRequest, encodeQuorumPacket } from '../../../protocol/quorum/packet-codec.ts';
 import { packet } from '../../zab/packets.ts';
 import { listen, portOf } from '../tcp/listen.ts';
-import { days, issue } from '../testing/certificates.ts';
-import { until } from '../testing/until.ts';
+import { days, issue } from '../../../security/testing/certificates.ts';
+import { until } from '../../../common/testing/until.ts';
 import { UNIDENTIFIED_CONNECTIONS_MAX } from './peer-security.ts';
 import { followerInfo, handshake, isAnswered, send, stealAndForward, vote, type Identity } from './testing/attacker.ts';
 import { CA, hostOf, localEnsemble, memberCredentials, withTls } from './testing/local-ensemble.ts';

@@ -9,10 +9,10 @@ import type { Notification } from '../../../protocol/quorum/messages.ts';
 import { ElectionTransport } from './election-transport.ts';
 import { plainSecurity } from './testing/plain-security.ts';
 import { portOf } from '../tcp/listen.ts';
-import { freePorts } from '../testing/free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { RejectionLog } from '../rejection-log.ts';
-import { SILENT } from '../testing/silent-logger.ts';
-import { until } from '../testing/until.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
+import { until } from '../../../common/testing/until.ts';
 
 const closing: (() => unknown)[] = [];
 after(() => Promise.all(closing.map((close) => close())));

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseZooCfg } from '../../config/zoo-cfg.ts';
-import { SILENT } from '../testing/silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 import { PeerSasl } from './peer-sasl.ts';
 
 /** The logins of a member whose zoo.cfg has a service principal that Kerberos cannot use. */

@@ -3,8 +3,8 @@ import { lookupService } from 'node:dns/promises';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { days, issue, issueWithOpenSsl, StoreFiles } from '../testing/certificates.ts';
-import { freePorts } from '../testing/free-ports.ts';
+import { days, issue, issueWithOpenSsl, StoreFiles } from '../../../security/testing/certificates.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { followerInfo, handshake, isAnswered, send, vote } from './testing/attacker.ts';
 import { CA, hostOf, localEnsemble, memberCredentials, withTls } from './testing/local-ensemble.ts';
 

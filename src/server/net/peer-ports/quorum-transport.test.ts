@@ -13,8 +13,8 @@ import { LearnerListener } from './learner-listener.ts';
 import { plainSecurity } from './testing/plain-security.ts';
 import { portOf } from '../tcp/listen.ts';
 import { RejectionLog } from '../rejection-log.ts';
-import { SILENT } from '../testing/silent-logger.ts';
-import { until } from '../testing/until.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
+import { until } from '../../../common/testing/until.ts';
 
 const closing: (() => unknown)[] = [];
 after(() => Promise.all(closing.map((close) => close())));

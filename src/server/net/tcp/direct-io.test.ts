@@ -3,7 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { until } from '../testing/until.ts';
+import { until } from '../../../common/testing/until.ts';
 import { DirectWriter, readDirectly } from './direct-io.ts';
 import { listen, portOf } from './listen.ts';
 

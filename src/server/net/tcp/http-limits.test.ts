@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { Registry } from 'prom-client';
 import { adminRequest } from '../../../client/admin-request.ts';
 import { RejectionLog } from '../rejection-log.ts';
-import { freePorts } from '../testing/free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { startSecuredServer } from '../testing/secured-server.ts';
-import { until } from '../testing/until.ts';
+import { until } from '../../../common/testing/until.ts';
 import { limitHttp } from './http-limits.ts';
 import { listen, portOf } from './listen.ts';
 

@@ -5,9 +5,9 @@ import type { TestContext } from 'node:test';
 import { ZooKeeper, type ZooKeeperOptions } from '../../../client/zookeeper.ts';
 import { digestIdentity } from '../../../common/digest-hashes.ts';
 import type { ZooServer } from '../server.ts';
-import { freePorts } from './free-ports.ts';
+import { freePorts } from '../../../common/testing/free-ports.ts';
 import { startServer } from './start-server.ts';
-import { until } from './until.ts';
+import { until } from '../../../common/testing/until.ts';
 
 /** A super user: its login, its line in zoo.cfg, and its header for the admin port. */
 export const SUPER_USER = {

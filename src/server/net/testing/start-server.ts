@@ -4,7 +4,7 @@ import { parseZooCfg } from '../../config/zoo-cfg.ts';
 import { prepareDirectories } from '../data-directory.ts';
 import { applyDynamicConfiguration } from '../dynamic-configuration.ts';
 import { ZooServer } from '../server.ts';
-import { SILENT } from './silent-logger.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 
 /** Starts a server in this process. If it fails later, the test fails. */
 export async function startServer(zooCfg: string, id: ServerId = 1, logger: Logger = SILENT): Promise<ZooServer> {

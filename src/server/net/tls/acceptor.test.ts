@@ -3,8 +3,8 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test } from 'node:test';
-import { days, issue, issueWithOpenSsl, StoreFiles, testCa } from '../testing/certificates.ts';
-import { until } from '../testing/until.ts';
+import { days, issue, issueWithOpenSsl, StoreFiles, testCa } from '../../../security/testing/certificates.ts';
+import { until } from '../../../common/testing/until.ts';
 import { echoes, startEchoPort } from './testing.ts';
 
 const ca = await testCa();

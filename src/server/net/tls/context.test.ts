@@ -4,8 +4,8 @@ import { renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { days, issue, StoreFiles, testCa } from '../testing/certificates.ts';
-import { until } from '../testing/until.ts';
+import { days, issue, StoreFiles, testCa } from '../../../security/testing/certificates.ts';
+import { until } from '../../../common/testing/until.ts';
 import { echoes, startEchoPort } from './testing.ts';
 
 const ca = await testCa();

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import { parseProperties } from '../../config/properties.ts';
 import { Settings } from '../../config/settings.ts';
 import { readTls } from '../../config/tls-settings.ts';
-import { issue, StoreFiles, testCa } from '../testing/certificates.ts';
+import { issue, StoreFiles, testCa } from '../../../security/testing/certificates.ts';
 import { parseJks } from '../../../security/key-stores/jks.ts';
 import { loadStores, type Stores } from './stores.ts';
 

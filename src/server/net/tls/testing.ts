@@ -7,9 +7,9 @@ import { Settings } from '../../config/settings.ts';
 import { readTls } from '../../config/tls-settings.ts';
 import { RejectionLog } from '../rejection-log.ts';
 import { listen, portOf } from '../tcp/listen.ts';
-import type { Credentials } from '../testing/certificates.ts';
-import { SILENT } from '../testing/silent-logger.ts';
-import { until } from '../testing/until.ts';
+import type { Credentials } from '../../../security/testing/certificates.ts';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
+import { until } from '../../../common/testing/until.ts';
 import { TlsAcceptor, type AcceptorOptions } from './acceptor.ts';
 import { ServerTls } from './server-tls.ts';
 

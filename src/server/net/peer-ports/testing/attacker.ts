@@ -14,8 +14,8 @@ import { QuorumPacketStream } from '../../../../protocol/quorum/packet-stream.ts
 import { learnerInfoPacket } from '../../../zab/packets.ts';
 import { packets } from '../../../zab/testing/peer-harness.ts';
 import { onBytes } from '../../tcp/sockets.ts';
-import type { Credentials } from '../../testing/certificates.ts';
-import { until } from '../../testing/until.ts';
+import type { Credentials } from '../../../../security/testing/certificates.ts';
+import { until } from '../../../../common/testing/until.ts';
 import { hostOf } from './local-ensemble.ts';
 
 /** How an attacker connects: without TLS, without a certificate, or with one. */

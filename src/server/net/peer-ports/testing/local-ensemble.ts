@@ -5,11 +5,11 @@ import type { TestContext } from 'node:test';
 import { AdminClient } from '../../../../client/admin-client.ts';
 import type { TlsFailureReason } from '../../../../common/tls-status.ts';
 import type { ZooServer } from '../../server.ts';
-import { issue, StoreFiles, testCa, type Credentials } from '../../testing/certificates.ts';
-import { freePorts } from '../../testing/free-ports.ts';
-import { SILENT } from '../../testing/silent-logger.ts';
+import { issue, StoreFiles, testCa, type Credentials } from '../../../../security/testing/certificates.ts';
+import { freePorts } from '../../../../common/testing/free-ports.ts';
+import { SILENT } from '../../../../common/testing/silent-logger.ts';
 import { startServer } from '../../testing/start-server.ts';
-import { until } from '../../testing/until.ts';
+import { until } from '../../../../common/testing/until.ts';
 
 /** The CA of the members. */
 export const CA = await testCa();

@@ -1,7 +1,7 @@
 import { parseZooCfg } from '../../../config/zoo-cfg.ts';
 import { PeerDirectory } from '../../peer-directory.ts';
 import { RejectionLog } from '../../rejection-log.ts';
-import { SILENT } from '../../testing/silent-logger.ts';
+import { SILENT } from '../../../../common/testing/silent-logger.ts';
 import { ServerTls } from '../../tls/server-tls.ts';
 import { PeerSecurity } from '../peer-security.ts';
 

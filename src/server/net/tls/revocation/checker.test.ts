@@ -5,8 +5,14 @@ import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { freePorts } from '../../testing/free-ports.ts';
-import { issue, issueWithOpenSsl, StoreFiles, testCa, type Credentials } from '../../testing/certificates.ts';
+import { freePorts } from '../../../../common/testing/free-ports.ts';
+import {
+  issue,
+  issueWithOpenSsl,
+  StoreFiles,
+  testCa,
+  type Credentials,
+} from '../../../../security/testing/certificates.ts';
 import { startTls } from '../connector.ts';
 import { echoes, startEchoPort } from '../testing.ts';
 import { RevocationChecker } from './checker.ts';

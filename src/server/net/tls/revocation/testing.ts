@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { buffer } from 'node:stream/consumers';
 import type { TestContext } from 'node:test';
 import { listen, portOf } from '../../tcp/listen.ts';
-import { issueWithOpenSsl, StoreFiles, type Credentials } from '../../testing/certificates.ts';
+import { issueWithOpenSsl, StoreFiles, type Credentials } from '../../../../security/testing/certificates.ts';
 
 // The answers come from OpenSSL, so that the tests share no mistake with the code that reads them.
 

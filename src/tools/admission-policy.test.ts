@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAllDocuments } from 'yaml';
 import { restrictions } from '../api/restrictions.ts';
-import { listFolder, readProjectFile } from '../tools/generated-files.ts';
+import { listFolder, readProjectFile } from './generated-files.ts';
 
 interface Rule {
   readonly apiGroups: readonly string[];

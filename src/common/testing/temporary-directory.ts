@@ -5,7 +5,7 @@ import type { TestContext } from 'node:test';
 
 /** Creates a directory that is removed when the test ends. */
 export async function temporaryDirectory(t: TestContext): Promise<string> {
-  const directory = await mkdtemp(join(tmpdir(), 'zabctl-'));
+  const directory = await mkdtemp(join(tmpdir(), 'zabkeeper-test-'));
   t.after(() => rm(directory, { recursive: true }));
   return directory;
 }

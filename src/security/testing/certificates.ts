@@ -2,7 +2,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { createAuthority, issueCertificate } from '../../../operator/pki/issue.ts';
+import { createAuthority, issueCertificate } from '../certificates/issue.ts';
 
 const DAY_MS = 86_400_000;
 

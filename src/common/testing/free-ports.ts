@@ -1,4 +1,4 @@
-import { createServer } from 'node:net';
+import { createServer, type AddressInfo, type Server } from 'node:net';
 
 // Outside Linux's ephemeral port range, so that no outgoing connection takes a port before the server binds it. With PARALLEL=1, ZooKeeper's
 // JUnit tests run beside the caller, and take any port from 11,221 to 32,767.
@@ -24,4 +24,9 @@ export async function freePorts(count: number): Promise<number[]> {
     ports.push(port);
   }
   return ports;
+}
+
+/** The port that the kernel has chosen for a server that listens on port 0. */
+export function portOf(server: Server): number {
+  return (server.address() as AddressInfo).port;
 }

@@ -1,4 +1,4 @@
-import type { Logger } from '../../../common/types.ts';
+import type { Logger } from '../types.ts';
 
 const ignore = (): void => undefined;
 
