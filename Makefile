@@ -1,7 +1,7 @@
 # `make local` and `make up` run an ensemble, `make test` checks the sources; `make help` lists the rest.
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
-.PHONY: help linux install local up down clean test test-long package-test interop-core e2e-core-together e2e-core-alone \
+.PHONY: help linux install local up down clean test test-long test-changed package-test interop-core e2e-core-together e2e-core-alone \
   check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-archive bench-console screenshot build \
   e2e-long interop-full generate docs docs-dev format engine cluster image load deploy release release-pins release-page release-test
 
@@ -29,10 +29,11 @@ core_interop := $(patsubst %,e2e/interop/%.test.ts,clients differential disk-for
 core_suites := $(patsubst %,e2e/suites/%.test.ts,backup scaling take-over-in-place rolling-update privileges installation upgrade.alone)
 # Suites that run their own operator use these namespaces, which the deployed operator ignores.
 OWN_OPERATOR := e2e-west,e2e-recovery-crashes,e2e-north,e2e-take-over-faults,e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes,e2e-restricted-a,e2e-restricted-b
+long_tests = node e2e/long/main.ts --only='$(ONLY)' $(if $(LIST),--list) $(core_interop) $(core_suites)
 on_cluster = $(kind)/with-tools.sh $(node_test)
 
 help: ## list the targets
-	@awk -F ':.*## ' '/^([a-z0-9]+|interop-full|test-long):.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^([a-z0-9]+|interop-full|test-long|test-changed):.*## / {printf "  make %-12s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
 # On another system, lib.sh ends with a message.
 linux:
@@ -60,7 +61,10 @@ test: linux install ## run the checks, the unit tests, the simulator and the cor
 	@.ci/parts 'check sim interop-core' unit
 
 test-long: linux install ## run all other tests, for hours; continues an unfinished run [ONLY=part,part]
-	@node e2e/long/main.ts --only='$(ONLY)' $(core_interop) $(core_suites)
+	@$(long_tests)
+
+test-changed: linux install ## run the parts of test-long that your changes can affect [SINCE=commit] [LIST=1 only names them]
+	@$(long_tests) --since='$(or $(SINCE),origin/main)'
 
 check: install ## check format, types, lint, layers, dead code and generated files
 	@TAP='$(TAP)' .ci/check

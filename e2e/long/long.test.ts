@@ -16,8 +16,13 @@ describe('the parts of the long tier', () => {
   test('have each test file of e2e that no other tier runs', () => {
     const files = globSync('e2e/**/*.test.ts', { cwd: join(import.meta.dirname, '../..') });
     const missing = files.filter((file) => !parts.some(({ make }) => make.includes(`TESTS=${file}`)));
-    // Two are unit tests, and `make release-test` runs the last.
-    const others = ['e2e/long/long.test.ts', 'e2e/interop/full/verdict.test.ts', 'e2e/release/release.test.ts'];
+    // Three are unit tests, and `make release-test` runs the last.
+    const others = [
+      'e2e/long/long.test.ts',
+      'e2e/long/affected.test.ts',
+      'e2e/interop/full/verdict.test.ts',
+      'e2e/release/release.test.ts',
+    ];
     assert.deepEqual(missing.toSorted(), [core, ...others].toSorted());
   });
 

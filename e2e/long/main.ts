@@ -5,10 +5,12 @@ import { mkdir, open, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cacheRoot } from '../support/server-programs.ts';
+import { affectedParts } from './affected.ts';
+import { changedFiles } from './changed-files.ts';
 import { longParts, selectParts, type Part } from './parts.ts';
 import { runRemaining, type PartResult } from './results.ts';
 
-// The program behind `make test-long`. Usage: main.ts [--only=NAME,NAME] CORE_TEST_FILE...
+// The program behind `make test-long` and `make test-changed`. Usage: main.ts [--only=NAME,NAME] [--since=COMMIT] [--list] CORE_TEST_FILE...
 
 const FOLDER = join(cacheRoot, 'long');
 const RESULTS_FILE = join(FOLDER, 'results.json');
@@ -51,16 +53,30 @@ async function runPart({ name, make }: Part): Promise<PartResult> {
   return { hasPassed, command, durationS, log };
 }
 
+const { values: options, positionals: coreFiles } = parseArgs({
+  options: { only: { type: 'string', default: '' }, since: { type: 'string' }, list: { type: 'boolean' } },
+  allowPositionals: true,
+});
+
 function chooseParts(): Part[] {
-  const { values, positionals } = parseArgs({ options: { only: { type: 'string' } }, allowPositionals: true });
   try {
-    return selectParts(longParts(positionals, randomInt(1_000, 2 ** 30)), values.only ?? '');
+    const all = longParts(coreFiles, randomInt(1_000, 2 ** 30));
+    const wanted = selectParts(all, options.only);
+    if (options.since === undefined) return wanted;
+    return affectedParts(all, changedFiles(process.cwd(), options.since)).filter((part) => wanted.includes(part));
   } catch (error) {
     return fail((error as Error).message);
   }
 }
 
 const parts = chooseParts();
+if (parts.length === 0 || options.list === true) {
+  print(
+    parts.map(({ name }) => name).join('\n') ||
+      `The changes since ${options.since} affect no selected part of the long tier.`,
+  );
+  process.exit(0);
+}
 if (parts.some(({ needsMicromamba }) => needsMicromamba) && spawnSync('micromamba', ['--version']).status !== 0) {
   fail('micromamba is missing; it installs Helm, Traefik and the tools of a release. Install it and run this again.');
 }
