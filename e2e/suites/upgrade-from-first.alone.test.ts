@@ -12,7 +12,7 @@ import { ClusterUnderTest } from './support/cluster.ts';
 import { apply, kubectl } from './support/kubectl.ts';
 import { MemberWatch } from './support/member-watch.ts';
 
-// Upgrades operator and ensemble from the first release, which had neither TLS nor a session secret.
+// Upgrades operator and ensemble from version 0.1, which had neither TLS nor a session secret.
 
 /** Every member restarts four or five times. */
 const UPGRADE_TIMEOUT_MS = 600_000;

@@ -117,7 +117,7 @@ export const CLUSTER_REASONS = {
   ),
   ImageUnsupported: blocked(
     'Blocked',
-    'spec.image names a server of the first release, which cannot run under this operator. The members keep running as they are. Remove spec.image, or set a newer image with another tag.',
+    'spec.image names a server of version 0.1, which cannot run under this operator. The members keep running as they are. Remove spec.image, or set a newer image with another tag.',
   ),
   NameConflict: blocked(
     'Blocked',
@@ -251,7 +251,7 @@ export const CLUSTER_REASONS = {
   Updating: working('Updating', 'Members are restarted one at a time, the leader last, to match the current manifest.'),
   SecuringSessions: waiting(
     'Updating',
-    'An ensemble of the first release changes to secret session passwords. The last restart waits for the longest session timeout, so that every client has reconnected.',
+    'An ensemble of version 0.1 changes to secret session passwords. The last restart waits for the longest session timeout, so that every client has reconnected.',
   ),
   UpdateBlocked: blocked(
     'Degraded',

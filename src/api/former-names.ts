@@ -3,7 +3,7 @@ import type { ClusterConditionType, ConditionValue } from './conditions.ts';
 import type { CoordinationBackupScheduleStatus } from './coordination-backup-schedule.ts';
 import type { CoordinationClusterSpec } from './coordination-cluster.ts';
 
-// What the operator of the first release offered under other names. Scripts and alerts may rely on it. The operator decides nothing by these
+// What the operator of version 0.1 offered under other names. Scripts and alerts may rely on it. The operator decides nothing by these
 // conditions, and records no Events about them.
 
 /** The former conditions of a CoordinationCluster with what they mean. For each of them False is the normal state. */
@@ -65,7 +65,7 @@ export function isFormerCondition({ type }: Pick<Condition, 'type'>): boolean {
   return Object.hasOwn(FORMER_CONDITIONS, type);
 }
 
-/** The values of {@link FORMER_CONDITIONS}. As in the first release, none is ever Unknown. */
+/** The values of {@link FORMER_CONDITIONS}. As in version 0.1, none is ever Unknown. */
 export function formerConditions(current: CurrentStatus): Record<FormerConditionType, ConditionValue> {
   const { AtDesiredScale: scale } = current.conditions;
   const nearlyFull = current.findings.find(({ reason }) => reason === 'VolumesNearlyFull');

@@ -2,7 +2,7 @@ apiVersion: v2
 name: zabkeeper-operator
 description: Operator for ensembles of zabkeeper, a ZooKeeper-compatible coordination server.
 type: application
-version: 0.1.0
-appVersion: 0.1.0
+version: 0.4.0
+appVersion: 0.4.0
 kubeVersion: ">=1.30.0-0"
 keywords: [zookeeper, coordination, operator]

@@ -24,7 +24,7 @@ export interface MemberReport extends Pick<
   readonly leaderId?: NonNullable<AdminStatus['leaderId']> | undefined;
   readonly learners?: readonly Pick<NonNullable<AdminStatus['learners']>[number], 'id' | 'lag'>[] | undefined;
   readonly voting?: AdminStatus['voting'] | undefined;
-  /** Servers of the first release do not report it. */
+  /** Servers of version 0.1 do not report it. */
   readonly dataSize?: AdminStatus['dataSize'] | undefined;
   readonly tls?: ReportedTls | undefined;
 }

@@ -45,7 +45,7 @@ export function operatorSecret(cluster: CoordinationCluster, secrets: DerivedSec
   return immutableSecret(cluster, operatorSecretName(cluster), { username: USERNAME, ...secrets });
 }
 
-/** The session secret of a cluster whose {@link operatorSecret} lacks it, because the first release created that. */
+/** The session secret of a cluster whose {@link operatorSecret} lacks it, because version 0.1 created that. */
 export function separateSessionSecret(cluster: CoordinationCluster, { sessionSecret }: DerivedSecrets): Secret {
   return immutableSecret(cluster, sessionSecretName(cluster), { sessionSecret });
 }

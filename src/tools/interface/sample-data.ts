@@ -5,6 +5,9 @@ import { Perm } from '../../protocol/opcodes.ts';
 /** The lines of zoo.cfg with which the data is written and read. With them, most of it is in a snapshot, and the rest only in the log. */
 export const SAMPLE_SETTINGS = ['extendedTypesEnabled=true', 'digest.enabled=true', 'snapCount=100', 'preAllocSize=64'];
 
+/** The first epoch of the timeline in the directory that was restored in place. */
+export const REPLACED_AT_EPOCH = 1100;
+
 const ACL = [{ perms: Perm.read, scheme: 'world', id: 'anyone' }];
 const BINARY = Uint8Array.from({ length: 256 }, (_, index) => index);
 const QUEUE_LENGTH = 120;

@@ -1,48 +1,63 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { ZooKeeper } from '../../client/zookeeper.ts';
 import { freePorts } from '../../common/testing/free-ports.ts';
 import { SUPER_USER } from '../../server/net/testing/secured-server.ts';
-import { SAMPLE_SETTINGS, writeSampleData } from './sample-data.ts';
+import { until } from '../../common/testing/until.ts';
+import { REPLACED_AT_EPOCH, SAMPLE_SETTINGS, writeSampleData } from './sample-data.ts';
 
-// Lets the programs of a checkout write a data directory, a backup and a restored directory, and stores them in releases/NAME.tar.gz.
+// Lets the programs of a checkout write each kind of data that users keep, and stores the result in releases/VERSION.tar.gz.
 
-const [checkout, name] = process.argv.slice(2);
-if (checkout === undefined || name === undefined) throw new Error('usage: store-release.ts CHECKOUT NAME');
+const [checkout = '', version] = process.argv.slice(2);
+if (version === undefined) throw new Error('usage: store-release.ts CHECKOUT VERSION');
+const file = join(import.meta.dirname, `releases/${version}.tar.gz`);
+if (existsSync(file)) throw new Error(`${file} exists, and must keep what that version wrote`);
 
-const directory = mkdtempSync(join(tmpdir(), 'zabkeeper-release-'));
-const [port, adminPort] = await freePorts(2);
+const cwd = mkdtempSync(join(tmpdir(), 'zabkeeper-release-'));
+const [port, adminPort, statusPort] = await freePorts(3);
 const zooCfg = ['dataDir=data', `clientPort=${port}`, `admin.serverPort=${adminPort}`, SUPER_USER.zooCfg];
-writeFileSync(join(directory, 'zoo.cfg'), [...zooCfg, ...SAMPLE_SETTINGS].join('\n'));
+writeFileSync(join(cwd, 'zoo.cfg'), [...zooCfg, 'admin.rateLimiterIntervalInMS=0', ...SAMPLE_SETTINGS].join('\n'));
 
-const server = spawn(process.execPath, [resolve(checkout, 'src/server/main.ts'), 'zoo.cfg'], {
-  cwd: directory,
-  stdio: 'ignore',
-});
+const zabctl = resolve(checkout, 'bin/zabctl');
+const access = [`--auth=digest:${SUPER_USER.credentials}`, `--server=127.0.0.1:${adminPort}`];
+const run = (...args: string[]): Buffer => execFileSync(zabctl, [...access, ...args], { cwd });
+
+async function waitForBases(count: number): Promise<void> {
+  await until(`the archive has ${count} base snapshots`, async () => {
+    const response = await fetch(`http://127.0.0.1:${statusPort}/metrics`).catch(() => undefined);
+    return (await response?.text())?.includes(`stored_bases_total ${count}\n`);
+  });
+}
+
+async function stop(child: ChildProcess): Promise<void> {
+  child.kill();
+  await once(child, 'exit');
+}
+
+const server = spawn(resolve(checkout, 'bin/zabkeeper'), ['server', 'zoo.cfg'], { cwd, stdio: 'ignore' });
+const archiving = ['archive', 'run', 'archive/', '--base-interval=10s', `--status-port=${statusPort}`];
+const archiver = spawn(zabctl, [...access, ...archiving], { cwd, stdio: 'ignore' });
 const zk = new ZooKeeper(`127.0.0.1:${port}`, { sessionTimeoutMs: 60_000, requestTimeoutMs: 60_000 });
 try {
+  await waitForBases(1);
+  zk.addAuth('digest', 'alice:password');
   await writeSampleData(zk);
-  const zabctl = [
-    resolve(checkout, 'src/cli/zabctl/main.ts'),
-    `--auth=digest:${SUPER_USER.credentials}`,
-    `--server=127.0.0.1:${adminPort}`,
-  ];
-  for (const command of [
-    ['backup', 'backup.gz'],
-    ['restore', 'backup.gz', 'restored'],
-  ]) {
-    execFileSync(process.execPath, [...zabctl, ...command], { cwd: directory });
-  }
+  await waitForBases(2);
+  await stop(archiver);
+  run('backup', 'backup.gz');
+  run('restore', 'backup.gz', 'restored');
   // The session stays open, and its ephemeral znode in the data.
-  server.kill();
-  await once(server, 'exit');
-  const archive = join(import.meta.dirname, `releases/${name}.tar.gz`);
-  execFileSync('tar', ['--numeric-owner', '-czf', archive, 'data', 'restored', 'backup.gz'], { cwd: directory });
+  await stop(server);
+  cpSync(join(cwd, 'data'), join(cwd, 'replaced'), { recursive: true });
+  run('restore', 'backup.gz', 'replaced', '--replace', `--epoch=${REPLACED_AT_EPOCH}`);
+  const stored = ['data', 'backup.gz', 'restored', 'replaced', 'archive'];
+  execFileSync('tar', ['--numeric-owner', '-czf', file, ...stored], { cwd });
 } finally {
+  archiver.kill();
   server.kill();
   await zk.close();
-  rmSync(directory, { recursive: true });
+  rmSync(cwd, { recursive: true });
 }

@@ -5,6 +5,8 @@ import { join, resolve } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { ArchiveHistory } from '../../history/sources/archive-source.ts';
 import { verifyArchive } from '../../history/sources/verify-archive.ts';
+import { epochOf } from '../../common/zxid.ts';
+import { reinstate } from '../../history/restore/recover.ts';
 import { restore } from '../../history/restore/restore.ts';
 import { inspectSnapshot } from '../../history/streams/snapshot-file.ts';
 import { DirectoryObjects } from '../../history/stores/directory-objects.ts';
@@ -15,10 +17,10 @@ import { ZooKeeper } from '../../client/zookeeper.ts';
 import { freePorts } from '../../common/testing/free-ports.ts';
 import { startServer } from '../../server/net/testing/start-server.ts';
 import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
-import { assertSampleData, SAMPLE_SETTINGS } from './sample-data.ts';
+import { assertSampleData, REPLACED_AT_EPOCH, SAMPLE_SETTINGS } from './sample-data.ts';
 
 const RELEASES = join(import.meta.dirname, 'releases');
-const ARCHIVES = join(import.meta.dirname, 'archives');
+const BEFORE_ARCHIVES = new Set(['0.1.tar.gz', '0.2.tar.gz']);
 
 async function unpack(t: TestContext, archive: string): Promise<string> {
   const directory = await temporaryDirectory(t);
@@ -26,13 +28,15 @@ async function unpack(t: TestContext, archive: string): Promise<string> {
   return directory;
 }
 
-async function assertOpens(dataDir: string, hasSessions: boolean): Promise<void> {
+/** Returns the zxid of a new write. */
+async function assertOpens(dataDir: string, hasSessions: boolean): Promise<number> {
   const [port] = await freePorts(1);
   const zooCfg = [`dataDir=${dataDir}`, `clientPort=${port}`, 'admin.enableServer=false', ...SAMPLE_SETTINGS];
   const server = await startServer(zooCfg.join('\n'));
   const zk = new ZooKeeper(`127.0.0.1:${port}`);
   try {
     await assertSampleData(zk, { hasSessions });
+    return (await zk.set('/queue', null)).mzxid;
   } finally {
     await zk.close();
     await server.stop();
@@ -56,9 +60,20 @@ for (const archive of readdirSync(RELEASES)) {
   });
 }
 
-for (const name of readdirSync(ARCHIVES)) {
+for (const name of readdirSync(RELEASES).filter((each) => !BEFORE_ARCHIVES.has(each))) {
+  test(`${name}: a directory that was restored in place continues its timeline`, async (t) => {
+    const lastZxid = await assertOpens(join(await unpack(t, name), 'replaced'), false);
+    assert.ok(epochOf(lastZxid) >= REPLACED_AT_EPOCH);
+  });
+
+  test(`${name}: the data that a restore has set aside is put back`, async (t) => {
+    const dataDir = join(await unpack(t, name), 'replaced');
+    assert.ok(await reinstate(dataDir, undefined, REPLACED_AT_EPOCH));
+    assert.ok(epochOf(await assertOpens(dataDir, true)) < REPLACED_AT_EPOCH);
+  });
+
   test(`${name}: the archive is verified and restored, and says who wrote`, async (t) => {
-    const directory = await unpack(t, join(ARCHIVES, name));
+    const directory = await unpack(t, name);
     const archive = await ArchiveHistory.open(new DirectoryObjects(`${directory}/archive/`));
     assert.partialDeepStrictEqual(await verifyArchive(archive), { bases: 2, comparisons: 1, problems: [] });
     const [range = assert.fail('the archive has no range')] = archive.restorable;

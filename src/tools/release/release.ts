@@ -99,6 +99,6 @@ export function releaseNotes(changelog: string, version: string): string {
     if (/[^\s[\]]+/.exec(heading)?.[0] === version && text !== '') return `${text}\n`;
   }
   return fail(
-    `CHANGELOG.md says nothing about ${version}. Rename its section 'Unreleased' to '${version}', and commit.`,
+    `CHANGELOG.md says nothing about ${version}. Add a section with the heading '## ${version}', and commit.`,
   );
 }

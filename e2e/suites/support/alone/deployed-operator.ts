@@ -11,7 +11,7 @@ export const OPERATOR_NAMESPACE = 'zabkeeper-system';
 
 /** The image of the previous version; see `e2e/kind/previous-version.sh`. */
 export const PREVIOUS_IMAGE = 'zabkeeper:previous';
-/** The image of the first release. */
+/** The image of version 0.1. */
 export const FIRST_IMAGE = 'zabkeeper:first';
 const ROOT = resolve(import.meta.dirname, '../../../..');
 const PREVIOUS_SOURCES = resolve(ROOT, '.cache/previous');
@@ -22,7 +22,7 @@ export async function deployOperator(version: 'current' | 'previous' = 'current'
   else await runScript('deploy-operator.sh', [PREVIOUS_SOURCES], { IMAGE: PREVIOUS_IMAGE });
 }
 
-/** Builds and installs the first release. Its operator could not run newer ensembles, so it ignores all other namespaces. */
+/** Builds and installs version 0.1. Its operator could not run newer ensembles, so it ignores all other namespaces. */
 export async function deployFirstOperator(namespace: string): Promise<void> {
   await runScript('previous-version.sh', ['first']);
   await runScript('load-images.sh', [FIRST_IMAGE]);

@@ -338,7 +338,7 @@ describe('a schedule is not Active', () => {
   });
 });
 
-test('status.inForce of the first release is read, and written beside effectiveSchedule', () => {
+test('status.inForce of version 0.1 is read, and written beside effectiveSchedule', () => {
   const inForce = { schedule: '*/10 * * * *', timeZone: schedule().spec.timeZone, since: minutes(15) };
   const { steps, status } = plan({ ...schedule(), status: { inForce } }, minutes(16));
   assert.deepEqual([steps, status?.inForce, status?.effectiveSchedule], [[], inForce, inForce]);

@@ -164,7 +164,7 @@ export const DUTIES: readonly Duty[] = [
   duty(advertiseClientPorts, ['Running'], 'together', { condition: 'Updated' }),
   // Below rollout and scaling, whose end it waits for. Above the rows that can report something for days.
   duty(secureSessions, ['Running'], 'inTurn'),
-  // The same after an upgrade from the first release.
+  // The same after an upgrade from version 0.1.
   duty(awaitSecretPasswords, ['Running'], 'inTurn', { condition: 'Updated' }),
   // It reports nothing. Its patch follows the apply of the StatefulSet, whose version it changes.
   duty(retryPodCreation, [...OWN_STAGES, ...SHARED_STAGES], 'together'),

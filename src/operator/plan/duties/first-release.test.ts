@@ -6,7 +6,7 @@ import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
 
 const OLD_IMAGE = 'zabkeeper:first';
 
-/** A cluster as the first release left it, just after the upgrade of the operator and its CRDs. */
+/** A cluster as version 0.1 left it, just after the upgrade of the operator and its CRDs. */
 function upgradedCluster(image?: string): FakeCluster {
   const cluster = readyCluster({ image: OLD_IMAGE, tls: { enabled: false } });
   const { statefulSet: set, kubernetes, objects, pods } = cluster;
@@ -45,7 +45,7 @@ function passwordsOf({ pods, objects }: FakeCluster): { issued: string; accepted
   });
 }
 
-describe('a cluster of the first release', () => {
+describe('a cluster of version 0.1', () => {
   for (const writesMax of [Infinity, 12]) {
     test(`gets TLS and a session secret, and no member rejects the password of a live session (${writesMax} writes at a time)`, () => {
       const cluster = upgradedCluster();

@@ -17,7 +17,7 @@ export function imageStatus(state: ClusterState): StatusFields {
   return { unsupportedImage: unsupportedImage(state) };
 }
 
-/** Only a running server tells what an image is: that of the first release reports no size of its data. A tag may get a newer server. */
+/** Only a running server tells what an image is: that of version 0.1 reports no size of its data. A tag may get a newer server. */
 function unsupportedImage({ cluster, members }: ClusterState): string | undefined {
   const running = members.flatMap(({ pod, report }) => {
     const image = pod?.spec?.containers?.find(({ name }) => name === SERVER_CONTAINER)?.image;

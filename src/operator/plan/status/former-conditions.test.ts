@@ -17,7 +17,7 @@ function history(cluster: FakeCluster, type: string, seconds = 30): (string | un
   return values.filter((value, index) => index === 0 || value !== values[index - 1]);
 }
 
-test('a ready cluster has the conditions of the first release, with their reasons', () => {
+test('a ready cluster has the conditions of version 0.1, with their reasons', () => {
   assert.deepEqual(formerOf(readyCluster()), {
     Scaling: 'False AsDeclared',
     Degraded: 'False AllMembersServe',
