@@ -26,7 +26,7 @@ long := $(filter %.long.test.ts,$(suites))
 together := $(filter-out $(alone) $(timed) $(long),$(suites))
 # What `make test` and `make e2e` run of e2e/. `make test-long` runs all other files.
 core_interop := $(patsubst %,e2e/interop/%.test.ts,clients differential disk-format leader-kill mixed-ensemble reconfiguration)
-core_suites := $(patsubst %,e2e/suites/%.test.ts,backup scaling take-over-in-place rolling-update privileges installation upgrade.alone)
+core_suites := $(patsubst %,e2e/suites/%.test.ts,bad-day backup scaling take-over-in-place rolling-update privileges installation upgrade.alone)
 # Suites that run their own operator use these namespaces, which the deployed operator ignores.
 OWN_OPERATOR := e2e-west,e2e-recovery-crashes,e2e-north,e2e-take-over-faults,e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes,e2e-restricted-a,e2e-restricted-b
 long_tests = node e2e/long/main.ts --only='$(ONLY)' $(if $(LIST),--list) $(core_interop) $(core_suites)

@@ -75,6 +75,7 @@ test('a change selects few parts where it can, and all where the table is silent
   assert.deepEqual(affectedBy('src/cli/console/routes.ts'), [
     'package/install',
     'interop/console',
+    'e2e/bad-day',
     'e2e/console',
     'release',
   ]);

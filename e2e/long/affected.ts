@@ -9,9 +9,16 @@ const WITH_ZABCTL = [...SHIPPED, 'interop', 'full/take-over', 'e2e'];
 const WITH_MANIFESTS = ['e2e', 'release', 'interop/alerts', 'interop/gitops'];
 const WITH_OPERATOR = [...WITH_MANIFESTS, 'package', 'interop/ca-rotation', 'interop/take-over'];
 /** These run the commands of the guides, which include those of `kubectl zab`. */
-const FOLLOWING_GUIDES = ['console', 'look-back', 'nodes', 'recovery', 'restore', 'take-over'].map(
-  (name) => `e2e/${name}`,
-);
+const FOLLOWING_GUIDES = [
+  'bad-day',
+  'console',
+  'look-back',
+  'nodes',
+  'recovery',
+  'restore',
+  'take-over',
+  'upgrade-from',
+].map((name) => `e2e/${name}`);
 
 /** The longest path that contains a file applies. A file without a row, such as the Makefile, affects every part. */
 export const PARTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
@@ -29,7 +36,7 @@ export const PARTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
   // Tests of the server use it for their certificates.
   'src/operator/pki': [...WITH_OPERATOR, 'mutants', 'interop'],
   'src/cli': WITH_ZABCTL,
-  'src/cli/console': [...SHIPPED, 'interop/console', 'e2e/console'],
+  'src/cli/console': [...SHIPPED, 'interop/console', 'e2e/console', 'e2e/bad-day'],
   'src/cli/kubectl-zab': [...SHIPPED, ...FOLLOWING_GUIDES, 'e2e/kubectl-zab', 'e2e/external-access'],
   'src/cli/local': ['package'],
   'src/simulation': SIMULATOR,
@@ -42,7 +49,7 @@ export const PARTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
   docs: ['docs'],
   'docs/guide': ['docs', 'interop/guide-examples', 'interop/console', ...FOLLOWING_GUIDES],
   'e2e/bench': ['interop/console'],
-  'e2e/console': ['interop/console', 'e2e/console'],
+  'e2e/console': ['interop/console', 'e2e/console', 'e2e/bad-day'],
   'e2e/interop': ['interop', 'full', 'e2e'],
   'e2e/interop/full': ['full', 'interop/client-test-suites', 'interop/junit-suites', 'e2e/take-over'],
   'e2e/kind': WITH_SERVERS,

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { waitFor } from '../support/wait-for.ts';
+import { archivedNow, archiveStatus } from './support/archived-cluster.ts';
 import { createBackup, waitForBackup } from './support/backups.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
@@ -35,20 +35,6 @@ const describeSubtree = async () =>
   JSON.parse(await subtree('describe')) as { count: number; hash: string; czxid: number };
 const czxidOf = async (path: string): Promise<number> =>
   Number(/czxid\W+(0x[0-9a-f]+)/i.exec(await zabctl(`stat ${path}`))?.[1]);
-
-/** Waits until the archive has every write that was acknowledged before this call, and returns that time. */
-async function archivedNow(): Promise<string> {
-  const now = new Date().toISOString();
-  await waitFor(
-    `the archive is complete until ${now}`,
-    async () => {
-      const status = await shell('kubectl exec deploy/example-archiver -- zabctl archive status -o json');
-      return (JSON.parse(status) as { completeUntil: string }).completeUntil > now;
-    },
-    { timeoutMs: 90_000, intervalMs: 1000 },
-  );
-  return now;
-}
 
 async function restoreInto(source: object): Promise<void> {
   await apply(restored.manifest({ replicas: 1, storage: { whenDeleted: 'Delete' }, bootstrap: { restore: source } }));
@@ -85,7 +71,7 @@ test('a deleted subtree of 100,000 znodes with ACLs is undone by one command', a
   await subtree('create', String(ZNODES));
   const { count, hash } = await describeSubtree();
   assert.ok(count > ZNODES);
-  const time = await archivedNow();
+  const time = await archivedNow(cluster);
   await subtree('delete');
   await shell(`kubectl zab undo /app --to ${time} --yes`);
   const undone = await describeSubtree();
@@ -118,7 +104,7 @@ test('the ensemble is restored in place to the transaction before a delete', asy
   const zxid = await subtree('delete');
   await zabctl('create /later');
   const laterZxid = await czxidOf('/later');
-  await archivedNow();
+  await archivedNow(cluster);
   const writer = await Writer.start(client, address, '/old-session');
   await shell(await commandsOf(GUIDE, 'In place', { [EXAMPLE_TIME]: zxid }));
   await cluster.waitUntilReady();
@@ -138,9 +124,9 @@ test('backups and the archive are restored into new clusters, and by a request i
   await createBackup(namespace, 'example-1', { clusterRef: { name: cluster.name }, destination: s3.destination() });
   const { status } = await waitForBackup(namespace, 'example-1');
   await zabctl('set /marker second');
-  const time = await archivedNow();
+  const time = await archivedNow(cluster);
   await zabctl('set /marker third');
-  await archivedNow();
+  await archivedNow(cluster);
 
   await shell(await commandsOf(GUIDE, 'Into a new cluster'));
   assert.match(await zabctl('get /marker', 'restored-0'), /^first/);
@@ -179,7 +165,7 @@ test('while the bucket is away clients do not wait, a condition says so, and the
   }
   await cluster.waitUntilReady();
   await writer.stopAndVerify();
-  assert.match(await shell('kubectl exec deploy/example-archiver -- zabctl archive status -o json'), /"gaps": ?\[\]/);
+  assert.deepEqual((await archiveStatus(cluster)).gaps, []);
 });
 
 test('after the loss of all volumes, at most 5 s of writes are missing', async (t) => {
@@ -202,7 +188,7 @@ test('the same manifest restores its archive again and again', async () => {
   for (const round of ['one', 'two']) {
     await cluster.waitUntilReady();
     await zabctl(`create /${round}`);
-    await archivedNow();
+    await archivedNow(cluster);
     await shell('kubectl delete cc example && kubectl delete pvc -l app.kubernetes.io/instance=example');
     await apply(cluster.manifest(spec));
   }

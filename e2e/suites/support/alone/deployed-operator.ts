@@ -11,8 +11,6 @@ export const OPERATOR_NAMESPACE = 'zabkeeper-system';
 
 /** The image of the previous version; see `e2e/kind/previous-version.sh`. */
 export const PREVIOUS_IMAGE = 'zabkeeper:previous';
-/** The image of version 0.1. */
-export const FIRST_IMAGE = 'zabkeeper:first';
 const ROOT = resolve(import.meta.dirname, '../../../..');
 const PREVIOUS_SOURCES = resolve(ROOT, '.cache/previous');
 
@@ -22,17 +20,18 @@ export async function deployOperator(version: 'current' | 'previous' = 'current'
   else await runScript('deploy-operator.sh', [PREVIOUS_SOURCES], { IMAGE: PREVIOUS_IMAGE });
 }
 
-/** Builds and installs version 0.1. Its operator could not run newer ensembles, so it ignores all other namespaces. */
-export async function deployFirstOperator(namespace: string): Promise<void> {
-  await runScript('previous-version.sh', ['first']);
-  await runScript('load-images.sh', [FIRST_IMAGE]);
+/** Builds and installs an earlier version. Its operator could not run newer ensembles, so it ignores all other namespaces. */
+export async function deployEarlierOperator(version: '0.1' | '0.2' | '0.3', namespace: string): Promise<void> {
+  const image = `zabkeeper:${version}`;
+  await runScript('previous-version.sh', [version]);
+  await runScript('load-images.sh', [image]);
   const names = await kubectl(['get', 'namespaces', '-o', 'jsonpath={.items[*].metadata.name}']);
   const others = names
     .trim()
     .split(' ')
     .filter((name) => name !== namespace);
-  const environment = { IMAGE: FIRST_IMAGE, IGNORE_NAMESPACES: others.join(',') };
-  await runScript('deploy-operator.sh', [resolve(ROOT, '.cache/first')], environment);
+  const environment = { IMAGE: image, IGNORE_NAMESPACES: others.join(',') };
+  await runScript('deploy-operator.sh', [resolve(ROOT, '.cache', version)], environment);
 }
 
 async function runScript(name: string, args: string[], environment: Record<string, string> = {}): Promise<void> {

@@ -1,12 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { waitFor } from '../support/wait-for.ts';
-import {
-  deployFirstOperator,
-  deployOperator,
-  FIRST_IMAGE,
-  installByKubectl,
-} from './support/alone/deployed-operator.ts';
+import { deployEarlierOperator, deployOperator, installByKubectl } from './support/alone/deployed-operator.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { apply, kubectl } from './support/kubectl.ts';
@@ -18,13 +13,13 @@ import { MemberWatch } from './support/member-watch.ts';
 const UPGRADE_TIMEOUT_MS = 600_000;
 const SESSIONS = 5;
 
-const cluster = new ClusterUnderTest('e2e-upgrade-from-first');
+const cluster = new ClusterUnderTest('e2e-upgrade-from-0-1');
 const { namespace } = cluster;
 let client: ClientPod;
 let members: MemberWatch;
 
 before(async () => {
-  await deployFirstOperator(namespace);
+  await deployEarlierOperator('0.1', namespace);
   await cluster.create();
   [client] = await Promise.all([ClientPod.start(namespace), cluster.waitUntilReady()]);
   members = new MemberWatch(namespace, cluster.name);
@@ -66,7 +61,7 @@ test('the upgrade turns on TLS and secret session passwords, one member at a tim
 
 test('a rollback with spec.image is refused, and no member is touched', async () => {
   const pods = await podUids();
-  await apply(cluster.manifest({ image: FIRST_IMAGE }));
+  await apply(cluster.manifest({ image: 'zabkeeper:0.1' }));
   await cluster.waitForCondition('Accepted', { status: 'False', reason: 'ImageUnsupported' });
   await apply(cluster.manifest());
   await cluster.waitUntilReady();
