@@ -46,13 +46,15 @@ async function runSuite(suite: Suite, folders: SuiteFolders): Promise<boolean> {
   print(
     `${suite.name}: ${passed.length} passed, ${skipped.length} skipped, ${failed.length} failed, ${problems.length} problems`,
   );
-  // A failed run would lower the number of passes that the next one has to reach.
-  if (problems.length === 0 && serverUnderTest() === 'zabkeeper') {
+  // A failed run would lower the number of passes that the next one has to reach, and RERUN would hide a retry.
+  if (problems.length === 0 && serverUnderTest() === 'zabkeeper' && !process.env['RERUN']) {
+    const retried = passed.flatMap(({ name, retries }) => (retries === undefined ? [] : [[name, retries] as const]));
     await saveSummary(suite, {
       version: suite.version,
       passed: passed.length,
       skipped: skipped.length,
       failed: failed.map(({ name }) => name).toSorted(),
+      retries: Object.fromEntries(retried.toSorted(([a], [b]) => a.localeCompare(b))),
     });
   }
   return problems.length === 0;

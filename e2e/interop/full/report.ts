@@ -14,6 +14,8 @@ const runSummary = z.object({
   passed: z.int(),
   skipped: z.int(),
   failed: z.array(z.string()),
+  /** By test, for those that passed only when they were repeated. */
+  retries: z.record(z.string(), z.int()),
 });
 
 /** What is kept of the last run of a suite. */
@@ -39,17 +41,25 @@ export async function saveSummary(suite: Suite, summary: RunSummary): Promise<vo
 
 /** Writes the last run of each suite into the documentation. */
 export async function updatePage(suites: readonly Suite[]): Promise<void> {
-  const table = ['| Suite | Version | Passed | Failed | Skipped |', '| - | - | -: | -: | -: |'];
+  const table = ['| Suite | Version | Passed | Failed | Skipped | Retries |', '| - | - | -: | -: | -: | -: |'];
   const sections: string[] = [];
   for (const suite of suites) {
     const summary = await loadSummary(suite);
     if (summary === undefined) continue;
     const { version, passed, failed, skipped } = summary;
-    table.push(`| ${[suite.title, version, passed, failed.length, skipped].join(' | ')} |`);
+    const retried = Object.entries(summary.retries);
+    const retries = retried.reduce((sum, [, count]) => sum + count, 0);
+    table.push(`| ${[suite.title, version, passed, failed.length, skipped, retries].join(' | ')} |`);
     sections.push(
       `## ${suite.title}`,
       suite.description,
       ...renderList('Failed:', groupByReason(suite, failed)),
+      ...(retries === 0
+        ? []
+        : [
+            'Passed after a retry:',
+            retried.map(([name, count]) => `- \`${name}\`: ${count} ${count === 1 ? 'retry' : 'retries'}`).join('\n'),
+          ]),
       ...renderList('Repeated if they fail:', suite.races ?? []),
       ...renderList('Not run:', suite.exclusions),
     );

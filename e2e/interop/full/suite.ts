@@ -5,6 +5,8 @@ export interface TestResult {
   readonly outcome: 'passed' | 'failed' | 'skipped';
   /** The error of a failed test. */
   readonly detail?: string;
+  /** How often the test was run again after it had failed. */
+  readonly retries?: number;
 }
 
 /** Tests that fail, or do not run, for the same reason. */

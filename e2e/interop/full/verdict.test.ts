@@ -30,13 +30,44 @@ for (const [what, results, recordedPasses, problem] of cases) {
 test('only a failed race is repeated: until it passes, and at most twice', async () => {
   const reruns: string[] = [];
   const results = [failed('Race.once'), failed('Race.always'), passed('Race.never'), failed('A.ping')];
-  const final = await retryRaces(results, [{ tests: ['Race.*'], reason: 'A race.' }], async (name) => {
-    reruns.push(name);
-    return name === 'Race.once' ? passed(name) : failed(name);
+  const final = await retryRaces(results, [{ tests: ['Race.*'], reason: 'A race.' }], {
+    saved: async () => undefined,
+    run: async (name) => {
+      reruns.push(name);
+      return name === 'Race.once' ? passed(name) : failed(name);
+    },
   });
   assert.deepEqual(reruns, ['Race.once', 'Race.always', 'Race.always']);
   assert.deepEqual(
     final.map(({ outcome }) => outcome),
     ['passed', 'failed', 'passed', 'failed'],
+  );
+  assert.deepEqual(
+    final.map(({ retries }) => retries),
+    [1, 2, undefined, undefined],
+  );
+});
+
+test('a continued run counts the retries of the run before it', async () => {
+  const saved = { 'Race.settled': [passed('Race.settled')], 'Race.open': [failed('Race.open'), failed('Race.open')] };
+  const reruns: string[] = [];
+  const final = await retryRaces(
+    Object.keys(saved).map((name) => failed(name)),
+    [{ tests: ['Race.*'], reason: 'A race.' }],
+    {
+      saved: async (name, retry) => saved[name as keyof typeof saved][retry - 1],
+      run: async (name, retry) => {
+        reruns.push(`${name} ${retry}`);
+        return passed(name);
+      },
+    },
+  );
+  assert.deepEqual(reruns, ['Race.open 3']);
+  assert.deepEqual(
+    final.map(({ outcome, retries }) => [outcome, retries]),
+    [
+      ['passed', 1],
+      ['passed', 3],
+    ],
   );
 });

@@ -3,18 +3,30 @@ import { findExplanation, matchesName, type ExplainedTests, type KnownFailure, t
 /** Curator's build repeats a failed test as often. */
 const RACE_RETRIES = 2;
 
-/** Runs a failed test again if it is a known race. It counts as failed only if it fails each time. */
+/** The retries of single tests, numbered from 1. */
+export interface Retries {
+  /** The result of a retry in the run that this one continues; undefined if there was none. */
+  saved(name: string, retry: number): Promise<TestResult | undefined>;
+  run(name: string, retry: number): Promise<TestResult | undefined>;
+}
+
+/**
+ * Runs a failed test again if it is a known race. It counts as failed only if it fails each time. A continued run gives it further retries, and
+ * counts the earlier ones too.
+ */
 export async function retryRaces(
   results: readonly TestResult[],
   races: readonly ExplainedTests[],
-  rerun: (name: string) => Promise<TestResult | undefined>,
+  attempts: Retries,
 ): Promise<TestResult[]> {
   const final: TestResult[] = [];
   for (const first of results) {
     let result = first;
-    const retries = findExplanation(races, first.name) === undefined ? 0 : RACE_RETRIES;
-    for (let retry = 0; retry < retries && result.outcome === 'failed'; retry++) {
-      result = (await rerun(first.name)) ?? result;
+    let remaining = findExplanation(races, first.name) === undefined ? 0 : RACE_RETRIES;
+    for (let retries = 1; remaining > 0 && result.outcome === 'failed'; retries++) {
+      const saved = await attempts.saved(first.name, retries);
+      if (saved === undefined) remaining--;
+      result = { ...(saved ?? (await attempts.run(first.name, retries)) ?? result), retries };
     }
     final.push(result);
   }

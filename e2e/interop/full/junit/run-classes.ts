@@ -38,9 +38,12 @@ export async function runClasses(
     const name = simpleName(className);
     const saved = rerun.includes(name) ? undefined : await readResults(join(root, name));
     const first = saved ?? (await runJunit([className], join(root, name), jvmFlagsOf(name)));
-    const ofClass = await retryRaces(first, races, async (test) => {
-      const [result] = await runJunit([`${className}#${simpleName(test)}`], join(root, test), jvmFlagsOf(name));
-      return result;
+    // Inside the folder of the class, so that a new run of the class removes them.
+    const folderOf = (test: string, retry: number): string => join(root, name, `${test}.${retry}`);
+    const ofClass = await retryRaces(first, races, {
+      saved: async (test, retry) => (await readResults(folderOf(test, retry)))?.[0],
+      run: async (test, retry) =>
+        (await runJunit([`${className}#${simpleName(test)}`], folderOf(test, retry), jvmFlagsOf(name)))[0],
     });
     results.push(...ofClass);
     const passed = ofClass.filter(({ outcome }) => outcome === 'passed').length;

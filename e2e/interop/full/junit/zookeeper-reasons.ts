@@ -36,19 +36,28 @@ export const knownFailures: readonly KnownFailure[] = [
       'ChrootClientTest.testPathValidation',
       'ClientSkipACLTest.testPathValidation',
       'ClientTest.testPathValidation',
-      'MultiOperationTest.testMultiReadOpCountLimitRejected',
-      'MultiOperationTest.testMultiReadResponseByteLimitRejected',
       'SaslSuperUserTest.testOtherSuperIsSuper',
       'SessionTest.testMaximumCnxnPerIP',
       'SessionTest.testMinMaxSessionTimeout',
     ],
     error: thrownAt({
       ClientTest: [665],
-      MultiOperationTest: [982, 1041],
       SaslSuperUserTest: [154],
       SessionTest: [353, 386],
     }),
-    reason: 'The test calls Java methods of the running server, to change a setting or to inject a fault.',
+    reason:
+      'The test changes a setting of the running server, or injects a fault, through a Java method or property. This server has those settings, and reads them when it starts.',
+  },
+  {
+    tests: ['MultiOperationTest.testMultiReadOpCountLimitRejected'],
+    error: thrownAt({ MultiOperationTest: [982] }),
+    reason: 'This server does not limit the number of operations in a `multiRead`, and ignores `multiRead.maxOps`.',
+  },
+  {
+    tests: ['MultiOperationTest.testMultiReadResponseByteLimitRejected'],
+    error: thrownAt({ MultiOperationTest: [1041] }),
+    reason:
+      'This server limits the reply to a `multiRead` to 64 MiB, and ignores `multiRead.maxResponseBytes`, which the test lowers.',
   },
   {
     tests: [
@@ -83,7 +92,7 @@ export const knownFailures: readonly KnownFailure[] = [
     tests: ['BufferSizeTest.testStartupFailure*'],
     error: /Server started despite \w+ exceeding jute\.maxbuffer/,
     reason:
-      "The test needs data files from ZooKeeper's source tree. It expects a server not to start with znodes above `jute.maxbuffer`; here that setting only limits requests.",
+      "This server starts with znodes above `jute.maxbuffer`, because here that setting only limits requests. The test also lacks its data files, which are only in ZooKeeper's source tree.",
   },
   ...(process.getuid?.() === 0
     ? [
@@ -130,7 +139,7 @@ export const exclusions: readonly ExplainedTests[] = [
   ...omittedTests,
   {
     tests: ['CommandAuthTest.*', 'NettyServerCnxnFactoryTest.*', 'NettyServerCnxnTest.*', 'X509AuthFailureTest.*'],
-    reason: 'Their tests of TLS read or change Java objects of the running server.',
+    reason: 'They read or change Java objects of the running server, or call its admin commands as Java methods.',
   },
   {
     tests: [
