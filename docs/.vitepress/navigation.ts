@@ -26,6 +26,7 @@ export const sidebar: DefaultTheme.Sidebar = [
   group(
     'Get started',
     'guide/quick-start',
+    'explain/concepts',
     'guide/containers',
     'guide/without-kubernetes',
     'guide/connect',
@@ -45,11 +46,13 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/migrate/attach',
     'guide/migrate/strimzi',
     'guide/migrate/secured',
+    'guide/migrate/kerberos',
     'guide/migrate/copy',
   ),
   group(
     'Operate',
     'guide/install',
+    'guide/production',
     'guide/restrict',
     'guide/configure',
     'guide/sizing',

@@ -16,6 +16,7 @@ const FOLLOWING_GUIDES = [
   'nodes',
   'recovery',
   'restore',
+  'samples',
   'take-over',
   'upgrade-from',
 ].map((name) => `e2e/${name}`);

@@ -2,18 +2,21 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
+import { commandsOf, manifestOf, runCommands } from './support/guide.ts';
 import { kubectl } from './support/kubectl.ts';
 import { recreateNamespace } from './support/namespaces.ts';
 import { connectionDetails, selfSignedAuthority } from './support/network.ts';
+import { S3Server } from './support/s3-server.ts';
 import { applySample, listSamples } from './support/samples.ts';
 
 // The manifests of config/samples, as they are. The one for a take-over needs a source, so a take-over suite runs it.
 
 const production = new ClusterUnderTest('e2e-sample-production', 'example');
 const secured = new ClusterUnderTest('e2e-sample-tls', 'example');
+const checklist = new ClusterUnderTest('e2e-checklist', 'example');
 
-before(() => Promise.all([production, secured].map(({ namespace }) => recreateNamespace(namespace))));
-after(() => Promise.all([production.remove(), secured.remove()]));
+before(() => Promise.all([production, secured, checklist].map(({ namespace }) => recreateNamespace(namespace))));
+after(() => Promise.all([production.remove(), secured.remove(), checklist.remove()]));
 
 for (const file of await listSamples()) {
   test(`the API server accepts ${file}`, async () => {
@@ -29,6 +32,23 @@ test('the sample for production serves, with each member on its own node', async
   await kubectl([...zabctl, 'create', '/greeting', 'hello']);
   // Frees the requested CPU for other suites.
   await kubectl(['-n', production.namespace, 'delete', 'cc', production.name, '--wait=false']);
+});
+
+test('the checklist for production gives an archived ensemble that admits only its user', async () => {
+  const { namespace } = checklist;
+  const [s3, client] = await Promise.all([S3Server.start(namespace), ClientPod.start(namespace)]);
+  const step = ['production.md', 'Create the ensemble'] as const;
+  const bucket = `endpoint: ${s3.destination().s3.endpoint}\n        forcePathStyle: true`;
+  const manifest = await manifestOf(...step, { 'region: eu-central-1': bucket });
+  const commands = await commandsOf(...step, {
+    '$(openssl rand -hex 24)': 'secret',
+    'example.yaml': `- <<'END'\n${JSON.stringify(manifest)}\nEND`,
+  });
+  await runCommands(namespace, `AWS_ACCESS_KEY_ID=me AWS_SECRET_ACCESS_KEY=a-secret-key\n${commands}`);
+  const { 'ca.crt': ca, 'secure.connect': hosts } = await connectionDetails(checklist);
+  const attempts = { password: { hosts, ca, digest: 'shop:secret' }, anonymous: { hosts, ca } };
+  assert.deepEqual(JSON.parse(await client.run('log_in', JSON.stringify(attempts))), ['password']);
+  await kubectl(['-n', namespace, 'delete', 'cc', checklist.name, '--wait=false']);
 });
 
 test('the sample with TLS admits a password or a certificate, and no other client', async () => {

@@ -13,8 +13,9 @@ type Placeholders = Readonly<Record<string, string>>;
 async function blocksOf(language: string, page: string, heading: string, placeholders: Placeholders): Promise<string> {
   const markdown = await readFile(new URL(`../../../docs/guide/${page}`, import.meta.url), 'utf8');
   const section = markdown.split(/^##+ /m).find((each) => each.startsWith(`${heading}\n`)) ?? '';
-  const blocks = section.matchAll(new RegExp(`^\`\`\`${language}\\n([^]*?)^\`\`\`$`, 'gm'));
-  let text = [...blocks].map(([, block]) => block).join('');
+  const blocks = section.matchAll(new RegExp(`^( *)\`\`\`${language}\\n([^]*?)^\\1\`\`\`$`, 'gm'));
+  // A block in a numbered step is indented.
+  let text = [...blocks].map(([, indent, block = '']) => block.replaceAll(new RegExp(`^${indent}`, 'gm'), '')).join('');
   assert.notEqual(text, '', `docs/guide/${page} has no ${language} below "${heading}"`);
   for (const [example, value] of Object.entries(placeholders)) text = text.replaceAll(example, value);
   return text;
