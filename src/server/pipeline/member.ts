@@ -1,32 +1,23 @@
 import { assert } from '../../common/errors.ts';
-import type { Random, ServerId, SessionId } from '../../common/types.ts';
-import { createDatabase } from '../../state/database/database.ts';
+import type { Random, ServerId } from '../../common/types.ts';
 import { readTimeline } from '../../state/database/timeline-znode.ts';
 import type { Database, DatabaseSnapshot } from '../../state/database/types.ts';
 import { createZabPeer } from '../zab/peer.ts';
 import type { LearnerStatus, PersistOperation, Ticket, ZabInput, ZabOutput, ZabPeer } from '../zab/types.ts';
-import { createAccess, type Access } from './auth/access.ts';
 import { checkAdminAccess, type AdminAccess } from './auth/admin-access.ts';
 import type { Origin } from './auth/authenticate.ts';
-import { Clients } from './clients/clients.ts';
-import { ReplyBuffer } from './clients/reply-buffer.ts';
-import { WriteResponder } from './clients/write-responder.ts';
-import { DigestLog } from './digest-log.ts';
+import type { Clients } from './clients/clients.ts';
+import type { ReplyBuffer } from './clients/reply-buffer.ts';
 import { ensembleStatus } from './ensemble-status.ts';
-import { MemberRole } from './member-role.ts';
-import { ReadOnlyMode } from './read-only-mode.ts';
-import { KeeperReads } from './reads/keeper-reads.ts';
-import { ReadResponder } from './reads/read-responder.ts';
-import { WatchEvents } from './reads/watch-events.ts';
-import { WatchQuota } from './reads/watch-quota.ts';
-import { WatchRequests } from './reads/watch-requests.ts';
-import { SessionIds } from './sessions/session-ids.ts';
+import { inspectMember, memberStatus } from './member-inspection.ts';
+import { createMemberParts, type MemberParts } from './member-parts.ts';
+import type { MemberRole } from './member-role.ts';
+import type { ReadOnlyMode } from './read-only-mode.ts';
 import { Shutdown } from './shutdown.ts';
 import { IncomingSnapshot } from './snapshots/incoming-snapshot.ts';
 import { readStoredConfig, Recovery } from './snapshots/recovery.ts';
-import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
-import { Step } from './step.ts';
-import type { ClientId } from './client-connection.ts';
+import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
+import type { Step } from './step.ts';
 import type { MemberConfig } from './member-config.ts';
 import type { MemberObserver, WriteAuditor } from './member-observer.ts';
 import type { ClientInfo, Inspection, EnsembleStatus, MemberStatus, ZxidDigest } from './member-status.ts';
@@ -48,17 +39,16 @@ export function createMember(
 }
 
 class ZabMember implements Member {
+  readonly #parts: MemberParts;
   readonly #config: MemberConfig;
-  readonly #step = new Step();
-  readonly #access: Access;
+  readonly #step: Step;
   readonly #database: Database;
   readonly #replies: ReplyBuffer;
   readonly #clients: Clients;
-  readonly #recovery: Recovery;
-  readonly #snapshots: SnapshotSchedule;
-  readonly #digests: DigestLog | undefined;
   readonly #role: MemberRole;
   readonly #readOnlyMode: ReadOnlyMode;
+  readonly #snapshots: SnapshotSchedule;
+  readonly #recovery: Recovery;
   readonly #shutdown: Shutdown;
   #zab: ZabPeer | undefined;
   /** Inputs for the ZAB peer that arose while it was processing another input. */
@@ -72,63 +62,24 @@ class ZabMember implements Member {
     observer: Partial<MemberObserver> | undefined,
     auditor: WriteAuditor | undefined,
   ) {
-    this.#config = config;
-    this.#access = createAccess(config);
-    const step = this.#step;
-    const replies = new ReplyBuffer(observer);
-    this.#replies = replies;
-    this.#database = createDatabase({
-      watchSink: (event, watchers, acl) => events.fire(event, watchers, acl),
-      keepDigest: config.digestEnabled ?? false,
-      hashSeed: Math.floor(random.next() * 2 ** 32),
-    });
-    const watchQuota = new WatchQuota(this.#database.watches, config.watchBytesMax ?? Infinity, step);
-    const watchRequests = new WatchRequests(this.#database, this.#access, replies, watchQuota);
-    const reads = new ReadResponder(
-      this.#database,
-      this.#access,
-      replies,
-      watchRequests,
-      new KeeperReads(this.#database, this.#access, watchRequests, () => this.#role.offeredDialect, observer),
-      (client, reason) => this.#clients.close(client, reason),
-      observer,
-    );
-    const writes = new WriteResponder(this.#database, replies);
-    const sessionIds = new SessionIds(config.zab.serverId, random);
-    this.#clients = new Clients(
-      config,
-      this.#database,
-      step,
-      replies,
-      reads,
-      writes,
-      sessionIds,
-      random,
-      observer ?? {},
-    );
-    const events = new WatchEvents(this.#access, replies, this.#clients, observer);
-    this.#incomingSnapshot = new IncomingSnapshot(this.#database);
-    this.#recovery = new Recovery(this.#database, config.zab.committedLogEntries);
-    this.#digests = config.digestEnabled === true ? new DigestLog() : undefined;
-    this.#snapshots = new SnapshotSchedule(
-      { transactions: config.snapshotEveryTransactions, bytes: config.snapshotEveryBytes ?? Infinity },
-      random,
-    );
-    this.#shutdown = new Shutdown(config.zab.tickTimeMs);
-    this.#readOnlyMode = new ReadOnlyMode(config.readOnlyAfterMs ?? Infinity, this.#database, this.#clients, step);
-    this.#role = new MemberRole({
-      config,
-      database: this.#database,
-      access: this.#access,
-      clients: this.#clients,
-      step,
-      snapshots: this.#snapshots,
-      digests: this.#digests,
+    const parts = createMemberParts(config, random, {
       observer,
       auditor,
       learners: () => this.learners(),
       deferZabInput: (input) => this.#deferredZabInputs.push(input),
     });
+    this.#parts = parts;
+    this.#config = config;
+    this.#step = parts.step;
+    this.#database = parts.database;
+    this.#replies = parts.replies;
+    this.#clients = parts.clients;
+    this.#role = parts.role;
+    this.#readOnlyMode = parts.readOnlyMode;
+    this.#snapshots = parts.snapshots;
+    this.#incomingSnapshot = new IncomingSnapshot(parts.database);
+    this.#recovery = new Recovery(parts.database, config.zab.committedLogEntries);
+    this.#shutdown = new Shutdown(config.zab.tickTimeMs);
   }
 
   get recovery(): StateReceiver {
@@ -156,29 +107,7 @@ class ZabMember implements Member {
   }
 
   status(): MemberStatus {
-    const database = this.#database;
-    const role = this.#role.current;
-    return {
-      role,
-      isReadOnly: this.#readOnlyMode.isActive,
-      lastZxid: database.lastZxid,
-      epoch: role.state === 'looking' ? 0 : role.epoch,
-      timeline: readTimeline(database),
-      znodes: database.znodeCount,
-      ephemerals: database.ephemeralCount,
-      watches: database.watches.count,
-      dataBytes: database.dataBytes,
-      sizeBytes: database.sizeBytes,
-      sizeBytesMax: this.#config.sizeBytesMax,
-      sessions: database.sessions.size,
-      clients: this.#clients.count,
-      outstandingRequests: this.#clients.outstandingRequests,
-      connectionDropProbability: this.#clients.connectionDropProbability,
-      pendingSyncs: this.#role.leader?.pendingSyncs ?? 0,
-      packetsReceived: this.#clients.framesReceived,
-      packetsSent: this.#replies.framesSent,
-      counts: this.#step.counts,
-    };
+    return memberStatus(this.#parts);
   }
 
   ensemble(): EnsembleStatus {
@@ -191,29 +120,11 @@ class ZabMember implements Member {
   }
 
   inspect(): Inspection {
-    const sessionOf = (client: ClientId): SessionId => this.#clients.get(client)?.sessionId ?? 0n;
-    const database = this.#database;
-    return {
-      sessions: database.sessions,
-      ephemerals: (session) => database.ephemerals(session),
-      watchedPaths: (client) => database.watches.pathsOf(client),
-      watchedPathCountOf: (client) => database.watches.pathCountOf(client),
-      hasWatch: (type, path, client) => database.watches.has(type, path, client),
-      znode: (path) => database.znode(path),
-      *watchesByPath() {
-        for (const [path, clients] of database.watches.byPath()) yield [path, clients.map(sessionOf)];
-      },
-      watchedPathCount: database.watches.pathCount,
-      watcherCount: database.watches.watcherCount,
-      localSessionCount: () => this.#role.localSessionCount,
-      sessionExpiries: () => this.#role.leader?.sessionExpiries(),
-      sessionOrigins: (after) => this.#role.origins.after(after),
-      quotas: () => database.quotas(),
-    };
+    return inspectMember(this.#parts);
   }
 
   digests(): readonly ZxidDigest[] | undefined {
-    return this.#digests?.latest();
+    return this.#parts.digests?.latest();
   }
 
   learners(): readonly LearnerStatus[] {
@@ -403,23 +314,10 @@ class ZabMember implements Member {
     if (this.#clients.serving && this.#snapshots.startIfDue()) {
       this.#step.emit({ type: 'saveSnapshot', source: this.#database.snapshot() });
     }
-    this.#throttleClients();
+    this.#clients.limitOutstanding();
     if (this.#shutdown.advance(nowMs, this.#clients, this.#role.leader, () => this.#transferBeforeStop())) this.#stop();
     this.#replies.flush(this.#step.outputs);
     if (this.#hasStopped) this.#step.emit({ type: 'stopped' });
-  }
-
-  /**
-   * Pauses reading from clients above the limit of outstanding requests, and resumes below half of it, so that the
-   * state does not change with every request.
-   */
-  #throttleClients(): void {
-    const { outstandingRequests, readsPaused } = this.#clients;
-    const { outstandingRequestsMax } = this.#config;
-    const paused = outstandingRequests > (readsPaused ? outstandingRequestsMax / 2 : outstandingRequestsMax);
-    if (paused === readsPaused) return;
-    this.#clients.readsPaused = paused;
-    this.#step.emit({ type: 'pauseClients', paused });
   }
 
   /**

@@ -19,9 +19,9 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     killedBy: 'throttling',
     replacements: [
       replace(
-        'server/pipeline/clients/clients.ts',
+        'server/pipeline/clients/request-router.ts',
         'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);',
-        'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);\n    this.#processFrame(client, frame);',
+        'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);\n    this.process(client, frame);',
       ),
     ],
   },
@@ -33,7 +33,7 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'server/pipeline/clients/clients.ts',
+        'server/pipeline/clients/client-backpressure.ts',
         '(client.pendingRequests.length > 0 || this.#throttle.waiting.has(client))',
         'client.pendingRequests.length > 0',
       ),

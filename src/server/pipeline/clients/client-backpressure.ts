@@ -12,13 +12,11 @@ export const REPLY_BYTES_PER_STEP = 1024 * 1024;
 /** Reads that may wait behind one write. When the write completes, all of them are answered before the next write. */
 export const QUEUED_READ_COST_MAX = 100;
 
-/** What {@link ClientBackpressure} does with frames and clients. */
+/** What {@link ClientBackpressure} does with frames. */
 export interface FrameHandler {
   process(client: Client, frame: Uint8Array): void;
   /** Processes a frame that had to wait. */
   processLate(client: Client, frame: DeferredFrame): void;
-  /** All frames of a disconnected client are processed. */
-  remove(client: Client): void;
 }
 
 /**
@@ -30,13 +28,23 @@ export class ClientBackpressure {
   readonly #throttle: RequestThrottle;
   readonly #step: Step;
   readonly #handler: FrameHandler;
+  readonly #finished: (client: Client) => void;
   readonly #paused = new Set<Client>();
+  #areAllPaused = false;
 
-  constructor(bytesPerStep: number, throttle: RequestThrottle, step: Step, handler: FrameHandler) {
+  /** @param finished Called when all frames of a disconnected client are processed. */
+  constructor(
+    bytesPerStep: number,
+    throttle: RequestThrottle,
+    step: Step,
+    handler: FrameHandler,
+    finished: (client: Client) => void,
+  ) {
     this.#bytesPerStep = bytesPerStep;
     this.#throttle = throttle;
     this.#step = step;
     this.#handler = handler;
+    this.#finished = finished;
   }
 
   /** Processes a frame now or, if the client is paused, later. */
@@ -79,6 +87,35 @@ export class ClientBackpressure {
     return this.#paused;
   }
 
+  /** True while reading from all clients is paused, because too many requests are outstanding. */
+  get areAllPaused(): boolean {
+    return this.#areAllPaused;
+  }
+
+  /**
+   * Pauses reading from all clients above the limit of outstanding requests, and resumes below half of it, so that the
+   * state does not change with every request.
+   */
+  limitOutstanding(outstanding: number, outstandingMax: number): void {
+    const paused = outstanding > (this.#areAllPaused ? outstandingMax / 2 : outstandingMax);
+    if (paused === this.#areAllPaused) return;
+    this.#areAllPaused = paused;
+    this.#step.emit({ type: 'pauseClients', paused });
+  }
+
+  /**
+   * True if the client may be silent because of this server: it has paused reading from all clients, or from this one
+   * until its writes are committed or admitted. A client that is paused because it does not read its replies can still
+   * time out.
+   */
+  isReadPaused(client: Client): boolean {
+    if (client.isDisconnected) return false;
+    return (
+      this.#areAllPaused ||
+      (client.isPaused && (client.pendingRequests.length > 0 || this.#throttle.waiting.has(client)))
+    );
+  }
+
   /** Removes a client whose connection is closed. */
   remove(client: Client): void {
     client.deferredFrames.clear();
@@ -106,7 +143,7 @@ export class ClientBackpressure {
 
   #resume(client: Client): void {
     if (client.isDisconnected) {
-      this.#handler.remove(client);
+      this.#finished(client);
       return;
     }
     client.isPaused = false;

@@ -11,55 +11,39 @@ import type { MemberConfig } from '../member-config.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { ClientInfo } from '../member-status.ts';
 import { ClientBackpressure, REPLY_BYTES_PER_STEP } from './client-backpressure.ts';
-import {
-  Client,
-  describeClient,
-  readRequestType,
-  readRequestXid,
-  REQUEST_HEADER_BYTES,
-  type DeferredFrame,
-  type PendingRequest,
-} from './client.ts';
-import { typeInDialect } from './dialect.ts';
+import { ClientTimeouts } from './client-timeouts.ts';
+import { Client, describeClient, type CloseClient, type PendingRequest } from './client.ts';
 import { LimitLog } from './limit-log.ts';
 import { Logins } from './logins.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';
-import { requestKind } from './request-kind.ts';
 import { RequestOrder } from './request-order.ts';
+import { RequestRouter } from './request-router.ts';
 import type { ReadService, RequestService } from './request-service.ts';
 import { RequestThrottle } from './request-throttle.ts';
 import { SessionAdmission } from './session-admission.ts';
 import { SessionOpener } from './session-opener.ts';
 import type { WriteResponder } from './write-responder.ts';
 
-/** A connection without a session is closed after this time without a frame (ZooKeeper's sessionlessCnxnTimeout). */
-const SESSIONLESS_TIMEOUT_MS = 10_000;
-
 const SHUTTING_DOWN: CloseReason = { code: 'stopping', text: 'this server is stopping' };
 
 /**
- * The client connections of this member. Accepts and closes them, and passes each request on to the service that
- * processes it. {@link SessionOpener} opens their sessions.
+ * The client connections of this member. Accepts and closes them, and connects the other parts of this folder.
+ * A frame goes through {@link ClientBackpressure} to the {@link RequestRouter}.
  */
 export class Clients {
-  /** Undefined while this member serves no clients. */
-  #service: RequestService | undefined;
   #isShuttingDown = false;
-  /** True while reading from all clients is paused, because too many requests are outstanding. */
-  readsPaused = false;
   readonly #clients = new Map<ClientId, Client>();
-  readonly #expiry: ExpiryQueue<Client>;
   readonly #config: MemberConfig;
   readonly #database: Database;
   readonly #step: Step;
   readonly #replies: ReplyBuffer;
   readonly #order: RequestOrder;
   readonly #logins: Logins;
-  readonly #limitLog: LimitLog;
   readonly #throttle: RequestThrottle;
   readonly #backpressure: ClientBackpressure;
   readonly #opener: SessionOpener;
-  readonly #observer: Partial<MemberObserver>;
+  readonly #router: RequestRouter;
+  readonly #timeouts: ClientTimeouts;
   #framesReceived = 0;
 
   constructor(
@@ -77,33 +61,38 @@ export class Clients {
     this.#database = database;
     this.#step = step;
     this.#replies = replies;
-    this.#observer = observer;
-    this.#order = new RequestOrder(
-      readService,
-      writeResponder,
-      (client, reason) => this.close(client, reason),
-      config.largeRequests,
-    );
-    this.#logins = new Logins(config, replies, step.counts, (client, reason) => this.close(client, reason));
-    this.#limitLog = new LimitLog(step);
-    this.#throttle = new RequestThrottle(config.requestThrottle, this.#order, step, this.#limitLog);
+    const close: CloseClient = (client, reason) => this.close(client, reason);
+    const limitLog = new LimitLog(step);
+    const expiry = new ExpiryQueue<Client>(config.zab.tickTimeMs);
+    this.#order = new RequestOrder(readService, writeResponder, close, config.largeRequests);
+    this.#logins = new Logins(config, replies, step.counts, close);
+    this.#throttle = new RequestThrottle(config.requestThrottle, this.#order, step, limitLog);
+    const admission = new SessionAdmission(config.connectionThrottle, random, step, limitLog, observer);
+    this.#opener = new SessionOpener(config, database, step, replies, sessionIds, admission, {
+      close,
+      accepted: (client) => this.#timeouts.handleAccepted(client),
+      replay: (client, frame) => this.#backpressure.handleFrame(client, frame),
+    });
+    this.#router = new RequestRouter({
+      opener: this.#opener,
+      logins: this.#logins,
+      order: this.#order,
+      throttle: this.#throttle,
+      expiry,
+      replies,
+      limitLog,
+      step,
+      observer,
+      close,
+    });
     this.#backpressure = new ClientBackpressure(
       config.replyBytesPerStep ?? REPLY_BYTES_PER_STEP,
       this.#throttle,
       step,
-      {
-        process: (client, frame) => this.#processFrame(client, frame),
-        processLate: (client, frame) => this.#processLateFrame(client, frame),
-        remove: (client) => this.#remove(client),
-      },
+      this.#router,
+      (client) => this.#remove(client),
     );
-    const admission = new SessionAdmission(config.connectionThrottle, random, step, this.#limitLog, observer);
-    this.#opener = new SessionOpener(config, database, step, replies, sessionIds, admission, {
-      close: (client, reason) => this.close(client, reason),
-      accepted: (client) => this.#expiry.touch(client, step.nowMs, Math.max(client.timeoutMs, SESSIONLESS_TIMEOUT_MS)),
-      replay: (client, frame) => this.#backpressure.handleFrame(client, frame),
-    });
-    this.#expiry = new ExpiryQueue(config.zab.tickTimeMs);
+    this.#timeouts = new ClientTimeouts(expiry, this.#clients, this.#backpressure, step, close);
   }
 
   get serving(): boolean {
@@ -112,19 +101,19 @@ export class Clients {
 
   /** The member has a quorum: serves all clients, including those that waited for it. */
   startServing(service: RequestService, epoch: number): void {
-    this.#service = service;
+    this.#router.service = service;
     this.#opener.start(epoch);
   }
 
   /** The member has no quorum, and serves only clients that accept this. */
   startReadOnly(service: RequestService): void {
-    this.#service = service;
+    this.#router.service = service;
     this.#opener.start(undefined);
   }
 
   /** The member has no quorum. */
   stopServing(): void {
-    this.#service = undefined;
+    this.#router.service = undefined;
     this.#opener.stop();
   }
 
@@ -159,7 +148,7 @@ export class Clients {
     const client = new Client(id, address);
     this.#logins.handleConnect(client, security);
     this.#clients.set(id, client);
-    this.#expiry.add(client, this.#step.nowMs, SESSIONLESS_TIMEOUT_MS);
+    this.#timeouts.handleConnect(client);
     if (this.#isShuttingDown) this.close(client, SHUTTING_DOWN);
   }
 
@@ -194,9 +183,10 @@ export class Clients {
   /** Replies to the ConnectRequest of a client, once it is known whether its session is valid. */
   completeHandshake(client: Client, isSessionValid: boolean): void {
     if (!this.#opener.complete(client, isSessionValid)) return;
-    this.#expiry.touch(client, this.#step.nowMs, client.timeoutMs);
+    this.#timeouts.handleSessionOpen(client);
     for (const frame of client.earlyFrames.splice(0)) {
-      if (this.#clients.has(client.id) && this.#service !== undefined) this.#backpressure.handleFrame(client, frame);
+      if (this.#clients.has(client.id) && this.#router.service !== undefined)
+        this.#backpressure.handleFrame(client, frame);
     }
   }
 
@@ -205,7 +195,7 @@ export class Clients {
     const { client } = request;
     if (client.phase === 'closed') return;
     if (request.type === OpCode.createSession) this.completeHandshake(client, error === ReplyCode.ok);
-    else this.#order.complete(request, error, result, this.#service);
+    else this.#order.complete(request, error, result, this.#router.service);
   }
 
   /** Closes the connection of a closed session, unless the client itself closed the session: it gets a reply first. */
@@ -230,31 +220,24 @@ export class Clients {
 
   /** Closes clients that were silent for too long, or that waited too long for a quorum. */
   closeIdle(): void {
-    const { nowMs } = this.#step;
     this.#opener.rejectLate();
-    for (const client of this.#throttle.overdueClients()) this.#closeOverdue(client);
-    for (const client of this.#expiry.poll(nowMs, Infinity)) {
-      const timeoutMs = client.timeoutMs || SESSIONLESS_TIMEOUT_MS;
-      if (this.#isReadPaused(client)) this.#expiry.add(client, nowMs, timeoutMs);
-      else this.close(client, { code: 'clientSilent', text: `the client sent nothing for ${timeoutMs} ms` });
-    }
+    this.#router.closeOverdueClients();
+    this.#timeouts.closeSilent();
   }
 
-  /**
-   * Extends the sessions of clients that this server does not read from: their heartbeats cannot arrive. Must be called
-   * before sessions are expired.
-   */
+  /** See {@link ClientTimeouts.touchPausedSessions}. Must be called before sessions are expired. */
   touchPausedSessions(): void {
-    const service = this.#service;
-    if (service === undefined) return;
-    // This runs for each PING of the leader, and each sync causes one. So do not visit all clients every time.
-    for (const client of this.readsPaused ? this.#clients.values() : this.#backpressure.pausedClients) {
-      if (client.phase === 'open' && this.#isReadPaused(client)) service.touch(client);
-    }
+    const { service } = this.#router;
+    if (service !== undefined) this.#timeouts.touchPausedSessions(service);
+  }
+
+  /** Pauses or resumes reading from all clients, according to the number of outstanding requests. */
+  limitOutstanding(): void {
+    this.#backpressure.limitOutstanding(this.#order.outstanding, this.#config.outstandingRequestsMax);
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.#expiry.nextDeadlineMs(), this.#opener.nextDeadlineMs, this.#throttle.nextCheckMs);
+    return Math.min(this.#timeouts.nextDeadlineMs(), this.#opener.nextDeadlineMs, this.#throttle.nextCheckMs);
   }
 
   /** True if {@link admitWaiting} can let a request in. */
@@ -265,103 +248,12 @@ export class Clients {
   /** Continues with the clients and requests that had to wait, as far as the limits allow. */
   admitWaiting(): void {
     this.#backpressure.admitWaiting();
-    if (this.#service !== undefined) this.#opener.admitWaiting(this.#service);
+    if (this.#router.service !== undefined) this.#opener.admitWaiting(this.#router.service);
   }
 
   /** How likely a client that connects is dropped at random. */
   get connectionDropProbability(): number {
     return this.#opener.dropProbability;
-  }
-
-  /**
-   * True if the client may be silent because of this server: it has paused reading from all clients, or from this one
-   * until its writes are committed or admitted. A client that is paused because it does not read its replies can still
-   * time out.
-   */
-  #isReadPaused(client: Client): boolean {
-    if (client.isDisconnected) return false;
-    return (
-      this.readsPaused || (client.isPaused && (client.pendingRequests.length > 0 || this.#throttle.waiting.has(client)))
-    );
-  }
-
-  #processFrame(client: Client, frame: Uint8Array): void {
-    const service = this.#service;
-    if (client.phase === 'open' && service !== undefined) this.#processRequest(client, frame, service);
-    else if (client.phase !== 'closed') this.#opener.handleFrame(client, frame, service);
-  }
-
-  /** Processes a frame that had to wait because its client was paused. */
-  #processLateFrame(client: Client, deferred: DeferredFrame): void {
-    const { frame, sinceMs } = deferred;
-    this.#observer.onRequestDelayed?.(this.#step.nowMs - sinceMs);
-    // A disconnected client cannot receive the reply to a read.
-    if (client.isDisconnected && requestKind(readRequestType(frame)) !== 'write') return;
-    if (this.#throttle.isOverdue(client, deferred)) this.#closeOverdue(client);
-    else if (client.phase === 'open' && this.#throttle.isTooLate(deferred)) this.#rejectLate(client, frame);
-    else this.#processFrame(client, frame);
-  }
-
-  #closeOverdue(client: Client): void {
-    this.#step.counts.requestsDropped++;
-    const text = `a request has waited longer than the session timeout of ${client.timeoutMs} ms`;
-    this.close(client, { code: 'requestOverdue', text });
-  }
-
-  #rejectLate(client: Client, frame: Uint8Array): void {
-    this.#step.counts.requestsThrottled++;
-    this.#limitLog.report('throttledOpWaitTime', 'requests fail with ThrottledOp because they waited too long', {
-      address: client.address,
-      session: formatSessionId(client.sessionId),
-    });
-    this.#service?.touch(client);
-    this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);
-  }
-
-  #processRequest(client: Client, frame: Uint8Array, service: RequestService): void {
-    if (frame.length < REQUEST_HEADER_BYTES) {
-      const text = `a frame of ${frame.length} bytes is too short for a request`;
-      this.close(client, { code: 'malformedRequest', text });
-      return;
-    }
-    const xid = readRequestXid(frame);
-    const type = readRequestType(frame);
-    this.#expiry.touch(client, this.#step.nowMs, client.timeoutMs);
-    if (type === OpCode.auth || type === OpCode.sasl) {
-      this.#logins.handleRequest(client, xid, type, frame);
-      return;
-    }
-    if (client.missingLogins.length > 0) {
-      this.#logins.rejectRequest(client, xid);
-      return;
-    }
-    // The session is closing, and its connection will be closed with it. ZooKeeper drops such requests too.
-    if (!service.touch(client)) return;
-    if (!this.#order.hasRoomFor(frame)) {
-      this.#rejectLarge(client, frame);
-      return;
-    }
-    const acceptedType = typeInDialect(type, client.dialect);
-    switch (requestKind(acceptedType)) {
-      case 'read':
-        this.#order.handleRead(client, xid, acceptedType, frame);
-        break;
-      case 'write':
-      case 'sync':
-        this.#order.handleWrite(client, xid, acceptedType, frame, service);
-        break;
-      case 'unknown':
-        // As in ZooKeeper, the zxid is -1: the request did not reach the database.
-        this.#replies.replyHeader(client, xid, -1, ReplyCode.unimplemented);
-        this.close(client, { code: 'unsupportedRequest', text: `request type ${type} is not supported` });
-        break;
-    }
-  }
-
-  #rejectLarge(client: Client, frame: Uint8Array): void {
-    this.#step.counts.largeRequestsRejected++;
-    const text = `with a request of ${frame.length} bytes, the large requests in progress exceed largeRequestMaxBytes`;
-    this.close(client, { code: 'tooManyLargeRequests', text });
   }
 
   #remove(client: Client): void {
@@ -371,7 +263,7 @@ export class Clients {
     this.#backpressure.remove(client);
     this.#clients.delete(client.id);
     this.#opener.remove(client);
-    this.#expiry.remove(client);
+    this.#timeouts.remove(client);
     this.#database.watches.removeWatcher(client.id);
     this.#order.removeClient(client);
   }

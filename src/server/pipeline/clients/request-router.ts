@@ -1,0 +1,153 @@
+import { formatSessionId } from '../../../common/session-id.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
+import type { MemberObserver } from '../member-observer.ts';
+import type { ExpiryQueue } from '../sessions/expiry-queue.ts';
+import type { Step } from '../step.ts';
+import type { FrameHandler } from './client-backpressure.ts';
+import {
+  readRequestType,
+  readRequestXid,
+  REQUEST_HEADER_BYTES,
+  type Client,
+  type CloseClient,
+  type DeferredFrame,
+} from './client.ts';
+import { typeInDialect } from './dialect.ts';
+import type { LimitLog } from './limit-log.ts';
+import type { Logins } from './logins.ts';
+import type { ReplyBuffer } from './reply-buffer.ts';
+import { requestKind } from './request-kind.ts';
+import type { RequestOrder } from './request-order.ts';
+import type { RequestService } from './request-service.ts';
+import type { RequestThrottle } from './request-throttle.ts';
+import type { SessionOpener } from './session-opener.ts';
+
+/** Where a {@link RequestRouter} passes frames, and what it needs to reject them. */
+export interface RequestRouterDependencies {
+  readonly opener: SessionOpener;
+  readonly logins: Logins;
+  readonly order: RequestOrder;
+  readonly throttle: RequestThrottle;
+  readonly expiry: ExpiryQueue<Client>;
+  readonly replies: ReplyBuffer;
+  readonly limitLog: LimitLog;
+  readonly step: Step;
+  readonly observer: Partial<MemberObserver>;
+  readonly close: CloseClient;
+}
+
+/**
+ * Decides what a frame is: a handshake, a login, a read or a write. Passes it on to the part that processes it, or
+ * rejects it because it is malformed, too large or too late.
+ */
+export class RequestRouter implements FrameHandler {
+  /** Undefined while this member serves no clients. */
+  service: RequestService | undefined;
+  readonly #opener: SessionOpener;
+  readonly #logins: Logins;
+  readonly #order: RequestOrder;
+  readonly #throttle: RequestThrottle;
+  readonly #expiry: ExpiryQueue<Client>;
+  readonly #replies: ReplyBuffer;
+  readonly #limitLog: LimitLog;
+  readonly #step: Step;
+  readonly #observer: Partial<MemberObserver>;
+  readonly #close: CloseClient;
+
+  constructor(dependencies: RequestRouterDependencies) {
+    this.#opener = dependencies.opener;
+    this.#logins = dependencies.logins;
+    this.#order = dependencies.order;
+    this.#throttle = dependencies.throttle;
+    this.#expiry = dependencies.expiry;
+    this.#replies = dependencies.replies;
+    this.#limitLog = dependencies.limitLog;
+    this.#step = dependencies.step;
+    this.#observer = dependencies.observer;
+    this.#close = dependencies.close;
+  }
+
+  process(client: Client, frame: Uint8Array): void {
+    const { service } = this;
+    if (client.phase === 'open' && service !== undefined) this.#processRequest(client, frame, service);
+    else if (client.phase !== 'closed') this.#opener.handleFrame(client, frame, service);
+  }
+
+  /** Processes a frame that had to wait because its client was paused. */
+  processLate(client: Client, deferred: DeferredFrame): void {
+    const { frame, sinceMs } = deferred;
+    this.#observer.onRequestDelayed?.(this.#step.nowMs - sinceMs);
+    // A disconnected client cannot receive the reply to a read.
+    if (client.isDisconnected && requestKind(readRequestType(frame)) !== 'write') return;
+    if (this.#throttle.isOverdue(client, deferred)) this.#closeOverdue(client);
+    else if (client.phase === 'open' && this.#throttle.isTooLate(deferred)) this.#rejectLate(client, frame);
+    else this.process(client, frame);
+  }
+
+  /** Closes the clients whose oldest waiting request is overdue. */
+  closeOverdueClients(): void {
+    for (const client of this.#throttle.overdueClients()) this.#closeOverdue(client);
+  }
+
+  #closeOverdue(client: Client): void {
+    this.#step.counts.requestsDropped++;
+    const text = `a request has waited longer than the session timeout of ${client.timeoutMs} ms`;
+    this.#close(client, { code: 'requestOverdue', text });
+  }
+
+  #rejectLate(client: Client, frame: Uint8Array): void {
+    this.#step.counts.requestsThrottled++;
+    this.#limitLog.report('throttledOpWaitTime', 'requests fail with ThrottledOp because they waited too long', {
+      address: client.address,
+      session: formatSessionId(client.sessionId),
+    });
+    this.service?.touch(client);
+    this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);
+  }
+
+  #processRequest(client: Client, frame: Uint8Array, service: RequestService): void {
+    if (frame.length < REQUEST_HEADER_BYTES) {
+      const text = `a frame of ${frame.length} bytes is too short for a request`;
+      this.#close(client, { code: 'malformedRequest', text });
+      return;
+    }
+    const xid = readRequestXid(frame);
+    const type = readRequestType(frame);
+    this.#expiry.touch(client, this.#step.nowMs, client.timeoutMs);
+    if (type === OpCode.auth || type === OpCode.sasl) {
+      this.#logins.handleRequest(client, xid, type, frame);
+      return;
+    }
+    if (client.missingLogins.length > 0) {
+      this.#logins.rejectRequest(client, xid);
+      return;
+    }
+    // The session is closing, and its connection will be closed with it. ZooKeeper drops such requests too.
+    if (!service.touch(client)) return;
+    if (!this.#order.hasRoomFor(frame)) {
+      this.#rejectLarge(client, frame);
+      return;
+    }
+    const acceptedType = typeInDialect(type, client.dialect);
+    switch (requestKind(acceptedType)) {
+      case 'read':
+        this.#order.handleRead(client, xid, acceptedType, frame);
+        break;
+      case 'write':
+      case 'sync':
+        this.#order.handleWrite(client, xid, acceptedType, frame, service);
+        break;
+      case 'unknown':
+        // As in ZooKeeper, the zxid is -1: the request did not reach the database.
+        this.#replies.replyHeader(client, xid, -1, ReplyCode.unimplemented);
+        this.#close(client, { code: 'unsupportedRequest', text: `request type ${type} is not supported` });
+        break;
+    }
+  }
+
+  #rejectLarge(client: Client, frame: Uint8Array): void {
+    this.#step.counts.largeRequestsRejected++;
+    const text = `with a request of ${frame.length} bytes, the large requests in progress exceed largeRequestMaxBytes`;
+    this.#close(client, { code: 'tooManyLargeRequests', text });
+  }
+}

@@ -1,0 +1,61 @@
+import type { SessionId } from '../../common/types.ts';
+import { readTimeline } from '../../state/database/timeline-znode.ts';
+import type { ClientId } from './client-connection.ts';
+import type { MemberParts } from './member-parts.ts';
+import type { Inspection, MemberStatus } from './member-status.ts';
+
+/** The state and the counts of a member, for `/status` and metrics. */
+export function memberStatus({
+  config,
+  step,
+  database,
+  replies,
+  clients,
+  readOnlyMode,
+  role,
+}: MemberParts): MemberStatus {
+  const { current } = role;
+  return {
+    role: current,
+    isReadOnly: readOnlyMode.isActive,
+    lastZxid: database.lastZxid,
+    epoch: current.state === 'looking' ? 0 : current.epoch,
+    timeline: readTimeline(database),
+    znodes: database.znodeCount,
+    ephemerals: database.ephemeralCount,
+    watches: database.watches.count,
+    dataBytes: database.dataBytes,
+    sizeBytes: database.sizeBytes,
+    sizeBytesMax: config.sizeBytesMax,
+    sessions: database.sessions.size,
+    clients: clients.count,
+    outstandingRequests: clients.outstandingRequests,
+    connectionDropProbability: clients.connectionDropProbability,
+    pendingSyncs: role.leader?.pendingSyncs ?? 0,
+    packetsReceived: clients.framesReceived,
+    packetsSent: replies.framesSent,
+    counts: step.counts,
+  };
+}
+
+/** Read access to the sessions, watches and znodes of a member, for administrative commands. */
+export function inspectMember({ database, clients, role }: MemberParts): Inspection {
+  const sessionOf = (client: ClientId): SessionId => clients.get(client)?.sessionId ?? 0n;
+  return {
+    sessions: database.sessions,
+    ephemerals: (session) => database.ephemerals(session),
+    watchedPaths: (client) => database.watches.pathsOf(client),
+    watchedPathCountOf: (client) => database.watches.pathCountOf(client),
+    hasWatch: (type, path, client) => database.watches.has(type, path, client),
+    znode: (path) => database.znode(path),
+    *watchesByPath() {
+      for (const [path, watchers] of database.watches.byPath()) yield [path, watchers.map(sessionOf)];
+    },
+    watchedPathCount: database.watches.pathCount,
+    watcherCount: database.watches.watcherCount,
+    localSessionCount: () => role.localSessionCount,
+    sessionExpiries: () => role.leader?.sessionExpiries(),
+    sessionOrigins: (after) => role.origins.after(after),
+    quotas: () => database.quotas(),
+  };
+}

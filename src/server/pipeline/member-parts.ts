@@ -1,0 +1,90 @@
+import type { Random } from '../../common/types.ts';
+import { createDatabase } from '../../state/database/database.ts';
+import type { Database } from '../../state/database/types.ts';
+import { createAccess } from './auth/access.ts';
+import { Clients } from './clients/clients.ts';
+import { ReplyBuffer } from './clients/reply-buffer.ts';
+import { WriteResponder } from './clients/write-responder.ts';
+import { DigestLog } from './digest-log.ts';
+import type { MemberConfig } from './member-config.ts';
+import { MemberRole, type MemberRoleDependencies } from './member-role.ts';
+import { ReadOnlyMode } from './read-only-mode.ts';
+import { KeeperReads } from './reads/keeper-reads.ts';
+import { ReadResponder } from './reads/read-responder.ts';
+import { WatchEvents } from './reads/watch-events.ts';
+import { WatchQuota } from './reads/watch-quota.ts';
+import { WatchRequests } from './reads/watch-requests.ts';
+import { SessionIds } from './sessions/session-ids.ts';
+import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
+import { Step } from './step.ts';
+
+/** The parts of a member that serve clients. */
+export interface MemberParts {
+  readonly config: MemberConfig;
+  readonly step: Step;
+  readonly database: Database;
+  readonly replies: ReplyBuffer;
+  readonly clients: Clients;
+  readonly role: MemberRole;
+  readonly readOnlyMode: ReadOnlyMode;
+  readonly snapshots: SnapshotSchedule;
+  readonly digests: DigestLog | undefined;
+}
+
+/** How the parts reach the ZAB peer, the metrics and the audit log. */
+type MemberCallbacks = Pick<MemberRoleDependencies, 'learners' | 'deferZabInput' | 'observer' | 'auditor'>;
+
+/** Creates the parts of a member and connects them. Some refer to later ones, through functions that run only in a step. */
+export function createMemberParts(config: MemberConfig, random: Random, callbacks: MemberCallbacks): MemberParts {
+  const { observer } = callbacks;
+  const step = new Step();
+  const access = createAccess(config);
+  const replies = new ReplyBuffer(observer);
+  const database = createDatabase({
+    watchSink: (event, watchers, acl) => events.fire(event, watchers, acl),
+    keepDigest: config.digestEnabled ?? false,
+    hashSeed: Math.floor(random.next() * 2 ** 32),
+  });
+  const watchQuota = new WatchQuota(database.watches, config.watchBytesMax ?? Infinity, step);
+  const watchRequests = new WatchRequests(database, access, replies, watchQuota);
+  const reads = new ReadResponder(
+    database,
+    access,
+    replies,
+    watchRequests,
+    new KeeperReads(database, access, watchRequests, () => role.offeredDialect, observer),
+    (client, reason) => clients.close(client, reason),
+    observer,
+  );
+  const writes = new WriteResponder(database, replies);
+  const sessionIds = new SessionIds(config.zab.serverId, random);
+  const clients: Clients = new Clients(
+    config,
+    database,
+    step,
+    replies,
+    reads,
+    writes,
+    sessionIds,
+    random,
+    observer ?? {},
+  );
+  const events: WatchEvents = new WatchEvents(access, replies, clients, observer);
+  const digests = config.digestEnabled === true ? new DigestLog() : undefined;
+  const snapshots = new SnapshotSchedule(
+    { transactions: config.snapshotEveryTransactions, bytes: config.snapshotEveryBytes ?? Infinity },
+    random,
+  );
+  const readOnlyMode = new ReadOnlyMode(config.readOnlyAfterMs ?? Infinity, database, clients, step);
+  const role: MemberRole = new MemberRole({
+    config,
+    database,
+    access,
+    clients,
+    step,
+    snapshots,
+    digests,
+    ...callbacks,
+  });
+  return { config, step, database, replies, clients, role, readOnlyMode, snapshots, digests };
+}
