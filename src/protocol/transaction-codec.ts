@@ -1,4 +1,4 @@
-import { assert } from '../common/errors.ts';
+import { assert, unreachable } from '../common/errors.ts';
 import { JuteReader, throwMalformed } from './jute-reader.ts';
 import { JuteWriter } from './jute-writer.ts';
 import { OpCode } from './opcodes.ts';
@@ -136,6 +136,8 @@ export function writeTxn(writer: JuteWriter, txn: Txn): void {
         writer.endLength(mark);
       }
       break;
+    default:
+      unreachable(txn, 'type of a transaction');
   }
 }
 

@@ -1,3 +1,4 @@
+import { unreachable } from '../../common/errors.ts';
 import { throwMalformed } from '../jute-reader.ts';
 import type { JuteReader } from '../jute-reader.ts';
 import type { JuteWriter } from '../jute-writer.ts';
@@ -54,6 +55,8 @@ export function writeMultiRequest(writer: JuteWriter, operations: readonly Multi
       case OpCode.getChildren:
         requests.writePathWatchRequest(writer, operation);
         break;
+      default:
+        unreachable(operation, 'operation of a multi');
     }
   }
   writeMultiEnd(writer);
@@ -74,7 +77,9 @@ export function readOperations<T>(reader: JuteReader, readOperation: (reader: Ju
 }
 
 /** Reads the body of one operation. */
-export function readMultiOperation(reader: JuteReader, type: number): MultiOperation {
+export function readMultiOperation(reader: JuteReader, code: number): MultiOperation {
+  // Any number can arrive here. With this type, the compiler requires a case for every operation.
+  const type = code as MultiOperation['type'];
   switch (type) {
     case OpCode.create:
     case OpCode.create2:
@@ -91,7 +96,9 @@ export function readMultiOperation(reader: JuteReader, type: number): MultiOpera
     case OpCode.getChildren:
       return { type, ...requests.readPathWatchRequest(reader) };
     default:
-      return throwMalformed(`a multi contains an operation of type ${type}, which is not allowed`);
+      return throwMalformed(
+        `a multi contains an operation of type ${String(type satisfies never)}, which is not allowed`,
+      );
   }
 }
 
@@ -125,6 +132,8 @@ export function writeMultiResponse(writer: JuteWriter, results: readonly MultiRe
       case OpCode.error:
         writer.writeInt(result.error);
         break;
+      default:
+        unreachable(result, 'result of a multi');
     }
   }
   writeMultiEnd(writer);
@@ -139,7 +148,8 @@ export function readMultiResponse(reader: JuteReader): MultiResult[] {
   return results;
 }
 
-function readResult(reader: JuteReader, type: number): MultiResult {
+function readResult(reader: JuteReader, code: number): MultiResult {
+  const type = code as MultiResult['type'];
   switch (type) {
     case OpCode.create:
     case OpCode.createIfNotExists:
@@ -160,6 +170,6 @@ function readResult(reader: JuteReader, type: number): MultiResult {
     case OpCode.error:
       return { type, error: reader.readInt() };
     default:
-      return throwMalformed(`a multi contains a result of type ${type}, which is not allowed`);
+      return throwMalformed(`a multi contains a result of type ${String(type satisfies never)}, which is not allowed`);
   }
 }

@@ -1,3 +1,4 @@
+import { unreachable } from '../../common/errors.ts';
 import type { Database } from '../../state/database/types.ts';
 import { isMalformed } from '../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
@@ -228,6 +229,13 @@ function reportWrites(txn: Txn, observer: Partial<MemberObserver>): void {
       if (txn.parts.every(({ type }) => type !== OpCode.error))
         for (const part of txn.parts) reportWrites(part, observer);
       break;
+    case OpCode.setACL:
+    case OpCode.check:
+    case OpCode.createSession:
+    case OpCode.closeSession:
+    case OpCode.error:
+      break;
     default:
+      unreachable(txn, 'type of a transaction');
   }
 }

@@ -1,6 +1,6 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { ClientInfo } from '../../pipeline/member-status.ts';
-import { OpCode } from '../../../protocol/opcodes.ts';
+import { abbreviationOf } from '../../pipeline/request-types.ts';
 import type { ConnectionInfo, ServerView } from '../server-view.ts';
 import { jsonInteger } from './admin-response.ts';
 import { formerStatsFields } from './former-names.ts';
@@ -9,40 +9,6 @@ import { formerStatsFields } from './former-names.ts';
 
 /** Java's SelectionKey.OP_READ: ZooKeeper waits for requests of the client. */
 const INTEREST_OPS = 1;
-
-/** ZooKeeper's abbreviations in `lop` and `last_operation` (FinalRequestProcessor). */
-const OPERATION_NAMES = new Map<number, string>([
-  [OpCode.ping, 'PING'],
-  [OpCode.multi, 'MULT'],
-  [OpCode.multiRead, 'MLTR'],
-  [OpCode.create, 'CREA'],
-  [OpCode.create2, 'CREA'],
-  [OpCode.createContainer, 'CREA'],
-  [OpCode.createTTL, 'CREA'],
-  [OpCode.delete, 'DELE'],
-  [OpCode.setData, 'SETD'],
-  [OpCode.reconfig, 'RECO'],
-  [OpCode.setACL, 'SETA'],
-  [OpCode.closeSession, 'CLOS'],
-  [OpCode.sync, 'SYNC'],
-  [OpCode.exists, 'EXIS'],
-  [OpCode.getData, 'GETD'],
-  [OpCode.setWatches, 'SETW'],
-  [OpCode.setWatches2, 'STW2'],
-  [OpCode.addWatch, 'ADDW'],
-  [OpCode.getACL, 'GETA'],
-  [OpCode.getChildren, 'GETC'],
-  [OpCode.getChildren2, 'GETC'],
-  [OpCode.getAllChildrenNumber, 'GETACN'],
-  [OpCode.checkWatches, 'CHKW'],
-  [OpCode.removeWatches, 'REMW'],
-  [OpCode.whoAmI, 'HOMI'],
-  [OpCode.getEphemerals, 'GETE'],
-  [OpCode.filteredList, 'GETC'],
-  [OpCode.checkNotExists, 'CHEC'],
-  [OpCode.createIfNotExists, 'CREA'],
-  [OpCode.removeRecursive, 'DELE'],
-]);
 
 /** The lines of `cons` or, if `isBrief`, of `stat`. */
 export function* connectionLines(view: ServerView, isBrief: boolean): Generator<string> {
@@ -117,5 +83,5 @@ export function* openConnections(view: ServerView): Generator<readonly [ClientIn
 
 function lastOperation({ latency: { lastType } }: ConnectionInfo): string {
   // The request that opened the session is not measured.
-  return lastType === undefined ? 'SESS' : (OPERATION_NAMES.get(lastType) ?? 'NA');
+  return lastType === undefined ? 'SESS' : abbreviationOf(lastType);
 }

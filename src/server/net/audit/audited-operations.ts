@@ -1,6 +1,8 @@
+import { unreachable } from '../../../common/errors.ts';
 import type { ApplyResult } from '../../../state/database/types.ts';
 import { withoutHash } from '../../pipeline/auth/access.ts';
 import { keeperResults } from '../../pipeline/clients/keeper-results.ts';
+import type { WriteOpCode } from '../../pipeline/request-types.ts';
 import type { ClientWrite } from '../../pipeline/member-observer.ts';
 import { isKeeperWrite, type KeeperOperation } from '../../../protocol/client/keeper.ts';
 import { readMultiRequest } from '../../../protocol/client/multi.ts';
@@ -39,8 +41,8 @@ export function auditedOperations(
   error: number,
   applied: ApplyResult | undefined,
 ): readonly AuditedOperation[] {
-  if (write.type === OpCode.multi || isKeeperWrite(write.type)) return auditedParts(write, error, applied);
   const change = changeOf(write);
+  if (change === 'parts') return auditedParts(write, error, applied);
   if (change === undefined) return [];
   const failed = error !== ReplyCode.ok || applied === undefined || applied.error !== ReplyCode.ok;
   if (failed) return [{ ...change, result: 'failure' }];
@@ -81,12 +83,19 @@ function auditedPart(operation: KeeperOperation, part: ApplyResult | undefined):
       return [{ operation: 'delete', znode, result: 'success' }];
     case OpCode.setData:
       return [{ operation: 'setData', znode, result: 'success' }];
-    default:
+    case OpCode.check:
+    case OpCode.checkNotExists:
+    case OpCode.getData:
+    case OpCode.getChildren:
       return [];
+    default:
+      return unreachable(operation, 'operation of a multi');
   }
 }
 
-function changeOf({ type, frame, offset }: ClientWrite): Change | undefined {
+/** Returns `parts` if the transaction of the write is a multi, and undefined if the write is not audited. */
+function changeOf({ type: code, frame, offset }: ClientWrite): Change | 'parts' | undefined {
+  const type = code as WriteOpCode | typeof OpCode.createSession;
   const reader = new JuteReader(frame, offset);
   switch (type) {
     case OpCode.create:
@@ -112,8 +121,17 @@ function changeOf({ type, frame, offset }: ClientWrite): Change | undefined {
       });
     case OpCode.reconfig:
       return { operation: 'reconfig' };
-    default:
+    case OpCode.multi:
+    case OpCode.keeperMulti:
+    case OpCode.checkNotExists:
+    case OpCode.createIfNotExists:
+    case OpCode.removeRecursive:
+      return 'parts';
+    case OpCode.createSession:
+    case OpCode.closeSession:
       return undefined;
+    default:
+      return unreachable(type, 'type of a write');
   }
 }
 

@@ -1,4 +1,4 @@
-import { requestKind } from '../../pipeline/clients/request-kind.ts';
+import { requestKind } from '../../pipeline/request-types.ts';
 import { int32At } from '../../../protocol/jute-reader.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import { Summary } from './summary.ts';

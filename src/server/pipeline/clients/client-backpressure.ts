@@ -1,6 +1,7 @@
 import type { Step } from '../step.ts';
 import type { Client, DeferredFrame } from './client.ts';
 import type { RequestThrottle } from './request-throttle.ts';
+import { QUEUED_READ_COST_MAX } from '../request-types.ts';
 
 /**
  * Reply bytes that a client may cause in one step. Its further requests wait until it has received them. Without this
@@ -8,9 +9,6 @@ import type { RequestThrottle } from './request-throttle.ts';
  * reads them.
  */
 export const REPLY_BYTES_PER_STEP = 1024 * 1024;
-
-/** Reads that may wait behind one write. When the write completes, all of them are answered before the next write. */
-export const QUEUED_READ_COST_MAX = 100;
 
 /** What {@link ClientBackpressure} does with frames. */
 export interface FrameHandler {

@@ -1,9 +1,8 @@
 import type { ApplyResult } from '../../../state/database/types.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { CloseReason } from '../client-connection.ts';
-import { QUEUED_READ_COST_MAX } from './client-backpressure.ts';
 import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
-import { requestKind } from './request-kind.ts';
+import { readCost, requestKind } from '../request-types.ts';
 import type { ReadService, RequestService } from './request-service.ts';
 import type { LargeRequestConfig } from './throttle-config.ts';
 import type { WriteResponder } from './write-responder.ts';
@@ -14,9 +13,6 @@ export const SESSION_MOVED: CloseReason = {
   code: 'sessionMoved',
   text: 'the client has moved its session to another server, but still sends requests here',
 };
-
-/** The reply to getChildren can be many times larger than the data of a znode. */
-const GET_CHILDREN_COST = 10;
 
 /**
  * Keeps the requests of a session in order. Replies are sent in the order of the requests, and a request sees the
@@ -160,19 +156,5 @@ export class RequestOrder {
     } else if (this.#writeResponder.respond(request) === 'close') {
       this.#close(client, type === OpCode.closeSession ? SESSION_CLOSED : SESSION_MOVED);
     }
-  }
-}
-
-/** Returns how many reads a waiting read counts as. The actual size of its reply is not known yet. */
-function readCost(type: number): number {
-  switch (type) {
-    case OpCode.multiRead:
-      return QUEUED_READ_COST_MAX;
-    case OpCode.getChildren:
-    case OpCode.getChildren2:
-    case OpCode.filteredList:
-      return GET_CHILDREN_COST;
-    default:
-      return 1;
   }
 }

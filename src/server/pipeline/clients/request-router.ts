@@ -16,7 +16,7 @@ import { typeInDialect } from './dialect.ts';
 import type { LimitLog } from './limit-log.ts';
 import type { Logins } from './logins.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';
-import { requestKind } from './request-kind.ts';
+import { requestKind } from '../request-types.ts';
 import type { RequestOrder } from './request-order.ts';
 import type { RequestService } from './request-service.ts';
 import type { RequestThrottle } from './request-throttle.ts';

@@ -2,7 +2,7 @@ import { OpCode } from '../../../protocol/opcodes.ts';
 import type { Step } from '../step.ts';
 import { readRequestType, type Client, type DeferredFrame } from './client.ts';
 import type { LimitLog } from './limit-log.ts';
-import { requestKind } from './request-kind.ts';
+import { requestKind } from '../request-types.ts';
 import type { RequestThrottleConfig } from './throttle-config.ts';
 
 /** Counts the requests that wait for their reply. */

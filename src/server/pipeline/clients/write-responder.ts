@@ -1,3 +1,4 @@
+import { unreachable } from '../../../common/errors.ts';
 import type { ApplyResult, Database } from '../../../state/database/types.ts';
 import { readMultiRequest, writeMultiResponse, type MultiResult } from '../../../protocol/client/multi.ts';
 import { writeGetDataResponse } from '../../../protocol/client/responses.ts';
@@ -7,6 +8,7 @@ import { writeStat } from '../../../protocol/record-codecs.ts';
 import type { PendingRequest } from './client.ts';
 import { keeperResults } from './keeper-results.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';
+import type { WriteOpCode } from '../request-types.ts';
 
 /** Whether the connection stays open after a reply. */
 export type AfterReply = 'keepOpen' | 'close';
@@ -41,7 +43,8 @@ export class WriteResponder {
   #writeSuccess(request: PendingRequest, result: ApplyResult): void {
     const { writer } = this.#replies;
     this.#replies.beginReply(request.client, request.xid, this.#database.lastZxid, ReplyCode.ok);
-    switch (request.type) {
+    const type = request.type as WriteOpCode;
+    switch (type) {
       case OpCode.create:
         writer.writeString(result.path ?? '');
         break;
@@ -70,9 +73,14 @@ export class WriteResponder {
       case OpCode.keeperMulti:
         writeMultiResponse(writer, keeperMultiResults(request, result));
         break;
-      default:
-        // The other replies have no body.
+      case OpCode.delete:
+      case OpCode.closeSession:
+      case OpCode.checkNotExists:
+      case OpCode.removeRecursive:
+        // These replies have no body.
         break;
+      default:
+        unreachable(type, 'type of a write');
     }
     this.#replies.end();
   }

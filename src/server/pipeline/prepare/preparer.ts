@@ -12,6 +12,7 @@ import { CreateMode, OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.t
 import type { Acl, Identity } from '../../../protocol/records.ts';
 import type { Txn } from '../../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
+import type { WriteOpCode } from '../request-types.ts';
 import type { SessionOwner, SessionTracker } from '../sessions/session-tracker.ts';
 import { DataSizeLimit } from './data-size-limit.ts';
 import { flattenParts, KeeperWrites } from './keeper-writes.ts';
@@ -122,7 +123,8 @@ export class Preparer {
   }
 
   #prepare(request: WriteRequest, zxid: Zxid, nowMs: number): Prepared {
-    const { sessionId, type } = request;
+    const { sessionId } = request;
+    const type = request.type as WriteOpCode | typeof OpCode.createSession;
     if (type === OpCode.closeSession) return this.prepareCloseSession(sessionId, zxid);
     const reader = new JuteReader(request.bytes, request.offset);
     if (type === OpCode.createSession) {
@@ -156,7 +158,7 @@ export class Preparer {
       case OpCode.keeperMulti:
         return this.#keeperWrite(reader, type, context);
       default:
-        return ReplyCode.unimplemented;
+        return unimplemented(type);
     }
   }
 
@@ -328,6 +330,11 @@ export class Preparer {
         return this.#check(operation, context);
     }
   }
+}
+
+/** A learner can forward types that no client may send, such as `check`. The parameter makes the compiler require a case for each write. */
+function unimplemented(_type: never): Prepared {
+  return ReplyCode.unimplemented;
 }
 
 function isMultiWrite<T extends KeeperOperation>(operation: T): operation is Extract<T, MultiWrite | KeeperWrite> {

@@ -1,3 +1,4 @@
+import { unreachable } from '../../../common/errors.ts';
 import type { Database, Znode } from '../../../state/database/types.ts';
 import {
   readMultiRequest,
@@ -15,6 +16,7 @@ import { withoutHash, type Access } from '../auth/access.ts';
 import type { Client, CloseClient } from '../clients/client.ts';
 import type { ReplyBuffer } from '../clients/reply-buffer.ts';
 import type { ReadService } from '../clients/request-service.ts';
+import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { KeeperReads, ReadOutcome } from './keeper-reads.ts';
 import { MULTI_READ_BYTES_MAX, VISITED_ZNODE_BYTES } from './read-limits.ts';
@@ -63,7 +65,7 @@ export class ReadResponder implements ReadService {
   ): void {
     let code: number;
     try {
-      code = this.#dispatch(client, xid, type, new JuteReader(frame, offset), identities);
+      code = this.#dispatch(client, xid, type as ReadOpCode, new JuteReader(frame, offset), identities);
     } catch (error) {
       if (!isMalformed(error)) throw error;
       code = ReplyCode.marshallingError;
@@ -72,7 +74,13 @@ export class ReadResponder implements ReadService {
   }
 
   /** Writes the reply and returns `ok`, or returns the error without writing anything. */
-  #dispatch(client: Client, xid: number, type: number, reader: JuteReader, identities: readonly Identity[]): number {
+  #dispatch(
+    client: Client,
+    xid: number,
+    type: ReadOpCode,
+    reader: JuteReader,
+    identities: readonly Identity[],
+  ): number {
     switch (type) {
       case OpCode.ping:
         return this.#replyHeader(client, SpecialXid.ping);
@@ -116,7 +124,7 @@ export class ReadResponder implements ReadService {
         return code === ReplyCode.ok ? this.#replyHeader(client, xid) : code;
       }
       default:
-        return ReplyCode.unimplemented;
+        return unreachable(type, 'type of a read');
     }
   }
 

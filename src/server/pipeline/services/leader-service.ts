@@ -17,7 +17,7 @@ import type { LearnerConnection, ZabInput } from '../../zab/types.ts';
 import type { Access } from '../auth/access.ts';
 import type { Client, PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
-import { requestKind } from '../clients/request-kind.ts';
+import { requestKind } from '../request-types.ts';
 import { SESSION_MOVED } from '../clients/request-order.ts';
 import type { RequestService } from '../clients/request-service.ts';
 import type { ReconfigContext } from '../prepare/prepare-context.ts';

@@ -1,6 +1,5 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { SessionId } from '../../../common/types.ts';
-import { isKeeperWrite } from '../../../protocol/client/keeper.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { OWN_CLIENTS, PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import {
@@ -18,6 +17,7 @@ import type { LearnerConnection } from '../../zab/types.ts';
 import type { Client, PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { RequestService } from '../clients/request-service.ts';
+import { transactionTypeOf } from '../request-types.ts';
 import type { Step } from '../step.ts';
 import type { MemberSync } from './sync-queue.ts';
 
@@ -96,8 +96,7 @@ export class LearnerService implements RequestService {
     const next = this.#forwardedRequests.peek();
     if (next === undefined || next.xid !== header.cxid || next.sessionId !== header.sessionId) return undefined;
     // The leader closes expired sessions with xid 0. Some clients use xid 0 too, so compare the type as well.
-    const type = isKeeperWrite(next.type) ? OpCode.multi : next.type;
-    if (header.type !== type && header.type !== OpCode.error) return undefined;
+    if (header.type !== transactionTypeOf(next.type) && header.type !== OpCode.error) return undefined;
     return this.#forwardedRequests.shift();
   }
 

@@ -1,4 +1,5 @@
-import { isKeeperWrite, readKeeperOperations, type KeeperOperation } from '../../../protocol/client/keeper.ts';
+import { unreachable } from '../../../common/errors.ts';
+import { readKeeperOperations, type KeeperOperation } from '../../../protocol/client/keeper.ts';
 import { readMultiRequest } from '../../../protocol/client/multi.ts';
 import { readCreateRequest } from '../../../protocol/client/requests.ts';
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
@@ -6,6 +7,7 @@ import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { createSessionRequest, type Client, type PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import type { RequestService } from '../clients/request-service.ts';
+import type { WriteOpCode } from '../request-types.ts';
 import { isEphemeral } from '../prepare/prepare-create.ts';
 import type { LocalSessions } from '../sessions/local-sessions.ts';
 import type { Step } from '../step.ts';
@@ -80,13 +82,31 @@ export class LocalSessionService implements RequestService {
   }
 }
 
-function createsEphemeral({ type, frame, offset }: PendingRequest): boolean {
+function createsEphemeral({ type: code, frame, offset }: PendingRequest): boolean {
+  const type = code as WriteOpCode;
   try {
-    if (type === OpCode.create || type === OpCode.create2) {
-      return isEphemeral(readCreateRequest(new JuteReader(frame, offset)).flags);
+    switch (type) {
+      case OpCode.create:
+      case OpCode.create2:
+        return isEphemeral(readCreateRequest(new JuteReader(frame, offset)).flags);
+      case OpCode.multi:
+        return readMultiRequest(new JuteReader(frame, offset)).some(isEphemeralCreate);
+      case OpCode.createIfNotExists:
+      case OpCode.keeperMulti:
+        return readKeeperOperations(new JuteReader(frame, offset), type).some(isEphemeralCreate);
+      case OpCode.createContainer:
+      case OpCode.createTTL:
+      case OpCode.delete:
+      case OpCode.setData:
+      case OpCode.setACL:
+      case OpCode.reconfig:
+      case OpCode.closeSession:
+      case OpCode.checkNotExists:
+      case OpCode.removeRecursive:
+        return false;
+      default:
+        return unreachable(type, 'type of a write');
     }
-    if (isKeeperWrite(type)) return readKeeperOperations(new JuteReader(frame, offset), type).some(isEphemeralCreate);
-    return type === OpCode.multi && readMultiRequest(new JuteReader(frame, offset)).some(isEphemeralCreate);
   } catch (error) {
     // The leader rejects the request.
     if (!isMalformed(error)) throw error;
