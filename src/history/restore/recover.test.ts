@@ -8,7 +8,7 @@ import { listSetAside, purgeSuperseded, supersede } from '../../state/storage/no
 import { readMemberData, recoverEmpty, recoverSurvivor, reinstate } from './recover.ts';
 import { restore } from './restore.ts';
 import { creates, filesBelow, writeDataFile, writeLog, writeSnapshot } from '../testing/data-directories.ts';
-import { FaultyDisk } from '../testing/faulty-disk.ts';
+import { FileSystemFaults } from '../testing/file-system-faults.ts';
 import { backupAt, sampleSnapshot } from '../testing/snapshots.ts';
 import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 
@@ -89,7 +89,7 @@ async function injectFaults(t: TestContext, member: Member, command: () => Promi
   const template = `${member.root}.template`;
   fs.cpSync(member.root, template, { recursive: true });
   const before = liveFiles(member);
-  const healthy = new FaultyDisk(member.root, 0, 'none');
+  const healthy = new FileSystemFaults(member.root, 0, 'none');
   await healthy.during(command);
   const [after, expected] = [liveFiles(member), filesBelow(member.root)];
   assert.ok(healthy.changes > 40, `${healthy.changes} changes`);
@@ -97,7 +97,7 @@ async function injectFaults(t: TestContext, member: Member, command: () => Promi
     for (let at = 1; at <= healthy.changes; at++) {
       fs.rmSync(member.root, { recursive: true });
       fs.cpSync(template, member.root, { recursive: true });
-      const disk = new FaultyDisk(member.root, at, fault);
+      const disk = new FileSystemFaults(member.root, at, fault);
       await assert.rejects(disk.during(command), fault === 'error' ? /ZK_(STORAGE_FAILED|DISK_FULL).*ENOSPC/ : Error);
       const where = `${fault} at ${at}, after ${disk.log.at(-1)}`;
       if (fault === 'crash') {
@@ -126,7 +126,7 @@ test('reinstate survives an error or a crash at any change of the disk', async (
 
 test('each step of a replacement is durable before the next one begins', async (t) => {
   const member = await createMember(t);
-  const disk = new FaultyDisk(member.root, 0, 'none');
+  const disk = new FileSystemFaults(member.root, 0, 'none');
   await disk.during(() => ATTEMPTS['recover --zxid'](member, 1100));
   const steps = [
     ['fsyncSync currentEpoch', 'fsyncSync version-2', 'fsyncSync restoring', 'fsyncSync data'],

@@ -7,7 +7,7 @@ import { streamSnapshotFile } from '../../state/snapshots/snapshot-stream.ts';
 import { createDatabase } from '../../state/database/database.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
 import { restore } from './restore.ts';
-import { FaultyDisk } from '../testing/faulty-disk.ts';
+import { FileSystemFaults } from '../testing/file-system-faults.ts';
 import { backupAt } from '../testing/snapshots.ts';
 
 const scratch = fs.mkdtempSync(join(tmpdir(), 'zabctl-faults-'));
@@ -33,7 +33,7 @@ function filled() {
 }
 
 let directories = 0;
-async function run(disk: FaultyDisk) {
+async function run(disk: FileSystemFaults) {
   const dataDir = join(scratch, `data-${directories++}`, 'of a member');
   const outcome = await disk
     .during(() => restore(backupAt(backup), dataDir, { epoch }))
@@ -53,7 +53,7 @@ function filesOf(directory: string): Record<string, string> | undefined {
 }
 
 test('all files are durable before they appear in the data directory', async () => {
-  const disk = new FaultyDisk(scratch, 0, 'none');
+  const disk = new FileSystemFaults(scratch, 0, 'none');
   const { files, outcome } = await run(disk);
   assert.equal(outcome, 'restored');
   assert.deepEqual(Object.keys(files ?? {}), ['acceptedEpoch', 'currentEpoch', 'snapshot.44c00000000']);
@@ -72,12 +72,12 @@ test('all files are durable before they appear in the data directory', async () 
 });
 
 test('after an error or a crash at any change of the disk, there is all data or none, and the next restore succeeds', async () => {
-  const healthy = new FaultyDisk(scratch, 0, 'none');
+  const healthy = new FileSystemFaults(scratch, 0, 'none');
   const expected = (await run(healthy)).files;
   assert.ok(healthy.changes > 25, `${healthy.changes} changes`);
   for (const fault of ['error', 'crash'] as const) {
     for (let at = 1; at <= healthy.changes; at++) {
-      const disk = new FaultyDisk(scratch, at, fault);
+      const disk = new FileSystemFaults(scratch, at, fault);
       const { dataDir, outcome, files } = await run(disk);
       const where = `${fault} at ${at}, after ${disk.log.at(-1)}`;
       assert.notEqual(outcome, 'restored', where);

@@ -129,9 +129,9 @@ test('the leader lists its learners and which of them are synchronized', () => {
 test('the requests of one step are logged in one batch', () => {
   const ensemble = Ensemble.startServing(1);
   const clients = [1, 2, 3].map(() => ensemble.connectClient(1));
-  const appends = ensemble.disk(1).entries.length;
+  const appends = ensemble.appended(1).length;
   for (const client of clients) for (let i = 0; i < 10; i++) send.create(client, `/c${client.id}-${i}`);
   const persists = ensemble.countPersists(1, () => ensemble.run());
-  assert.equal(ensemble.disk(1).entries.length - appends, 30);
+  assert.equal(ensemble.appended(1).length - appends, 30);
   assert.equal(persists, 1);
 });

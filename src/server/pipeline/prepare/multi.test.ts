@@ -49,7 +49,7 @@ test('a create2 in a multi is logged as a create, which ZooKeeper 3.5 can apply,
   ]);
   const [created] = readMultiResponse(replyTo(ensemble, client, xid).body);
   assert.equal(created?.type === OpCode.create2 && created.stat.dataLength, 3);
-  const entry = ensemble.disk(1).entries.at(-1);
+  const entry = ensemble.appended(1).at(-1);
   assert.ok(entry !== undefined);
   const { txn } = decodeLogEntry(entry.bytes);
   assert.deepEqual(txn.type === OpCode.multi && txn.parts.map(({ type }) => type), [OpCode.create, OpCode.delete]);

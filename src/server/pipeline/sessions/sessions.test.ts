@@ -311,7 +311,7 @@ test('a session can be closed even if the paths of its ephemerals exceed the pac
   assert.equal(ensemble.member(1).status().ephemerals, 300);
   assert.equal(errorOf(ensemble, client, client.request(OpCode.closeSession)), ReplyCode.ok);
   assert.equal(ensemble.member(1).status().ephemerals, 0);
-  const closed = ensemble.disk(1).entries.at(-1);
+  const closed = ensemble.appended(1).at(-1);
   assert.ok(closed !== undefined && closed.bytes.length < 1000, `its transaction has ${closed?.bytes.length} bytes`);
   // Recovery leads to the same state.
   ensemble.crash(1);

@@ -30,8 +30,7 @@ test('a member saves snapshots by number of transactions, and recovers from the 
     send.create(client, `/n${i}`);
     ensemble.run();
   }
-  const { snapshot } = ensemble.disk(1);
-  assert.ok(snapshot !== undefined && snapshot.zxid > 0);
+  assert.ok((ensemble.savedSnapshots(1).at(-1) ?? 0) > 0);
   const before = ensemble.member(1).status();
   ensemble.crash(1);
   ensemble.start(1);
@@ -47,12 +46,11 @@ test('a member saves snapshots by log size too, so that a few large transactions
   const { ensemble, client } = startSingleMember({ snapshotEveryBytes: 10_000 });
   send.create(client, '/small');
   ensemble.run();
-  assert.equal(ensemble.disk(1).snapshot, undefined);
-  const zxids = new Set<number>();
+  assert.deepEqual(ensemble.savedSnapshots(1), []);
   for (let i = 0; i < 20; i++) {
     send.create(client, `/large${i}`, { data: new Uint8Array(3_000) });
     ensemble.run();
-    zxids.add(ensemble.disk(1).snapshot?.zxid ?? 0);
   }
+  const zxids = new Set(ensemble.savedSnapshots(1));
   assert.ok(zxids.size > 5, `${zxids.size} snapshots of 60 kB`);
 });

@@ -1,26 +1,25 @@
-import { HASHES } from '../../../common/digest-hashes.ts';
 import { assert } from '../../../common/errors.ts';
 import { SeededRandom } from '../../../common/testing/seeded-random.ts';
 import type { Random, ServerId } from '../../../common/types.ts';
-import { readMembership } from '../../config/reconfiguration.ts';
+import type { Zxid } from '../../../common/zxid.ts';
 import type { QuorumPacket } from '../../../protocol/quorum/messages.ts';
-import { majorityMembership } from '../../zab/membership.ts';
-import type { LearnerConnection, Membership, PeerMember } from '../../zab/types.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
+import { createDatabase } from '../../../state/database/database.ts';
+import { FaultDisk } from '../../../state/storage/testing/fault-disk.ts';
+import { singleDisk } from '../../../state/storage/testing/test-disk.ts';
+import { TestStorage } from '../../../state/storage/testing/test-storage.ts';
+import type { Recovery, StorageOperation } from '../../../state/storage/types.ts';
+import type { LearnerConnection } from '../../zab/types.ts';
 import { createMember } from '../member.ts';
 import type { ClientId } from '../client-connection.ts';
-import type { MemberConfig } from '../member-config.ts';
-import type { Member, MemberInput, MemberOutput } from '../types.ts';
-import { MemoryDisk, readAll } from './memory-disk.ts';
+import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../types.ts';
+import { memberConfig, type EnsembleConfig } from './ensemble-config.ts';
 import { TestClient } from './test-client.ts';
 
 /** After this many rounds without any time passing, the ensemble is in an endless loop. */
 const ROUNDS_WITHOUT_TIME_MAX = 10_000;
 
-interface EnsembleConfig extends Omit<Partial<MemberConfig>, 'zab'> {
-  /** This many of the last members are observers. */
-  readonly observers?: number;
-  readonly hasObserverMasters?: boolean;
-}
+const SNAPSHOT_CHUNK_BYTES = 4096;
 
 interface Link {
   readonly connection: LearnerConnection;
@@ -30,7 +29,9 @@ interface Link {
 
 interface Node {
   readonly id: ServerId;
-  readonly disk: MemoryDisk;
+  readonly disk: TestStorage;
+  readonly appended: LogEntry[];
+  readonly savedSnapshots: Zxid[];
   member: Member | undefined;
   inbox: MemberInput[];
   /** The connection to the leader. */
@@ -64,7 +65,9 @@ export class Ensemble {
     for (let id = 1; id <= size; id++) {
       const node: Node = {
         id,
-        disk: new MemoryDisk(),
+        disk: new TestStorage(singleDisk(new FaultDisk()), {}, { initialState: emptyState }),
+        appended: [],
+        savedSnapshots: [],
         member: undefined,
         inbox: [],
         link: undefined,
@@ -92,11 +95,10 @@ export class Ensemble {
 
   start(id: ServerId): void {
     const node = this.#node(id);
-    const member = createMember(this.#memberConfig(id), this.#random);
+    const member = createMember(memberConfig(this.#config, this.#nodes.size, id, node.configuration), this.#random);
     node.member = member;
     node.inbox = [];
-    node.disk.recover(member.recovery);
-    const { acceptedEpoch, currentEpoch } = node.disk;
+    const { acceptedEpoch, currentEpoch } = this.#recover(node);
     node.inbox.push({ type: 'start', acceptedEpoch, currentEpoch, mayVote: true });
   }
 
@@ -119,8 +121,14 @@ export class Ensemble {
     return member;
   }
 
-  disk(id: ServerId): MemoryDisk {
-    return this.#node(id).disk;
+  /** The entries that a server has appended to its log so far. */
+  appended(id: ServerId): readonly LogEntry[] {
+    return this.#node(id).appended;
+  }
+
+  /** The zxids of the snapshots that a server has saved so far. */
+  savedSnapshots(id: ServerId): readonly Zxid[] {
+    return this.#node(id).savedSnapshots;
   }
 
   /** The `pauseClients` outputs so far. */
@@ -316,16 +324,17 @@ export class Ensemble {
       }
       case 'persist':
         node.persists++;
-        for (const operation of output.operations) node.disk.persist(operation);
+        persist(node, output.operations);
         node.inbox.push({ type: 'persisted', ticket: output.ticket });
         break;
       case 'saveSnapshot':
-        node.disk.save(output.source);
+        node.disk.storage.saveSnapshot(output.source, () => node.savedSnapshots.push(output.source.zxid));
+        settle(node);
         node.inbox.push({ type: 'snapshotSaved', zxid: output.source.zxid });
         break;
       case 'truncateAndReload':
-        node.disk.truncate(output.zxid);
-        node.disk.recover(this.member(node.id).recovery);
+        persist(node, [{ type: 'truncate', zxid: output.zxid }]);
+        this.#recover(node);
         node.inbox.unshift({ type: 'reloaded' });
         break;
       case 'log':
@@ -342,6 +351,10 @@ export class Ensemble {
       case 'nextConfiguration':
         break;
     }
+  }
+
+  #recover(node: Node): Recovery {
+    return node.disk.storage.recover(this.member(node.id).recovery);
   }
 
   #connect(learner: Node, leader: Node): void {
@@ -365,43 +378,6 @@ export class Ensemble {
     else this.#node(link.leader).inbox.push({ type: 'learnerClosed', connection: link.connection });
   }
 
-  #membership(serverId: ServerId): Membership {
-    const voters = this.#nodes.size - (this.#config.observers ?? 0);
-    const members = [...this.#nodes.keys()].map((id): PeerMember => ({
-      id,
-      role: id > voters ? 'observer' : 'participant',
-    }));
-    if (this.#config.changeMembership === undefined) return majorityMembership({ members, version: 0, text: '' });
-    const lines = members.map(({ id, role }) => `server.${id}=server-${id}:2888:3888:${role};0.0.0.0:2181`);
-    return readMembership(this.#node(serverId).configuration ?? [...lines, 'version=0'].join('\n'));
-  }
-
-  #memberConfig(serverId: ServerId): MemberConfig {
-    return {
-      minSessionTimeoutMs: 4000,
-      maxSessionTimeoutMs: 40_000,
-      maxFrameBytes: 0xfffff,
-      outstandingRequestsMax: 1000,
-      snapshotEveryTransactions: 100_000,
-      skipAcl: false,
-      digestAuth: { hash: HASHES['SHA-1'], superDigest: undefined },
-      extendedTypesEnabled: false,
-      enforceQuota: false,
-      ...this.#config,
-      zab: {
-        serverId,
-        membership: this.#membership(serverId),
-        readMembership: this.#config.changeMembership === undefined ? undefined : readMembership,
-        tickTimeMs: 2000,
-        initLimitTicks: 10,
-        syncLimitTicks: 5,
-        committedLogEntries: 500,
-        offersCumulativePackets: true,
-        hasObserverMasters: this.#config.hasObserverMasters ?? false,
-      },
-    };
-  }
-
   /** The servers with a running process. */
   get running(): ServerId[] {
     return [...this.#nodes.values()].filter((node) => node.member !== undefined).map((node) => node.id);
@@ -416,6 +392,30 @@ export class Ensemble {
     assert(node !== undefined, `there is no server ${id}`);
     return node;
   }
+}
+
+function persist(node: Node, operations: readonly StorageOperation[]): void {
+  for (const operation of operations) if (operation.type === 'append') node.appended.push(...operation.entries);
+  node.disk.storage.persist(operations, () => undefined);
+  settle(node);
+}
+
+/** Makes all writes durable, without any time passing. */
+function settle({ disk }: Node): void {
+  disk.settle();
+  if (disk.failure !== undefined) throw disk.failure;
+}
+
+function emptyState(): StateSnapshot {
+  return createDatabase({ watchSink: () => undefined }).snapshot();
+}
+
+function readAll(source: StateSnapshot): Uint8Array[] {
+  const chunks: Uint8Array[] = [];
+  for (let chunk = source.next(SNAPSHOT_CHUNK_BYTES); chunk !== undefined; chunk = source.next(SNAPSHOT_CHUNK_BYTES)) {
+    chunks.push(chunk.slice());
+  }
+  return chunks;
 }
 
 /** Returns the same values in every run, so that tests are reproducible. */

@@ -2,8 +2,7 @@ import type { Zxid } from '../../../common/zxid.ts';
 import type { LogEntry } from '../../../protocol/transactions.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { DEFAULT_SETTINGS, type StorageSettings } from '../engine.ts';
-import type { RecoveryOptions } from '../recovery.ts';
-import { SingleThreadStorage } from './single-thread-storage.ts';
+import { SingleThreadStorage, type SingleThreadStorageOptions } from './single-thread-storage.ts';
 import type { Recovery, RecoveryReceiver, SnapshotSource, StorageDisks } from '../types.ts';
 
 // The state of the server in these tests is its history: the list of the zxids that were applied.
@@ -85,7 +84,7 @@ export class TestStorage {
   constructor(
     disks: StorageDisks,
     settings: Partial<StorageSettings> = {},
-    recovery: Partial<Pick<RecoveryOptions, 'trustEmptySnapshot' | 'isStandalone'>> = {},
+    recovery: Partial<Pick<SingleThreadStorageOptions, 'trustEmptySnapshot' | 'isStandalone' | 'initialState'>> = {},
   ) {
     this.storage = new SingleThreadStorage({
       disks,
@@ -95,8 +94,8 @@ export class TestStorage {
       decompressors: noDecompressors,
       trustEmptySnapshot: false,
       isStandalone: false,
-      ...recovery,
       initialState: () => snapshotOf([]),
+      ...recovery,
       onFailure: (error) => (this.failure = error),
       onWarning: (message) => this.warnings.push(message),
     });

@@ -22,7 +22,7 @@ type Fault = 'none' | 'error' | 'crash';
 class Crashed extends Error {}
 
 /** Injects a fault into one change of the disk, and records all changes. */
-export class FaultyDisk {
+export class FileSystemFaults {
   changes = 0;
   readonly log: string[] = [];
   readonly #root: string;
