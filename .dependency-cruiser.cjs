@@ -88,8 +88,9 @@ const subfolders = {
   },
   // The parts of the plan: data flows through them in one direction.
   'src/operator/plan': {
-    shared: ['model.ts'],
+    shared: ['model/.+'],
     allowed: {
+      model: [],
       shared: [],
       restrictions: [],
       tls: ['shared'],

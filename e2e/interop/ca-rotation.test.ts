@@ -10,7 +10,7 @@ import { connect } from 'node:tls';
 import { temporaryDirectory } from '../../src/common/testing/temporary-directory.ts';
 import { X509Pki } from '../../src/operator/pki/pki.ts';
 import { readCredentials } from '../../src/operator/pki/read-credentials.ts';
-import type { StoredCredentials } from '../../src/operator/plan/model.ts';
+import type { StoredCredentials } from '../../src/operator/plan/model/observed.ts';
 import { FakeCluster } from '../../src/operator/plan/testing/fake-cluster.ts';
 import { fromOperatorCa } from '../../src/operator/plan/tls/operator-ca.ts';
 import { publish } from '../../src/operator/plan/tls/publication.ts';

@@ -14,7 +14,7 @@ import { keyOf } from '../kube/informer/object-cache.ts';
 import { ResilientOperator } from '../kube/resilient-operator.ts';
 import { WorkQueue } from '../kube/queue/work-queue.ts';
 import { runWorkers, type WorkResult } from '../kube/queue/workers.ts';
-import type { PlanSettings } from '../plan/model.ts';
+import type { PlanSettings } from '../plan/model/settings.ts';
 import { X509Pki } from '../pki/pki.ts';
 import { KINDS } from '../resources/kubernetes.ts';
 import { MANAGER } from '../resources/names.ts';

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { REQUEUE, type StepFailure } from './model.ts';
+import { REQUEUE } from './model/result.ts';
+import type { StepFailure } from './model/step.ts';
 import { conditionOf, FakeCluster, readyCluster } from './testing/fake-cluster.ts';
 
 const rejection: StepFailure = {

@@ -1,7 +1,10 @@
 import { CLUSTER_REASONS, type ReasonInfo } from '../../api/cluster-reasons.ts';
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
 import { observedFields, recordedFields, runDuties, type Outcome } from './duties/run-duties.ts';
-import { REQUEUE, type Conclusion, type Observed, type Plan, type PlanSettings, type StepFailure } from './model.ts';
+import type { Observed } from './model/observed.ts';
+import { REQUEUE, type Conclusion, type Plan } from './model/result.ts';
+import type { PlanSettings } from './model/settings.ts';
+import type { StepFailure } from './model/step.ts';
 import { deriveState, isIn, type ClusterState } from './state/cluster-state.ts';
 import { TAKE_OVER_STAGES } from './state/stage.ts';
 import { findings } from './status/findings.ts';

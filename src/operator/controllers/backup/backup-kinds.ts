@@ -24,7 +24,7 @@ import type { ObservedBackup } from '../../plan/backup/model.ts';
 import { planBackup } from '../../plan/backup/plan-backup.ts';
 import { planSchedule, type ObservedSchedule, type ScheduleTimes } from '../../plan/backup/plan-schedule.ts';
 import { selectExpired } from '../../plan/backup/retention.ts';
-import type { PlanSettings } from '../../plan/model.ts';
+import type { PlanSettings } from '../../plan/model/settings.ts';
 import { jobProgress, podsOf } from '../../plan/shared/job-progress.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
 import { backupJobName, backupLabels, removalJobName } from '../../resources/backup/backup-jobs.ts';

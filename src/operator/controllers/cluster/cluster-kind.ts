@@ -6,7 +6,10 @@ import {
 } from '../../../api/coordination-cluster.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { EventRecorder } from '../../kube/event-recorder.ts';
-import type { Observed, Plan, PlanSettings, Reconfiguration } from '../../plan/model.ts';
+import type { Observed } from '../../plan/model/observed.ts';
+import type { Plan } from '../../plan/model/result.ts';
+import type { PlanSettings } from '../../plan/model/settings.ts';
+import type { Reconfiguration } from '../../plan/model/step.ts';
 import { planCluster } from '../../plan/plan.ts';
 import { clusterViolation, kdcViolation } from '../../plan/restrictions/violations.ts';
 import { isOneOf, stageOf, TAKE_OVER_STAGES } from '../../plan/state/stage.ts';

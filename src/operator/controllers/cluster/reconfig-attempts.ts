@@ -1,4 +1,4 @@
-import type { Reconfiguration } from '../../plan/model.ts';
+import type { Reconfiguration } from '../../plan/model/step.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import type { ReconfigureOutcome } from './reconfigure.ts';
 

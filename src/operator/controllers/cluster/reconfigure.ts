@@ -4,7 +4,7 @@ import type { SaslLogin } from '../../../client/sasl.ts';
 import type { ClientTls } from '../../../client/tls.ts';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
 import type { WriteHooks } from '../../kube/client/kube-client.ts';
-import type { Reconfiguration } from '../../plan/model.ts';
+import type { Reconfiguration } from '../../plan/model/step.ts';
 import type { SuperUser } from '../../resources/operator-secret.ts';
 
 /** The outcome of a reconfiguration. */

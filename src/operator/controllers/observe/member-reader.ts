@@ -2,7 +2,7 @@ import { z } from 'zod';
 import { AdminClient } from '../../../client/admin-client.ts';
 import { describeSocketError, type ClientTls } from '../../../client/tls.ts';
 import { MEMBER_STATES } from '../../../common/admin-api.ts';
-import type { MemberReport, ReportedStore, ReportedTls, ReportedTlsFailure } from '../../plan/model.ts';
+import type { MemberReport, ReportedStore, ReportedTls, ReportedTlsFailure } from '../../plan/model/member-report.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
 import { PORTS } from '../../resources/names.ts';
 

@@ -6,7 +6,7 @@ import { adminRequest, readJson } from '../../../client/admin-request.ts';
 import { ARCHIVER_PATHS } from '../../../common/archive-status.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { ReadableCache } from '../../kube/informer/object-cache.ts';
-import type { ArchiverReport, ObservedArchiver } from '../../plan/model.ts';
+import type { ArchiverReport, ObservedArchiver } from '../../plan/model/observed.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
 import { KINDS, type Deployment, type Pod } from '../../resources/kubernetes.ts';
 import { archiverLabels, archiverName, namespaceOf } from '../../resources/names.ts';

@@ -1,7 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
-import type { Observed } from '../../plan/model.ts';
+import type { Observed } from '../../plan/model/observed.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';
 import { CLIENT_CA_KEY } from '../../resources/listeners/member-ports.ts';
 import { namespaceOf } from '../../resources/names.ts';

@@ -3,7 +3,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { isForbidden } from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
-import type { Observed } from '../../plan/model.ts';
+import type { Observed } from '../../plan/model/observed.ts';
 import { jobProgress, podsOf } from '../../plan/shared/job-progress.ts';
 import { pendingRestore } from '../../plan/shared/recovery-requests.ts';
 import { restoreCheckLabels } from '../../resources/backup/restore-check-job.ts';

@@ -5,7 +5,7 @@ import { AdminClient } from '../../../client/admin-client.ts';
 import { probeServer, type PortAccess } from '../../../client/probe.ts';
 import type { ServerProbe } from '../../../client/take-over/source-ensemble.ts';
 import { findServer } from '../../plan/duties/take-over/layout.ts';
-import type { ObservedSource } from '../../plan/model.ts';
+import type { ObservedSource } from '../../plan/model/observed.ts';
 import { startedTakeOver } from '../../plan/state/stage.ts';
 import { podAddress, sourcePodNames } from '../../plan/state/take-over.ts';
 import { KINDS, type ConfigMap, type Pod, type Secret } from '../../resources/kubernetes.ts';

@@ -2,7 +2,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { ClientTls } from '../../../client/tls.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Pki } from '../../pki/pki.ts';
-import type { ObservedTls, StoredCredentials } from '../../plan/model.ts';
+import type { ObservedTls, StoredCredentials } from '../../plan/model/observed.ts';
 import { KINDS, type Pod, type Secret } from '../../resources/kubernetes.ts';
 import { memberAddress, namespaceOf } from '../../resources/names.ts';
 import { certificateName, type Certificate } from '../../resources/tls/cert-manager.ts';

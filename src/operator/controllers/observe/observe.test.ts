@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import { ApiError } from '../../kube/client/errors.ts';
-import type { Observed } from '../../plan/model.ts';
+import type { Observed } from '../../plan/model/observed.ts';
 import { FakeCluster, readyCluster } from '../../plan/testing/fake-cluster.ts';
 import { fakePki } from '../../plan/testing/fake-pki.ts';
 import { KINDS } from '../../resources/kubernetes.ts';

@@ -3,7 +3,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { ReadableCache } from '../../kube/informer/object-cache.ts';
 import type { Pki } from '../../pki/pki.ts';
-import type { Observed } from '../../plan/model.ts';
+import type { Observed } from '../../plan/model/observed.ts';
 import { isBootstrapped } from '../../plan/shared/bootstrap-latch.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
 import { isOwnedBy } from '../../plan/shared/ownership.ts';

@@ -7,7 +7,7 @@ import { digestMd5Login } from '../../../client/sasl.ts';
 import type { ClientTls } from '../../../client/tls.ts';
 import { keytabPrincipals } from '../../../security/kerberos/keytab.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
-import type { Observed } from '../../plan/model.ts';
+import type { Observed } from '../../plan/model/observed.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';
 import { KERBEROS_KEYS } from '../../resources/listeners/member-ports.ts';
 import { namespaceOf } from '../../resources/names.ts';

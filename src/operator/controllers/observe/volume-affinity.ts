@@ -1,7 +1,7 @@
 import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import { isForbidden } from '../../kube/client/errors.ts';
-import type { Observed } from '../../plan/model.ts';
+import type { Observed } from '../../plan/model/observed.ts';
 import type { PersistentVolumeClaim, Pod } from '../../resources/kubernetes.ts';
 
 const PERSISTENT_VOLUME: ResourceType = {

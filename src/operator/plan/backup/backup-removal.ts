@@ -2,7 +2,9 @@ import type { CoordinationBackup, CoordinationBackupStatus } from '../../../api/
 import { backupUrl, removalJob } from '../../resources/backup/backup-jobs.ts';
 import type { PodSettings } from '../../resources/backup/snapshot-job.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
-import { REQUEUE, type PlannedEvent, type Step } from '../model.ts';
+import type { PlannedEvent } from '../model/report.ts';
+import { REQUEUE } from '../model/result.ts';
+import type { Step } from '../model/step.ts';
 import { deleteByUid } from '../shared/deletions.ts';
 import { describeFailures, jobProgress, podProblem } from '../shared/job-progress.ts';
 import { explain } from '../shared/pod-diagnosis.ts';

@@ -1,7 +1,7 @@
 import type { BackupEventReason, BackupReason } from '../../../api/backup-reasons.ts';
 import { nextConditions, truncateMessage } from '../../../api/conditions.ts';
 import type { BackupPhase, CoordinationBackup, CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
-import type { PlannedEvent } from '../model.ts';
+import type { PlannedEvent } from '../model/report.ts';
 import type { Diagnosis } from '../shared/pod-diagnosis.ts';
 
 /** How far a backup is, and why. */

@@ -1,6 +1,7 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Job, Pod } from '../../resources/kubernetes.ts';
-import type { PlannedEvent, Step } from '../model.ts';
+import type { PlannedEvent } from '../model/report.ts';
+import type { Step } from '../model/step.ts';
 
 /** What to do about a resource: the steps in order, then status and Events. */
 export interface ResourcePlan<Status> {

@@ -4,7 +4,9 @@ import { hasDestination } from '../../resources/backup/snapshot-access.ts';
 import { hasSameTemplate, type PodSettings } from '../../resources/backup/snapshot-job.ts';
 import type { Job } from '../../resources/kubernetes.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
-import { REQUEUE, type PlanSettings, type Step } from '../model.ts';
+import { REQUEUE } from '../model/result.ts';
+import type { PlanSettings } from '../model/settings.ts';
+import type { Step } from '../model/step.ts';
 import { clusterViolation, destinationViolation, trustedImage } from '../restrictions/violations.ts';
 import { deleteByUid } from '../shared/deletions.ts';
 import {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Deployment } from '../../resources/kubernetes.ts';
-import type { ArchiverReport } from '../model.ts';
+import type { ArchiverReport } from '../model/observed.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 const destination = { s3: { bucket: 'backups', credentialsSecretRef: { name: 'keys' } } };

@@ -3,7 +3,7 @@ import { ARCHIVER_PORT } from '../../../api/ports.ts';
 import { archiveAccess, ARCHIVER_CONTAINER } from '../../resources/backup/archiver.ts';
 import { hasDestination } from '../../resources/backup/snapshot-access.ts';
 import { archiverName } from '../../resources/names.ts';
-import type { Report } from '../model.ts';
+import type { Report } from '../model/report.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { diagnosePod, elapsedMs, explain, NOT_READY_TIMEOUT_MS } from '../shared/pod-diagnosis.ts';
 import { explainPruned } from '../shared/pruned-field.ts';

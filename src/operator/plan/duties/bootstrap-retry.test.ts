@@ -2,7 +2,8 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { ConfigMap } from '../../resources/kubernetes.ts';
 import { selectorLabels } from '../../resources/names.ts';
-import { REQUEUE, type Observed } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
+import { REQUEUE } from '../model/result.ts';
 import { conditionOf, FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 const storage = { size: '1Gi', whenDeleted: 'Retain', whenScaled: 'Retain' } as const;

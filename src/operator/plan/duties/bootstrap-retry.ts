@@ -2,7 +2,9 @@ import type { BootstrapLatch, CoordinationCluster } from '../../../api/coordinat
 import { counterOf, epochOf } from '../../../common/zxid.ts';
 import type { PersistentVolumeClaim, StatefulSet } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM, PORTS } from '../../resources/names.ts';
-import type { MemberReport, Observed, PlannedEvent } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
+import type { Observed } from '../model/observed.ts';
+import type { PlannedEvent } from '../model/report.ts';
 import { deleteByUid, deleteIfUnchanged, type Deletion } from '../shared/deletions.ts';
 import { isTerminating, listNames } from '../shared/objects.ts';
 import { isVolumeOf } from '../shared/ownership.ts';

@@ -6,7 +6,7 @@ import type { CoordinationClusterSpec } from '../../../api/coordination-cluster.
 import type { ConfigMap } from '../../resources/kubernetes.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
 import { RENEW_ANNOTATION, ROTATE_CA_ANNOTATION } from '../../resources/tls/secrets.ts';
-import type { MemberReport, ReportedTlsFailure } from '../model.ts';
+import type { MemberReport, ReportedTlsFailure } from '../model/member-report.ts';
 import { runCertManager, type Deviation } from '../testing/fake-cert-manager.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 import { DAY_MS } from '../tls/validity.ts';

@@ -1,7 +1,7 @@
 import type { ClusterTlsStatus } from '../../../api/tls.ts';
 import { mountsCertificates, tlsModeOf } from '../../resources/tls/mode.ts';
 import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
-import type { Report } from '../model.ts';
+import type { Report } from '../model/report.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listPods } from '../state/member-health.ts';
 import { diagnoseTls } from '../state/tls-failures.ts';

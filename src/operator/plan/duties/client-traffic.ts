@@ -1,5 +1,6 @@
 import { CLIENT_TRAFFIC_LABEL, isFenced } from '../../resources/names.ts';
-import type { PlannedEvent, Step } from '../model.ts';
+import type { PlannedEvent } from '../model/report.ts';
+import type { Step } from '../model/step.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
 import type { DutyResult } from './duty.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { CLUSTER_FINALIZER } from '../../resources/names.ts';
-import type { Plan } from '../model.ts';
+import type { Plan } from '../model/result.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 /** What a plan deletes, as `Kind name`, and `release` where it removes the finalizer. */

@@ -1,6 +1,7 @@
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import type { SetSizes } from '../../resources/names.ts';
-import type { Report, Step } from '../model.ts';
+import type { Report } from '../model/report.ts';
+import type { Step } from '../model/step.ts';
 
 /** Some fields of the status. */
 export type StatusFields = {

@@ -1,5 +1,5 @@
 import { OBSERVERS_MAX, VOTERS_MAX, type ForeignServer } from '../../../api/coordination-cluster.ts';
-import type { Report } from '../model.ts';
+import type { Report } from '../model/report.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import {

@@ -1,5 +1,5 @@
 import type { MemberSlot } from '../../resources/names.ts';
-import type { Report } from '../model.ts';
+import type { Report } from '../model/report.ts';
 import { explain, NOT_READY_TIMEOUT_MS, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { hasJoinTimedOut } from '../state/member-health.ts';

@@ -1,6 +1,6 @@
 import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { POD_CREATION_RETRY_ANNOTATION } from '../../resources/names.ts';
-import type { Step } from '../model.ts';
+import type { Step } from '../model/step.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { podNames } from '../state/stateful-sets.ts';

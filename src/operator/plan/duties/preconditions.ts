@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { operatorSecretName } from '../../resources/names.ts';
-import type { Report } from '../model.ts';
+import type { Report } from '../model/report.ts';
 import { nameConflict } from '../shared/name-conflict.ts';
 import { explainPruned } from '../shared/pruned-field.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

@@ -1,6 +1,8 @@
 import { SERVER_CONTAINER } from '../../resources/names.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
-import type { Observed, Report, Step } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
+import type { Report } from '../model/report.ts';
+import type { Step } from '../model/step.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import { containerStatus, explainBriefly } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

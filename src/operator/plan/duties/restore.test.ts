@@ -5,7 +5,8 @@ import { parseCoordinationBackup, type CoordinationBackup } from '../../../api/c
 import { RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
 import type { Job, PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
-import type { MemberReport, Observed } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
+import type { Observed } from '../model/observed.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import type { CheckOutcome } from '../testing/fake-snapshot-checks.ts';
 

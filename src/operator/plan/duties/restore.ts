@@ -1,6 +1,6 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { sourceAccess } from '../../resources/backup/snapshot-access.ts';
-import type { Step } from '../model.ts';
+import type { Step } from '../model/step.ts';
 import { deleteByUid } from '../shared/deletions.ts';
 import { deleteIfHeld } from '../shared/job-progress.ts';
 import { isTerminating } from '../shared/objects.ts';

@@ -1,6 +1,6 @@
 import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { memberSlots, serverLine, type MemberRole, type MemberSlot } from '../../resources/names.ts';
-import type { PlannedEvent, Report } from '../model.ts';
+import type { PlannedEvent, Report } from '../model/report.ts';
 import { describeWithOwner } from '../shared/name-conflict.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
 import { isAbsentForLong, listAbsent, listPods, listRemaining, notReadyReason } from '../state/member-health.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { Observed } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 describe('a volume that is nearly full', () => {

@@ -1,5 +1,6 @@
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
-import type { Report, Step } from '../model.ts';
+import type { Report } from '../model/report.ts';
+import type { Step } from '../model/step.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isLarger, parseQuantity } from '../shared/quantity.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

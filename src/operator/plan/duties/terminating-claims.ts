@@ -1,4 +1,4 @@
-import type { Report } from '../model.ts';
+import type { Report } from '../model/report.ts';
 import { majorityOf, type Member } from '../state/members.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 

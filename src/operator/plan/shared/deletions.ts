@@ -1,6 +1,7 @@
 import type { ObjectMeta } from '../../../api/objects.ts';
 import type { Kind } from '../../resources/kubernetes.ts';
-import type { PlannedEvent, Step } from '../model.ts';
+import type { PlannedEvent } from '../model/report.ts';
+import type { Step } from '../model/step.ts';
 
 /** A step that deletes an object. */
 export type Deletion = Extract<Step, { readonly do: 'delete' }>;

@@ -1,6 +1,6 @@
 import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
 import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
-import type { Step } from '../model.ts';
+import type { Step } from '../model/step.ts';
 import { deleteByUid } from './deletions.ts';
 import { containerStatus, diagnosePod, type Diagnosis } from './pod-diagnosis.ts';
 import { isTerminating } from './objects.ts';

@@ -1,6 +1,6 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
-import type { Report } from '../model.ts';
+import type { Report } from '../model/report.ts';
 import { isOfEarlierCluster, isOwnedBy } from './ownership.ts';
 
 /**

@@ -2,7 +2,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject, OwnerReference } from '../../../api/objects.ts';
 import type { Kind, PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import { CLUSTER_UID_LABEL, isMemberClaim, objectLabels } from '../../resources/names.ts';
-import type { Step } from '../model.ts';
+import type { Step } from '../model/step.ts';
 
 /** Whether the object names this very cluster as an owner. */
 export function isOwnedBy(cluster: CoordinationCluster, { metadata }: KubeObject): boolean {

@@ -1,7 +1,8 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { CLUSTER_FINALIZER, sessionSecretName } from '../../resources/names.ts';
 import { operatorSecret, separateSessionSecret } from '../../resources/operator-secret.ts';
-import type { Observed, Step } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
+import type { Step } from '../model/step.ts';
 import { isTerminating } from './objects.ts';
 
 /** Adds the operator's finalizer if it is missing. The API server rejects that for a terminating resource. */

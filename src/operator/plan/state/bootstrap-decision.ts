@@ -2,7 +2,8 @@ import { VOTERS_MAX, type BootstrapLatch, type CoordinationCluster } from '../..
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import { allMemberSlots, isMemberClaim, ordinalOfClaim, selectorLabels } from '../../resources/names.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
-import type { Observed, Report } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
+import type { Report } from '../model/report.ts';
 import { isTerminating, listNames } from '../shared/objects.ts';
 import { majorityOf } from './members.ts';
 import type { RestoreSourceState } from './restore-source.ts';

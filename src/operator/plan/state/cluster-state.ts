@@ -9,7 +9,8 @@ import type { PersistentVolumeClaim, StatefulSet } from '../../resources/kuberne
 import { allMemberSlots, memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
 import { superDigest, superUser, type SuperUser } from '../../resources/operator-secret.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
-import type { Observed, PlanSettings } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
+import type { PlanSettings } from '../model/settings.ts';
 import { clusterViolation, trustedImage } from '../restrictions/violations.ts';
 import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
 import { isTerminating } from '../shared/objects.ts';

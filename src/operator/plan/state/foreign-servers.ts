@@ -1,6 +1,7 @@
 import type { CoordinationCluster, ForeignServer, MembershipStatus } from '../../../api/coordination-cluster.ts';
 import { allMemberSlots } from '../../resources/names.ts';
-import type { MemberReport, Observed } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
+import type { Observed } from '../model/observed.ts';
 
 // A foreign server is in the configuration of the ensemble, but is no member of this CoordinationCluster: it runs in another Kubernetes
 // cluster, or belongs to an ensemble that this one has joined. It counts for the quorum, and scaling never adds or removes it.

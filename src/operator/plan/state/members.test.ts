@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { MemberReport } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
 import { readyCluster } from '../testing/fake-cluster.ts';
 
 // Pod addresses are reused, so another server may answer at the address of a member.

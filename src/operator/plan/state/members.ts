@@ -16,7 +16,8 @@ import {
 import { templateFingerprint } from '../../resources/pod-template.ts';
 import { RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
 import { zooCfg } from '../../resources/zoo-cfg.ts';
-import type { MemberReport, Observed } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
+import type { Observed } from '../model/observed.ts';
 import { diagnosePod, failedInitContainer, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { currentMembership, isListed, type Membership } from './membership.ts';
 import { absentForeignVoters, foreignVoters, isForeignId } from './foreign-servers.ts';

@@ -1,6 +1,6 @@
 import type { BootstrapLatch, CoordinationCluster, MembershipStatus } from '../../../api/coordination-cluster.ts';
 import { memberSlots, type MemberSlot } from '../../resources/names.ts';
-import type { MemberReport } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
 import { isForeignId, joinedServers } from './foreign-servers.ts';
 
 /** The ensemble's voting configuration, as far as the operator knows it. */

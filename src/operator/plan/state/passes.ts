@@ -1,5 +1,5 @@
 import type { Pod, PodTemplate } from '../../resources/kubernetes.ts';
-import type { Observed } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
 import { isObservedByKubernetes } from './stateful-sets.ts';
 
 /** A setting that changes in several rolling restarts, because members work together only in the same or in adjacent modes. */

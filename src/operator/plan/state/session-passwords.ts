@@ -2,7 +2,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { ApachePasswords } from '../../resources/ensemble.ts';
 import { isPodReady, type Pod } from '../../resources/kubernetes.ts';
 import { PASSWORD_MODES, passwordModeOf } from '../../resources/session-passwords.ts';
-import type { Observed } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
 import { unchangedMs } from '../shared/pod-diagnosis.ts';
 import { nextMode } from './passes.ts';
 import { FORMED_STAGES, isOneOf, type Stage } from './stage.ts';

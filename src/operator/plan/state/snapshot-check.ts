@@ -2,7 +2,7 @@ import type { RestoreSource } from '../../../api/restore.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { restoreCheckJob } from '../../resources/backup/restore-check-job.ts';
 import type { Job } from '../../resources/kubernetes.ts';
-import type { Observed } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
 import { jobOutputs, jobProgress, lastFailure, podProblem } from '../shared/job-progress.ts';
 import { explain } from '../shared/pod-diagnosis.ts';
 import { isTerminating } from '../shared/objects.ts';

@@ -1,7 +1,7 @@
 import type { StatefulSet } from '../../resources/kubernetes.ts';
 import type { MemberRole } from '../../resources/names.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';
-import type { Observed } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
 
 /** The StatefulSet that creates the pods of this role, as observed. */
 export function observedSet(observed: Observed, role: MemberRole): StatefulSet | undefined {

@@ -13,7 +13,7 @@ import {
 import { isPodReady, type Pod } from '../../resources/kubernetes.ts';
 import { joinHostPort, type MemberRole } from '../../resources/names.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';
-import type { Observed, ObservedSource } from '../model.ts';
+import type { Observed, ObservedSource } from '../model/observed.ts';
 import { diagnosePod, elapsedMs, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { summarizeMembers, type Member, type Members, type ObservedMember } from './members.ts';
 import type { Membership } from './membership.ts';

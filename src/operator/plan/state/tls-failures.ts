@@ -1,6 +1,7 @@
 import type { TlsFailureReason } from '../../../common/tls-status.ts';
 import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
-import type { Report, ReportedTlsFailure } from '../model.ts';
+import type { ReportedTlsFailure } from '../model/member-report.ts';
+import type { Report } from '../model/report.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { Member } from './members.ts';

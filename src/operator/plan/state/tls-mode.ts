@@ -2,7 +2,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { TLS_MODES, type TlsMode } from '../../../api/tls.ts';
 import { isPodReady, type Pod } from '../../resources/kubernetes.ts';
 import { mountsCertificates, tlsModeOf } from '../../resources/tls/mode.ts';
-import type { Observed } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
 import { NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diagnosis.ts';
 import { nextMode } from './passes.ts';
 import { FORMED_STAGES, isOneOf, type Stage } from './stage.ts';

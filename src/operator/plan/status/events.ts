@@ -2,7 +2,7 @@ import { CLUSTER_REASONS, type ClusterReason, type HealthyReason } from '../../.
 import type { Condition } from '../../../api/common-schemas.ts';
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import { isFormerCondition } from '../../../api/former-names.ts';
-import type { PlannedEvent } from '../model.ts';
+import type { PlannedEvent } from '../model/report.ts';
 
 /** Every cluster begins with it, and nothing has happened by then. */
 const INITIAL_REASON = 'NotBootstrapped' satisfies ClusterReason;

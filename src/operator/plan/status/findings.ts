@@ -1,7 +1,8 @@
 import { CLUSTER_REASONS } from '../../../api/cluster-reasons.ts';
 import type { DutyCondition } from '../../../api/conditions.ts';
 import type { Outcome } from '../duties/run-duties.ts';
-import type { Report, StepFailure } from '../model.ts';
+import type { Report } from '../model/report.ts';
+import type { StepFailure } from '../model/step.ts';
 
 /** Something that keeps the cluster from being as the manifest asks, by priority in a list of them. */
 export interface Finding extends Report {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Plan } from '../model.ts';
+import type { Plan } from '../model/result.ts';
 import { planCluster } from '../plan.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 

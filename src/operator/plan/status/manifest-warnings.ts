@@ -1,4 +1,4 @@
-import type { PlannedEvent } from '../model.ts';
+import type { PlannedEvent } from '../model/report.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
 /** Warnings about a valid manifest that is probably not what its author wants. Events expire, so the condition Accepted has them too. */

@@ -18,7 +18,7 @@ import {
 import { clientService, peerService } from '../../resources/services.ts';
 import { ownServiceAccount } from '../../resources/service-account.ts';
 import { statefulSet, type ClaimOptions, type StatefulSetOptions } from '../../resources/stateful-set.ts';
-import type { Step } from '../model.ts';
+import type { Step } from '../model/step.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { SERVING_STAGES } from '../state/stage.ts';

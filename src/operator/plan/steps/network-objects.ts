@@ -8,7 +8,7 @@ import { clientServiceName, memberSlots, networkPolicyName, peerServiceName } fr
 import { networkPolicy } from '../../resources/network-policy.ts';
 import { multiClusterServices } from '../../resources/services.ts';
 import { caBundle } from '../../resources/tls/secrets.ts';
-import type { Step } from '../model.ts';
+import type { Step } from '../model/step.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 

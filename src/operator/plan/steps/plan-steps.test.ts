@@ -3,7 +3,7 @@ import { describe, test } from 'node:test';
 import type { DigestAlgorithm } from '../../../common/digest-auth.ts';
 import { digestIdentity } from '../../../common/digest-hashes.ts';
 import type { ConfigMap } from '../../resources/kubernetes.ts';
-import type { Plan } from '../model.ts';
+import type { Plan } from '../model/result.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 /** The steps as `Kind name`, or their type if they apply nothing. */

@@ -1,5 +1,5 @@
 import type { Outcome } from '../duties/run-duties.ts';
-import type { Step } from '../model.ts';
+import type { Step } from '../model/step.ts';
 import { addFinalizer, createSecret } from '../shared/prerequisites.ts';
 import { ensembleOf, isIn, type ClusterState } from '../state/cluster-state.ts';
 import { SERVING_STAGES } from '../state/stage.ts';

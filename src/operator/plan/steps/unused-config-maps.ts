@@ -7,7 +7,7 @@ import {
   memberSlots,
   recoveredConfigMapName,
 } from '../../resources/names.ts';
-import type { Step } from '../model.ts';
+import type { Step } from '../model/step.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { mounts } from '../state/members.ts';
 import { isObservedByKubernetes } from '../state/stateful-sets.ts';

@@ -12,7 +12,8 @@ import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
 import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
 import type { ObservedBackup, ResourcePlan } from '../backup/model.ts';
 import { planBackup } from '../backup/plan-backup.ts';
-import type { PlannedEvent, Step } from '../model.ts';
+import type { PlannedEvent } from '../model/report.ts';
+import type { Step } from '../model/step.ts';
 import { SIDECAR } from './fake-snapshot-checks.ts';
 
 /** The outcome of the next attempt of a Job. */

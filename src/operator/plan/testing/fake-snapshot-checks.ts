@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
 import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
-import type { Observed } from '../model.ts';
+import type { Observed } from '../model/observed.ts';
 
 /** The outcome of a check: the result for a valid source, an error message, or a pod that cannot start. */
 export type CheckOutcome =

@@ -6,7 +6,9 @@ import type { ConfigMap, Pod, StatefulSet } from '../../resources/kubernetes.ts'
 import { superUser } from '../../resources/operator-secret.ts';
 import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import type { SourcePodSpec, SourceService } from '../../resources/take-over/source-objects.ts';
-import type { MemberReport, Observed, ObservedSource, Reconfiguration, Step } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
+import type { Observed, ObservedSource } from '../model/observed.ts';
+import type { Reconfiguration, Step } from '../model/step.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { stageOf } from '../state/stage.ts';

@@ -5,7 +5,8 @@ import type { Certificate } from '../../resources/tls/cert-manager.ts';
 import { PURPOSES } from '../../resources/tls/identities.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
 import { CERTIFICATES_VERSION_ANNOTATION, type Credentials } from '../../resources/tls/secrets.ts';
-import type { MemberReport, Observed, StoredCredentials } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
+import type { Observed, StoredCredentials } from '../model/observed.ts';
 import type { FakeKubernetes } from './fake-kubernetes.ts';
 import { fakePki } from './fake-pki.ts';
 

@@ -12,7 +12,8 @@ import {
   type Credentials,
   type KeyPair,
 } from '../../resources/tls/secrets.ts';
-import type { ObservedTls, Step, StoredCredentials } from '../model.ts';
+import type { ObservedTls, StoredCredentials } from '../model/observed.ts';
+import type { Step } from '../model/step.ts';
 import type { CertificateContext, CertificateHolder } from './source.ts';
 import { formatTime, HOUR_MS, renewalDeadlineMs } from './validity.ts';
 

@@ -2,7 +2,10 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
 import type { MemberSlot } from '../../resources/names.ts';
 import type { Credentials } from '../../resources/tls/secrets.ts';
-import type { MemberReport, Observed, Report, Step } from '../model.ts';
+import type { MemberReport } from '../model/member-report.ts';
+import type { Observed } from '../model/observed.ts';
+import type { Report } from '../model/report.ts';
+import type { Step } from '../model/step.ts';
 import type { Diagnosis } from '../shared/pod-diagnosis.ts';
 
 /** What the decisions about certificates need to know of a member. */

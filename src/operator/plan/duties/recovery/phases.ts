@@ -1,7 +1,8 @@
 import type { RecoveryStatus } from '../../../../api/recovery.ts';
 import { RESTORE_CONTAINER } from '../../../resources/backup/restore.ts';
 import { memberSlots } from '../../../resources/names.ts';
-import type { Report, Step } from '../../model.ts';
+import type { Report } from '../../model/report.ts';
+import type { Step } from '../../model/step.ts';
 import { deleteIfUnchanged } from '../../shared/deletions.ts';
 import { isTerminating } from '../../shared/objects.ts';
 import { elapsedMs, explain } from '../../shared/pod-diagnosis.ts';

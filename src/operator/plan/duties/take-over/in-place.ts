@@ -2,7 +2,7 @@ import type { SourceLayout } from '../../../../api/take-over.ts';
 import { interimConfigMap, interimSet, revisionOf, zabkeeperSet } from '../../../resources/take-over/interim-sets.ts';
 import { findManifest, takeOverPrefix } from '../../../resources/take-over/saved-manifest.ts';
 import type { SourceSet } from '../../../resources/take-over/source-objects.ts';
-import type { Step } from '../../model.ts';
+import type { Step } from '../../model/step.ts';
 import { deleteIfUnchanged } from '../../shared/deletions.ts';
 import { isTerminating } from '../../shared/objects.ts';
 import { ensembleOf } from '../../state/cluster-state.ts';

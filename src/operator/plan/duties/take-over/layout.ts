@@ -10,7 +10,7 @@ import {
   type SourcePodSpec,
   type SourceSet,
 } from '../../../resources/take-over/source-objects.ts';
-import type { ObservedSource } from '../../model.ts';
+import type { ObservedSource } from '../../model/observed.ts';
 
 type Settings = Readonly<Record<string, string>>;
 

@@ -4,7 +4,7 @@ import type { MemberRole } from '../../../resources/names.ts';
 import { superDigest } from '../../../resources/operator-secret.ts';
 import { joiningLine } from '../../../resources/take-over/member-config.ts';
 import { CONSENT_ANNOTATION } from '../../../resources/take-over/source-objects.ts';
-import type { Reconfiguration } from '../../model.ts';
+import type { Reconfiguration } from '../../model/step.ts';
 import { isFinal, type Server } from '../../state/take-over.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { awaitServing, hold, proceed, resultOf, type Action, type TakeOverState } from './action.ts';

@@ -1,5 +1,6 @@
 import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
-import type { ObservedSource, Step } from '../../model.ts';
+import type { ObservedSource } from '../../model/observed.ts';
+import type { Step } from '../../model/step.ts';
 import { deleteByUid } from '../../shared/deletions.ts';
 import { isTerminating } from '../../shared/objects.ts';
 import type { StateIn } from '../../state/cluster-state.ts';

@@ -1,0 +1,39 @@
+import type { AdminStatus } from '../../../common/admin-api.ts';
+import type { TlsStoreStatus } from '../../../common/tls-status.ts';
+
+/** The fields of a member's `GET /status` that the plan uses. Members of all releases have them. */
+export interface MemberReport extends Pick<
+  AdminStatus,
+  'serverId' | 'podUid' | 'state' | 'serving' | 'epoch' | 'lastZxid' | 'version' | 'configuration' | 'volume'
+> {
+  /** Undefined instead of null. */
+  readonly leaderId?: NonNullable<AdminStatus['leaderId']> | undefined;
+  readonly learners?: readonly Pick<NonNullable<AdminStatus['learners']>[number], 'id' | 'lag'>[] | undefined;
+  readonly voting?: AdminStatus['voting'] | undefined;
+  /** Servers of version 0.1 do not report it. */
+  readonly dataSize?: AdminStatus['dataSize'] | undefined;
+  readonly tls?: ReportedTls | undefined;
+}
+
+type TlsStatus = NonNullable<AdminStatus['tls']>;
+
+export interface ReportedTls {
+  readonly stores: { readonly [Name in keyof TlsStatus['stores']]: ReportedStore | undefined };
+  readonly failures: readonly ReportedTlsFailure[];
+}
+
+/** The certificates that a member has loaded for some of its ports. */
+export interface ReportedStore {
+  readonly certificate: Pick<TlsStoreStatus['certificate'], 'fingerprint'>;
+  readonly trusted: readonly Pick<TlsStoreStatus['trusted'][number], 'fingerprint'>[];
+  readonly reloadError?: TlsStoreStatus['reloadError'];
+}
+
+type TlsFailure = TlsStatus['failures'][number];
+
+/** A recent failed handshake of a member. */
+export interface ReportedTlsFailure extends Pick<TlsFailure, 'port' | 'direction' | 'address' | 'lastAt'> {
+  /** Newer members may report further reasons. */
+  readonly reason: TlsFailure['reason'] | (string & {});
+  readonly certificate?: Pick<NonNullable<TlsFailure['certificate']>, 'names' | 'notBefore' | 'notAfter'> | undefined;
+}
