@@ -85,9 +85,9 @@ export const DUTIES: readonly Duty[] = [
   // The old pods trust the CA of the members from their first start, so that they need no restart for it.
   duty(awaitOwnCertificates, SHARED_STAGES, 'alone'),
   // Members can join only servers that run zabkeeper: the original ones may not allow reconfiguration.
-  duty(replaceInPlace, ['InPlace'], 'alone'),
+  duty(replaceInPlace, ['Replacing'], 'alone'),
   // The trial begins when all pods are replaced. Only the goal Complete leads further.
-  duty(holdTrialInPlace, ['InPlace'], 'alone'),
+  duty(holdTrialInPlace, ['Replacing'], 'alone'),
   // No member is created for a source that could not list it.
   duty(awaitSource, ['Joining'], 'alone'),
 
@@ -127,18 +127,18 @@ export const DUTIES: readonly Duty[] = [
   // Above the rows that would blame the members that still have the data.
   duty(checkDataLoss, ['Running'], 'together', { condition: 'StorageHealthy' }),
   // Above the rows that would only wait for the member. Not while the old voters leave: a member with an empty disk knows no others.
-  duty(planRebuild, ['Running', 'Joining', 'Observing'], 'members', { condition: 'MembersHealthy' }),
+  duty(planRebuild, ['Running', 'Joining', 'Attached'], 'members', { condition: 'MembersHealthy' }),
 
   // ---- The sequence of a take-over. It occupies the members only where it changes the ensemble.
 
   // The rest of the sequence needs members that serve and are up to date. The rollout below restarts them meanwhile.
   duty(awaitMembers, SHARED_STAGES, 'inTurn'),
   // Recorded here, so that a problem of a volume does not delay it.
-  duty(recordAttachment, ['Observing'], 'inTurn'),
+  duty(recordAttachment, ['Attached'], 'inTurn'),
   // The members vote before any old server loses its vote.
   duty(admitMembers, ['Joining', 'Moving'], 'inTurn'),
   // The last row of the stages that can be reverted.
-  duty(closeWayBack, ['InPlace', 'Joining'], 'inTurn'),
+  duty(closeWayBack, ['Replacing', 'Joining'], 'inTurn'),
   // Clients move before the servers behind their Service leave.
   duty(redirectClients, ['Moving'], 'inTurn'),
   // The last row of its stage: it records Retiring.
@@ -184,12 +184,12 @@ export const DUTIES: readonly Duty[] = [
   // Below storage, which is more urgent: a rotation takes hours by design.
   duty(loadCertificates, ['Forming', 'Running'], 'together', { condition: 'TlsHealthy' }),
   // Below what concerns clients: they never wait for the archive.
-  duty(checkArchive, ['Running', 'Recovering', 'Observing'], 'together', {
+  duty(checkArchive, ['Running', 'Recovering', 'Attached'], 'together', {
     condition: 'ArchiveHealthy',
     status: archiveSummary,
   }),
   // It concerns only clients outside.
   duty(checkExternalAddresses, ['Running'], 'together'),
   // The last row: it makes the condition Ready True.
-  duty(reportAttachment, ['Observing'], 'inTurn'),
+  duty(reportAttachment, ['Attached'], 'inTurn'),
 ];

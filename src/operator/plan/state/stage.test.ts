@@ -25,7 +25,7 @@ test('a new ensemble is formed, and then runs', () => {
 });
 
 for (const [situation, joining] of [
-  ['statefulSet', 'InPlace'],
+  ['statefulSet', 'Replacing'],
   ['servers', 'Joining'],
 ] as const) {
   test(`the take-over of ${situation} ends in the same stage`, () => {
@@ -42,7 +42,7 @@ test('an attached cluster stays in its stage until it is reverted', () => {
   const world = new FakeTakeOver('servers', 'Attach');
   assert.deepEqual(
     stagesOf(world.cluster, 15, () => world.run(1)),
-    ['Assessing', 'Observing'],
+    ['Assessing', 'Attached'],
   );
   world.setGoal('Revert');
   assert.deepEqual(

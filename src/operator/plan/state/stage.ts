@@ -23,11 +23,11 @@ export const FORMED_STAGES = ['Running', 'Recovering'] as const;
 /** The stages of a take-over in which members of the cluster may run beside the servers of the source. */
 export const SHARED_STAGES = [
   // The pods of a StatefulSet change to zabkeeper. Members join afterwards, if the goal is Complete.
-  'InPlace',
+  'Replacing',
   // Members join an ensemble elsewhere.
   'Joining',
   // Members follow an ensemble that does not list them, for as long as the goal is Attach.
-  'Observing',
+  'Attached',
   // The way back is closed: the members get the votes, and the old servers leave the configuration.
   'Moving',
   // The old servers stop. The next stage is Running.
@@ -77,8 +77,8 @@ export function stageOf(cluster: CoordinationCluster): Stage {
   if (record === undefined) return isReverting ? 'Reverted' : 'Assessing';
   if (record.stage === 'Moving' || record.stage === 'Retiring') return record.stage;
   if (isReverting) return 'Reverting';
-  if (record.attachOnly) return 'Observing';
-  return record.statefulSet === undefined ? 'Joining' : 'InPlace';
+  if (record.attachOnly) return 'Attached';
+  return record.statefulSet === undefined ? 'Joining' : 'Replacing';
 }
 
 /** The record of a take-over that has started and was not reverted. */

@@ -91,7 +91,7 @@ function dutyCondition(type: DutyCondition, state: ClusterState, findings: reado
   if (finding !== undefined) return isFalse(finding);
   if (isIn(state, TAKE_OVER_STAGES)) {
     const hasMembers = isIn(state, SHARED_STAGES) && state.observed.statefulSet !== undefined;
-    const isChecked = type === 'ArchiveHealthy' ? state.stage === 'Observing' : CHECKED_IN_TAKE_OVER.has(type);
+    const isChecked = type === 'ArchiveHealthy' ? state.stage === 'Attached' : CHECKED_IN_TAKE_OVER.has(type);
     if (hasMembers && isChecked) return healthy(HEALTHY[type]);
     return { status: 'Unknown', reason: 'NotBootstrapped', message: 'Not checked in this stage of the take-over' };
   }

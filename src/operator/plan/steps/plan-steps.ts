@@ -36,7 +36,7 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
     ...untilStaleDeletion(others.flatMap(stepsOf), firstSteps),
     // Last, so that a node port that is taken does not prevent the repair of a member.
     ...(isIn(state, SERVING_STAGES) ? listenerSteps(state, ensemble) : []),
-    ...(isIn(state, ['Running', 'Recovering', 'Observing']) ? archiverSteps(state, ensemble) : []),
+    ...(isIn(state, ['Running', 'Recovering', 'Attached']) ? archiverSteps(state, ensemble) : []),
   ];
 }
 

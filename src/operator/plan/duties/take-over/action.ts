@@ -42,8 +42,8 @@ export function resultOf(
 }
 
 function stageInProgress({ stage, takeOver: { record } }: TakeOverState): TakeOverStatus['stage'] {
-  if (stage === 'Observing') return record.stage === 'Attached' ? 'Attached' : 'Joining';
-  return stage === 'InPlace' ? 'Joining' : stage;
+  if (stage === 'Attached') return record.stage === 'Attached' ? 'Attached' : 'Joining';
+  return stage === 'Replacing' ? 'Joining' : stage;
 }
 
 /** Holds until a person ends the trial. */
