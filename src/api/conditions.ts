@@ -22,6 +22,14 @@ export type ClusterConditionType = keyof typeof CLUSTER_CONDITIONS;
 /** The conditions that belong to one duty of the operator; the others summarize them. */
 export type DutyCondition = Exclude<ClusterConditionType, 'Ready' | 'Available' | 'Progressing' | 'Accepted'>;
 
+/** The condition of a cluster with this type. The schema allows any type, so this is where the compiler checks the name. */
+export function findCondition(
+  conditions: readonly Condition[] | undefined,
+  type: ClusterConditionType,
+): Condition | undefined {
+  return conditions?.find((condition) => condition.type === type);
+}
+
 /** A condition without the fields that follow from the previous one. */
 export type ConditionValue = Pick<Condition, 'status' | 'reason' | 'message'>;
 

@@ -128,6 +128,17 @@ export interface CommandResponse {
   readonly error: string | null;
 }
 
+/** What a command adds to {@link CommandResponse}, or why it has failed. The server produces a long list while it sends it. */
+export type CommandFields<Response, Own = Omit<Response, keyof CommandResponse>> =
+  | { readonly [Name in keyof Own]: Own[Name] extends readonly (infer Item)[] ? Iterable<Item> : Own[Name] }
+  | { readonly error: string };
+
+/** What our own programs read of ZooKeeper's command `dump`. */
+export interface DumpResponse extends CommandResponse {
+  /** By the id of the session, in decimal. */
+  readonly session_id_to_ephemeral_paths: Readonly<Record<string, readonly string[]>>;
+}
+
 /** The transfer has started. `GET /status` shows when it is done. */
 export interface TransferLeadershipResponse extends CommandResponse {
   /** The ids of the followers that may take over. */

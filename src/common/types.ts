@@ -19,3 +19,9 @@ export interface Random {
   /** Fills the array with random bytes. */
   fill(bytes: Uint8Array): void;
 }
+
+/**
+ * Parsed JSON that another program, perhaps of another release, has written as a `T`. The compiler checks the names of the fields, and the
+ * reader has to check their values. For a union, it has the fields of all members.
+ */
+export type Unchecked<T> = Readonly<Partial<Record<T extends unknown ? keyof T : never, unknown>>>;

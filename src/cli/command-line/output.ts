@@ -20,8 +20,11 @@ export function printProgress(line: string): void {
   process.stderr.write(`${printable(line)}\n`);
 }
 
+/** The console tells warnings from other lines on the stderr of zabctl by this. */
+export const WARNING_PREFIX = 'warning: ';
+
 export function printWarning(message: string): void {
-  printProgress(`warning: ${message}`);
+  printProgress(WARNING_PREFIX + message);
 }
 
 /**

@@ -2,14 +2,12 @@ import { isUtf8 } from 'node:buffer';
 import type { Stat } from '../../client/zookeeper.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { formatTime } from '../../history/timeline/target.ts';
-
-type Fields = Readonly<Record<string, unknown>>;
+import type { DataFields, StatFields } from './znode-json.ts';
 
 /** How much of a znode's data a line of text shows. */
 const PREVIEW_BYTES = 60;
 
-/** The fields have the names that ZooKeeper's documentation uses. */
-export function statFields(stat: Stat): Readonly<Record<string, string | number>> {
+export function statFields(stat: Stat): StatFields {
   return {
     czxid: formatZxid(stat.czxid),
     ctime: formatTime(stat.ctimeMs),
@@ -31,8 +29,7 @@ export function formatStat(stat: Stat): string {
     .join('');
 }
 
-/** For JSON: `data` is null or text, and other bytes are in `dataBase64`. */
-export function dataFields(data: Uint8Array | null): Fields {
+export function dataFields(data: Uint8Array | null): DataFields {
   if (data === null) return { data };
   const bytes = Buffer.from(data.buffer, data.byteOffset, data.length);
   return isUtf8(bytes) ? { data: bytes.toString() } : { dataBase64: bytes.toString('base64') };

@@ -1,4 +1,6 @@
-// What the page reads from the local server, at `/api/ROUTE`. The page imports this file, so it imports nothing.
+import type { DataFields, StatFields, TransactionFields, TransitionFields } from '../command-line/znode-json.ts';
+
+// What the page reads from the local server, at `/api/ROUTE`. The page imports this file, so it imports only types.
 
 /** The answer of each route. Its parameters are in the query. */
 export interface Routes {
@@ -100,8 +102,6 @@ export interface Origin {
   readonly member: string;
   readonly zxid: string | undefined;
 }
-
-export type StatFields = Readonly<Record<string, string | number>>;
 
 export interface ZnodeView {
   readonly origin: Origin;
@@ -221,10 +221,7 @@ export interface RecipeList extends Paged {
   readonly recipes: readonly Recipe[];
 }
 
-/** Data as `zabctl -o json` prints it. */
-export interface PastValue {
-  readonly data?: string | null;
-  readonly dataBase64?: string;
+export interface PastValue extends DataFields {
   readonly acl?: readonly string[];
   /** It is only the beginning. */
   readonly isCut?: boolean;
@@ -236,19 +233,12 @@ export interface PastZnode extends PastValue {
   readonly children: readonly Child[];
 }
 
-export interface Difference {
-  readonly type: string;
-  readonly path: string;
+export interface Difference extends Pick<TransitionFields, 'type' | 'path'> {
   readonly before?: PastValue | undefined;
   readonly after?: PastValue | undefined;
 }
 
-export interface Change extends Difference {
-  readonly time: string;
-  readonly zxid: string;
-  readonly session: string;
-  readonly users: readonly string[] | null;
-  readonly address: string | null;
+export interface Change extends Difference, TransactionFields {
   /** The point before this transaction, unless it is the first of its epoch. */
   readonly previous: string | undefined;
 }

@@ -25,7 +25,7 @@ export function createRoutes(deployment: Deployment, ensemble: Ensemble): { [R i
     ensemble: () => ensemble.view(),
     async znode(query) {
       const znode = await znodes.znode(pathIn(query));
-      const id = String(znode.stat['ephemeralOwner']);
+      const id = znode.stat.ephemeralOwner;
       const owner = id === '0x0' ? undefined : ((await sessions.inventory.get()).sessions.get(id) ?? { id });
       return { ...znode, owner };
     },

@@ -1,17 +1,17 @@
 import { styleText } from 'node:util';
 import { stringify } from 'yaml';
+import type { LogRecord } from '../../common/log-record.ts';
 import { printable } from '../../common/text.ts';
 import type { OutputFormat } from './format.ts';
 
-/** One line of a member's log, with the fields that the server gave it. */
-export interface LogLine {
+interface NamedFields extends Partial<LogRecord> {
   readonly member: string;
   /** When the container runtime received it, in RFC 3339 with nanoseconds. Unlike the server's own time, stack traces have it too. */
   readonly time: string;
-  readonly level?: string;
-  readonly msg?: string;
-  readonly [field: string]: unknown;
 }
+
+/** One line of a member's log, with the fields that the server gave it. */
+export type LogLine = NamedFields & Readonly<Record<string, unknown>>;
 
 const LEVEL_STYLES: Readonly<Record<string, 'yellow' | 'red'>> = { warn: 'yellow', error: 'red' };
 
@@ -21,9 +21,9 @@ export function parseLogLine(member: string, line: string): LogLine | undefined 
   return time === undefined ? undefined : { member, ...fieldsOf(text), time };
 }
 
-function fieldsOf(text: string): object {
+function fieldsOf(text: string): Partial<LogRecord> {
   try {
-    return text.startsWith('{') ? (JSON.parse(text) as object) : { msg: text };
+    return text.startsWith('{') ? (JSON.parse(text) as LogRecord) : { msg: text };
   } catch {
     return { msg: text };
   }
@@ -39,15 +39,14 @@ export function compareTimes(a: string, b: string): number {
 export function formatLogLine(line: LogLine, format: OutputFormat): string {
   if (format === 'json') return `${printable(JSON.stringify(line))}\n`;
   if (format === 'yaml') return `---\n${printable(stringify(line))}`;
-  const { member, time, level = '', msg = '', ...fields } = line;
+  // The name of the member says what its id does.
+  const { member, time, level = '', msg = '', serverId: _, ...fields }: NamedFields = line;
   const parts = [
     styleText('dim', new Date(time).toISOString()),
     styleText('cyan', member),
     styleText(LEVEL_STYLES[level] ?? 'dim', printable(level).padEnd(5)),
     printable(msg),
-    ...Object.entries(fields).flatMap(([name, value]) =>
-      name === 'serverId' ? [] : printable(`${name}=${JSON.stringify(value)}`),
-    ),
+    ...Object.entries(fields).map(([name, value]) => printable(`${name}=${JSON.stringify(value)}`)),
   ];
   return `${parts.join(' ')}\n`;
 }

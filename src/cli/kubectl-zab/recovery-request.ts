@@ -1,3 +1,5 @@
+import type { ClusterReason } from '../../api/cluster-reasons.ts';
+import { findCondition } from '../../api/conditions.ts';
 import { COORDINATION_CLUSTER, type CoordinationClusterSpec } from '../../api/coordination-cluster.ts';
 import type { RecoveryStatus } from '../../api/recovery.ts';
 import { activeRecovery } from '../../operator/resources/backup/recovery-record.ts';
@@ -11,7 +13,11 @@ export type RecoveryRequest =
   | { readonly recover: Omit<NonNullable<CoordinationClusterSpec['recover']>, 'confirm'> };
 
 /** The reasons with which the operator says that the source of a restore cannot be used. */
-const UNUSABLE: ReadonlySet<string> = new Set(['SnapshotUnusable', 'RestoreSourceUnavailable', 'NotAllowed']);
+const UNUSABLE: ReadonlySet<string> = new Set<ClusterReason>([
+  'SnapshotUnusable',
+  'RestoreSourceUnavailable',
+  'NotAllowed',
+]);
 
 /** The token for a request. @throws CodedError ZK_OPERATION_REJECTED if the cluster cannot take one now. */
 export function requireToken({ cluster }: Target): string {
@@ -60,7 +66,7 @@ export async function submitRequest(target: Target, request: RecoveryRequest, op
       throw rejected(`nothing was changed, and the request is removed: ${refusal}`);
     }
     if (record?.phase === 'Cancelled') throw rejected(`the request was cancelled; ${name} continues with its old data`);
-    const isServed = conditions.some(({ type, status }) => type === 'Available' && status === 'True');
+    const isServed = findCondition(conditions, 'Available')?.status === 'True';
     if (record?.phase !== 'Completed' || !isServed) return message;
     await replaceRequest(current, []);
     return undefined;

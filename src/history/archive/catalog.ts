@@ -13,6 +13,7 @@ import {
   type Mark,
 } from './layout.ts';
 import { SegmentChain, type ArchiveObjects, type ListedObject } from './segment-chain.ts';
+import type { FormatObject } from './json-objects.ts';
 import { parseFields, type SegmentHeader } from './segment.ts';
 
 export interface StoredBase extends Base {
@@ -44,7 +45,7 @@ export interface TimelineCatalog {
 export async function hasArchive(objects: ArchiveObjects): Promise<boolean> {
   const bytes = await objects.read(FORMAT_KEY);
   if (bytes === undefined) return false;
-  const { format } = parseFields(bytes);
+  const { format } = parseFields<FormatObject>(bytes);
   if (format === ARCHIVE_FORMAT) return true;
   const reason =
     typeof format === 'number'

@@ -1,4 +1,5 @@
 import type { ChangeCursor } from '../../common/change-stream.ts';
+import type { Unchecked } from '../../common/types.ts';
 import { decodeUtf8, encodeUtf8 } from '../../common/utf8.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import { ARCHIVE_FORMAT } from './layout.ts';
@@ -31,12 +32,21 @@ export interface Segment {
   readonly records: readonly Uint8Array[];
 }
 
+/** The first line of a stored segment. */
+interface HeaderLine extends Omit<SegmentHeader, 'after' | 'last'> {
+  readonly format: number;
+  readonly after: string;
+  readonly last: string;
+  readonly lastChecksum: number | undefined;
+  readonly recordBytes: number;
+}
+
 const LINE_FEED = 0x0a;
 
 /** The content of a segment before compression: a line of JSON, and the records. */
 export function encodeSegment({ header, records }: Segment): Uint8Array[] {
   const { after, last, ...rest } = header;
-  const fields = {
+  const fields: HeaderLine = {
     format: ARCHIVE_FORMAT,
     ...rest,
     after: formatZxid(after),
@@ -50,32 +60,32 @@ export function encodeSegment({ header, records }: Segment): Uint8Array[] {
 /** Undefined unless the bytes are a complete segment. The records are a view of them. */
 export function decodeSegment(bytes: Uint8Array): Segment | undefined {
   const lineEnd = bytes.indexOf(LINE_FEED) + 1;
-  const fields = parseFields(bytes.subarray(0, lineEnd));
+  const fields = parseFields<HeaderLine>(bytes.subarray(0, lineEnd));
   const { format, timeline, lastChecksum, recordBytes } = fields;
   if (format !== ARCHIVE_FORMAT || typeof timeline !== 'string' || recordBytes !== bytes.length - lineEnd) {
     return undefined;
   }
   const numbers = {
-    number: Number(fields['number']),
-    range: Number(fields['range']),
-    after: Number(fields['after']),
-    last: Number(fields['last']),
-    lastTimeMs: Number(fields['lastTimeMs']),
-    maxTimeMs: Number(fields['maxTimeMs']),
-    completeUntilMs: Number(fields['completeUntilMs']),
-    bytesBefore: Number(fields['bytesBefore']),
+    number: Number(fields.number),
+    range: Number(fields.range),
+    after: Number(fields.after),
+    last: Number(fields.last),
+    lastTimeMs: Number(fields.lastTimeMs),
+    maxTimeMs: Number(fields.maxTimeMs),
+    completeUntilMs: Number(fields.completeUntilMs),
+    bytesBefore: Number(fields.bytesBefore),
   };
   if (!Object.values(numbers).every(Number.isSafeInteger) || numbers.range > numbers.number) return undefined;
   const last = { zxid: numbers.last, checksum: typeof lastChecksum === 'number' ? lastChecksum : undefined };
   return { header: { timeline, ...numbers, last }, records: [bytes.subarray(lineEnd)] };
 }
 
-/** The fields of a JSON object; none if the bytes are something else. */
-export function parseFields(json: Uint8Array): Readonly<Record<string, unknown>> {
+/** The fields of a JSON object that was written as a `T`; none if the bytes are something else. */
+export function parseFields<T>(json: Uint8Array): Unchecked<T> {
   try {
-    return { ...(JSON.parse(decodeUtf8(json)) as object) };
+    return { ...(JSON.parse(decodeUtf8(json)) as Unchecked<T>) };
   } catch {
-    return {};
+    return {} as Unchecked<T>;
   }
 }
 

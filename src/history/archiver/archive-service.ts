@@ -6,6 +6,7 @@ import { TIMELINE_ID, type TimelineJson } from '../../common/timeline.ts';
 import type { Logger } from '../../common/types.ts';
 import { Archiver } from '../archive/archiver.ts';
 import { hasArchive, loadCatalog, loadTimeline, type TimelineCatalog } from '../archive/catalog.ts';
+import type { FormatObject, TimelineObject } from '../archive/json-objects.ts';
 import { ARCHIVE_FORMAT, FORMAT_KEY, timelineKey } from '../archive/layout.ts';
 import { contentsOf } from '../archive/ranges.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
@@ -95,7 +96,7 @@ export class ArchiveService {
   async #openArchive(): Promise<void> {
     const { store, logger } = this.context;
     this.#timelines = await loadCatalog(store);
-    const format = { format: ARCHIVE_FORMAT };
+    const format: FormatObject = { format: ARCHIVE_FORMAT };
     if (!(await hasArchive(store))) await store.createJson(FORMAT_KEY, format);
     // A full bucket must not end the start here: retention may free space.
     const isReplaced = await store.createJson(FORMAT_KEY, format).catch(() => false);
@@ -135,7 +136,8 @@ export class ArchiveService {
     const newest = Math.max(1, ...generations.filter((each, at) => idOf(each) === this.#timelines[at]?.id));
     const id = idOf(idOf(newest) === diverged ? newest + 1 : newest);
     const listed = this.#timelines.find((each) => each.id === id);
-    if (!listed) await store.createJson(timelineKey(id), { ...ensemble.details, id, ensembleTimeline: ensemble.id });
+    const description: TimelineObject = { ...ensemble.details, id, ensembleTimeline: ensemble.id };
+    if (!listed) await store.createJson(timelineKey(id), description);
     const catalog = listed ?? (await loadTimeline(store, id));
     if (catalog.damagedEnd !== undefined) {
       logger.error(`ZK_ARCHIVE_CORRUPT: ${catalog.damagedEnd}; reading its transactions from the members again`);

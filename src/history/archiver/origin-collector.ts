@@ -1,5 +1,6 @@
 import type { OriginFields } from '../../common/admin-api.ts';
 import type { Zxid } from '../../common/zxid.ts';
+import type { OriginsObject } from '../archive/json-objects.ts';
 import { originsKey } from '../archive/layout.ts';
 import type { ArchiverContext, TimelineRun } from './timeline-run.ts';
 import { pause, withTimeout } from './timers.ts';
@@ -33,7 +34,7 @@ export async function keepCollectingOrigins(
     if (origins.length === 0) continue;
     const first = origins.reduce((zxid, { firstZxid }) => Math.min(zxid, Number(firstZxid)), Infinity);
     const key = originsKey(run.catalog.id, Date.now(), { first, last: lastZxidOf(origins, 0) });
-    const bytes = await store.compress([Buffer.from(JSON.stringify({ origins }))]);
+    const bytes = await store.compress([Buffer.from(JSON.stringify({ origins } satisfies OriginsObject))]);
     await health.retry('origins', signal, () => store.objects.create(key, bytes));
     for (const [member, own] of byMember.entries()) collectedZxids[member] = lastZxidOf(own, collectedZxids[member]);
   }

@@ -2,6 +2,7 @@ import type { SessionOrigin } from '../../common/change-stream.ts';
 import { CodedError } from '../../common/errors.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import { loadCatalog, type StoredBase, type TimelineCatalog } from '../archive/catalog.ts';
+import type { TimelineObject } from '../archive/json-objects.ts';
 import { baseKey, holdKey, parseRestoreName, restoreKey, RESTORES_DIRECTORY, timelineKey } from '../archive/layout.ts';
 import { rangesOf, type RestorableRange } from '../archive/ranges.ts';
 import {
@@ -170,8 +171,8 @@ export class ArchiveHistory implements HistorySource {
     const found: string[] = [];
     for (const { id } of this.timelines.filter(({ bases }) => bases.length > 0)) {
       const bytes = await this.#store.read(timelineKey(id));
-      const fields = bytes && parseFields(bytes);
-      if (fields?.['id'] === id && typeof fields['ensembleTimeline'] === 'string') continue;
+      const fields = bytes && parseFields<TimelineObject>(bytes);
+      if (fields?.id === id && typeof fields.ensembleTimeline === 'string') continue;
       const damage = bytes === undefined ? 'is missing' : 'is truncated or altered';
       found.push(`${this.location}${timelineKey(id)} ${damage}; a restore does not need it`);
     }

@@ -1,6 +1,7 @@
 import type { OriginFields } from '../../common/admin-api.ts';
 import { decodeOrigin, type SessionOrigin } from '../../common/change-stream.ts';
 import type { Zxid } from '../../common/zxid.ts';
+import type { OriginsObject } from '../archive/json-objects.ts';
 import { directoryOf, originsHour, parseOriginsName } from '../archive/layout.ts';
 import { parseFields } from '../archive/segment.ts';
 import type { TxnHeader } from '../../protocol/transactions.ts';
@@ -41,7 +42,7 @@ export async function readOrigins(
 async function readObject(store: ArchiveStore, key: string): Promise<SessionOrigin[]> {
   const stored = await store.read(key);
   const content = stored && store.decompress(stored);
-  const origins = content && parseFields(content)['origins'];
+  const origins = content && parseFields<OriginsObject>(content).origins;
   return Array.isArray(origins) ? (origins as OriginFields[]).map(decodeOrigin) : [];
 }
 

@@ -1,4 +1,5 @@
 import { destination, pino, type Logger as PinoLogger } from 'pino';
+import type { LogRecord } from '../../common/log-record.ts';
 import { shorten } from '../../common/text.ts';
 import type { Logger } from '../../common/types.ts';
 import type { WriteAuditLine } from './audit/audit-log.ts';
@@ -22,12 +23,17 @@ export interface Logs {
  */
 export function createLogs(level: string, serverId: number): Logs {
   const output = destination({ dest: 1, sync: false, maxLength: UNWRITTEN_BYTES_MAX });
-  const options = { timestamp: pino.stdTimeFunctions.isoTime, formatters: { level: levelName, log: shortenFields } };
+  const options = {
+    messageKey: 'msg' satisfies keyof LogRecord,
+    timestamp: pino.stdTimeFunctions.isoTime,
+    formatters: { level: levelName, log: shortenFields },
+  };
+  const base: Pick<LogRecord, 'serverId'> = { serverId };
   const isLevel = [...Object.keys(pino.levels.values), 'silent'].includes(level.toLowerCase());
-  const log = pino({ ...options, level: isLevel ? level : 'info', base: { serverId } }, output);
+  const log = pino({ ...options, level: isLevel ? level : 'info', base }, output);
   // The services of a compose file often share their variables, so the value can be meant for another program.
   if (!isLevel) log.warn(`LOG_LEVEL is '${level}': using info; write debug, info, warn or error`);
-  const audit = pino({ ...options, base: { serverId, log: 'audit' } }, output);
+  const audit = pino({ ...options, base: { ...base, log: 'audit' } }, output);
   reportLostLines(output, log);
   return {
     logger: {
@@ -50,7 +56,7 @@ function reportLostLines(output: ReturnType<typeof destination>, log: PinoLogger
   });
 }
 
-function levelName(label: string): { level: string } {
+function levelName(label: string): Pick<LogRecord, 'level'> {
   return { level: label };
 }
 

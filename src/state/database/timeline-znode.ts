@@ -1,4 +1,5 @@
-import { TIMELINE_ID, timelineJson, type Timeline } from '../../common/timeline.ts';
+import { TIMELINE_ID, timelineJson, type Timeline, type TimelineJson } from '../../common/timeline.ts';
+import type { Unchecked } from '../../common/types.ts';
 import { decodeUtf8, encodeUtf8 } from '../../common/utf8.ts';
 import { counterOf, epochOf, type Zxid } from '../../common/zxid.ts';
 import type { Database } from './types.ts';
@@ -35,7 +36,7 @@ function isId(value: unknown): value is string {
   return typeof value === 'string' && TIMELINE_ID.test(value);
 }
 
-function parseObject(text: string): Readonly<Record<string, unknown>> {
+function parseObject(text: string): Unchecked<TimelineJson> {
   try {
     return { ...(JSON.parse(text) as object) };
   } catch {

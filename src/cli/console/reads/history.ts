@@ -5,8 +5,9 @@ import { text } from 'node:stream/consumers';
 import { join as shellJoin } from 'shlex';
 import { counterOf, formatZxid } from '../../../common/zxid.ts';
 import { formatTarget, parseTarget } from '../../../history/timeline/target.ts';
-import type { Acl } from '../../../protocol/records.ts';
-import type { Change, ChangeList, Child, Diff, PastValue, PastZnode, StatFields } from '../api.ts';
+import { WARNING_PREFIX } from '../../command-line/output.ts';
+import type { JsonLines, TransitionFields, ValueFields } from '../../command-line/znode-json.ts';
+import type { Change, ChangeList, Child, Diff, Difference, PastValue, PastZnode } from '../api.ts';
 import type { Deployment, LookBack } from '../deployment.ts';
 import { Refusal } from '../failures.ts';
 import { describeAcl } from './znodes.ts';
@@ -14,9 +15,6 @@ import { describeAcl } from './znodes.ts';
 const ROWS_MAX = 200;
 /** Of each value in a list. A multiple of four, so that Base64 stays valid. */
 const VALUE_LENGTH_MAX = 16 * 1024;
-
-type PrintedValue = Omit<PastValue, 'acl'> & { readonly acl: readonly Acl[] };
-type Printed<T> = Omit<T, 'before' | 'after'> & { readonly before?: PrintedValue; readonly after?: PrintedValue };
 
 export interface PastQuery {
   readonly source: string;
@@ -39,14 +37,16 @@ export class History {
 
   async znode(query: PastQuery): Promise<PastZnode> {
     const at = pointOption('at', query.at ?? 'latest');
-    const lines: (PastValue & { readonly stat: StatFields })[] = [];
-    await this.#run('get', at, query, (line) => lines.push(line as (typeof lines)[number]) > 0);
+    const lines: JsonLines['get'][] = [];
+    await this.#run('get', at, query, (line) => lines.push(line) > 0);
     const [znode] = lines;
     if (znode === undefined) throw new Refusal('zabctl get printed nothing; check that its version is this one.');
     const children: Child[] = [];
-    if (znode.stat['numChildren'] === 0) return { ...znode, children };
+    if (znode.stat.numChildren === 0) return { ...znode, children };
     await this.#run('tree', [...at, '--depth=1'], query, (line) => {
-      const { path, dataLength, numChildren, ephemeralOwner } = line as Child & { ephemeralOwner: string };
+      // Only a running ensemble can deny a znode, or lose one during the walk.
+      if ('error' in line) return true;
+      const { path, dataLength, numChildren, ephemeralOwner } = line;
       if (path !== query.path) children.push({ path, dataLength, numChildren, isEphemeral: ephemeralOwner !== '0x0' });
       return children.length < ROWS_MAX;
     });
@@ -58,7 +58,7 @@ export class History {
     const changes: Change[] = [];
     let total = 0;
     const notes = await this.#run('history', options, query, (line) => {
-      const change = withShortValues(line as Printed<Change>);
+      const change = withShortValues(line);
       const zxid = Number(change.zxid);
       changes.unshift({ ...change, previous: counterOf(zxid) > 1 ? formatZxid(zxid - 1) : undefined });
       if (++total > ROWS_MAX) changes.pop();
@@ -70,12 +70,12 @@ export class History {
   async diff(query: PastQuery): Promise<Diff> {
     const { at = 'latest', source, path } = query;
     const until = pointOption('until', query.until);
-    const differences: Diff['differences'][number][] = [];
+    const differences: Difference[] = [];
     const notes = await this.#run(
       'diff',
       [...pointOption('since', at), ...until],
       query,
-      (line) => differences.push(withShortValues(line as Printed<Diff['differences'][number]>)) <= ROWS_MAX,
+      (line) => differences.push(withShortValues(line)) <= ROWS_MAX,
     );
     // `undo` only adds by default. It shows its plan and asks before it writes.
     const overwrite = until.length === 0 && differences.some(({ type }) => type === 'changed') ? ['--overwrite'] : [];
@@ -88,11 +88,11 @@ export class History {
    * @param take Gets each line of JSON, and returns whether it wants more.
    * @returns The warnings of the command.
    */
-  #run(
-    command: LookBack['command'],
+  #run<Command extends LookBack['command']>(
+    command: Command,
     options: string[],
     query: PastQuery,
-    take: (line: unknown) => boolean,
+    take: (line: JsonLines[Command]) => boolean,
   ): Promise<string[]> {
     const { source, path, signal } = query;
     const isLive = command === 'diff' && query.until === undefined;
@@ -102,7 +102,7 @@ export class History {
       const call = { source, command, path, isLive, options: [...options, '--output=json'] };
       const { argv, env } = await this.#deployment.lookBack(call);
       signal.throwIfAborted();
-      return await readLines(argv, env, signal, take);
+      return await readLines(argv, env, signal, (line) => take(line as JsonLines[Command]));
     });
     this.#running = result.catch(() => undefined);
     return result;
@@ -132,7 +132,7 @@ async function readLines(
     const [[exitCode], stderr] = await ended;
     // `kubectl exec` adds a line of its own after the error of zabctl.
     const lines = stderr.split('\n').filter((line) => line !== '' && !line.startsWith('command terminated'));
-    if (exitCode === 0 || hasEnough) return lines.filter((line) => line.startsWith('warning: '));
+    if (exitCode === 0 || hasEnough) return lines.filter((line) => line.startsWith(WARNING_PREFIX));
     throw new Refusal(lines.at(-1) ?? `${program} has ended without a message.`);
   } finally {
     stop();
@@ -144,12 +144,12 @@ function pointOption(name: string, point: string | undefined): string[] {
   return point === undefined ? [] : [`--${name}=${formatTarget(parseTarget(point))}`];
 }
 
-function withShortValues<T extends Printed<object>>(line: T) {
+function withShortValues<T extends TransitionFields>(line: T) {
   const { before, after, ...rest } = line;
   return { ...rest, before: before && shortValue(before), after: after && shortValue(after) };
 }
 
-function shortValue({ data = null, dataBase64, acl }: PrintedValue): PastValue {
+function shortValue({ data = null, dataBase64, acl }: ValueFields): PastValue {
   const whole = dataBase64 ?? data;
   const part = whole?.slice(0, VALUE_LENGTH_MAX);
   const content = dataBase64 === undefined ? { data: part ?? null } : { dataBase64: part ?? '' };

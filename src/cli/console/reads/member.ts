@@ -3,7 +3,7 @@ import { openClient } from '../../command-line/open-client.ts';
 import type { ZooKeeper } from '../../../client/zookeeper.ts';
 import { SESSIONS, SUBTREE } from '../../../common/admin-api.ts';
 import type { AdminStatus, CommandResponse, ConnectedSession } from '../../../common/admin-api.ts';
-import type { SessionsResponse, SubtreeResponse } from '../../../common/admin-api.ts';
+import type { DumpResponse, SessionsResponse, SubtreeResponse } from '../../../common/admin-api.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { MemberView } from '../api.ts';
 import { Cached } from '../cache.ts';
@@ -99,8 +99,7 @@ export class Member {
 
   /** Those of the whole ensemble. */
   async ephemerals(): Promise<PathsBySession> {
-    type Dump = CommandResponse & { readonly session_id_to_ephemeral_paths: Record<string, string[]> };
-    const answer = await this.#command<Dump>('dump', {});
+    const answer = await this.#command<DumpResponse>('dump', {});
     if (answer === undefined) return parsePathsBySession(await this.#word('dump'));
     const owners = Object.entries(answer.session_id_to_ephemeral_paths);
     return new Map(owners.map(([id, paths]) => [formatSessionId(BigInt(id)), paths]));

@@ -1,4 +1,5 @@
 import { Option, type Command } from 'commander';
+import type { BackupOutput, InspectOutput } from '../../../common/job-results.ts';
 import { backUpHistory } from '../../../history/backup/backup-from-history.ts';
 import { BackupHistory } from '../../../history/sources/backup-history.ts';
 import { resumeBackup, takeBackup } from '../../../history/backup/backup.ts';
@@ -96,11 +97,11 @@ ${examples(
       await abortOnSignal(async (signal) => {
         const store = await openStore(location, s3Options(options), signal);
         const backupOptions = { servers, auth, tls, idleTimeoutMs, resume, waitTimeoutMs, onWait: printWait, signal };
-        const fields =
+        const fields: BackupOutput =
           fromDir === undefined
             ? backupFields(store.location, await takeBackup(store, backupOptions))
             : await backUpDirectory(store, fromDir, options, signal);
-        await store.writeMetadata(fields);
+        await store.writeMetadata({ ...fields });
         writeResultFile(options, fields);
         await print(render(fields, options.output));
       });
@@ -112,7 +113,7 @@ async function backUpDirectory(
   dataDir: string,
   { dataLogDir, to = LATEST, resume }: BackupArguments,
   signal: AbortSignal,
-): Promise<Fields> {
+): Promise<BackupOutput> {
   const resumed = resume === true ? await resumeBackup(store) : undefined;
   if (resumed !== undefined) return fileFields(store.location, resumed);
   const source = new DirectoryHistory(dataDir, { logDirectory: dataLogDir, onWarning: printWarning, signal });
@@ -151,7 +152,7 @@ function addInspectCommand(program: Command): void {
 async function inspect(
   source: HistorySource,
   { to = LATEST, timeline, allowEmpty }: InspectArguments,
-): Promise<{ readonly identity: Fields; readonly details?: Fields }> {
+): Promise<{ readonly identity: InspectOutput; readonly details?: Fields }> {
   const { location } = source;
   if (allowEmpty === true && (await source.ranges()).length === 0) return { identity: { empty: true } };
   const point = await source.resolve(to, timeline);

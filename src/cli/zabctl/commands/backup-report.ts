@@ -1,3 +1,4 @@
+import type { BackupOutput, FileIdentity, PointIdentity } from '../../../common/job-results.ts';
 import { formatZxid } from '../../../common/zxid.ts';
 import type { BackupResult } from '../../../history/backup/backup.ts';
 import type { MemberData } from '../../../history/restore/recover.ts';
@@ -15,15 +16,12 @@ export type OutputFormat = 'text' | 'json';
 export type Fields = Readonly<Record<string, unknown>>;
 
 /** The result of `zabctl backup`. */
-export function backupFields(location: string, { stored, source }: BackupResult): Fields {
-  return {
-    ...fileFields(location, stored),
-    ...(source === undefined ? {} : { member: source.address, version: source.version }),
-  };
+export function backupFields(location: string, { stored, source }: BackupResult): BackupOutput {
+  return { ...fileFields(location, stored), member: source?.address, version: source?.version };
 }
 
-/** What identifies a stored snapshot. The operator reads these fields from the termination message of a Job. */
-export function fileFields(location: string, { summary, bytes, sha256 }: InspectedFile): Fields {
+/** What identifies a stored snapshot. */
+export function fileFields(location: string, { summary, bytes, sha256 }: InspectedFile): FileIdentity {
   return {
     location,
     zxid: formatZxid(summary.zxid),
@@ -54,7 +52,11 @@ export function inspectFields(location: string, inspected: InspectedFile): Field
 }
 
 /** What identifies a point in an archive or a data directory. */
-export function pointFields(location: string, { timeline, timeMs }: HistoryPoint, summary: SnapshotSummary): Fields {
+export function pointFields(
+  location: string,
+  { timeline, timeMs }: HistoryPoint,
+  summary: SnapshotSummary,
+): PointIdentity {
   return {
     location,
     zxid: formatZxid(summary.zxid),
@@ -104,7 +106,7 @@ function formatOptionalTime(timeMs: number | undefined): string | undefined {
 }
 
 /** The result as text. Undefined fields are left out in both formats. */
-export function render(fields: Fields, format: OutputFormat): string {
+export function render(fields: object, format: OutputFormat): string {
   if (format === 'json') return `${JSON.stringify(fields)}\n`;
   return Object.entries(fields)
     .filter(([, value]) => value !== undefined)

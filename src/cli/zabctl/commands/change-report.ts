@@ -8,8 +8,9 @@ import type { ZnodeAspect, ZnodeDifference } from '../../../history/changes/tree
 import { formatAcl } from '../../command-line/acl-text.ts';
 import type { OutputArguments } from '../../command-line/output.ts';
 import { dataFields, previewData } from '../../command-line/znode-format.ts';
+import type { JsonLines, ValueFields } from '../../command-line/znode-json.ts';
 
-// The lines of `diff` and `history`. Programs read the JSON: never rename or remove a field.
+// The lines of `diff` and `history`.
 
 type Format = OutputArguments['output'];
 
@@ -21,7 +22,10 @@ export function differenceLine(difference: ZnodeDifference, format: Format): str
   const before = type === 'created' ? undefined : difference.before;
   const after = type === 'deleted' ? undefined : difference.after;
   const aspects = type === 'changed' ? difference.aspects : undefined;
-  if (format === 'json') return JSON.stringify({ type, path, aspects, ...valueFields(before, after) });
+  if (format === 'json') {
+    const line: JsonLines['diff'] = { type, path, aspects, before: valueFields(before), after: valueFields(after) };
+    return JSON.stringify(line);
+  }
   if (aspects === undefined) return `${type === 'created' ? '+' : '-'} ${path}`;
   return printableLine(`~ ${path}  ${aspects.map((aspect) => describe(aspect, before, after)).join('  ')}`);
 }
@@ -31,8 +35,19 @@ export function changeLine(change: AttributedChange, path: string, format: Forma
   const { header, type, cause, before, after, origin } = change;
   const [time, zxid, session] = [formatTime(header.timeMs), formatZxid(header.zxid), formatSessionId(header.sessionId)];
   if (format === 'json') {
-    const [users, address] = [origin?.users ?? null, origin?.address ?? null];
-    return JSON.stringify({ time, zxid, type, path, cause, session, users, address, ...valueFields(before, after) });
+    const line: JsonLines['history'] = {
+      time,
+      zxid,
+      type,
+      path,
+      cause,
+      session,
+      users: origin?.users ?? null,
+      address: origin?.address ?? null,
+      before: valueFields(before),
+      after: valueFields(after),
+    };
+    return JSON.stringify(line);
   }
   const user = origin === undefined ? UNKNOWN : origin.users.join(',') || 'anonymous';
   const who = `session=${session} user=${user} address=${origin?.address ?? UNKNOWN}`;
@@ -51,8 +66,6 @@ function describe(aspect: ZnodeAspect, before: ZnodeValue | undefined, after: Zn
   return `${aspect} ${values.join(' -> ')}`;
 }
 
-function valueFields(before: ZnodeValue | undefined, after: ZnodeValue | undefined): object {
-  const fields = (value: ZnodeValue | undefined): object | undefined =>
-    value && { ...dataFields(value.data), acl: value.acl };
-  return { before: fields(before), after: fields(after) };
+function valueFields(value: ZnodeValue | undefined): ValueFields | undefined {
+  return value && { ...dataFields(value.data), acl: value.acl };
 }

@@ -48,19 +48,19 @@ export interface ExportedTree extends TreeView<ZnodeContent> {
 
 /** The lines of an export. @param znodes Without ephemeral ones. */
 export function* exportLines(root: string, znodes: Iterable<readonly [string, ZnodeContent]>): Generator<string> {
-  yield JSON.stringify({ format: FORMAT, version: VERSION, root });
+  yield JSON.stringify({ format: FORMAT, version: VERSION, root } satisfies z.input<typeof header>);
   for (const [path, znode] of znodes) {
     const lifetime = lifetimeOf(znode);
     yield JSON.stringify({
       path,
       ...dataFields(znode.data),
-      acl: znode.acl,
+      acl: [...znode.acl],
       container: lifetime.mode === 'container' ? true : undefined,
       ttlMs: lifetime.mode === 'persistentTtl' ? lifetime.ttlMs : undefined,
       sequence: znode.storedCversion === 0 ? undefined : znode.storedCversion,
-    });
+    } satisfies z.input<typeof znodeLine>);
   }
-  yield JSON.stringify({ end: true });
+  yield JSON.stringify({ end: true } satisfies z.input<typeof trailer>);
 }
 
 /** Reads and checks a whole export. @throws CodedError ZK_EXPORT_INVALID */

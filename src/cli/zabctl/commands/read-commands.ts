@@ -17,6 +17,7 @@ import type { CommandContext, Operation, ZnodeReader } from './command-context.t
 import { treeEntries, treeLines, type TreeEntry } from './tree.ts';
 import { addStatOption, addWatchOption, statIfAsked, type ZkCliArguments } from './zkcli-options.ts';
 import { dataFields, formatStat, hexDump, jsonLine, statFields } from '../../command-line/znode-format.ts';
+import type { JsonLines } from '../../command-line/znode-json.ts';
 
 const NEWLINE = 0x0a;
 
@@ -81,7 +82,9 @@ export function addReadCommands(program: Command, context: CommandContext): void
     .action((path: string, options: ReadArguments & { base64?: boolean; hex?: boolean }, command: Command) =>
       runRead(context, command, async (zk) => {
         const { data, stat } = await zk.get(path, watcherOf(options));
-        if (options.output === 'json') return jsonLine({ path, ...dataFields(data), stat: statFields(stat) });
+        if (options.output === 'json') {
+          return jsonLine({ path, ...dataFields(data), stat: statFields(stat) } satisfies JsonLines['get']);
+        }
         const raw = data ?? new Uint8Array();
         const metadata = statIfAsked(options, stat);
         if (options.base64 === true) return `${raw.toBase64()}\n${metadata}`;

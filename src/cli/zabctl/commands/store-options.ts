@@ -4,7 +4,7 @@ import type { S3Options } from '../../../history/stores/snapshot-store.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { parseTarget, type Target } from '../../../history/timeline/target.ts';
 import { outputOption } from '../../command-line/output.ts';
-import { render, type Fields } from './backup-report.ts';
+import { render } from './backup-report.ts';
 
 export interface S3Arguments {
   readonly s3Endpoint?: string;
@@ -86,7 +86,7 @@ export function resultFileOption(): Option {
 }
 
 /** @throws CodedError ZK_OUTPUT_FAILED */
-export function writeResultFile({ resultFile }: ResultFileArguments, fields: Fields): void {
+export function writeResultFile({ resultFile }: ResultFileArguments, fields: object): void {
   if (resultFile === undefined) return;
   try {
     writeFileSync(resultFile, render(fields, 'json'));

@@ -5,6 +5,7 @@ import { childPath } from '../../../state/replay/tree.ts';
 import type { OutputArguments } from '../../command-line/output.ts';
 import type { ZnodeReader } from './command-context.ts';
 import { statFields } from '../../command-line/znode-format.ts';
+import type { JsonLines } from '../../command-line/znode-json.ts';
 
 /** How many siblings are read at once: a round trip for each znode would be slow, and all at once would burden the member. */
 const BATCH_SIZE = 100;
@@ -53,7 +54,8 @@ export async function* treeLines(
   for await (const entry of treeEntries(zk, root, depth)) {
     const { path, stat, level } = entry;
     if (format === 'json') {
-      yield JSON.stringify({ path, ...(typeof stat === 'string' ? { error: stat } : statFields(stat)) });
+      const line: JsonLines['tree'] = typeof stat === 'string' ? { path, error: stat } : { path, ...statFields(stat) };
+      yield JSON.stringify(line);
     } else if (level === 0) yield label(path, entry, depth);
     else {
       const [branch, trunk] = entry.isLastSibling ? ['└── ', '    '] : ['├── ', '│   '];

@@ -5,15 +5,13 @@ import { MEMBER_STATES } from '../../../common/admin-api.ts';
 import type { MemberReport, ReportedStore, ReportedTls, ReportedTlsFailure } from '../../plan/model/member-report.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
 import { PORTS } from '../../resources/names.ts';
+import type { Fields } from './schema-fields.ts';
 
 /** How long a member may take to answer, in milliseconds: one that hangs must not delay the reconcile. */
 export const ANSWER_TIMEOUT_MS = 1_500;
 
 /** Codes of OpenSSL and of `node:tls`. */
 const TLS_ERROR_CODE = /^(ERR_SSL_|ERR_TLS_|EPROTO$|CERT_|UNABLE_TO_|INVALID_)|SELF_SIGNED/;
-
-/** A schema for each field of `T`, and for no other, so that a field that is renamed in `AdminStatus` does not compile here. */
-type Fields<T> = { readonly [Name in keyof NonNullable<T>]-?: z.ZodType<NonNullable<T>[Name]> };
 
 const loadedCertificate = z.object({ fingerprint: z.string() });
 
@@ -55,7 +53,9 @@ export const memberReport: z.ZodType<MemberReport> = z.object({
   }),
   volume: z.object({ bytes: z.number().positive(), freeBytes: z.number() }).optional(),
   voting: z.boolean().optional(),
-  dataSize: z.object({ bytes: z.number(), bytesMax: z.number().optional() }).optional(),
+  dataSize: z
+    .object({ bytes: z.number(), bytesMax: z.number().optional() } satisfies Fields<MemberReport['dataSize']>)
+    .optional(),
   learners: z.array(z.object({ id: z.int(), lag: z.int() })).optional(),
   tls: z.object({ stores: tlsStores, failures: z.array(tlsFailure) }).optional(),
 } satisfies Fields<MemberReport>);

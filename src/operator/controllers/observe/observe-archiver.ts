@@ -11,6 +11,7 @@ import { isTerminating } from '../../plan/shared/objects.ts';
 import { KINDS, type Deployment, type Pod } from '../../resources/kubernetes.ts';
 import { archiverLabels, archiverName, namespaceOf } from '../../resources/names.ts';
 import { ANSWER_TIMEOUT_MS, hostOf } from './member-reader.ts';
+import type { Fields } from './schema-fields.ts';
 
 const time = z.iso.datetime();
 
@@ -21,7 +22,7 @@ const archiverReport: z.ZodType<ArchiverReport> = z.object({
   ),
   lagMs: z.number(),
   failure: z.object({ code: z.string(), message: z.string(), since: z.string() }).optional(),
-});
+} satisfies Fields<ArchiverReport>);
 
 /** The archiver of a cluster and its objects. A cluster that has none and wants none costs no request. */
 export async function observeArchiver(

@@ -1,3 +1,4 @@
+import { findCondition } from '../../../api/conditions.ts';
 import type { CoordinationBackup, CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
 import { backupJob, backupUrl } from '../../resources/backup/backup-jobs.ts';
 import { hasDestination } from '../../resources/backup/snapshot-access.ts';
@@ -102,7 +103,7 @@ function clusterProblem(
       `${name} is hibernated, and a snapshot needs a running member. Set spec.hibernated to false`,
     );
   }
-  const available = cluster.status?.conditions?.find(({ type }) => type === 'Available');
+  const available = findCondition(cluster.status?.conditions, 'Available');
   if (available?.status === 'True') return undefined;
   return pending(
     'ClusterNotAvailable',

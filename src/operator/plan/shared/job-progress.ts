@@ -1,3 +1,5 @@
+import type { BackupOutput } from '../../../common/job-results.ts';
+import type { Unchecked } from '../../../common/types.ts';
 import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
 import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
 import type { Step } from '../model/step.ts';
@@ -5,19 +7,8 @@ import { deleteByUid } from './deletions.ts';
 import { containerStatus, diagnosePod, type Diagnosis } from './pod-diagnosis.ts';
 import { isTerminating } from './objects.ts';
 
-/** What zabctl reports of a snapshot that it stored or checked, as JSON in the pod's termination message. */
-export interface SnapshotResult {
-  readonly zxid: string;
-  readonly znodes: number;
-  readonly digest: string;
-  /** Size of the stored file. */
-  readonly bytes: number;
-  /** Of the stored file, in hexadecimal. */
-  readonly sha256: string;
-  /** The member that sent the snapshot; absent if an earlier attempt had stored it. */
-  readonly member?: string;
-  readonly version?: string;
-}
+/** What the plan uses of the result of a backup. */
+export type SnapshotResult = Omit<BackupOutput, 'location' | 'timeline'>;
 
 /** The progress of a Job. */
 export type JobProgress = 'running' | 'complete' | 'failed';
@@ -61,18 +52,18 @@ export function hasExceededDeadline({ status }: Job): boolean {
 
 /** The result of a complete Job; undefined if its pod, or the pod's termination message, is gone. */
 export function jobResult(job: Job, pods: readonly Pod[]): SnapshotResult | undefined {
-  return jobOutputs(job, pods)
+  return jobOutputs<BackupOutput>(job, pods)
     .map(toSnapshotResult)
     .find((result) => result !== undefined);
 }
 
 /** The JSON objects that the successful pods of a Job have left in their termination messages. */
-export function jobOutputs(job: Job, pods: readonly Pod[]): Readonly<Record<string, unknown>>[] {
+export function jobOutputs<Output>(job: Job, pods: readonly Pod[]): Unchecked<Output>[] {
   return podsOf(job, pods).flatMap((pod) => {
     const ended = taskState(pod)?.terminated;
     if (ended?.exitCode !== 0) return [];
     try {
-      return [{ ...(JSON.parse(ended.message ?? '') as object) }];
+      return [{ ...(JSON.parse(ended.message ?? '') as Unchecked<Output>) }];
     } catch {
       // Truncated, or not from zabctl.
       return [];
@@ -141,7 +132,7 @@ function taskState(pod: Pod): ContainerState | undefined {
   return containerStatus(pod, SNAPSHOT_CONTAINER)?.state;
 }
 
-function toSnapshotResult(output: Readonly<Record<string, unknown>>): SnapshotResult | undefined {
+function toSnapshotResult(output: Unchecked<BackupOutput>): SnapshotResult | undefined {
   const { zxid, znodes, digest, bytes, sha256, member, version } = output;
   if (typeof zxid !== 'string' || typeof digest !== 'string' || typeof sha256 !== 'string') return undefined;
   if (typeof znodes !== 'number' || typeof bytes !== 'number') return undefined;
@@ -151,7 +142,7 @@ function toSnapshotResult(output: Readonly<Record<string, unknown>>): SnapshotRe
     digest,
     bytes,
     sha256,
-    ...(typeof member === 'string' ? { member } : {}),
-    ...(typeof version === 'string' ? { version } : {}),
+    member: typeof member === 'string' ? member : undefined,
+    version: typeof version === 'string' ? version : undefined,
   };
 }

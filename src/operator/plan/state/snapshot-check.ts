@@ -1,5 +1,7 @@
 import type { RestoreSource } from '../../../api/restore.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { InspectOutput } from '../../../common/job-results.ts';
+import type { Unchecked } from '../../../common/types.ts';
 import { restoreCheckJob } from '../../resources/backup/restore-check-job.ts';
 import type { Job } from '../../resources/kubernetes.ts';
 import type { Observed } from '../model/observed.ts';
@@ -55,12 +57,11 @@ export function snapshotCheck(
     case 'failed':
       return unusable(lastFailure(job, pods) ?? 'the pod that read it failed');
     case 'complete':
-      return { ...known, result: resultOf(source, jobOutputs(job, pods)[0] ?? {}) };
+      return { ...known, result: resultOf(source, jobOutputs<InspectOutput>(job, pods)[0] ?? {}) };
   }
 }
 
-/** @param output Of `zabctl inspect`. One that does not know timelines reports no epoch. */
-function resultOf(source: RestoreSource, output: Readonly<Record<string, unknown>>): SnapshotCheck['result'] {
+function resultOf(source: RestoreSource, output: Unchecked<InspectOutput>): SnapshotCheck['result'] {
   const { empty, zxid, sha256, nextEpoch: epoch, timeline } = output;
   if (empty === true && source.archive?.allowEmpty === true) return { is: 'empty' };
   if (typeof zxid !== 'string') return { is: 'unchecked' };

@@ -1,4 +1,4 @@
-import { SESSIONS, SUBTREE, type CommandResponse } from '../../../common/admin-api.ts';
+import { SESSIONS, SUBTREE, type CommandResponse, type DumpResponse } from '../../../common/admin-api.ts';
 import { FULL_VERSION } from '../../version.ts';
 import { directoryBytes, newestSnapshot } from '../data-directory.ts';
 import { monitorValues } from '../monitoring/monitor-values.ts';
@@ -195,7 +195,7 @@ function withLazyItems<Key>([key, items]: readonly [Key, readonly unknown[]]): r
   return [key, items.values()];
 }
 
-function dump(view: ServerView): Fields {
+function dump(view: ServerView): Fields & Record<Exclude<keyof DumpResponse, 'command' | 'error'>, LazyObject> {
   const expiries = view.inspect().sessionExpiries() ?? [];
   return {
     expiry_time_to_session_ids: new LazyObject(groupByExpiry(expiries).map(withLazyItems)),

@@ -1,4 +1,10 @@
-import type { ConnectedSession, SubtreeEntry } from '../../../common/admin-api.ts';
+import type {
+  CommandFields,
+  ConnectedSession,
+  SessionsResponse,
+  SubtreeEntry,
+  SubtreeResponse,
+} from '../../../common/admin-api.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
 import { ancestorsOf, childPath, isAtOrBelow, parentOf } from '../../../state/replay/tree.ts';
 import type { Inspection } from '../../pipeline/member-status.ts';
@@ -15,8 +21,7 @@ const PAGE_LENGTH_MAX = 64 * 1024;
 /** The way back from a deep znode takes time for each level and each character. */
 const DESCEND_LENGTH_MAX = 1024;
 
-/** See `SessionsResponse`. */
-export function sessionsFields(view: ServerView, query: URLSearchParams): Record<string, unknown> {
+export function sessionsFields(view: ServerView, query: URLSearchParams): CommandFields<SessionsResponse> {
   const { hasWatch, watchedPathCountOf, watchedPaths } = view.inspect();
   const [id, path] = [query.get('id'), query.get('watching')];
   if (path !== null && !isValidPath(path)) return { error: 'watching must be the path of a znode' };
@@ -41,8 +46,7 @@ export function sessionsFields(view: ServerView, query: URLSearchParams): Record
   return { sessions };
 }
 
-/** See `SubtreeResponse`. */
-export function subtreeFields(view: ServerView, query: URLSearchParams): Record<string, unknown> {
+export function subtreeFields(view: ServerView, query: URLSearchParams): CommandFields<SubtreeResponse> {
   const root = query.get('path') ?? '/';
   const after = query.get('after') ?? root;
   const isRecursive = !query.has('children');

@@ -8,6 +8,7 @@ import {
   CHANGES_REJECTION_HEADER,
   SESSION_ORIGINS,
   TIMELINE_HEADER,
+  type SessionOriginsResponse,
 } from '../../../common/admin-api.ts';
 import {
   encodeOrigin,
@@ -114,7 +115,8 @@ export async function answerSessionOrigins(
   const error = auth.authorize(response.req) ?? (Number.isNaN(after) ? INVALID_NUMBER : undefined);
   if (error !== undefined) return sendError(response, SESSION_ORIGINS, error);
   const origins = view.inspect().sessionOrigins(after).values().map(encodeOrigin);
-  await streamJson(response, { command: SESSION_ORIGINS, error: null, timeline: timelineOf(view), origins });
+  const body = { command: SESSION_ORIGINS, error: null, timeline: timelineOf(view), origins };
+  await streamJson(response, body satisfies Record<keyof SessionOriginsResponse, unknown>);
 }
 
 function parseRequest(query: URLSearchParams): ChangeRequest | undefined {

@@ -1,5 +1,6 @@
 import { existsSync, readdirSync, readFileSync, realpathSync, renameSync, rmdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
+import type { Unchecked } from '../../../common/types.ts';
 import { CodedError } from '../../../common/errors.ts';
 import {
   dynamicConfigurationFiles,
@@ -116,7 +117,7 @@ function writeJournal(dataDir: string, journal: Journal): void {
 function readJournal(dataDir: string): Journal {
   const text = readFileSync(join(dataDir, JOURNAL_FILE), 'utf8');
   try {
-    const { phase, incoming, outgoing, hasLogDirectory } = JSON.parse(text) as Record<string, unknown>;
+    const { phase, incoming, outgoing, hasLogDirectory } = JSON.parse(text) as Unchecked<Journal>;
     if ((phase === 'out' || phase === 'in') && isName(incoming) && isName(outgoing)) {
       return { phase, incoming, outgoing, hasLogDirectory: hasLogDirectory === true };
     }

@@ -164,14 +164,14 @@ function PastTree({ past: { source, path, at } }: { past: Past }): ReactNode {
           <Card
             title={
               <>
-                Children <span className="muted">{formatCount(Number(znode.stat['numChildren']))}</span>
+                Children <span className="muted">{formatCount(znode.stat.numChildren)}</span>
               </>
             }
           >
             <ChildList view="history" query={{ source, at, show: 'tree' }}>
               {znode.children}
             </ChildList>
-            {znode.children.length < Number(znode.stat['numChildren']) && (
+            {znode.children.length < znode.stat.numChildren && (
               <Empty>These are the first ones. Enter the path of another.</Empty>
             )}
           </Card>

@@ -1,5 +1,6 @@
 import type { ReactNode } from 'react';
-import type { Child, ChildrenPage, StatFields } from '../../api.ts';
+import type { StatFields } from '../../../command-line/znode-json.ts';
+import type { Child, ChildrenPage } from '../../api.ts';
 import { DataCard } from '../data.tsx';
 import { formatBytes, formatCount, nameOf, plural } from '../format.ts';
 import type { Location, Query } from '../location.ts';
@@ -100,7 +101,7 @@ export function StatCard({ stat }: { stat: StatFields }): ReactNode {
   return (
     <Card title="Stat">
       <div className="body stat">
-        <Facts facts={stat} />
+        <Facts facts={{ ...stat }} />
       </div>
     </Card>
   );
