@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { backupDestination } from './backup-destination.ts';
+import { backupDestination, describeUrls } from './backup-destination.ts';
 import { rule, validated } from './cel.ts';
 import { timestamp } from './common-schemas.ts';
 import { resourceAmounts } from './jobs.ts';
@@ -60,7 +60,7 @@ export const archiveSpec = z
 
 /** What the archiver last reported. */
 export const archiveStatus = z.object({
-  location: z.string().describe('Where the archive is, as s3://BUCKET/PREFIX/ or volume://CLAIM/PATH/.'),
+  location: z.string().describe(`Where the archive is, as ${describeUrls('archive')}.`),
   ranges: z
     .array(
       z.object({

@@ -117,8 +117,23 @@ const volume = z
 /** The kinds of destinations, as messages explain them. */
 export const DESTINATIONS = { s3: 'a bucket', volume: 'a PersistentVolumeClaim' } as const;
 
+/** A kind of destination. What differs between the kinds is in tables with this key, so that the compiler asks for a new one. */
+export type DestinationKind = keyof typeof DESTINATIONS;
+
+export const DESTINATION_KINDS = Object.keys(DESTINATIONS) as readonly DestinationKind[];
+
+const URL_FORMS: Readonly<Record<DestinationKind, Readonly<Record<'snapshot' | 'archive', string>>>> = {
+  s3: { snapshot: 's3://BUCKET/KEY', archive: 's3://BUCKET/PREFIX/' },
+  volume: { snapshot: 'volume://CLAIM/FILE', archive: 'volume://CLAIM/PATH/' },
+};
+
+/** For the description of a field of a status: how it writes a location. */
+export function describeUrls(of: 'snapshot' | 'archive'): string {
+  return DESTINATION_KINDS.map((kind) => URL_FORMS[kind][of]).join(' or ');
+}
+
 /** A schema for every kind. */
-type SchemaOfEachKind = Readonly<Record<keyof typeof DESTINATIONS, z.ZodType>>;
+type SchemaOfEachKind = Readonly<Record<DestinationKind, z.ZodType>>;
 
 /** Where backups are stored. */
 export const backupDestination = z

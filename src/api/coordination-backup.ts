@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import { backupDestination } from './backup-destination.ts';
+import { backupDestination, describeUrls } from './backup-destination.ts';
 import { POD_PROBLEMS } from './cluster-reasons.ts';
 import { immutable, rule, validated } from './cel.ts';
 import { conditionList, objectName, timestamp } from './common-schemas.ts';
@@ -82,7 +82,10 @@ export const coordinationBackupStatus = z.object({
     .describe('What is wrong and what to do about it; not set while the backup goes as it should.'),
   startedAt: timestamp.optional().describe('When the first attempt started.'),
   completedAt: timestamp.optional().describe('When the stored snapshot was verified.'),
-  location: z.string().optional().describe('Where the snapshot is: s3://BUCKET/KEY or volume://CLAIM/FILE.'),
+  location: z
+    .string()
+    .optional()
+    .describe(`Where the snapshot is: ${describeUrls('snapshot')}.`),
   sizeBytes: z.int().optional().describe('The size of the stored file, which is compressed.'),
   sha256: z.string().optional().describe('The SHA-256 of the stored file in hexadecimal.'),
   zxid: z.string().optional().describe('The last transaction in the snapshot, such as 0x300000005.'),

@@ -434,7 +434,10 @@ const validatedParts = z.object({
 });
 
 /** Fields that cannot be derived again from what is observed. */
-const PERMANENT_FIELDS: ReadonlySet<string> = new Set(['bootstrap', 'membership', 'takeOver', 'recovery']);
+const PERMANENT_FIELDS = ['bootstrap', 'membership', 'takeOver', 'recovery'] as const;
+
+/** One of {@link PERMANENT_FIELDS}. */
+export type PermanentField = (typeof PERMANENT_FIELDS)[number];
 
 /**
  * Reads a status that another version of the operator may have written. Fields with unknown values are dropped, since the next reconcile
@@ -443,7 +446,7 @@ const PERMANENT_FIELDS: ReadonlySet<string> = new Set(['bootstrap', 'membership'
 function readStatus(status: Readonly<Record<string, unknown>>): CoordinationClusterStatus {
   const fields = Object.entries(coordinationClusterStatus.shape).flatMap(([name, schema]) => {
     const { success, data, error } = schema.safeParse(status[name]);
-    if (!success && PERMANENT_FIELDS.has(name)) throw error;
+    if (!success && PERMANENT_FIELDS.some((field) => field === name)) throw error;
     return success && data !== undefined ? [[name, data]] : [];
   });
   return Object.fromEntries(fields) as CoordinationClusterStatus;

@@ -11,6 +11,7 @@ import {
   OWNED_KEYS,
   OWNED_PREFIXES,
   SUPER_DIGEST_KEY,
+  WHITELIST_KEY,
 } from './zoo-cfg-keys.ts';
 
 /**
@@ -79,11 +80,9 @@ const fractionRules = FRACTION_KEYS.map((key) =>
   ),
 );
 
-const WHITELIST = '4lw.commands.whitelist';
-
 const whitelistRule = rule(
-  `!('${WHITELIST}' in self) || ${textAt(WHITELIST)}.matches('^([a-z]{4}( *, *[a-z]{4})*|[*])$')`,
-  `config.${WHITELIST} must be four-letter words with commas between them, such as 'srvr, mntr', or '*'`,
+  `!('${WHITELIST_KEY}' in self) || ${textAt(WHITELIST_KEY)}.matches('^([a-z]{4}( *, *[a-z]{4})*|[*])$')`,
+  `config.${WHITELIST_KEY} must be four-letter words with commas between them, such as 'srvr, mntr', or '*'`,
 );
 
 /** `spec.config`: additional keys of zoo.cfg. */

@@ -1,68 +1,8 @@
 /** The maximum of an integer in Java, for configurations that work with both servers. */
 const INT_MAX = 2 ** 31 - 1;
 
-/** Keys of zoo.cfg that `spec.config` may set: those that the server uses, except the operator's own. */
-export const CONFIGURABLE_KEYS = [
-  '4lw.commands.whitelist',
-  'DigestAuthenticationProvider.digestAlg',
-  'IPAuthenticationProvider.usexforwardedfor',
-  'admin.rateLimiterIntervalInMS',
-  'admin.snapshot.enabled',
-  'admin.snapshot.intervalInMS',
-  'audit.enable',
-  'autopurge.purgeInterval',
-  'autopurge.snapRetainCount',
-  'clickHouseKeeperEnabled',
-  'clientPortListenBacklog',
-  'cnxTimeout',
-  'commitLogCount',
-  'connectionDecreaseRatio',
-  'connectionDropDecrease',
-  'connectionDropIncrease',
-  'connectionFreezeTime',
-  'connectionMaxTokens',
-  'connectionTokenFillCount',
-  'connectionTokenFillTime',
-  'connection_throttle_global_session_weight',
-  'connection_throttle_local_session_weight',
-  'connection_throttle_renew_session_weight',
-  'connection_throttle_weight_enabled',
-  'dataMebibytesMax',
-  'digest.enabled',
-  'enforceQuota',
-  'extendedTypesEnabled',
-  'fsync.warningthresholdms',
-  'globalOutstandingLimit',
-  'jute.maxbuffer',
-  'localSessionsEnabled',
-  'localSessionsUpgradingEnabled',
-  'largeRequestMaxBytes',
-  'largeRequestThreshold',
-  'maxClientCnxns',
-  'maxCnxns',
-  'maxSessionTimeout',
-  'minSessionTimeout',
-  'nio.sessionlessCnxnTimeout',
-  'preAllocSize',
-  'readonlymode.enabled',
-  'requestStaleConnectionCheck',
-  'requestStaleLatencyCheck',
-  'requestThrottleDropStale',
-  'requestThrottleLimit',
-  'requestThrottleStallTime',
-  'skipACL',
-  'snapCount',
-  'snapSizeLimitInKb',
-  'snapshot.compression.method',
-  'throttledOpWaitTime',
-  'watchMebibytesMax',
-  'znode.container.checkIntervalMs',
-  'znode.container.maxNeverUsedIntervalMs',
-  'znode.container.maxPerMinute',
-] as const;
-
 /** The configurable keys with whole numbers, and their ranges. */
-export const NUMERIC_KEYS: Readonly<Record<string, readonly [min: number, max: number]>> = {
+export const NUMERIC_KEYS = {
   'admin.rateLimiterIntervalInMS': [0, INT_MAX],
   'admin.snapshot.intervalInMS': [0, INT_MAX],
   'autopurge.purgeInterval': [0, INT_MAX],
@@ -99,21 +39,21 @@ export const NUMERIC_KEYS: Readonly<Record<string, readonly [min: number, max: n
   'znode.container.checkIntervalMs': [1, INT_MAX],
   'znode.container.maxNeverUsedIntervalMs': [0, INT_MAX],
   'znode.container.maxPerMinute': [1, INT_MAX],
-};
+} satisfies Readonly<Record<string, readonly [min: number, max: number]>>;
 
 /** The configurable keys with a number from 0 to 1. */
 export const FRACTION_KEYS = ['connectionDecreaseRatio', 'connectionDropDecrease', 'connectionDropIncrease'] as const;
 
 /** The configurable keys that accept only certain values. */
-export const CHOICE_KEYS: Readonly<Record<string, readonly string[]>> = {
+export const CHOICE_KEYS = {
   'DigestAuthenticationProvider.digestAlg': ['SHA-1', 'SHA-256', 'SHA-512', 'SHA3-256'],
   'snapshot.compression.method': ['gz', 'snappy'],
-};
+} satisfies Readonly<Record<string, readonly string[]>>;
 
 const TRUE_OR_FALSE = ['true', 'false', 'yes', 'no'];
 
 /** The words with which the configurable switches are set. The server, like ZooKeeper, only obeys `skipACL` with `yes`. */
-export const BOOLEAN_KEYS: Readonly<Record<string, readonly string[]>> = {
+export const BOOLEAN_KEYS = {
   'IPAuthenticationProvider.usexforwardedfor': TRUE_OR_FALSE,
   'admin.snapshot.enabled': TRUE_OR_FALSE,
   'audit.enable': TRUE_OR_FALSE,
@@ -129,14 +69,25 @@ export const BOOLEAN_KEYS: Readonly<Record<string, readonly string[]>> = {
   requestStaleLatencyCheck: TRUE_OR_FALSE,
   requestThrottleDropStale: TRUE_OR_FALSE,
   skipACL: ['yes', 'no'],
-};
+} satisfies Readonly<Record<string, readonly string[]>>;
+
+/** The configurable key with a list of four-letter words. */
+export const WHITELIST_KEY = '4lw.commands.whitelist';
+
+/** Keys of zoo.cfg that `spec.config` may set: those that the server uses, except the operator's own. The table of a key validates it. */
+export const CONFIGURABLE_KEYS = (
+  [...keysOf(NUMERIC_KEYS), ...FRACTION_KEYS, ...keysOf(CHOICE_KEYS), ...keysOf(BOOLEAN_KEYS), WHITELIST_KEY] as const
+).toSorted();
+
+/** A key has either a field or a place in `spec.config`. */
+type NotConfigurable = Partial<Record<(typeof CONFIGURABLE_KEYS)[number], never>>;
 
 /** Keys of zoo.cfg that have their own field in `spec`, with the name of the field. The operator copies its value. */
 export const KEYS_WITH_A_FIELD = {
   tickTime: 'tickTimeMs',
   initLimit: 'initLimitTicks',
   syncLimit: 'syncLimitTicks',
-} as const;
+} as const satisfies Readonly<Record<string, string>> & NotConfigurable;
 
 /** The key of the super user's digest. The operator creates the super user; a rule of its own rejects this key. */
 export const SUPER_DIGEST_KEY = 'DigestAuthenticationProvider.superDigest';
@@ -176,3 +127,7 @@ export const OWNED_KEYS = [
 
 /** Prefixes of further keys that the operator sets itself. */
 export const OWNED_PREFIXES = ['server.', 'group.', 'weight.'] as const;
+
+function keysOf<Key extends string>(table: Readonly<Record<Key, unknown>>): Key[] {
+  return Object.keys(table) as Key[];
+}

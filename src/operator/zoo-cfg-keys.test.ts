@@ -14,22 +14,20 @@ import { ACCESS_KEYS, ADMIN_ACCESS_KEYS } from '../server/config/access-keys.ts'
 import { knownKeys, ruleOf } from '../server/config/keys.ts';
 import { PEER_SECURITY_KEYS } from '../server/config/peer-security-keys.ts';
 import { TLS_KEYS } from '../server/config/tls-keys.ts';
+import type { UsedKey } from '../server/config/used-keys.ts';
 import { parseZooCfg } from '../server/config/zoo-cfg.ts';
 
 test('the API knows exactly the keys of zoo.cfg that the server uses', () => {
   const used = [...knownKeys()].filter((key) => ruleOf(key)?.effect === 'used');
-  const known = [...CONFIGURABLE_KEYS, ...Object.keys(KEYS_WITH_A_FIELD), ...OWNED_KEYS, SUPER_DIGEST_KEY];
+  const withField = Object.keys(KEYS_WITH_A_FIELD) as (keyof typeof KEYS_WITH_A_FIELD)[];
+  // With this type, the compiler asks the server for a key that is new in the API.
+  const known: UsedKey[] = [...CONFIGURABLE_KEYS, ...withField, ...OWNED_KEYS, SUPER_DIGEST_KEY];
   // The operator derives these from spec.tls and spec.listeners, or leaves them unset. None may be configurable.
   const security = Object.keys({ ...TLS_KEYS, ...PEER_SECURITY_KEYS, ...ACCESS_KEYS, ...ADMIN_ACCESS_KEYS });
   assert.deepEqual([...known, ...security].toSorted(), used.toSorted());
 });
 
-test('the API validates every configurable key, and the server accepts every value that passes', () => {
-  const checked = [NUMERIC_KEYS, BOOLEAN_KEYS, CHOICE_KEYS].flatMap((keys) => Object.keys(keys));
-  assert.deepEqual(
-    [...checked, ...FRACTION_KEYS, '4lw.commands.whitelist'].toSorted(),
-    [...CONFIGURABLE_KEYS].toSorted(),
-  );
+test('the server accepts every value that the API lets pass', () => {
   const settings = [
     ...Object.entries(NUMERIC_KEYS).flatMap(([key, range]) => range.map((value) => `${key}=${value}`)),
     ...FRACTION_KEYS.flatMap((key) => [`${key}=0`, `${key}=0.25`, `${key}=1.0`]),

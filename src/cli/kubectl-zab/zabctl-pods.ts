@@ -33,6 +33,7 @@ const NO_STORE: SnapshotAccess = {
   zabctlLocation: '',
   url: '',
   zabctlOptions: [],
+  zabctlVariables: {},
   env: [],
   volumes: [],
   volumeMounts: [],

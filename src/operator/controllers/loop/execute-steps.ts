@@ -37,12 +37,25 @@ export interface ExecutionFailure extends StepFailure {
  * out a member that the cache does not show yet, and a change of owners, which could undo a deletion with `--cascade=orphan`.
  */
 export function isDestructive(step: Step, existing: readonly KubeObject[]): boolean {
-  if (step.do === 'delete' || step.do === 'reconfigure') return true;
-  if (step.do === 'patchMetadata') return step.ownerReferences !== undefined;
-  if (step.do !== 'apply' || step.kind !== 'StatefulSet') return false;
-  const { spec } = step.object as StatefulSet;
-  const before = (findExisting(step.object, existing) as StatefulSet | undefined)?.spec ?? spec;
-  return spec.replicas < before.replicas || tlsModeOf(spec.template) !== tlsModeOf(before.template);
+  switch (step.do) {
+    case 'delete':
+    case 'reconfigure':
+      return true;
+    case 'patchMetadata':
+      return step.ownerReferences !== undefined;
+    case 'apply': {
+      if (step.kind !== 'StatefulSet') return false;
+      const { spec } = step.object as StatefulSet;
+      const before = (findExisting(step.object, existing) as StatefulSet | undefined)?.spec ?? spec;
+      return spec.replicas < before.replicas || tlsModeOf(spec.template) !== tlsModeOf(before.template);
+    }
+    case 'create':
+    case 'expandClaim':
+    case 'issueCertificates':
+    case 'patchService':
+    case 'setFinalizers':
+      return false;
+  }
 }
 
 /**
@@ -199,12 +212,20 @@ function reconfigurationFailure(
 
 /** The steps after it do not depend on it. If a quota rejects a scheduled backup, deleting expired ones may even make room for it. */
 function isOptional(step: Step): boolean {
-  return (
-    step.do === 'expandClaim' ||
-    step.do === 'patchMetadata' ||
-    step.do === 'patchService' ||
-    (step.do === 'create' && step.kind === 'CoordinationBackup')
-  );
+  switch (step.do) {
+    case 'expandClaim':
+    case 'patchMetadata':
+    case 'patchService':
+      return true;
+    case 'create':
+      return step.kind === 'CoordinationBackup';
+    case 'apply':
+    case 'delete':
+    case 'issueCertificates':
+    case 'reconfigure':
+    case 'setFinalizers':
+      return false;
+  }
 }
 
 function findExisting({ kind, metadata }: KubeObject, existing: readonly KubeObject[]): KubeObject | undefined {

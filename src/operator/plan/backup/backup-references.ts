@@ -3,7 +3,7 @@ import type { CoordinationBackup } from '../../../api/coordination-backup.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { backupUrl } from '../../resources/backup/backup-jobs.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';
-import { hasDestination, snapshotAccess } from '../../resources/backup/snapshot-access.ts';
+import { hasDestination, isNamespaced, snapshotAccess } from '../../resources/backup/snapshot-access.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
 import { pendingRestore } from '../shared/recovery-requests.ts';
@@ -59,5 +59,5 @@ function isStoredAt(
 ): boolean {
   if (location === undefined || !hasDestination(location)) return false;
   if (snapshotAccess(location).url !== backupUrl(backup)) return false;
-  return location.volume === undefined || namespaceOf(cluster) === namespaceOf(backup);
+  return !isNamespaced(location) || namespaceOf(cluster) === namespaceOf(backup);
 }

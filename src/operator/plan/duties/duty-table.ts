@@ -1,4 +1,11 @@
-import { ALL_STAGES, OWN_STAGES, SERVING_STAGES, SHARED_STAGES, TAKE_OVER_STAGES } from '../state/stage.ts';
+import {
+  ALL_STAGES,
+  ARCHIVED_STAGES,
+  OWN_STAGES,
+  SERVING_STAGES,
+  SHARED_STAGES,
+  TAKE_OVER_STAGES,
+} from '../state/stage.ts';
 import { archiveSummary, checkArchive } from './archive.ts';
 import { completeBootstrap, decideBootstrapOnce } from './bootstrap.ts';
 import { retryBootstrap } from './bootstrap-retry.ts';
@@ -184,7 +191,7 @@ export const DUTIES: readonly Duty[] = [
   // Below storage, which is more urgent: a rotation takes hours by design.
   duty(loadCertificates, ['Forming', 'Running'], 'together', { condition: 'TlsHealthy' }),
   // Below what concerns clients: they never wait for the archive.
-  duty(checkArchive, ['Running', 'Recovering', 'Attached'], 'together', {
+  duty(checkArchive, ARCHIVED_STAGES, 'together', {
     condition: 'ArchiveHealthy',
     status: archiveSummary,
   }),

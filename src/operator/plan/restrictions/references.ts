@@ -1,4 +1,4 @@
-import type { BackupDestination } from '../../../api/backup-destination.ts';
+import type { BackupDestination, DestinationKind } from '../../../api/backup-destination.ts';
 import type { CoordinationCluster, CoordinationClusterSpec } from '../../../api/coordination-cluster.ts';
 import type { ExtraVariable } from '../../../api/pod-extensions.ts';
 import type { RestrictedKind } from '../../../api/restrictions.ts';
@@ -80,12 +80,15 @@ export function kdcReferences(kdcs: readonly string[]): Reference[] {
 
 /** What the destination of a backup or the source of a restore names. */
 export function storeReferences(field: string, { s3, volume }: BackupDestination): Reference[] {
-  return [
-    ...named('endpoints', field, s3 && (s3.endpoint?.replace(/\/$/, '') ?? AMAZON_S3)),
-    ...credential('secrets', field, s3?.credentialsSecretRef?.name),
-    ...credential('serviceAccounts', field, s3?.serviceAccountName),
-    ...credential('volumeClaims', field, volume?.claimName),
-  ];
+  const byKind: Record<DestinationKind, Reference[]> = {
+    s3: [
+      ...named('endpoints', field, s3 && (s3.endpoint?.replace(/\/$/, '') ?? AMAZON_S3)),
+      ...credential('secrets', field, s3?.credentialsSecretRef?.name),
+      ...credential('serviceAccounts', field, s3?.serviceAccountName),
+    ],
+    volume: credential('volumeClaims', field, volume?.claimName),
+  };
+  return Object.values(byKind).flat();
 }
 
 function extensionReferences(spec: CoordinationClusterSpec): Reference[] {

@@ -1,7 +1,8 @@
+import { DESTINATION_KINDS } from '../../../api/backup-destination.ts';
 import type { RestoreRequest, RestoreSource } from '../../../api/restore.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { backupLocation } from '../../resources/backup/backup-jobs.ts';
-import { archiveLocation, hasDestination } from '../../resources/backup/snapshot-access.ts';
+import { archiveLocation, hasDestination, isNamespaced, pickLocation } from '../../resources/backup/snapshot-access.ts';
 import { namespaceOf, RESTORABLE_IN_ANNOTATION } from '../../resources/names.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Report } from '../model/report.ts';
@@ -35,9 +36,9 @@ export function restoreSource(cluster: CoordinationCluster, observed: Observed):
   };
 }
 
-function fromLocation(cluster: CoordinationCluster, { s3, volume, sha256, archive }: RestoreRequest): Resolution {
-  if (archive === undefined)
-    return { source: { ...(s3 && { s3 }), ...(volume && { volume }), ...(sha256 && { sha256 }) } };
+function fromLocation(cluster: CoordinationCluster, request: RestoreRequest): Resolution {
+  const { sha256, archive } = request;
+  if (archive === undefined) return { source: { ...pickLocation(request), ...(sha256 && { sha256 }) } };
   const {
     destination = cluster.spec.archive?.destination ?? {},
     clusterNamespace = namespaceOf(cluster),
@@ -59,7 +60,7 @@ function fromBackup(
   if (isRestoreBackupForbidden === true) {
     return unavailable(
       `The operator has no permission to read ${shown}. If it watches a single namespace, name the location of the snapshot in ` +
-        `${field}.s3 or .volume instead`,
+        `${field}.${DESTINATION_KINDS.join(' or .')} instead`,
     );
   }
   const isForeign = namespace !== own;
@@ -91,7 +92,7 @@ function fromBackup(
     return { problem: { reason: 'WaitingForBackup', message: `Waiting for ${shown} to complete` } };
   }
   const location = backupLocation(backup);
-  if (isForeign && location.volume !== undefined) {
+  if (isForeign && isNamespaced(location)) {
     return unavailable(
       `${shown} is stored on a volume, which pods of another namespace cannot mount. Restore in namespace ${namespace}, or back up to a bucket`,
     );

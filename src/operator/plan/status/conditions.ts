@@ -8,7 +8,15 @@ import { diagnoseTls, rejectedConnections } from '../state/tls-failures.ts';
 import { needsPerson, preventsManifest, type Finding } from './findings.ts';
 import { manifestWarnings } from './manifest-warnings.ts';
 import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
-import { SHARED_STAGES, TAKE_OVER_STAGES } from '../state/stage.ts';
+import {
+  ARCHIVED_STAGES,
+  isOneOf,
+  SERVING_STAGES,
+  SHARED_STAGES,
+  TAKE_OVER_STAGES,
+  type Stage,
+  type StageWhere,
+} from '../state/stage.ts';
 import type { Server } from '../state/take-over.ts';
 
 /** Why no member is meant to run, if that is so. */
@@ -16,28 +24,35 @@ type Stopped = Extract<ClusterReason, 'NotBootstrapped' | 'Hibernated' | 'Recove
 
 type Availability = ConditionValue & { readonly reason: ClusterReason | HealthyReason };
 
-/** The reasons of the conditions of duties while nothing is wrong. */
-const HEALTHY: Readonly<Record<DutyCondition, HealthyReason>> = {
-  Bootstrapped: 'EnsembleFormed',
-  MembersHealthy: 'NoUnexpectedAbsence',
-  Updated: 'UpToDate',
-  AtDesiredScale: 'AtDesiredScale',
-  StorageHealthy: 'EnoughSpace',
-  TlsHealthy: 'CertificatesCurrent',
-  ArchiveHealthy: 'ArchiveCurrent',
+/** What the condition of a duty says while no duty reports anything for it. */
+interface QuietCondition {
+  /** Its reason while it is True. */
+  readonly reason: HealthyReason;
+  /** It is Unknown while no member is meant to run. */
+  readonly needsMembers: boolean;
+  /** In a take-over it is Unknown, except in these stages once the cluster has members: its duties run there. */
+  readonly checkedIn: readonly Stage[];
+}
+
+const QUIET: Readonly<Record<DutyCondition, QuietCondition>> = {
+  Bootstrapped: { reason: 'EnsembleFormed', needsMembers: false, checkedIn: [] },
+  MembersHealthy: { reason: 'NoUnexpectedAbsence', needsMembers: true, checkedIn: SHARED_STAGES },
+  Updated: { reason: 'UpToDate', needsMembers: true, checkedIn: SHARED_STAGES },
+  AtDesiredScale: { reason: 'AtDesiredScale', needsMembers: true, checkedIn: [] },
+  StorageHealthy: { reason: 'EnoughSpace', needsMembers: false, checkedIn: SHARED_STAGES },
+  TlsHealthy: { reason: 'CertificatesCurrent', needsMembers: true, checkedIn: [] },
+  ArchiveHealthy: { reason: 'ArchiveCurrent', needsMembers: true, checkedIn: ARCHIVED_STAGES },
 };
 
-/** Conditions that say nothing while no member is meant to run. */
-const ABOUT_RUNNING_MEMBERS: ReadonlySet<DutyCondition> = new Set([
-  'MembersHealthy',
-  'Updated',
-  'AtDesiredScale',
-  'TlsHealthy',
-  'ArchiveHealthy',
-]);
-
-/** Conditions whose duties run during a take-over too, as soon as the cluster has members. */
-const CHECKED_IN_TAKE_OVER: ReadonlySet<DutyCondition> = new Set(['MembersHealthy', 'Updated', 'StorageHealthy']);
+/** Why no client is admitted in a stage. */
+const NOT_SERVING: Readonly<Record<StageWhere<'isServing', false>, Stopped>> = {
+  New: 'NotBootstrapped',
+  Forming: 'NotBootstrapped',
+  Recovering: 'Recovering',
+  Assessing: 'NotBootstrapped',
+  Reverting: 'NotBootstrapped',
+  Reverted: 'NotBootstrapped',
+};
 
 const STOPPED_MESSAGES: Readonly<Record<Stopped, string>> = {
   NotBootstrapped: 'Clients are admitted once the ensemble has been formed',
@@ -89,15 +104,14 @@ function accepted(state: ClusterState): ConditionValue {
 function dutyCondition(type: DutyCondition, state: ClusterState, findings: readonly Finding[]): ConditionValue {
   const finding = findings.find(({ condition }) => condition === type);
   if (finding !== undefined) return isFalse(finding);
+  const { reason, needsMembers, checkedIn } = QUIET[type];
   if (isIn(state, TAKE_OVER_STAGES)) {
-    const hasMembers = isIn(state, SHARED_STAGES) && state.observed.statefulSet !== undefined;
-    const isChecked = type === 'ArchiveHealthy' ? state.stage === 'Attached' : CHECKED_IN_TAKE_OVER.has(type);
-    if (hasMembers && isChecked) return healthy(HEALTHY[type]);
+    if (checkedIn.includes(state.stage) && state.observed.statefulSet !== undefined) return healthy(reason);
     return { status: 'Unknown', reason: 'NotBootstrapped', message: 'Not checked in this stage of the take-over' };
   }
-  const stopped = ABOUT_RUNNING_MEMBERS.has(type) ? whyStopped(state) : undefined;
+  const stopped = needsMembers ? whyStopped(state) : undefined;
   if (stopped !== undefined) return { status: 'Unknown', reason: stopped, message: STOPPED_MESSAGES[stopped] };
-  return healthy(HEALTHY[type]);
+  return healthy(reason);
 }
 
 /** Rejected connections are mentioned, but the condition stays True: rejecting them is what TLS is for. */
@@ -174,8 +188,7 @@ function expectedOutage(state: ClusterState): keyof typeof EXPECTED_OUTAGES | un
 
 function whyStopped({ cluster, stage, isHibernated }: ClusterState): Stopped | undefined {
   if (isTerminating(cluster)) return 'Deleting';
-  if (stage === 'Recovering') return 'Recovering';
-  if (stage !== 'Running') return 'NotBootstrapped';
+  if (!isOneOf(SERVING_STAGES, stage)) return NOT_SERVING[stage];
   return isHibernated ? 'Hibernated' : undefined;
 }
 

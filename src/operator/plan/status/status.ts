@@ -1,5 +1,5 @@
 import { nextConditions, truncateMessage } from '../../../api/conditions.ts';
-import type { CoordinationClusterStatus, MemberStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus, MemberStatus, PermanentField } from '../../../api/coordination-cluster.ts';
 import { formerConditions } from '../../../api/former-names.ts';
 import { recoveryRecord } from '../../resources/backup/recovery-record.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
@@ -57,7 +57,7 @@ export function clusterStatus(
   };
   // These cannot be observed again, so they stay until a duty replaces them. So does a latch that was copied from another resource: the
   // API server rejects its removal.
-  const permanent = {
+  const permanent: { readonly [Field in PermanentField]: StatusFields[Field] } = {
     bootstrap: previous?.bootstrap,
     membership: previous?.membership,
     takeOver: takeOverRecord(cluster),

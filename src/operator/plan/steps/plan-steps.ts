@@ -2,7 +2,7 @@ import type { Outcome } from '../duties/run-duties.ts';
 import type { Step } from '../model/step.ts';
 import { addFinalizer, createSecret } from '../shared/prerequisites.ts';
 import { ensembleOf, isIn, type ClusterState } from '../state/cluster-state.ts';
-import { SERVING_STAGES } from '../state/stage.ts';
+import { ARCHIVED_STAGES, SERVING_STAGES } from '../state/stage.ts';
 import { archiverSteps } from './archiver-objects.ts';
 import { clusterObjects } from './cluster-objects.ts';
 import { listenerSteps } from './network-objects.ts';
@@ -36,7 +36,7 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
     ...untilStaleDeletion(others.flatMap(stepsOf), firstSteps),
     // Last, so that a node port that is taken does not prevent the repair of a member.
     ...(isIn(state, SERVING_STAGES) ? listenerSteps(state, ensemble) : []),
-    ...(isIn(state, ['Running', 'Recovering', 'Attached']) ? archiverSteps(state, ensemble) : []),
+    ...(isIn(state, ARCHIVED_STAGES) ? archiverSteps(state, ensemble) : []),
   ];
 }
 

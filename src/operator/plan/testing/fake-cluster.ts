@@ -8,6 +8,7 @@ import {
   type CoordinationClusterStatus,
 } from '../../../api/coordination-cluster.ts';
 import type { Restrictions } from '../../../api/restrictions.ts';
+import { unreachable } from '../../../common/errors.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
 import { KUBECTL_RESTART_ANNOTATION, ORPHAN_FINALIZER } from '../../resources/names.ts';
 import { superUser } from '../../resources/operator-secret.ts';
@@ -288,6 +289,9 @@ export class FakeCluster extends FaultyCluster {
       case 'setFinalizers':
         this.#setMetadata({ finalizers: step.finalizers });
         this.#collectGarbage();
+        return;
+      default:
+        unreachable(step, 'step');
     }
   }
 

@@ -41,12 +41,9 @@ export function archiver(ensemble: Ensemble, archive: ArchiveSpec, image: string
     ['--status-port', String(ARCHIVER_PORT)],
     archive.kmsKeyId === undefined ? [] : [`--s3-kms-key-id=${archive.kmsKeyId}`],
   );
-  const { s3 } = archive.destination;
   const env = variables({
     ZABCTL_FROM: snapshot.zabctlLocation,
-    ZABCTL_S3_ENDPOINT: s3?.endpoint,
-    ZABCTL_S3_REGION: s3?.region,
-    ZABCTL_S3_PATH_STYLE: s3?.forcePathStyle === true ? 'true' : undefined,
+    ...snapshot.zabctlVariables,
     ...tls.zabctlVariables,
   });
   const options = withMemoryForTree(cluster, { ...jobs, resources: archive.resources });
@@ -76,7 +73,8 @@ export function archiver(ensemble: Ensemble, archive: ArchiveSpec, image: string
       // Two archivers may overlap in a bucket, which leaves no pause. A volume may attach to only one node.
       strategy: {
         type: 'RollingUpdate',
-        rollingUpdate: s3 === undefined ? { maxSurge: 0, maxUnavailable: 1 } : { maxSurge: 1, maxUnavailable: 0 },
+        rollingUpdate:
+          snapshot.volumes.length > 0 ? { maxSurge: 0, maxUnavailable: 1 } : { maxSurge: 1, maxUnavailable: 0 },
       },
       template: { ...template, spec: { ...template.spec, restartPolicy: 'Always' } },
     },

@@ -4,7 +4,13 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Job } from '../kubernetes.ts';
 import { memberAddress, PORTS } from '../names.ts';
 import { adminTlsMount } from '../tls/mounts.ts';
-import { hasDestination, snapshotAccess, snapshotLocation, type SnapshotAccess } from './snapshot-access.ts';
+import {
+  hasDestination,
+  isNamespaced,
+  snapshotAccess,
+  snapshotLocation,
+  type SnapshotAccess,
+} from './snapshot-access.ts';
 import { snapshotJob, superUserVariables, type PodSettings, type SnapshotTask } from './snapshot-job.ts';
 
 /** How often Kubernetes retries a failed pod, with exponential backoff. */
@@ -37,12 +43,9 @@ export function removalJobName({ metadata }: CoordinationBackup): string {
   return `remove-${metadata.uid ?? ''}`;
 }
 
-/**
- * Where a backup is stored. The name includes the UID of the backup, so that no backup ever overwrites another. A volume belongs to one
- * namespace, other destinations may be shared.
- */
+/** Where a backup is stored. The name includes the UID of the backup, so that no backup ever overwrites another. */
 export function backupLocation({ metadata, spec, status }: CoordinationBackup): SnapshotLocation {
-  const directory = spec.destination.volume === undefined ? `${metadata.namespace ?? ''}/` : '';
+  const directory = isNamespaced(spec.destination) ? '' : `${metadata.namespace ?? ''}/`;
   // A resource that was restored with its status, by Velero for instance, has a new UID.
   const uid = UID_IN_LOCATION.exec(status?.location ?? '')?.[1] ?? metadata.uid ?? '';
   const name = `${directory}${spec.clusterRef.name}/${metadata.name}-${uid}.gz`;

@@ -1,4 +1,9 @@
-import type { BackupDestination, DESTINATIONS, SnapshotLocation } from '../../../api/backup-destination.ts';
+import {
+  DESTINATION_KINDS,
+  type BackupDestination,
+  type DestinationKind,
+  type SnapshotLocation,
+} from '../../../api/backup-destination.ts';
 import type { RestoreSource } from '../../../api/restore.ts';
 import { assert } from '../../../common/errors.ts';
 import type { EnvVar } from '../kubernetes.ts';
@@ -14,6 +19,8 @@ export interface SnapshotAccess {
   readonly url: string;
   /** Further options of `zabctl`. */
   readonly zabctlOptions: readonly string[];
+  /** The same options as variables, for a pod in which people run `zabctl` too. */
+  readonly zabctlVariables: Readonly<Record<string, string | undefined>>;
   readonly env: readonly EnvVar[];
   readonly volumes: readonly {
     readonly name: string;
@@ -24,10 +31,7 @@ export interface SnapshotAccess {
   readonly serviceAccount: { readonly serviceAccountName?: string };
 }
 
-/** A kind of destination; the compiler requires every kind in the tables below. */
-type Kind = keyof typeof DESTINATIONS;
-
-const ACCESS: { readonly [K in Kind]: (location: NonNullable<SnapshotLocation[K]>) => SnapshotAccess } = {
+const ACCESS: { readonly [K in DestinationKind]: (location: NonNullable<SnapshotLocation[K]>) => SnapshotAccess } = {
   s3(s3) {
     const location = `s3://${s3.bucket}/${joinPath(s3.prefix, s3.key)}`;
     return {
@@ -38,6 +42,11 @@ const ACCESS: { readonly [K in Kind]: (location: NonNullable<SnapshotLocation[K]
         ...(s3.region === undefined ? [] : ['--s3-region', s3.region]),
         ...(s3.forcePathStyle === true ? ['--s3-path-style'] : []),
       ],
+      zabctlVariables: {
+        ZABCTL_S3_ENDPOINT: s3.endpoint,
+        ZABCTL_S3_REGION: s3.region,
+        ZABCTL_S3_PATH_STYLE: s3.forcePathStyle === true ? 'true' : undefined,
+      },
       env: [
         ...credentialVariables(s3.credentialsSecretRef?.name),
         ...(s3.caBundle === undefined ? [] : [{ name: 'ZABCTL_S3_CA_BUNDLE', value: s3.caBundle }]),
@@ -52,6 +61,7 @@ const ACCESS: { readonly [K in Kind]: (location: NonNullable<SnapshotLocation[K]
       zabctlLocation: `${VOLUME_DIRECTORY}/${joinPath(path, file)}`,
       url: `volume://${claimName}/${joinPath(path, file)}`,
       zabctlOptions: [],
+      zabctlVariables: {},
       env: [],
       volumes: [{ name: 'backups', persistentVolumeClaim: { claimName } }],
       volumeMounts: [{ name: 'backups', mountPath: VOLUME_DIRECTORY }],
@@ -60,13 +70,25 @@ const ACCESS: { readonly [K in Kind]: (location: NonNullable<SnapshotLocation[K]
   },
 };
 
+const IS_NAMESPACED: Readonly<Record<DestinationKind, boolean>> = { s3: false, volume: true };
+
+/** Whether only pods of one namespace can reach the destination. Any other may be shared, so the names in it include the namespace. */
+export function isNamespaced(destination: BackupDestination): boolean {
+  return DESTINATION_KINDS.some((kind) => IS_NAMESPACED[kind] && destination[kind] !== undefined);
+}
+
+/** The location alone, of an object that has further fields. */
+export function pickLocation(fields: SnapshotLocation): SnapshotLocation {
+  return Object.fromEntries(DESTINATION_KINDS.flatMap((kind) => (fields[kind] ? [[kind, fields[kind]]] : [])));
+}
+
 /** The rules of the CRDs demand one. But CRDs of another version prune the fields that they lack, and so does this operator. */
 export function hasDestination(location: BackupDestination): boolean {
   return kindOf(location) !== undefined;
 }
 
-function kindOf(location: BackupDestination): Kind | undefined {
-  return (Object.keys(ACCESS) as Kind[]).find((one) => location[one] !== undefined);
+function kindOf(location: BackupDestination): DestinationKind | undefined {
+  return DESTINATION_KINDS.find((one) => location[one] !== undefined);
 }
 
 /** How a pod gets access to a snapshot. Requires {@link hasDestination}. */
@@ -84,7 +106,7 @@ export function sourceAccess(source: RestoreSource): SnapshotAccess {
 }
 
 /** Generic, so that the compiler relates the function to its location. */
-function accessOf<K extends Kind>(kind: K, location: Pick<SnapshotLocation, K>): SnapshotAccess {
+function accessOf<K extends DestinationKind>(kind: K, location: Pick<SnapshotLocation, K>): SnapshotAccess {
   return ACCESS[kind](location[kind] as NonNullable<SnapshotLocation[K]>);
 }
 
@@ -100,16 +122,16 @@ export function escapeVariables(args: readonly string[]): string[] {
 
 /** The location of a file or object at a backup destination. */
 export function snapshotLocation({ s3, volume }: BackupDestination, name: string): SnapshotLocation {
-  const locations: { readonly [K in Kind]: SnapshotLocation[K] } = {
+  const locations: { readonly [K in DestinationKind]: SnapshotLocation[K] } = {
     s3: s3 && { ...s3, key: name },
     volume: volume && { ...volume, file: name },
   };
-  return Object.fromEntries(Object.entries(locations).filter(([, location]) => location !== undefined));
+  return pickLocation(locations);
 }
 
-/** The directory with the archive of a cluster. A volume belongs to one namespace, other destinations may be shared. */
+/** The directory with the archive of a cluster. */
 export function archiveLocation(destination: BackupDestination, namespace: string, cluster: string): SnapshotLocation {
-  return snapshotLocation(destination, `${destination.volume === undefined ? `${namespace}/` : ''}${cluster}/archive`);
+  return snapshotLocation(destination, `${isNamespaced(destination) ? '' : `${namespace}/`}${cluster}/archive`);
 }
 
 function joinPath(directory: string | undefined, name: string): string {
