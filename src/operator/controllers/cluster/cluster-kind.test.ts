@@ -1,24 +1,9 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import {
-  COORDINATION_CLUSTER,
-  coordinationClusterStatus,
-  type CoordinationClusterStatus,
-} from '../../../api/coordination-cluster.ts';
-import type { KubeObject, ResourceType } from '../../../api/objects.ts';
+import { coordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import { ApiError } from '../../kube/client/errors.ts';
-import type { DeletePreconditions, KubeClient } from '../../kube/client/kube-client.ts';
-import { EventRecorder } from '../../kube/event-recorder.ts';
-import { SILENT } from '../../../common/testing/silent-logger.ts';
 import { conditionOf, FakeCluster, readyCluster } from '../../plan/testing/fake-cluster.ts';
-import { fakePki } from '../../plan/testing/fake-pki.ts';
-import { KINDS, type PersistentVolumeClaim, type Pod } from '../../resources/kubernetes.ts';
-import { Controller } from '../loop/controller.ts';
-import { clusterKind } from './cluster-kind.ts';
-import type { CachedKind } from '../observe/observe.ts';
-import { fakeCaches } from '../testing/fake-caches.ts';
-import type { ClusterContext } from '../testing/fake-cluster-api.ts';
-import { fakeKey } from '../testing/fake-key.ts';
+import { FakeClusterApi, type ApiFaults } from '../testing/fake-cluster-api.ts';
 
 /** A cluster whose next reconcile restarts a member, because its image was changed. */
 function clusterBeforeRestart(): FakeCluster {
@@ -28,89 +13,28 @@ function clusterBeforeRestart(): FakeCluster {
   return cluster;
 }
 
-interface FakeApiServer {
-  /** The pods and claims that it lists; the caches show those of the cluster. */
-  readonly listed?: readonly (Pod | PersistentVolumeClaim)[];
-  /** Its answer to every server-side apply. */
-  readonly applyError?: ApiError;
-}
-
-/** A controller with a fake API server that records all writes and changes nothing. */
-function recordingController(cluster: FakeCluster, { listed = [], applyError }: FakeApiServer = {}) {
-  const deleted: (DeletePreconditions & { readonly name: string })[] = [];
-  const events: string[] = [];
-  const statuses: CoordinationClusterStatus[] = [];
-  const applied: KubeObject[] = [];
-  const { statefulSet, superUser, existing, pods, claims, reports } = cluster.observe();
-  const secret = existing.find(({ kind }) => kind === 'Secret');
-  const cached = (kind: CachedKind): Map<string, KubeObject> => {
-    const objects: KubeObject[] = [...existing, ...pods, ...claims]
-      .filter((object) => object.kind === kind)
-      .map((object) => Object.assign({}, object, { metadata: { ...object.metadata, namespace: 'default' } }));
-    return new Map(objects.map((object) => [`default/${object.metadata.name}`, object]));
-  };
-  const client = {
-    now: () => new Date(cluster.now),
-    get: async ({ plural }: ResourceType, _: string, name: string) => {
-      if (plural === COORDINATION_CLUSTER.plural) return cluster.resource;
-      if (plural === KINDS.CoordinationBackup.plural) return { metadata: { name }, spec: 'of another schema' };
-      if (plural === KINDS.Secret.plural) {
-        if (name !== secret?.metadata.name) return cluster.objects.get(`Secret/${name}`);
-        return {
-          ...secret,
-          data: { password: btoa(superUser?.password ?? ''), sessionSecret: btoa('of the sessions') },
-        };
-      }
-      return plural === KINDS.StatefulSet.plural && name === 'test' ? statefulSet : undefined;
-    },
-    list: async () => ({ items: listed, resourceVersion: '1' }),
-    apply: async (_: unknown, object: KubeObject) => {
-      if (applyError !== undefined) throw applyError;
-      applied.push(object);
-      return object;
-    },
-    create: async ({ plural }: ResourceType, object: KubeObject & { readonly reason?: string }) => {
-      if (plural === 'events') events.push(object.reason ?? '');
-      return object;
-    },
-    mergePatch: async () => {
-      throw new ApiError('patch', 403, { message: 'the StorageClass does not allow expansion' });
-    },
-    delete: async (_: unknown, __: string, name: string, preconditions: DeletePreconditions) =>
-      void deleted.push({ name, ...preconditions }),
-  } as unknown as KubeClient;
-  const context: ClusterContext = {
-    sources: { client, key: fakeKey, pki: fakePki, caches: fakeCaches(cached), readMembers: async () => reports },
-    client,
-    resource: {
-      setStatus: async (_, status) => (statuses.push(status), '2'),
-      setFinalizers: async () => '2',
-      confirm: async () => '1',
-    },
-    events: new EventRecorder(client, 'operator', 'operator-0', SILENT),
-    reconfigure: async () => ({ result: 'done' }),
-    settings: { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },
-    logger: SILENT,
-  };
-  const controller = new Controller(clusterKind(context), context);
-  const reconcile = async () => await controller.reconcile('default/test');
-  return { reconcile, deleted, events, statuses, applied };
+/** What a controller that has just started does in its first reconcile. */
+async function reconciled(cluster: FakeCluster, faults?: ApiFaults) {
+  const api = new FakeClusterApi(cluster, faults);
+  const { requeueAfterMs } = await api.reconcileOrThrow();
+  const { applied, deleted, statuses, eventReasons: events } = api;
+  return { requeueAfterMs, applied, deleted, statuses, events };
 }
 
 describe('with stale caches, the controller', () => {
   test('deletes a pod only as the API server has it', async () => {
     const cluster = clusterBeforeRestart();
-    const { reconcile, deleted } = recordingController(cluster, { listed: [...cluster.pods.values()] });
-    await reconcile();
     const { uid, resourceVersion } = cluster.pods.get('test-2')?.metadata ?? {};
+    const { deleted } = await reconciled(cluster);
     assert.deepEqual(deleted, [{ name: 'test-2', uid, resourceVersion }]);
   });
 
   test('restarts no member while another one is missing in the API server', async () => {
     const cluster = clusterBeforeRestart();
-    const listed = [...cluster.pods.values()].filter(({ metadata }) => metadata.name !== 'test-1');
-    const { reconcile, deleted } = recordingController(cluster, { listed });
-    await reconcile();
+    const listed = [...cluster.pods.values(), ...cluster.claims.values()].filter(
+      ({ metadata }) => metadata.name !== 'test-1',
+    );
+    const { deleted } = await reconciled(cluster, { listed });
     assert.deepEqual(deleted, []);
   });
 
@@ -121,8 +45,7 @@ describe('with stale caches, the controller', () => {
       Object.assign({}, claim, { metadata: { ...claim.metadata, deletionTimestamp: cluster.now } }),
     );
     const listed = [...cluster.pods.values(), ...terminating];
-    const { reconcile, applied, statuses } = recordingController(cluster, { listed });
-    await reconcile();
+    const { applied, statuses } = await reconciled(cluster, { listed });
     assert.deepEqual(applied, []);
     assert.equal(conditionOf(statuses[0], 'Ready').reason, 'HibernationBlocked');
   });
@@ -130,8 +53,14 @@ describe('with stale caches, the controller', () => {
 
 test('a backup to restore that does not match the schema of the operator is reported', async () => {
   const cluster = new FakeCluster({ bootstrap: { restore: { backup: { name: 'monday' } } } });
-  const { reconcile, events, statuses } = recordingController(cluster);
-  await reconcile();
+  const backup = {
+    apiVersion: 'zabkeeper.dev/v1alpha1',
+    kind: 'CoordinationBackup',
+    metadata: { name: 'monday' },
+    spec: 'of another schema',
+  };
+  cluster.objects.set('CoordinationBackup/monday', backup);
+  const { events, statuses } = await reconciled(cluster);
   assert.deepEqual(events, ['RestoreSourceUnavailable']);
   assert.match(conditionOf(statuses[0], 'Accepted').message, /does not match the schema of this operator \(.*spec: /);
 });
@@ -141,9 +70,8 @@ describe('a step that the API server rejects for good', () => {
     const cluster = new FakeCluster();
     cluster.run(2);
     const applyError = new ApiError('apply', 422, { message: 'StatefulSet "test" is invalid: affinity' });
-    const first = recordingController(cluster, { applyError });
-    const { requeueAfterMs } = await first.reconcile();
-    assert.equal(requeueAfterMs, 15_000);
+    const first = await reconciled(cluster, { applyError });
+    assert.equal(first.requeueAfterMs, 15_000);
     assert.deepEqual(first.events, ['StepRejected']);
     const [status] = first.statuses;
     assert.ok(status);
@@ -156,9 +84,7 @@ describe('a step that the API server rejects for good', () => {
         /rejected applying Service test-peers: StatefulSet "test" is invalid: affinity\. /,
       );
     }
-    cluster.resource = { ...cluster.resource, status };
-    const second = recordingController(cluster, { applyError });
-    await second.reconcile();
+    const second = await reconciled(cluster, { applyError });
     assert.deepEqual([second.events, second.statuses], [[], []]);
   });
 
@@ -166,10 +92,9 @@ describe('a step that the API server rejects for good', () => {
     const cluster = new FakeCluster();
     cluster.run(2);
     const message = 'spec.template.spec.affinity: Invalid value '.repeat(200);
-    const { reconcile, statuses } = recordingController(cluster, {
+    const { statuses } = await reconciled(cluster, {
       applyError: new ApiError('apply', 422, { message }),
     });
-    await reconcile();
     coordinationClusterStatus.parse(statuses[0]);
   });
 });
@@ -186,11 +111,12 @@ test('the status is valid even if each of 25 members has a long message', () => 
 });
 
 describe('a volume that cannot be expanded', () => {
+  const expansionError = new ApiError('patch', 403, { message: 'the StorageClass does not allow expansion' });
+
   test('is reported once, and the cluster is not ready', async () => {
     const cluster = readyCluster({ storage: { size: '1Gi' } });
     cluster.editStorage({ size: '2Gi' });
-    const first = recordingController(cluster);
-    await first.reconcile();
+    const first = await reconciled(cluster, { expansionError });
     const [status] = first.statuses;
     assert.ok(status);
     assert.equal(status.phase, 'Blocked');
@@ -202,9 +128,7 @@ describe('a volume that cannot be expanded', () => {
       status.message ?? '',
       /volume data-test-0 to 2Gi: .* Set spec\.storage\.size back, or allow expansion/,
     );
-    cluster.resource = { ...cluster.resource, status };
-    const second = recordingController(cluster);
-    await second.reconcile();
+    const second = await reconciled(cluster, { expansionError });
     assert.deepEqual([second.events, second.statuses], [[], []]);
   });
 
@@ -213,8 +137,7 @@ describe('a volume that cannot be expanded', () => {
     while (cluster.serving.length < 3) cluster.run(1);
     assert.equal(cluster.status.bootstrap?.phase, 'Started');
     cluster.editStorage({ size: '2Gi' });
-    const { reconcile, statuses } = recordingController(cluster, { listed: [...cluster.claims.values()] });
-    const { requeueAfterMs } = await reconcile();
+    const { requeueAfterMs, statuses } = await reconciled(cluster, { expansionError });
     assert.equal(statuses[0]?.bootstrap?.phase, 'Completed');
     assert.equal(requeueAfterMs, 0);
   });
@@ -230,18 +153,14 @@ describe('a status that another version of the operator has written', () => {
   test('is replaced if its values are unknown', async () => {
     const members = [{ name: 'test-0', id: 1, role: 'witness', ready: true }];
     const cluster = clusterWithStatus({ phase: 'Unknown', members });
-    const { reconcile, statuses } = recordingController(cluster, { listed: [...cluster.pods.values()] });
-    await reconcile();
+    const { statuses } = await reconciled(cluster);
     assert.equal(statuses[0]?.phase, 'Updating');
   });
 
   test('stops the operator if the state of the bootstrap is unknown', async () => {
     const { bootstrap } = clusterBeforeRestart().status;
     const cluster = clusterWithStatus({ bootstrap: { ...bootstrap, phase: 'Halfway' } });
-    const { reconcile, events, statuses, deleted } = recordingController(cluster, {
-      listed: [...cluster.pods.values()],
-    });
-    const { requeueAfterMs } = await reconcile();
+    const { requeueAfterMs, events, statuses, deleted } = await reconciled(cluster);
     assert.deepEqual([events, statuses, deleted], [['UnsupportedSchema'], [], []]);
     assert.equal(requeueAfterMs, 15_000);
   });

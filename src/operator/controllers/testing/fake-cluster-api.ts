@@ -26,14 +26,29 @@ export type WriteOutcome =
 
 const HTTP_STATUS: Partial<Record<WriteOutcome, number>> = { conflict: 409, tooManyRequests: 429, serverError: 500 };
 
+/** How the API server differs from the cluster for as long as it runs. */
+export interface ApiFaults {
+  /** What it lists in place of the objects of the cluster, which the caches and the members still show. */
+  readonly listed?: readonly KubeObject[];
+  /** Its answer to every server-side apply. */
+  readonly applyError?: ApiError;
+  /** Its answer to every expansion of a claim. */
+  readonly expansionError?: ApiError;
+}
+
 /** All that the controller of clusters is created with. */
-export type ClusterContext = ClusterKindOptions & ControllerOptions<CoordinationCluster, CoordinationClusterStatus>;
+type ClusterContext = ClusterKindOptions & ControllerOptions<CoordinationCluster, CoordinationClusterStatus>;
 
 class OperatorCrash extends Error {}
 
 /** For tests: an unreliable API server for a {@link FakeCluster}, and a controller that is started again after each crash. */
 export class FakeClusterApi {
+  /** What the controller has written, in order. */
+  readonly applied: KubeObject[] = [];
+  readonly deleted: (DeletePreconditions & { readonly name: string })[] = [];
+  readonly statuses: CoordinationClusterStatus[] = [];
   readonly #cluster: FakeCluster;
+  readonly #faults: ApiFaults;
   readonly #caches = new Map<CachedKind, ReadonlyMap<string, KubeObject>>();
   readonly #events = new Map<string, string>();
   readonly #versioned = new WeakMap<CoordinationCluster, CoordinationCluster>();
@@ -41,7 +56,8 @@ export class FakeClusterApi {
   #controller = this.#startController();
   #hasCrashed = false;
 
-  constructor(cluster: FakeCluster) {
+  constructor(cluster: FakeCluster, faults: ApiFaults = {}) {
+    this.#faults = faults;
     this.#cluster = cluster;
     this.updateCaches();
   }
@@ -66,13 +82,23 @@ export class FakeClusterApi {
     return [...this.#events.values()];
   }
 
-  /** The controller reconciles once. Its writes have these outcomes in turn; further ones succeed. */
+  /** The reasons of the recorded Events. */
+  get eventReasons(): string[] {
+    return this.eventLog.map((event) => event.slice(0, event.indexOf(':')));
+  }
+
+  /** The controller reconciles once, and has to get to the end. */
+  async reconcileOrThrow(): ReturnType<Controller<CoordinationCluster, CoordinationClusterStatus>['reconcile']> {
+    return await this.#controller.reconcile('default/test');
+  }
+
+  /** The controller reconciles once, and may fail. Its writes have these outcomes in turn; further ones succeed. */
   async reconcile(outcomes: readonly WriteOutcome[] = []): Promise<void> {
     this.#outcomes = [...outcomes];
     if (this.#hasCrashed) this.#controller = this.#startController();
     this.#hasCrashed = false;
     try {
-      await this.#controller.reconcile('default/test');
+      await this.reconcileOrThrow();
     } catch (error) {
       if (error instanceof AssertionError) throw error;
       if (!(error instanceof CodedError || error instanceof OperatorCrash)) throw error;
@@ -100,7 +126,10 @@ export class FakeClusterApi {
       client,
       resource: {
         setStatus: async (resource, status) =>
-          await this.#writeResource(resource, () => this.#cluster.recordStatus(status)),
+          await this.#writeResource(resource, () => {
+            this.statuses.push(status);
+            this.#cluster.recordStatus(status);
+          }),
         setFinalizers: async (resource, finalizers) =>
           await this.#writeResource(resource, () => this.#cluster.perform({ do: 'setFinalizers', finalizers })),
         confirm: async (resource) => await this.#writeResource(resource, () => undefined),
@@ -126,12 +155,17 @@ export class FakeClusterApi {
       now: () => new Date(this.#cluster.now),
       get: async (type: Located, _: string | undefined, name: string) =>
         this.#objects(kindOf(type)).find(({ metadata }) => metadata.name === name),
-      list: async (type: Located) => ({ items: this.#objects(kindOf(type)), resourceVersion: '1' }),
+      list: async (type: Located) => ({
+        items: this.#faults.listed?.filter(({ kind }) => kind === kindOf(type)) ?? this.#objects(kindOf(type)),
+        resourceVersion: '1',
+      }),
       apply: async <T extends KubeObject>(type: Located, object: T) => {
         const kind = kindOf(type) as Kind;
         const found = (): T | undefined =>
           this.#objects(kind).find(({ metadata }) => metadata.name === object.metadata.name) as T | undefined;
         return await this.#write(() => {
+          if (this.#faults.applyError !== undefined) throw this.#faults.applyError;
+          this.applied.push(object);
           const condition = object.metadata.resourceVersion;
           if (condition !== undefined) requireThat(condition === found()?.metadata.resourceVersion);
           this.#cluster.perform({ do: 'apply', kind, object });
@@ -152,9 +186,11 @@ export class FakeClusterApi {
           this.#cluster.perform({ do: 'create', kind, object });
           return object;
         }),
-      delete: async (type: Located, _: string, name: string, { uid, resourceVersion }: DeletePreconditions) => {
+      delete: async (type: Located, _: string, name: string, preconditions: DeletePreconditions) => {
+        const { uid, resourceVersion } = preconditions;
         const kind = kindOf(type) as Kind;
         await this.#write(() => {
+          this.deleted.push({ name, ...preconditions });
           const found = this.#objects(kind).find(({ metadata }) => metadata.name === name);
           if (found === undefined) return;
           requireThat(found.metadata.uid === uid);
@@ -174,6 +210,7 @@ export class FakeClusterApi {
             this.#cluster.perform({ do: 'patchMetadata', kind: kindOf(type) as Kind, name, ...metadata });
             return found as T;
           }
+          if (this.#faults.expansionError !== undefined) throw this.#faults.expansionError;
           const size = spec.resources.requests.storage;
           this.#cluster.perform({ do: 'expandClaim', name, uid: metadata.uid, size });
           return found as T;

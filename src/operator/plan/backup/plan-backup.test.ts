@@ -215,7 +215,7 @@ describe('an operator that was down while the Job ran', () => {
     // The finalizer, the Job and the Event.
     cluster.reconcile(3);
     cluster.tick();
-    cluster.deletePods();
+    cluster.jobs.deletePods();
     cluster.run();
     assert.deepEqual(cluster.eventReasons, [
       'Normal BackupStarted',
@@ -230,7 +230,7 @@ describe('an operator that was down while the Job ran', () => {
       const cluster = new FakeBackupCluster();
       cluster.reconcile();
       cluster.tick();
-      cluster[lose]();
+      cluster.jobs[lose]();
       cluster.run();
       const { phase, startedAt } = cluster.status;
       assert.deepEqual([phase, cluster.stored.count], ['Complete', 1], lose);
@@ -355,8 +355,8 @@ test('under random faults and crashes a backup is stored once, complete only whe
       (actions, isDeleted, deletionPolicy) => {
         const cluster = new FakeBackupCluster({ deletionPolicy });
         for (const step of actions) {
-          if (step === 'pods are deleted') cluster.deletePods();
-          else if (step === 'Jobs are deleted') cluster.deleteFinishedJobs();
+          if (step === 'pods are deleted') cluster.jobs.deletePods();
+          else if (step === 'Jobs are deleted') cluster.jobs.deleteFinishedJobs();
           else if (step === 'reconcile') cluster.reconcile();
           else if ('writesMax' in step) cluster.reconcile(step.writesMax);
           else if ('outcome' in step) cluster.tick(step.outcome);
@@ -391,7 +391,7 @@ test('under random faults and crashes a backup is stored once, complete only whe
 describe('with an injected sidecar that never ends, a backup', () => {
   test('completes, its Job is deleted, and so is its snapshot later', () => {
     const cluster = new FakeBackupCluster({ deletionPolicy: 'Delete' });
-    cluster.hasSidecar = true;
+    cluster.jobs.hasSidecar = true;
     cluster.run();
     assert.deepEqual([cluster.status.phase, cluster.job], ['Complete', undefined]);
     cluster.delete();
@@ -401,7 +401,7 @@ describe('with an injected sidecar that never ends, a backup', () => {
 
   test('fails with the message of its only attempt', () => {
     const cluster = new FakeBackupCluster();
-    cluster.hasSidecar = true;
+    cluster.jobs.hasSidecar = true;
     cluster.run(8, 'fails');
     assert.deepEqual([cluster.status.phase, cluster.job], ['Failed', undefined]);
     assert.match(cluster.message, /1 attempt failed, the last one with: ZK_BACKUP_FAILED/);

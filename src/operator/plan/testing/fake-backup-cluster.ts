@@ -6,20 +6,30 @@ import {
   type CoordinationBackupStatus,
 } from '../../../api/coordination-backup.ts';
 import { parseCoordinationCluster, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { KubeObject } from '../../../api/objects.ts';
 import type { Restrictions } from '../../../api/restrictions.ts';
+import type { BackupOutput } from '../../../common/job-results.ts';
 import { backupJobName, removalJobName } from '../../resources/backup/backup-jobs.ts';
-import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
-import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
+import type { Job } from '../../resources/kubernetes.ts';
 import type { ObservedBackup, ResourcePlan } from '../backup/model.ts';
 import { planBackup } from '../backup/plan-backup.ts';
 import type { PlannedEvent } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
-import { SIDECAR } from './fake-snapshot-checks.ts';
+import { FakeJobs } from './fake-jobs.ts';
 
 /** The outcome of the next attempt of a Job. */
 export type AttemptOutcome = 'succeeds' | 'fails' | 'is killed after storing' | 'cannot start';
 
-const MISSING_SECRET = { reason: 'CreateContainerConfigError', message: 'secret "keys" not found' };
+const STORED: BackupOutput = {
+  location: 'monday.gz',
+  zxid: '0x1',
+  znodes: 5,
+  digest: '0x9',
+  bytes: 100,
+  sha256: 'ab',
+  version: '1',
+  member: 'zoo-1.peers:8080',
+};
 
 /**
  * For tests: a CoordinationBackup named `monday` of the cluster `zoo`, Kubernetes that runs its Jobs, and an operator that executes the
@@ -34,8 +44,6 @@ export class FakeBackupCluster {
   clusterImage = 'zabkeeper:test';
   /** `spec.jobs` of the cluster. */
   jobOptions: object | undefined;
-  /** A webhook adds a container that never ends, and so no Job does. */
-  hasSidecar = false;
   /** What the installer allows. */
   restrictions: Restrictions = {};
   podCreationError: string | undefined;
@@ -43,8 +51,8 @@ export class FakeBackupCluster {
   stored = { count: 0, isPresent: false };
   /** The Events that the operator recorded. */
   readonly events: PlannedEvent[] = [];
-  readonly #jobs = new Map<string, Job>();
-  readonly #pods = new Map<string, Pod>();
+  readonly #objects = new Map<string, KubeObject>();
+  readonly jobs = new FakeJobs(this.#objects, () => this.#now);
   #resource: CoordinationBackup | undefined;
   /** Kubernetes merges Events with the same content about the same version of the resource. */
   #recorded: { version?: CoordinationBackup | undefined; events: Set<string> } = { events: new Set() };
@@ -87,7 +95,7 @@ export class FakeBackupCluster {
 
   /** The Job that takes the backup. */
   get job(): Job | undefined {
-    return this.#jobs.get(backupJobName(this.resource));
+    return this.jobs.get(backupJobName(this.resource));
   }
 
   /** `kubectl edit`. */
@@ -130,29 +138,17 @@ export class FakeBackupCluster {
   /** Each unfinished Job makes one attempt. */
   tick(outcome: AttemptOutcome = 'succeeds'): void {
     this.#nowMs += 10_000;
-    for (const job of this.#jobs.values()) if (job.status?.conditions === undefined) this.#attempt(job, outcome);
-  }
-
-  /** Kubernetes deletes pods that have ended. */
-  deletePods(): void {
-    this.#pods.clear();
-  }
-
-  /** Kubernetes deletes finished Jobs and their pods. */
-  deleteFinishedJobs(): void {
-    for (const [name, { status }] of this.#jobs) if (status?.conditions !== undefined) this.#jobs.delete(name);
-    this.deletePods();
+    for (const job of this.jobs.unfinished) this.#attempt(job, outcome);
   }
 
   /** The Jobs exceed their deadline: Kubernetes deletes their pods, counts them as failed, and only later ends the Jobs. */
   exceedDeadline(): void {
-    for (const [name, job] of this.#jobs) this.#jobs.set(name, { ...job, status: { ...job.status, failed: 1 } });
-    this.#pods.clear();
+    const { jobs } = this;
+    for (const job of jobs.all) jobs.setStatus(job, { ...job.status, failed: 1 });
+    jobs.deletePods();
     this.reconcile();
     const failed = { type: 'Failed', status: 'True', reason: 'DeadlineExceeded' };
-    for (const [name, job] of this.#jobs) {
-      if (job.status?.conditions === undefined) this.#jobs.set(name, { ...job, status: { conditions: [failed] } });
-    }
+    for (const job of jobs.unfinished) jobs.setStatus(job, { conditions: [failed] });
   }
 
   get #now(): string {
@@ -166,8 +162,8 @@ export class FakeBackupCluster {
       cluster: clusterSchemaErrors === undefined ? this.#cluster() : undefined,
       clusterSchemaErrors,
       job: this.job,
-      removalJob: this.#jobs.get(removalJobName(this.resource)),
-      pods: [...this.#pods.values()],
+      removalJob: this.jobs.get(removalJobName(this.resource)),
+      pods: this.jobs.pods,
       podCreationError,
       restoringClusters,
     };
@@ -188,59 +184,31 @@ export class FakeBackupCluster {
 
   #attempt(job: Job, outcome: AttemptOutcome): void {
     const { name } = job.metadata;
-    const waitingPod = `waiting-${name}`;
-    this.#pods.delete(waitingPod);
-    if (outcome === 'cannot start') return this.#addPod(waitingPod, job, { waiting: MISSING_SECRET });
-    if (outcome === 'fails') return this.#fail(job, 'ZK_BACKUP_FAILED: no answer');
+    if (outcome === 'cannot start') return this.jobs.failToStart(job);
+    if (outcome === 'fails') return this.jobs.fail(job, 'ZK_BACKUP_FAILED: no answer');
     if (name === removalJobName(this.resource)) {
       assert.equal(this.job, undefined, 'no Job stores a snapshot while it is removed');
       this.stored.isPresent = false;
     } else if (!this.stored.isPresent) {
       this.stored = { count: this.stored.count + 1, isPresent: true };
     }
-    if (outcome === 'is killed after storing') return this.#fail(job, '');
-    const result = { zxid: '0x1', znodes: 5, digest: '0x9', bytes: 100, sha256: 'ab', version: '1' };
-    this.#endPod(job, 0, JSON.stringify({ ...result, member: 'zoo-1.peers:8080' }));
-    if (this.hasSidecar) return;
-    this.#jobs.set(name, { ...job, status: { conditions: [{ type: 'Complete', status: 'True' }] } });
-  }
-
-  #fail(job: Job, message: string): void {
-    this.#endPod(job, 1, message);
-    if (this.hasSidecar) return;
-    const failed = (job.status?.failed ?? 0) + 1;
-    const isOver = failed > job.spec.backoffLimit;
-    const conditions = isOver ? { conditions: [{ type: 'Failed', status: 'True' }] } : {};
-    this.#jobs.set(job.metadata.name, { ...job, status: { failed, ...conditions } });
-  }
-
-  #endPod(job: Job, exitCode: number, message: string): void {
-    this.#addPod(`pod-${++this.#number}`, job, { terminated: { exitCode, message } });
-  }
-
-  #addPod(name: string, job: Job, state: ContainerState): void {
-    const labels = { 'batch.kubernetes.io/job-name': job.metadata.name };
-    this.#pods.set(name, {
-      apiVersion: 'v1',
-      kind: 'Pod',
-      metadata: { name, labels, creationTimestamp: this.#now },
-      status: { containerStatuses: [{ name: SNAPSHOT_CONTAINER, state }, ...(this.hasSidecar ? [SIDECAR] : [])] },
-    });
+    if (outcome === 'is killed after storing') return this.jobs.fail(job, '');
+    this.jobs.succeed(job, STORED);
   }
 
   #perform(step: Step): void {
     switch (step.do) {
       case 'create': {
         const { name } = step.object.metadata;
-        assert.ok(!this.#jobs.has(name), `${name} is created once`);
+        assert.equal(this.jobs.get(name), undefined, `${name} is created once`);
         const metadata = { ...step.object.metadata, uid: `uid-${++this.#number}`, creationTimestamp: this.#now };
-        this.#jobs.set(name, { ...(step.object as Job), metadata });
+        this.#objects.set(`Job/${name}`, { ...step.object, metadata });
         return;
       }
       case 'delete':
-        assert.equal(this.#jobs.get(step.name)?.metadata.uid, step.uid);
-        this.#jobs.delete(step.name);
-        this.deletePods();
+        assert.equal(this.jobs.get(step.name)?.metadata.uid, step.uid);
+        this.#objects.delete(`Job/${step.name}`);
+        this.jobs.deletePods();
         return;
       case 'setFinalizers':
         if (step.announce !== undefined) this.#record(step.announce);
@@ -259,8 +227,8 @@ export class FakeBackupCluster {
     const { deletionTimestamp, finalizers = [] } = this.resource.metadata;
     if (deletionTimestamp === undefined || finalizers.length > 0) return;
     this.#resource = undefined;
-    this.#jobs.clear();
-    this.#pods.clear();
+    this.#objects.clear();
+    this.jobs.deletePods();
   }
 
   #cluster(): CoordinationCluster {

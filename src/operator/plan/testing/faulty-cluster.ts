@@ -12,7 +12,7 @@ const NAMESAKE_UID = 'uid-of-test-observer';
 /** For tests: Kubernetes with an ensemble named `test`, and the faults that can happen to them. Member `test-N` runs on node N. */
 export class FaultyCluster {
   readonly kubernetes = new FakeKubernetes();
-  readonly snapshotChecks = new FakeSnapshotChecks(this.kubernetes.objects);
+  readonly snapshotChecks = new FakeSnapshotChecks(this.kubernetes.objects, () => this.kubernetes.now);
   /** The running servers of the ensemble that are no members of the cluster. */
   readonly foreignServers: FakeServer[] = [];
   readonly ensemble = new FakeEnsemble(() => [...this.kubernetes.runningServers, ...this.foreignServers]);
