@@ -1,32 +1,24 @@
 import type { X509Certificate } from 'node:crypto';
 import {
-  bitsOf,
-  childrenOf,
-  childrenOrNone,
-  contentOf,
-  encodingOf,
-  extensionValue,
-  oidOf,
-  parse,
-  TAG,
-  taggedExtensions,
-  tagOf,
-  withTag,
-  type Element,
-} from './der.ts';
-
-const KEY_USAGE = '2.5.29.15';
-const CRL_SIGN_BIT = 0x02;
-const DISTRIBUTION_POINTS = '2.5.29.31';
-const AUTHORITY_INFO_ACCESS = '1.3.6.1.5.5.7.1.1';
-const OCSP_ACCESS = '1.3.6.1.5.5.7.48.1';
-const URI_TAG = 0x86;
+  AuthorityInfoAccessSyntax,
+  CRLDistributionPoints,
+  id_ad_ocsp,
+  id_ce_cRLDistributionPoints,
+  id_ce_keyUsage,
+  id_pe_authorityInfoAccess,
+  KeyUsage,
+  KeyUsageFlags,
+  TBSCertificate,
+  type GeneralName,
+} from '@peculiar/asn1-x509';
+import { decode, encodingOf, extensionValue, leaveUndecoded, parse, type Element } from './der.ts';
+import { Signed } from './signed.ts';
 
 /** A certificate, with what Node does not expose of it (RFC 5280, section 4.1). */
 export interface CertificateFields {
   readonly certificate: X509Certificate;
   /** The content of the INTEGER. */
-  readonly serialNumber: Buffer;
+  readonly serialNumber: ArrayBuffer;
   /** The encoded name. */
   readonly issuerName: Buffer;
   /** Without its algorithm. */
@@ -36,34 +28,33 @@ export interface CertificateFields {
   readonly ocspUrls: readonly string[];
 }
 
+/** OCSP hashes the name of the issuer as the certificate encodes it. */
+class CertificateContent extends (TBSCertificate as new () => Omit<TBSCertificate, 'issuer'>) {
+  declare issuer: Element;
+}
+leaveUndecoded(CertificateContent.prototype, 'issuer');
+
 /** @throws Error if the certificate is malformed */
 export function fieldsOf(certificate: X509Certificate): CertificateFields {
-  const fields = childrenOf(childrenOf(parse(certificate.raw))[0]).filter((field) => tagOf(field) !== TAG.field0);
-  const [serialNumber, , issuer, , , keyInfo] = fields;
-  const extensions = taggedExtensions(fields, TAG.field3);
-  const keyUsage = extensionValue(extensions, KEY_USAGE);
+  const { content } = parse(certificate.raw, Signed);
+  const { serialNumber, issuer, subjectPublicKeyInfo, extensions } = decode(content, CertificateContent);
+  const keyUsage = extensionValue(extensions, id_ce_keyUsage, KeyUsage);
+  const points = [...(extensionValue(extensions, id_ce_cRLDistributionPoints, CRLDistributionPoints) ?? [])];
+  const accesses = [...(extensionValue(extensions, id_pe_authorityInfoAccess, AuthorityInfoAccessSyntax) ?? [])];
   return {
     certificate,
-    serialNumber: contentOf(serialNumber),
+    serialNumber,
     issuerName: encodingOf(issuer),
-    keyBits: bitsOf(childrenOf(keyInfo)[1]),
-    maySignCrls: keyUsage === undefined || ((bitsOf(keyUsage)[0] ?? 0) & CRL_SIGN_BIT) !== 0,
-    crlUrls: childrenOrNone(extensionValue(extensions, DISTRIBUTION_POINTS))
-      .map(childrenOf)
-      // A point with further fields covers only some reasons, or has another issuer.
-      .filter((point) => point.length === 1)
-      .flatMap((point) => distributionPointUrls(withTag(point, TAG.field0))),
-    ocspUrls: childrenOrNone(extensionValue(extensions, AUTHORITY_INFO_ACCESS))
-      .map(childrenOf)
-      .flatMap(([method, location]) => (oidOf(method) === OCSP_ACCESS ? urlsOf([location]) : [])),
+    keyBits: Buffer.from(subjectPublicKeyInfo.subjectPublicKey),
+    maySignCrls: keyUsage === undefined || (keyUsage.toNumber() & KeyUsageFlags.cRLSign) !== 0,
+    crlUrls: points
+      .filter(({ reasons, cRLIssuer }) => reasons === undefined && cRLIssuer === undefined)
+      .flatMap(({ distributionPoint }) => urlsOf(distributionPoint?.fullName)),
+    ocspUrls: urlsOf(accesses.filter((each) => each.accessMethod === id_ad_ocsp).map((each) => each.accessLocation)),
   };
 }
 
-/** The URLs in the field `distributionPoint` of a certificate or a CRL. */
-export function distributionPointUrls(field: Element): string[] {
-  return urlsOf(childrenOrNone(withTag(childrenOrNone(field), TAG.field0)));
-}
-
-function urlsOf(names: readonly Element[]): string[] {
-  return names.filter((name) => tagOf(name) === URI_TAG).map((name) => contentOf(name).toString('latin1'));
+/** Other kinds of names are left out. */
+export function urlsOf(names: readonly GeneralName[] = []): string[] {
+  return names.flatMap(({ uniformResourceIdentifier }) => uniformResourceIdentifier ?? []);
 }

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
 import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
@@ -15,7 +16,9 @@ import {
 } from '../../../../security/testing/certificates.ts';
 import { startTls } from '../connector.ts';
 import { echoes, startEchoPort } from '../testing.ts';
+import { fieldsOf } from './certificate-fields.ts';
 import { RevocationChecker } from './checker.ts';
+import { isListed, readCrl } from './crl.ts';
 import { crlOf, issueWith, ocspResponseOf, startSource } from './testing.ts';
 
 const ca = await testCa();
@@ -54,6 +57,11 @@ test('a CRL counts only if it is authentic, complete and current', async (t) => 
     [scoped(`fullname=URI:${source.url}other`), /covers other certificates/],
     [scoped('onlyCA=TRUE'), /covers other certificates/],
     [scoped('onlysomereasons=keyCompromise'), /only some reasons/],
+    [scoped('indirectCRL=TRUE'), /indirect CRLs/],
+    [scoped('onlyAA=TRUE'), /not supported/],
+    // The name of the distribution point is of no known kind.
+    [crlOf(ca, [], '2.5.29.28=critical,DER:3004a002a200'), /malformed/],
+    [crlOf(ca, [], '2.5.29.27=DER:020101'), /delta CRLs/],
     [crlOf(ca, [], '1.2.3.4=critical,ASN1:NULL'), /critical extension 1\.2\.3\.4/],
     [Buffer.from('<html>'), /not a CRL/],
     [Buffer.from('3005', 'hex'), /malformed/],
@@ -69,6 +77,40 @@ test('a CRL counts only if it is authentic, complete and current', async (t) => 
   assert.match(await check([subject, ca]), /^revocationUnknown.*expired at/);
   t.mock.timers.setTime(now - HOUR_MS);
   assert.match(await check([subject, ca]), /^revocationUnknown.*not valid before/);
+});
+
+test('a CRL with thousands of entries is read to its end, while the event loop turns', async (t) => {
+  const subject = withCrl('http://127.0.0.1/');
+  const crl = crlOf(ca, [subject], '', { entries: 5000 });
+  const fields = ({ certificate }: Credentials) => fieldsOf(new X509Certificate(certificate));
+  let turns = 0;
+  let next = setImmediate(function count() {
+    turns++;
+    next = setImmediate(count);
+  });
+  t.after(() => clearImmediate(next));
+  const list = await readCrl(crl, fields(ca));
+  assert.deepEqual([list.serialNumbers.size, isListed(list, fields(subject))], [5001, true]);
+  assert.ok(turns > 10, `${turns} turns`);
+});
+
+test('a CA may sign with RSA-PSS, and name a directory beside the URL of its CRL', async (t) => {
+  const source = await startSource(t);
+  const request = 'req -x509 -newkey rsa:2048 -nodes -keyout - -subj /CN=rsa'.split(' ');
+  const pem = String(execFileSync('openssl', request, { stdio: 'pipe' }));
+  const rsa = { certificate: pem, key: pem };
+  const directoryName = 'a40e300c310a300806035504030c0161';
+  const url = Buffer.from(source.url);
+  const tagged = (tag: string, hex: string): string => tag + Buffer.of(hex.length / 2).toString('hex') + hex;
+  const names = directoryName + tagged('86', url.toString('hex'));
+  const subject = issueWith(
+    rsa,
+    `2.5.29.31=DER:${['a0', 'a0', '30', '30'].reduce((hex, tag) => tagged(tag, hex), names)}`,
+  );
+  for (const hash of ['sha1', 'sha384']) {
+    source.answer = () => crlOf(rsa, [subject], '', { options: ['-md', hash, '-sigopt', 'rsa_padding_mode:pss'] });
+    assert.match(await check([subject, rsa]), /^certificateRevoked/);
+  }
 });
 
 test('an OCSP response counts only from the CA or its responder, for this certificate, and while it is current', async (t) => {

@@ -98,7 +98,7 @@ export class RevocationChecker {
   #list(url: string, subject: CertificateFields, issuer: CertificateFields): Source {
     const key = `${issuer.certificate.fingerprint256} ${url}`;
     const load = async (): Promise<Crl> =>
-      readCrl(await download({ url, bytesMax: CRL_BYTES_MAX, timeoutMs: this.#timeoutMs }), issuer);
+      await readCrl(await download({ url, bytesMax: CRL_BYTES_MAX, timeoutMs: this.#timeoutMs }), issuer);
     return { name: `CRL ${url}`, isRevoked: async () => isListed(await this.#crls.get(key, load), subject) };
   }
 }

@@ -1,28 +1,37 @@
-import type { Answer } from './answer-cache.ts';
-import { distributionPointUrls, type CertificateFields } from './certificate-fields.ts';
+import { setImmediate } from 'node:timers/promises';
 import {
-  childrenOf,
-  childrenOrNone,
-  contentOf,
-  encodingOf,
-  extensionsOf,
-  extensionValue,
-  isTime,
-  parse,
-  rejectCritical,
-  TAG,
-  taggedExtensions,
-  tagOf,
-  timeOf,
-  withTag,
-  type Element,
-} from './der.ts';
-import { isSignedBy, requireCurrent } from './signed.ts';
+  DistributionPointName,
+  id_ce_deltaCRLIndicator,
+  id_ce_issuingDistributionPoint,
+  IssuingDistributionPoint,
+  RevokedCertificate,
+  TBSCertList,
+} from '@peculiar/asn1-x509';
+import type { Answer } from './answer-cache.ts';
+import { urlsOf, type CertificateFields } from './certificate-fields.ts';
+import { decode, encodingOf, extensionValue, leaveUndecoded, parse, rejectCritical, type Element } from './der.ts';
+import { isSignedBy, requireCurrent, Signed } from './signed.ts';
 
-const ISSUING_DISTRIBUTION_POINT = '2.5.29.28';
-const DELTA_INDICATOR = '2.5.29.27';
-const ONLY_END_ENTITIES_TAG = 0x81;
-const ONLY_CAS_TAG = 0x82;
+const SEQUENCE_TAG = 0x30;
+
+/** Decoding the entries takes longer than parsing the whole CRL, so the event loop serves requests in between. */
+const ENTRIES_PER_TURN = 128;
+
+class CrlContent extends (TBSCertList as new () => Omit<TBSCertList, 'issuer' | 'revokedCertificates'>) {
+  declare issuer: Element;
+  declare revokedCertificates?: Element[];
+}
+leaveUndecoded(CrlContent.prototype, 'issuer');
+leaveUndecoded(CrlContent.prototype, 'revokedCertificates', { repeated: 'sequence', optional: true });
+
+/** The library would drop a name that it cannot decode, and the CRL would then cover every distribution point. */
+class ScopeExtension extends (IssuingDistributionPoint as new () => Omit<
+  IssuingDistributionPoint,
+  'distributionPoint'
+>) {
+  declare distributionPoint?: Element;
+}
+leaveUndecoded(ScopeExtension.prototype, 'distributionPoint', { context: 0, optional: true });
 
 /** The certificates that a CRL covers (RFC 5280, section 5.2.5). */
 interface Scope {
@@ -44,28 +53,36 @@ export interface Crl extends Answer {
  * Reads and verifies a CRL in DER or PEM (RFC 5280, section 5.1).
  * @throws Error with the cause
  */
-export function readCrl(bytes: Buffer, issuer: CertificateFields): Crl {
-  const signed = parse(derOf(bytes));
+export async function readCrl(bytes: Buffer, issuer: CertificateFields): Promise<Crl> {
+  const signed = parse(derOf(bytes), Signed);
   if (!issuer.maySignCrls) throw new Error('the key usage of the CA lacks cRLSign');
   if (!isSignedBy(signed, issuer.certificate.publicKey)) throw new Error('the CRL is not signed by the CA');
-  const fields = childrenOf(childrenOf(signed)[0]).filter((field) => tagOf(field) !== TAG.integer);
-  const [, issuerName, thisUpdate, nextUpdate, ...optional] = fields;
-  if (!isTime(nextUpdate)) throw new Error('the CRL has no nextUpdate');
-  requireCurrent(timeOf(thisUpdate), timeOf(nextUpdate));
-  const extensions = taggedExtensions(optional, TAG.field0);
-  if (extensions.some(({ oid }) => oid === DELTA_INDICATOR)) throw new Error('delta CRLs are not supported');
-  rejectCritical(extensions, [ISSUING_DISTRIBUTION_POINT]);
-  const serialNumbers = childrenOrNone(withTag(optional, TAG.sequence)).map((entry) => {
-    const [serialNumber, , ofEntry] = childrenOf(entry);
-    rejectCritical(extensionsOf(ofEntry));
-    return contentOf(serialNumber).toString('hex');
-  });
+  const content = decode(signed.content, CrlContent);
+  const { thisUpdate, nextUpdate, crlExtensions } = content;
+  if (nextUpdate === undefined) throw new Error('the CRL has no nextUpdate');
+  const nextUpdateMs = Number(nextUpdate.getTime());
+  requireCurrent(Number(thisUpdate.getTime()), nextUpdateMs);
+  if (crlExtensions?.some(({ extnID }) => extnID === id_ce_deltaCRLIndicator)) {
+    throw new Error('delta CRLs are not supported');
+  }
+  rejectCritical(crlExtensions, [id_ce_issuingDistributionPoint]);
   return {
-    nextUpdateMs: timeOf(nextUpdate),
-    issuerName: encodingOf(issuerName),
-    scope: scopeOf(extensionValue(extensions, ISSUING_DISTRIBUTION_POINT)),
-    serialNumbers: new Set(serialNumbers),
+    nextUpdateMs,
+    issuerName: encodingOf(content.issuer),
+    scope: scopeOf(extensionValue(crlExtensions, id_ce_issuingDistributionPoint, ScopeExtension)),
+    serialNumbers: await serialNumbersOf(content.revokedCertificates ?? []),
   };
+}
+
+async function serialNumbersOf(entries: readonly Element[]): Promise<Set<string>> {
+  const serialNumbers = new Set<string>();
+  for (const [index, entry] of entries.entries()) {
+    if (index % ENTRIES_PER_TURN === 0) await setImmediate();
+    const { userCertificate, crlEntryExtensions } = decode(entry, RevokedCertificate);
+    rejectCritical(crlEntryExtensions);
+    serialNumbers.add(Buffer.from(userCertificate).toString('hex'));
+  }
+  return serialNumbers;
 }
 
 /**
@@ -77,27 +94,23 @@ export function isListed({ issuerName, scope, serialNumbers }: Crl, subject: Cer
   const coversKind = subject.certificate.ca ? scope.coversCas : scope.coversEndEntities;
   const coversPoint = scope.urls?.some((url) => subject.crlUrls.includes(url)) ?? true;
   if (!coversKind || !coversPoint) throw new Error('the CRL covers other certificates');
-  return serialNumbers.has(subject.serialNumber.toString('hex'));
+  return serialNumbers.has(Buffer.from(subject.serialNumber).toString('hex'));
 }
 
 function derOf(bytes: Buffer): Buffer {
-  if (bytes[0] === TAG.sequence) return bytes;
+  if (bytes[0] === SEQUENCE_TAG) return bytes;
   const base64 = /-----BEGIN X509 CRL-----([^-]+)-----END/.exec(bytes.toString('latin1'))?.[1];
   if (base64 === undefined) throw new Error('the answer is not a CRL');
   return Buffer.from(base64, 'base64');
 }
 
-function scopeOf(extension: Element): Scope {
-  const fields = childrenOrNone(extension);
-  const [point, onlyEndEntities, onlyCas] = [TAG.field0, ONLY_END_ENTITIES_TAG, ONLY_CAS_TAG].map((tag) =>
-    withTag(fields, tag),
-  );
-  if (fields.some((field) => ![point, onlyEndEntities, onlyCas].includes(field))) {
+function scopeOf(point = new ScopeExtension()): Scope {
+  if (point.indirectCRL || point.onlySomeReasons !== undefined || point.onlyContainsAttributeCerts) {
     throw new Error('indirect CRLs, and CRLs for only some reasons, are not supported');
   }
   return {
-    urls: point && distributionPointUrls(point),
-    coversCas: onlyEndEntities === undefined,
-    coversEndEntities: onlyCas === undefined,
+    urls: point.distributionPoint && urlsOf(decode(point.distributionPoint, DistributionPointName).fullName),
+    coversCas: !point.onlyContainsUserCerts,
+    coversEndEntities: !point.onlyContainsCACerts,
   };
 }

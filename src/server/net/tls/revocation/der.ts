@@ -1,102 +1,61 @@
-import { Constructed, fromBER, ObjectIdentifier, UTCTime, type BaseBlock } from 'asn1js';
+import { AsnParser, AsnProp, AsnPropTypes, type IAsnConverter } from '@peculiar/asn1-schema';
+import type { Extension } from '@peculiar/asn1-x509';
+import { fromBER, type AsnType } from 'asn1js';
 
-/** The first byte of an element, with the bits for its class and for a constructed form. */
-export const TAG = { boolean: 0x01, integer: 0x02, sequence: 0x30, field0: 0xa0, field1: 0xa1, field3: 0xa3 } as const;
+/** An element of ASN.1 that is not decoded into a structure yet. It has the bytes that were received. */
+export type Element = AsnType;
 
-/** An element of ASN.1, or the absence of one. The functions here throw if it is not what they expect. */
-export type Element = BaseBlock | undefined;
+const UNDECODED: IAsnConverter<Element> = { fromASN: (element) => element, toASN: (element) => element };
 
-/** An extension of a certificate, a CRL or an OCSP response (RFC 5280, section 4.1). */
-export interface Extension {
-  readonly oid: string;
-  readonly isCritical: boolean;
-  readonly value: Buffer;
+/** Makes the schema of a class leave a field as an {@link Element}. Called as a function, because Node does not run decorators. */
+export function leaveUndecoded(
+  prototype: object,
+  field: string,
+  options: Partial<Parameters<typeof AsnProp>[0]> = {},
+): void {
+  AsnProp({ ...options, type: AsnPropTypes.Any, converter: UNDECODED })(prototype, field);
 }
 
-/** Parses one element. The caller limits the size of the input. */
-export function parse(bytes: Uint8Array): BaseBlock {
-  const { offset, result } = fromBER(bytes, { parseEmbedded: false, maxNodes: bytes.length + 1 });
-  return offset === bytes.length ? result : throwMalformed();
+/**
+ * Parses one structure. The caller limits the size of the input.
+ * @throws Error if it is malformed
+ */
+export function parse<Structure>(bytes: ArrayBuffer | Uint8Array, schema: new () => Structure): Structure {
+  // The default limit of 10,000 nodes would reject a CRL of a few thousand entries.
+  const { offset, result } = fromBER(bytes, { parseEmbedded: false, maxNodes: bytes.byteLength + 1 });
+  return offset === bytes.byteLength ? decode(result, schema) : throwMalformed();
 }
 
-/** The members of a sequence, or the element inside an explicit tag. */
-export function childrenOf(element: Element): readonly BaseBlock[] {
-  return element instanceof Constructed ? element.valueBlock.value : throwMalformed();
+/** @throws Error if the element is not that structure */
+export function decode<Structure>(element: Element, schema: new () => Structure): Structure {
+  try {
+    return AsnParser.fromASN<Structure>(element, schema);
+  } catch {
+    return throwMalformed();
+  }
 }
 
-/** The members of an optional sequence. */
-export function childrenOrNone(element: Element): readonly BaseBlock[] {
-  return element === undefined ? [] : childrenOf(element);
-}
-
-/** Undefined for an absent element. */
-export function tagOf(element: Element): number | undefined {
-  return element?.valueBeforeDecodeView[0];
-}
-
-/** The first element with this tag. */
-export function withTag(elements: readonly BaseBlock[], tag: number): Element {
-  return elements.find((element) => tagOf(element) === tag);
-}
-
-/** The bytes as they were received, with tag and length. */
+/** The bytes as they were received, with tag and length. Encoding a decoded structure again can give other bytes. */
 export function encodingOf(element: Element): Buffer {
-  return Buffer.from(element?.valueBeforeDecodeView ?? throwMalformed());
-}
-
-/** The bytes after tag and length. */
-export function contentOf(element: Element): Buffer {
-  const encoding = encodingOf(element);
-  return encoding.subarray(encoding.length - (element?.lenBlock.length ?? 0));
-}
-
-/** The content of a BIT STRING, whose first byte counts the unused bits. */
-export function bitsOf(element: Element): Buffer {
-  return contentOf(element).subarray(1);
-}
-
-/** In dotted form. */
-export function oidOf(element: Element): string {
-  return element instanceof ObjectIdentifier ? element.getValue() : throwMalformed();
-}
-
-/** True for a GeneralizedTime too, whose class extends UTCTime. */
-export function isTime(element: Element): element is UTCTime {
-  return element instanceof UTCTime;
-}
-
-/** In milliseconds since 1970. */
-export function timeOf(element: Element): number {
-  const ms = isTime(element) ? element.toDate().getTime() : NaN;
-  return Number.isNaN(ms) ? throwMalformed() : ms;
-}
-
-/** Reads an optional sequence of extensions. */
-export function extensionsOf(sequence: Element): Extension[] {
-  return childrenOrNone(sequence).map((extension) => {
-    const fields = childrenOf(extension);
-    const isCritical = tagOf(fields[1]) === TAG.boolean && contentOf(fields[1])[0] !== 0;
-    return { oid: oidOf(fields[0]), isCritical, value: contentOf(fields.at(-1)) };
-  });
-}
-
-/** Reads the extensions inside an optional explicit tag. */
-export function taggedExtensions(fields: readonly BaseBlock[], tag: number): Extension[] {
-  return extensionsOf(childrenOrNone(withTag(fields, tag))[0]);
+  return Buffer.from(element.valueBeforeDecodeView);
 }
 
 /** The parsed value of an extension, if it is present. */
-export function extensionValue(extensions: readonly Extension[], oid: string): Element {
-  const extension = extensions.find((each) => each.oid === oid);
-  return extension && parse(extension.value);
+export function extensionValue<Value>(
+  extensions: readonly Extension[] | undefined,
+  oid: string,
+  schema: new () => Value,
+): Value | undefined {
+  const extension = extensions?.find(({ extnID }) => extnID === oid);
+  return extension && parse(extension.extnValue.buffer, schema);
 }
 
 /** A critical extension may change the meaning of an answer (RFC 5280, section 5.2). */
-export function rejectCritical(extensions: readonly Extension[], understood: readonly string[] = []): void {
-  const unknown = extensions.find(({ oid, isCritical }) => isCritical && !understood.includes(oid));
-  if (unknown !== undefined) throw new Error(`the answer has the unsupported critical extension ${unknown.oid}`);
+export function rejectCritical(extensions: readonly Extension[] | undefined, understood: readonly string[] = []): void {
+  const unknown = extensions?.find(({ extnID, critical }) => critical && !understood.includes(extnID));
+  if (unknown !== undefined) throw new Error(`the answer has the unsupported critical extension ${unknown.extnID}`);
 }
 
-function throwMalformed(): never {
+export function throwMalformed(): never {
   throw new Error('the encoding is malformed');
 }

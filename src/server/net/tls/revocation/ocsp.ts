@@ -1,31 +1,23 @@
 import { hash, X509Certificate } from 'node:crypto';
-import { Integer, Null, ObjectIdentifier, OctetString, Sequence, type BaseBlock } from 'asn1js';
+import { isDeepStrictEqual } from 'node:util';
+import {
+  CertID,
+  id_pkix_ocsp_basic,
+  OCSPRequest,
+  OCSPResponse,
+  OCSPResponseStatus,
+  Request,
+  ResponseData,
+  TBSRequest,
+} from '@peculiar/asn1-ocsp';
+import { sha1 } from '@peculiar/asn1-rsa';
+import { AsnConvert, OctetString } from '@peculiar/asn1-schema';
+import { id_kp_OCSPSigning } from '@peculiar/asn1-x509';
 import { validityProblem } from '../problems.ts';
 import type { Answer } from './answer-cache.ts';
 import type { CertificateFields } from './certificate-fields.ts';
-import {
-  childrenOf,
-  childrenOrNone,
-  contentOf,
-  encodingOf,
-  oidOf,
-  parse,
-  rejectCritical,
-  TAG,
-  taggedExtensions,
-  tagOf,
-  timeOf,
-  withTag,
-  type Element,
-} from './der.ts';
-import { isSignedBy, requireCurrent } from './signed.ts';
-
-/** The hash that every responder supports for the id of a certificate (RFC 5019, section 2.1.1). */
-const SHA1 = '1.3.14.3.2.26';
-const BASIC_RESPONSE = '1.3.6.1.5.5.7.48.1.1';
-const OCSP_SIGNING = '1.3.6.1.5.5.7.3.9';
-const GOOD_TAG = 0x80;
-const REVOKED_TAG = 0xa1;
+import { decode, encodingOf, parse, rejectCritical } from './der.ts';
+import { isSignedBy, requireCurrent, Signed } from './signed.ts';
 
 /** A verified OCSP response for one certificate. */
 export interface OcspAnswer extends Answer {
@@ -34,15 +26,8 @@ export interface OcspAnswer extends Answer {
 
 /** The request for the status of a certificate (RFC 6960, section 4.1.1). Like that of Java, it has no nonce. */
 export function ocspRequest(subject: CertificateFields, issuer: CertificateFields): Buffer {
-  const [nameHash, keyHash, serialNumber] = idOf(subject, issuer);
-  const id = sequence(
-    sequence(new ObjectIdentifier({ value: SHA1 }), new Null()),
-    new OctetString({ valueHex: nameHash }),
-    new OctetString({ valueHex: keyHash }),
-    new Integer({ valueHex: serialNumber }),
-  );
-  const requestList = sequence(sequence(id));
-  return Buffer.from(sequence(sequence(requestList)).toBER());
+  const requestList = [new Request({ reqCert: idOf(subject, issuer) })];
+  return Buffer.from(AsnConvert.serialize(new OCSPRequest({ tbsRequest: new TBSRequest({ requestList }) })));
 }
 
 /**
@@ -54,51 +39,56 @@ export function readOcspResponse(bytes: Buffer, subject: CertificateFields, issu
   if (!signersOf(signed, issuer.certificate).some(({ publicKey }) => isSignedBy(signed, publicKey))) {
     throw new Error('the response is signed neither by the CA nor by a responder that it has authorized');
   }
-  const data = childrenOf(childrenOf(signed)[0]).filter((field) => tagOf(field) !== TAG.field0);
-  const [, , responses, ...optional] = data;
-  rejectCritical(taggedExtensions(optional, TAG.field1));
+  const { responses, responseExtensions } = decode(signed.content, ResponseData);
+  rejectCritical(responseExtensions);
   const expected = idOf(subject, issuer);
-  const response = childrenOf(responses).find((each) => isId(childrenOf(each)[0], expected));
+  const response = responses.find(({ certID }) => isSameId(certID, expected));
   if (response === undefined) throw new Error('the response is about another certificate');
-  const [, status, thisUpdate, ...more] = childrenOf(response);
-  rejectCritical(taggedExtensions(more, TAG.field1));
-  const [nextUpdate] = childrenOrNone(withTag(more, TAG.field0));
-  requireCurrent(timeOf(thisUpdate), timeOf(nextUpdate ?? thisUpdate));
-  const isRevoked = tagOf(status) === REVOKED_TAG;
-  if (!isRevoked && tagOf(status) !== GOOD_TAG) throw new Error('the responder does not know the certificate');
+  const { certStatus, thisUpdate, nextUpdate, singleExtensions } = response;
+  rejectCritical(singleExtensions);
+  requireCurrent(thisUpdate.getTime(), (nextUpdate ?? thisUpdate).getTime());
+  const isRevoked = certStatus.revoked !== undefined;
+  if (!isRevoked && certStatus.good === undefined) throw new Error('the responder does not know the certificate');
   // Without nextUpdate, newer information is available at any time (section 4.2.2.1).
-  return { isRevoked, nextUpdateMs: nextUpdate === undefined ? 0 : timeOf(nextUpdate) };
+  return { isRevoked, nextUpdateMs: nextUpdate?.getTime() ?? 0 };
 }
 
-function basicResponseOf(bytes: Buffer): BaseBlock {
-  const [status, body] = childrenOf(parse(bytes));
-  const [code] = contentOf(status);
-  if (code !== 0) throw new Error(`the responder reports the OCSP error ${code}`);
-  const [type, response] = childrenOf(childrenOf(body)[0]);
-  if (oidOf(type) !== BASIC_RESPONSE) throw new Error('the response has an unsupported type');
-  return parse(contentOf(response));
+function basicResponseOf(bytes: Buffer): Signed {
+  const { responseStatus, responseBytes } = parse(bytes, OCSPResponse);
+  if (responseStatus !== OCSPResponseStatus.successful) {
+    throw new Error(`the responder reports the OCSP error ${responseStatus}`);
+  }
+  if (responseBytes?.responseType !== id_pkix_ocsp_basic) throw new Error('the response has an unsupported type');
+  return parse(responseBytes.response.buffer, Signed);
 }
 
 /** The CA, and the responders in a response to which it has delegated (section 4.2.2.2). */
-function signersOf(signed: BaseBlock, ca: X509Certificate): X509Certificate[] {
-  const [included] = childrenOrNone(childrenOf(signed)[3]);
-  const delegates = childrenOrNone(included)
+function signersOf({ certificates = [] }: Signed, ca: X509Certificate): X509Certificate[] {
+  const delegates = certificates
     .map((element) => new X509Certificate(encodingOf(element)))
     // Node's `keyUsage` is the extended key usage, and undefined without that extension.
-    .filter(({ keyUsage }) => Array.isArray(keyUsage) && keyUsage.includes(OCSP_SIGNING))
+    .filter(({ keyUsage }) => Array.isArray(keyUsage) && keyUsage.includes(id_kp_OCSPSigning))
     .filter((each) => each.checkIssued(ca) && each.verify(ca.publicKey) && validityProblem(each) === undefined);
   return [ca, ...delegates];
 }
 
-function idOf(subject: CertificateFields, issuer: CertificateFields): readonly [Buffer, Buffer, Buffer] {
-  return [hash('sha1', subject.issuerName, 'buffer'), hash('sha1', issuer.keyBits, 'buffer'), subject.serialNumber];
+/** With the hash that every responder supports (RFC 5019, section 2.1.1). */
+function idOf({ issuerName, serialNumber }: CertificateFields, issuer: CertificateFields): CertID {
+  return new CertID({
+    hashAlgorithm: sha1,
+    issuerNameHash: new OctetString(hash('sha1', issuerName, 'buffer')),
+    issuerKeyHash: new OctetString(hash('sha1', issuer.keyBits, 'buffer')),
+    serialNumber,
+  });
 }
 
-function isId(id: Element, expected: readonly Buffer[]): boolean {
-  const [algorithm, ...parts] = childrenOf(id);
-  return oidOf(childrenOf(algorithm)[0]) === SHA1 && expected.every((part, i) => part.equals(contentOf(parts[i])));
-}
-
-function sequence(...value: BaseBlock[]): Sequence {
-  return new Sequence({ value });
+/** A responder may write the parameters of the hash as NULL, or omit them. */
+function isSameId(one: CertID, other: CertID): boolean {
+  const partsOf = (id: CertID): unknown[] => [
+    id.hashAlgorithm.algorithm,
+    id.issuerNameHash.buffer,
+    id.issuerKeyHash.buffer,
+    id.serialNumber,
+  ];
+  return isDeepStrictEqual(partsOf(one), partsOf(other));
 }

@@ -19,13 +19,24 @@ export function issueWith(ca: Credentials, extension: string, name = 'peer'): Cr
   return { certificate, key: certificate };
 }
 
-/** A CRL in PEM that is valid for an hour. `extensions` are lines in the syntax of OpenSSL. */
-export function crlOf(ca: Credentials, revoked: readonly Credentials[], extensions = ''): Buffer {
+/**
+ * A CRL in PEM that is valid for an hour.
+ * @param extensions Lines in the syntax of OpenSSL.
+ * @param more Further entries without a certificate, and further options of `openssl ca`.
+ */
+export function crlOf(
+  ca: Credentials,
+  revoked: readonly Credentials[],
+  extensions = '',
+  { entries = 0, options = [] }: { entries?: number; options?: readonly string[] } = {},
+): Buffer {
   const { directory, keyStore } = new StoreFiles(ca, []);
-  writeFileSync(join(directory, 'index'), revoked.map((each) => indexLine(each, 'revoked')).join(''));
+  const others = Array.from({ length: entries }, (_, index) => String(100_000 + index));
+  const lines = [...others, ...revoked.map(serialNumberOf)].map((each) => indexLine(each, 'revoked'));
+  writeFileSync(join(directory, 'index'), lines.join(''));
   writeFileSync(join(directory, 'config'), `[ca]\ndatabase=index\ndefault_md=sha256\n[crl]\n${extensions}\n`);
   const command = 'ca -gencrl -config config -name ca -crlexts crl -crlhours 1'.split(' ');
-  return execFileSync('openssl', [...command, '-cert', keyStore, '-keyfile', keyStore], {
+  return execFileSync('openssl', [...command, ...options, '-cert', keyStore, '-keyfile', keyStore], {
     cwd: directory,
     stdio: 'pipe',
   });
@@ -38,7 +49,7 @@ export function ocspResponseOf(
 ): Buffer {
   const { ca, subject, status, signer = ca, minutes } = answer;
   const { directory, keyStore, trustStore } = new StoreFiles(signer, [ca]);
-  writeFileSync(join(directory, 'index'), status === 'unknown' ? '' : indexLine(subject, status));
+  writeFileSync(join(directory, 'index'), status === 'unknown' ? '' : indexLine(serialNumberOf(subject), status));
   writeFileSync(join(directory, 'request'), request);
   const command = 'ocsp -index index -reqin request -respout response'.split(' ');
   const validity = minutes === undefined ? [] : ['-nmin', String(minutes)];
@@ -49,9 +60,12 @@ export function ocspResponseOf(
   return readFileSync(join(directory, 'response'));
 }
 
-function indexLine({ certificate }: Credentials, status: Status): string {
-  const { serialNumber } = new X509Certificate(certificate);
-  const [flag, revokedAt] = status === 'revoked' ? ['R', '200101000000Z'] : ['V', ''];
+function serialNumberOf({ certificate }: Credentials): string {
+  return new X509Certificate(certificate).serialNumber;
+}
+
+function indexLine(serialNumber: string, status: Status): string {
+  const [flag, revokedAt] = status === 'revoked' ? ['R', '200101000000Z,keyCompromise'] : ['V', ''];
   return `${flag}\t491231000000Z\t${revokedAt}\t${serialNumber}\tunknown\t/CN=${serialNumber}\n`;
 }
 
