@@ -1,3 +1,9 @@
+/*
+ * Stored ACLs must keep their meaning, so addresses are read as ZooKeeper reads them. The package ipaddr.js differs in both families: it
+ * reads `010.0.0.1` as octal (8.0.0.1 instead of 10.0.0.1), rejects `10.0.0.08` and `+1.2.3.4`, and accepts `1.2.3`, `0x7f.0.0.1`,
+ * `fe80::1%eth0` and `::ffff:1.2.3.4`. With it, the parser for IPv4 would have to stay, and the one for IPv6 would become a filter.
+ */
+
 const V4_BYTES = 4;
 const V6_BYTES = 16;
 const V6_GROUPS = 8;
