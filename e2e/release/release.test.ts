@@ -4,7 +4,7 @@ import { readFile, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, before, describe, test } from 'node:test';
-import { unpackNode } from '../../src/tools/release/runtime.ts';
+import { pinnedNodeVersion, unpackNode } from '../../src/tools/release/runtime.ts';
 import { deployOperator, removeOperator } from '../suites/support/alone/deployed-operator.ts';
 import { createBackup, createBackupVolume, waitForBackup } from '../suites/support/backups.ts';
 import { ClientPod } from '../suites/support/client-pod.ts';
@@ -103,6 +103,17 @@ describe('make release', () => {
     await assert.rejects(auditWithFixIn('0.0.1'), /No vulnerabilities found[^]*Cannot find out whether/);
   });
 
+  test('the scheduled audit finds a bundled devDependency, ignores a tool, and needs a database', async () => {
+    const audit = 'node sources/src/tools/release/main.ts audit';
+    const auditWithAdvisoryOn = (name: string): Promise<string> => {
+      writeAdvisoryDatabase(join(folder, `${name}.db`), name, '999.0.0');
+      return sh(`export GRYPE_DB_CACHE_DIR=$PWD/grype-${name}; grype db import ${name}.db; ${audit}`);
+    };
+    await assert.rejects(auditWithAdvisoryOn('asn1js'), /asn1js .*GHSA-test[^]*The audit failed/);
+    assert.match(await auditWithAdvisoryOn('prettier'), /No vulnerabilities found/);
+    await assert.rejects(sh(audit), /ZK_RELEASE_FAILED: NOT AUDITED/);
+  });
+
   test('sets no tag if the registry rejects the login or the last artifact', async () => {
     registry.rejects = () => true;
     await assert.rejects(sh(RELEASE), /Cannot find out whether .* exists/);
@@ -185,6 +196,7 @@ describe('the artifacts', () => {
       await sh(`mkdir mac-${architecture}; tar -xf zabctl-1.0.0-darwin-${architecture}.tar.gz -C mac-${architecture}`);
       const signed = verifyAdHocSignature(await readFile(join(folder, `mac-${architecture}/zabctl`)));
       assert.ok(signed.includes('kubectl zab'));
+      assert.ok(signed.includes(`/v${pinnedNodeVersion('darwin', architecture)}/`));
     });
 
     test(`${architecture}: the single executable is zabctl and the plugin`, async () => {

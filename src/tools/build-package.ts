@@ -1,6 +1,6 @@
 import { copyFileSync, globSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { bundle, IMAGE_PROGRAMS } from './release/bundle.ts';
+import { ALL_PROGRAMS, bundle } from './release/bundle.ts';
 
 // Writes bundle/, which bin/zabkeeper runs in the npm package. Node does not run TypeScript below node_modules, so the programs are bundled.
 //
@@ -10,7 +10,7 @@ import { bundle, IMAGE_PROGRAMS } from './release/bundle.ts';
 const checkout = join(import.meta.dirname, '../..');
 const folder = join(checkout, 'bundle');
 
-await bundle(folder, '/usr/bin/env node', { ...IMAGE_PROGRAMS, 'kubectl-zab': 'cli/kubectl-zab/main.ts' });
+await bundle(folder, '/usr/bin/env node', ALL_PROGRAMS);
 copyFileSync(process.execPath, join(folder, 'node'));
 writeFileSync(join(folder, 'node-major'), `${parseInt(process.versions.node, 10)}\n`);
 for (const license of globSync(`node_modules/node/node_modules/node-*-${process.arch}/LICENSE`, { cwd: checkout })) {

@@ -70,6 +70,9 @@ export const IMAGE_PROGRAMS = {
   ...CONSOLE_PAGE,
 };
 
+/** Every program that users get, in the image or for their own machines. */
+export const ALL_PROGRAMS = { ...IMAGE_PROGRAMS, 'kubectl-zab': 'cli/kubectl-zab/main.ts' };
+
 /** Writes what becomes /app in the image: NAME.mjs for each program, and a link bin/NAME for those that users start. */
 export async function bundleImagePrograms(folder: string): Promise<void> {
   // The image has neither a shell nor /usr/bin/env.

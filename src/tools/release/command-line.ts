@@ -4,7 +4,7 @@ import { gzipSync } from 'node:zlib';
 import { readProjectFile } from '../generated-files.ts';
 import { bundle, CONSOLE_PAGE } from './bundle.ts';
 import type { Release } from './release.ts';
-import { ARCHITECTURES, unpackNode, type Architecture, type System } from './runtime.ts';
+import { ARCHITECTURES, pinnedNodeVersion, unpackNode, type Architecture, type System } from './runtime.ts';
 import { run, tar, writeFile } from './tools.ts';
 
 // Packages zabctl and the kubectl plugin for the machines of users.
@@ -52,10 +52,17 @@ export async function buildExecutable(system: System, architecture: Architecture
     disableExperimentalSEAWarning: true,
   };
   writeFile(join(work, 'sea.json'), JSON.stringify(config));
-  run('Cannot build the single executable.', [process.execPath, '--build-sea=sea.json'], { cwd: work });
+  const builder = nodeOfVersion(pinnedNodeVersion(system, architecture), join(work, 'builder'));
+  run('Cannot build the single executable.', [builder, '--build-sea=sea.json'], { cwd: work });
   // Adding the program invalidates Node's signature, and macOS on arm64 starts no executable without one.
   if (system === 'darwin') run('Cannot sign the executable for macOS.', ['quill', 'sign', '--ad-hoc', config.output]);
   symlinkSync('zabctl', join(folder, 'kubectl-zab'));
   copyFileSync(join(node, 'LICENSE'), join(folder, 'third-party/node.LICENSE'));
   return gzipSync(tar(folder, readdirSync(folder)));
+}
+
+/** A Node that runs on this machine. The format of the embedded program is private, so only the same version may write it. */
+function nodeOfVersion(version: string, work: string): string {
+  if (version === process.versions.node) return process.execPath;
+  return join(unpackNode('linux', process.arch === 'arm64' ? 'arm64' : 'amd64', work, version), 'bin/node');
 }

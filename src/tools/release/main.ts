@@ -1,14 +1,17 @@
 import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import { audit } from './audit.ts';
-import { buildRelease, folderOf } from './build-release.ts';
+import { buildRelease, folderOf, sbomFile } from './build-release.ts';
+import { checkNodeSecurity } from './node-security.ts';
 import { publish } from './publish.ts';
 import { readRelease } from './release.ts';
 import { updatePins } from './runtime.ts';
 import { Signer } from './signer.ts';
 import { fail, report } from './tools.ts';
 
-// The program behind `make release` and `make release-pins`. Make passes its variables in the environment.
+// The program behind `make release`, `make release-pins` and `make audit`. Make passes its variables in the environment.
+
+const NODE_INDEX = 'https://nodejs.org/dist/index.json';
 
 const variable = (name: string): string | undefined => process.env[name] || undefined;
 
@@ -20,8 +23,9 @@ async function makeRelease(): Promise<void> {
   }
   const signer = key === undefined ? undefined : new Signer(key);
   const built = await buildRelease(release);
-  audit(built, variable('AUDIT') === 'required');
   const folder = folderOf(release.version);
+  const sboms = built.platforms.map(({ architecture }) => join(folder, 'files', sbomFile(architecture)));
+  await audit(sboms, variable('AUDIT') === 'required');
   signer?.signChecksums(join(folder, 'files'));
   report(
     `Version ${release.version} is in ${folder}${signer === undefined ? '. It is not signed: COSIGN_KEY is not set.' : ''}`,
@@ -35,6 +39,8 @@ async function makeRelease(): Promise<void> {
 process.umask(0o022);
 try {
   if (process.argv[2] === 'pins') updatePins();
+  else if (process.argv[2] === 'node-security') await checkNodeSecurity(variable('NODE_INDEX') ?? NODE_INDEX);
+  else if (process.argv[2] === 'audit') await audit([], true);
   else await makeRelease();
 } catch (error) {
   if (!(error instanceof CodedError)) throw error;
