@@ -19,7 +19,7 @@ const narrower = {
   'security/kerberos': ['common', 'security/sasl'],
   'client/take-over': [],
   client: ['common', 'protocol', 'security'],
-  'server/runtime': [],
+  'server/runtime': ['common'],
   'server/zab': ['common', 'protocol'],
   'server/config': ['common', 'server/zab'],
   'server/pipeline': ['common', 'protocol', 'security/sasl', 'state/database', 'state/replay', 'server/zab'],

@@ -21,9 +21,14 @@ export const ERROR_CODES = {
     remedy: 'Correct the key that the message names, in zoo.cfg or in `spec.config` of the CoordinationCluster.',
   },
   ZK_KERBEROS_UNAVAILABLE: {
-    meaning: "Kerberos is configured, but MIT's library `libgssapi_krb5.so.2` cannot be loaded.",
+    meaning:
+      "Kerberos is configured, but MIT's library `libgssapi_krb5.so.2` cannot be loaded, or Node lacks `node:ffi`.",
     remedy:
-      'Use the image, which has it, or install it: `libgssapi-krb5-2` on Debian, `krb5-libs` on Red Hat. It needs Linux.',
+      'Use the image, which has both, or install the library: `libgssapi-krb5-2` on Debian, `krb5-libs` on Red Hat. It needs Linux.',
+  },
+  ZK_NODE_UNSUPPORTED: {
+    meaning: 'Node lacks the module `node:sqlite`, without which a data directory cannot be locked.',
+    remedy: 'Use the Node of the image, and remove `--no-experimental-sqlite` from its flags and from `NODE_OPTIONS`.',
   },
   ZK_LISTEN_FAILED: {
     meaning: 'A server or operator cannot listen on a port. The process stops.',
@@ -57,7 +62,8 @@ export const ERROR_CODES = {
       'The members reconnect by themselves. If it happens again, report the message and the versions of the members.',
   },
   ZK_RELEASE_FAILED: {
-    meaning: '`make release` cannot build, audit, sign or publish a release. No tag names an incomplete artifact.',
+    meaning:
+      '`make release` cannot build, audit, sign or publish a release, or `make audit` has failed. No tag names an incomplete artifact.',
     remedy: 'Do what the message says, and run the same command again.',
   },
   ZK_ASSERTION: {

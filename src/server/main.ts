@@ -30,6 +30,7 @@ import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
+import { logMissingInterfacesTo } from './runtime/missing-interfaces.ts';
 import { USAGE } from './usage.ts';
 
 const EXIT_CODES: Readonly<Partial<Record<ErrorCode, number>>> = {
@@ -122,6 +123,7 @@ async function main(): Promise<void> {
   const denial = initialize ? permitBootstrap(config, isBootstrapped) : undefined;
   if (denial !== undefined) logger.warn(denial);
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
+  logMissingInterfacesTo(logger);
   tuneMemory();
   const server = await ZooServer.start({ config, own, logger, auditLog, podUid, timelineEpoch, failed: fail });
   if (config.sessionPasswords?.apache !== 'reject') {

@@ -61,8 +61,10 @@ let loaded: GssLibrary | undefined;
 
 /** @throws CodedError ZK_KERBEROS_UNAVAILABLE */
 export function gssLibrary(): GssLibrary {
+  if (loaded !== undefined) return loaded;
+  const ffi = loadFfi();
   try {
-    return (loaded ??= new GssLibrary(loadFfi()));
+    return (loaded = new GssLibrary(ffi));
   } catch (error) {
     throw new CodedError(
       'ZK_KERBEROS_UNAVAILABLE',
@@ -72,8 +74,19 @@ export function gssLibrary(): GssLibrary {
   }
 }
 
-/** Without Node's warning about an experimental module, which would be the only line of the log that is not JSON. */
-function loadFfi(): typeof Ffi {
+/** @throws CodedError ZK_KERBEROS_UNAVAILABLE if Node lacks the experimental module, or a part of it that Kerberos needs */
+export function loadFfi(): typeof Ffi {
+  const ffi = loadWithoutWarning();
+  const needed = ['DynamicLibrary', 'getRawPointer', 'getUint64', 'toBuffer', 'toString'];
+  if (ffi !== undefined && needed.every((name) => Object.hasOwn(ffi, name))) return ffi;
+  throw new CodedError(
+    'ZK_KERBEROS_UNAVAILABLE',
+    `Kerberos needs node:ffi, which this Node (${process.version}) lacks: use the Node of the image, without --no-experimental-ffi`,
+  );
+}
+
+/** Node's warning about an experimental module would be the only line of the log that is not JSON. */
+function loadWithoutWarning(): typeof Ffi | undefined {
   const emitWarning = process.emitWarning.bind(process);
   process.emitWarning = () => undefined;
   try {

@@ -1,4 +1,6 @@
-const { getHeapSpaceStatistics, setFlagsFromString } = process.getBuiltinModule('node:v8');
+import { changeV8Flag } from './v8-flags.ts';
+
+const { getHeapSpaceStatistics } = process.getBuiltinModule('node:v8');
 
 /**
  * The size of each half of the young generation, which V8 would grow to 32 MiB or more. A request lives for milliseconds, so more room
@@ -20,7 +22,7 @@ export class HeapLimits {
   /** @param nodeFlags The flags with which Node was started. */
   constructor(nodeFlags: string) {
     if (!/--heap[-_]growing[-_]percent/.test(nodeFlags)) {
-      setFlagsFromString(`--heap-growing-percent=${HEAP_GROWING_PERCENT}`);
+      changeV8Flag('heap-growing-percent', HEAP_GROWING_PERCENT);
     }
     this.#limitsSemiSpace = !/--(m(in|ax)[-_])?semi[-_]space/.test(nodeFlags);
     // The recovery does not return to the event loop, so nothing could stop the growth during it.
@@ -39,7 +41,7 @@ export class HeapLimits {
   #setGrowthFactor(factor: number): void {
     if (!this.#limitsSemiSpace || factor === this.#growthFactor) return;
     this.#growthFactor = factor;
-    setFlagsFromString(`--semi-space-growth-factor=${factor}`);
+    changeV8Flag('semi-space-growth-factor', factor);
   }
 }
 

@@ -9,6 +9,8 @@ const PRELUDE = `
   import { setImmediate, setTimeout } from 'node:timers/promises';
   import { semiSpaceBytes } from '${import.meta.resolve('./heap-limits.ts')}';
   import { tuneMemory } from '${import.meta.resolve('./memory-tuning.ts')}';
+  import { logMissingInterfacesTo } from '${import.meta.resolve('./missing-interfaces.ts')}';
+  logMissingInterfacesTo({ warn: (_, fields) => fields.interface.startsWith('--') && console.error(fields) });
   // Objects that survive a collection or two, as the requests in progress do.
   async function burst() {
     const recent = [];

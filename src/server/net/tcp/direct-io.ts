@@ -1,12 +1,13 @@
 import { writeSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { Readable } from 'node:stream';
+import { reportMissingInterface } from '../../runtime/missing-interfaces.ts';
 import { isEncrypted } from './sockets.ts';
 
 /*
  * Reads and writes that bypass a socket's stream, which allocates memory for each and costs as much as the system call. Node offers
- * neither for accepted sockets, so this file uses its private fields. Where they are missing, the stream is used. direct-io.test.ts fails
- * if that happens on the project's Node.
+ * neither for accepted sockets, so this file uses its private fields. Where they are missing, the stream is used and the log says so.
+ * direct-io.test.ts fails if that happens on the project's Node.
  */
 
 interface Handle {
@@ -33,11 +34,19 @@ export function readDirectly(socket: Socket, receive: (chunk: Uint8Array) => voi
 
 /** Does what the option `onread` of `net.connect` does. A paused socket still reads into its stream, until that is full. */
 function useReadBuffer(socket: Socket, receive: (chunk: Uint8Array) => void): void {
+  // A destroyed socket has no handle.
+  if (socket.destroyed) return;
   const handle = handleOf(socket);
   const symbols = Object.getOwnPropertySymbols(socket);
   const buffer = symbols.find(({ description }) => description === 'kBuffer');
   const callback = symbols.find(({ description }) => description === 'kBufferCb');
-  if (handle?.useUserBuffer === undefined || buffer === undefined || callback === undefined) return;
+  if (handle?.useUserBuffer === undefined || buffer === undefined || callback === undefined) {
+    reportMissingInterface(
+      'the read buffer of a socket',
+      'sockets are read through their streams, which takes more CPU',
+    );
+    return;
+  }
   if (Reflect.get(socket, buffer) !== null) return;
   Reflect.set(socket, buffer, READ_BUFFER);
   Reflect.set(socket, callback, (length: number): boolean => {
@@ -51,6 +60,16 @@ function useReadBuffer(socket: Socket, receive: (chunk: Uint8Array) => void): vo
   handle.useUserBuffer(READ_BUFFER);
 }
 
+function descriptorOf(socket: Socket): number {
+  const descriptor = handleOf(socket)?.fd;
+  if (typeof descriptor === 'number') return descriptor;
+  reportMissingInterface(
+    'the descriptor of a socket',
+    'sockets are written through their streams, which takes more CPU',
+  );
+  return -1;
+}
+
 /** Writes to a socket, in order with what is written to its stream. */
 export class DirectWriter {
   readonly #socket: Socket;
@@ -59,7 +78,7 @@ export class DirectWriter {
 
   constructor(socket: Socket) {
     this.#socket = socket;
-    this.#descriptor = isEncrypted(socket) ? -1 : (handleOf(socket)?.fd ?? -1);
+    this.#descriptor = isEncrypted(socket) || socket.destroyed ? -1 : descriptorOf(socket);
   }
 
   /** What the kernel does not take at once is copied into the stream, so the caller may reuse the memory. */

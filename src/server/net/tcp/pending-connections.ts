@@ -46,6 +46,13 @@ export class PendingConnections {
     if (sockets?.size === 0) this.#byAddress.delete(entry.address);
   }
 
+  /** The pending socket with the same two ends as this one. */
+  findByAddresses(socket: Socket): Socket | undefined {
+    const ends = ['remotePort', 'localAddress', 'localPort'] as const;
+    const candidates = this.#byAddress.get(remoteAddressOf(socket))?.values();
+    return candidates?.find((each) => ends.every((end) => each[end] === socket[end]));
+  }
+
   closeAll(): void {
     for (const socket of this.#entries.keys()) socket.destroy();
   }

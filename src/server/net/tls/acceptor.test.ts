@@ -3,6 +3,7 @@ import { X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { test } from 'node:test';
+import tls from 'node:tls';
 import { days, issue, issueWithOpenSsl, StoreFiles, testCa } from '../../../security/testing/certificates.ts';
 import { until } from '../../../common/testing/until.ts';
 import { echoes, startEchoPort } from './testing.ts';
@@ -25,6 +26,27 @@ for (const version of ['TLSv1.2', 'TLSv1.3'] as const) {
     assert.deepEqual(port.subjects, ['CN=alice']);
   });
 }
+
+test('without the private link to its TCP socket, a connection still leaves the limits for handshakes', async (t) => {
+  const { createServer } = tls;
+  t.mock.method(tls, 'createServer', (options: tls.TlsOptions) =>
+    createServer(options).on('secureConnection', (socket) => Reflect.set(socket, '_parent', null)),
+  );
+  const port = await startEchoPort(t, zooCfg, { pendingMax: 2 });
+  const unfinished = connect(port.address);
+  t.after(() => unfinished.destroy());
+  await once(unfinished, 'connect');
+  const sockets = [];
+  for (let count = 0; count < 3; count++) {
+    const socket = port.connect(alice);
+    sockets.push(socket);
+    assert.ok(await echoes(socket));
+  }
+  for (const socket of sockets) assert.ok(await echoes(socket));
+  assert.deepEqual(port.lines, []);
+  unfinished.write('plaintext');
+  await port.failure('plaintext');
+});
 
 const BAD_CERTIFICATES = [
   ['has expired', await issue(ca, days(-2, -1)), 'certificateExpired'],

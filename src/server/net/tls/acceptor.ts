@@ -2,8 +2,9 @@ import type { X509Certificate } from 'node:crypto';
 import { Socket } from 'node:net';
 import type { Server, TLSSocket } from 'node:tls';
 import type { ClientAuth } from '../../config/tls-settings.ts';
+import { reportMissingInterface } from '../../runtime/missing-interfaces.ts';
 import { PendingConnections } from '../tcp/pending-connections.ts';
-import { remoteAddressOf } from '../tcp/sockets.ts';
+import { isEncrypted, remoteAddressOf } from '../tcp/sockets.ts';
 import { coversHost } from './certificates.ts';
 import type { TlsContext } from './context.ts';
 import type { Remote } from './failures.ts';
@@ -117,7 +118,7 @@ export class TlsAcceptor {
   }
 
   #onHandshake(socket: TLSSocket): void {
-    const tcp = tcpSocketOf(socket);
+    const tcp = this.#tcpSocketOf(socket);
     const remote = this.#remote(remoteAddressOf(tcp));
     const admission = this.#context.admit(socket, remote, this.#options.clientAuth === 'need');
     if (admission.problem !== undefined) {
@@ -135,7 +136,7 @@ export class TlsAcceptor {
     revocation: Promise<TlsProblem | undefined>,
     next: () => void,
   ): Promise<void> {
-    const tcp = tcpSocketOf(socket);
+    const tcp = this.#tcpSocketOf(socket);
     const remote = this.#remote(remoteAddressOf(tcp));
     const problem = await revocation;
     if (problem !== undefined) {
@@ -158,7 +159,7 @@ export class TlsAcceptor {
   }
 
   async #passOnAfterLookup(socket: TLSSocket, address: string, certificate: X509Certificate): Promise<void> {
-    const tcp = tcpSocketOf(socket);
+    const tcp = this.#tcpSocketOf(socket);
     const matches = await coversNameOf(certificate, address);
     if (!tcp.destroyed && !socket.destroyed) this.#passOn(socket, address, certificate, matches);
   }
@@ -177,13 +178,23 @@ export class TlsAcceptor {
       );
       return;
     }
-    this.#pending.remove(tcpSocketOf(socket));
+    this.#pending.remove(this.#tcpSocketOf(socket));
     this.#accepted(socket, certificate, matchesReverseDns);
   }
 
   #reject(socket: Socket, problem: TlsProblem | undefined): void {
-    if (problem !== undefined) this.#context.failures.add(this.#remote(remoteAddressOf(tcpSocketOf(socket))), problem);
+    if (problem !== undefined)
+      this.#context.failures.add(this.#remote(remoteAddressOf(this.#tcpSocketOf(socket))), problem);
     socket.destroy();
+  }
+
+  /** Node has no documented way from a TLS socket to the one that it wraps. Addresses are the second choice: a reset connection has none. */
+  #tcpSocketOf(socket: Socket): Socket {
+    if (!isEncrypted(socket)) return socket;
+    const parent: unknown = Reflect.get(socket, '_parent');
+    if (parent instanceof Socket) return parent;
+    reportMissingInterface('the TCP socket of a TLS socket', 'the log may lack the address of a failed handshake');
+    return this.#pending.findByAddresses(socket) ?? socket;
   }
 
   #remote(address: string): Remote {
@@ -199,17 +210,17 @@ function coversAddress(certificate: X509Certificate, address: string): boolean {
 
 /** Node's server drops the option of this name when it creates its context, and has no public way to reach that context. */
 function allowPartialTrustChain(server: Server): void {
-  const internals = server as unknown as Record<'_sharedCreds', { context: { setAllowPartialTrustChain(): void } }>;
-  internals['_sharedCreds'].context.setAllowPartialTrustChain();
+  const internals = server as { _sharedCreds?: { context?: { setAllowPartialTrustChain?(): void } } };
+  const context = internals['_sharedCreds']?.context;
+  if (context?.setAllowPartialTrustChain !== undefined) context.setAllowPartialTrustChain();
+  else
+    reportMissingInterface(
+      'the context of a TLS server',
+      'a port accepts a certificate only if its root CA is in the trust store',
+    );
 }
 
 /** Whether the first bytes of a connection are TLS. */
 export function startsTls(chunk: Uint8Array): boolean {
   return chunk[0] === HANDSHAKE_RECORD;
-}
-
-/** Node has no documented way from a TLS socket to the one that it wraps. Addresses do not work: a reset connection has none. */
-function tcpSocketOf(socket: Socket): Socket {
-  const parent: unknown = Reflect.get(socket, '_parent');
-  return parent instanceof Socket ? parent : socket;
 }

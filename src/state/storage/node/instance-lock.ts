@@ -15,10 +15,18 @@ export const LOCK_FILE = '.zabkeeper.lock';
  * This is an fcntl lock of the kernel, which Node offers only through SQLite. The kernel releases it when the process ends for any reason.
  * A file with a process id would not work, because containers have separate process ids. The lock also works between containers, and
  * between machines if the file system supports it.
- * @throws CodedError ZK_DATA_IN_USE if another process holds the lock, ZK_STORAGE_FAILED if the lock file cannot be written.
+ * @throws CodedError ZK_DATA_IN_USE if another process holds the lock, ZK_STORAGE_FAILED if the lock file cannot be written,
+ * ZK_NODE_UNSUPPORTED.
  */
 export async function lockDirectory(directory: string): Promise<InstanceLock> {
-  const { DatabaseSync } = await import('node:sqlite');
+  // There is no other lock, and without one, two processes could write the same log.
+  const { DatabaseSync } = await import('node:sqlite').catch((error: unknown) => {
+    throw new CodedError(
+      'ZK_NODE_UNSUPPORTED',
+      `cannot lock ${directory}, because this Node (${process.version}) lacks node:sqlite: use the Node of the image, without --no-experimental-sqlite`,
+      { cause: error },
+    );
+  });
   const file = join(directory, LOCK_FILE);
   try {
     const database = new DatabaseSync(file);
