@@ -3,7 +3,7 @@ SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help linux install local up down clean test test-long test-changed package-test interop-core e2e-core-together e2e-core-alone \
   check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-archive bench-console screenshot build \
-  e2e-long interop-full generate docs docs-dev format engine cluster image load deploy release release-pins release-page release-test
+  e2e-long interop-full generate docs docs-dev format engine cluster image load deploy audit release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
@@ -156,6 +156,10 @@ build: install ## bundle each program into one file in dist/
 
 release: install ## build, sign and publish a release: VERSION=x.y.z [REGISTRY=host/path] [COSIGN_KEY=file] [AUDIT=required]
 	@src/tools/release/with-tools.sh node src/tools/release/main.ts
+
+audit: install ## check Node and the bundled libraries for known vulnerabilities [NODE_INDEX=url]
+	@node src/tools/release/main.ts node-security
+	@src/tools/release/with-tools.sh node src/tools/release/main.ts audit
 
 release-pins: install ## pin the current Node and Debian libraries for released images
 	@src/tools/release/with-tools.sh node src/tools/release/main.ts pins
