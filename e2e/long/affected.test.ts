@@ -16,7 +16,7 @@ const affectedBy = (...files: string[]) => affectedParts(parts, files).map(({ na
 /** Fills a cache, because most files are reached many times. */
 function remembering<T>(compute: (file: string) => T) {
   const known = new Map<string, T>();
-  return (file: string) => known.get(file) ?? (known.set(file, compute(file)).get(file) as T);
+  return (file: string) => known.getOrInsertComputed(file, compute);
 }
 
 const partsOf = remembering(affectedBy);
@@ -82,6 +82,12 @@ test('a change selects few parts where it can, and all where the table is silent
   for (const file of ['package-lock.json', 'src/new/file.ts', 'src/client-library/file.ts']) {
     assert.equal(affectedBy(file).length, parts.length);
   }
+});
+
+test('a suite of the gate is not among the affected parts', () => {
+  const long = longParts(['e2e/suites/bad-day.test.ts'], 1);
+  const names = affectedParts(long, ['e2e/console/browser.ts']).map(({ name }) => name);
+  assert.deepEqual(names, ['interop/console', 'e2e/console']);
 });
 
 test('committed, uncommitted, new and moved files count as changed, and later commits of the base do not', (t) => {

@@ -1,4 +1,4 @@
-import { selectParts, type Part } from './parts.ts';
+import { isSelectedBy, type Part } from './parts.ts';
 
 // Which parts of the long tier a changed file can affect. The names are those of ONLY=.
 
@@ -70,7 +70,8 @@ export function affectedParts(parts: readonly Part[], files: readonly string[]):
 }
 
 function partsOfFile(parts: readonly Part[], file: string): readonly Part[] {
-  const selected = (names: readonly string[]): Part[] => names.flatMap((name) => selectParts(parts, name));
+  const selected = (names: readonly string[]): Part[] =>
+    parts.filter((part) => names.some((name) => isSelectedBy(name, part)));
   if (file.endsWith('.md') && !file.startsWith('docs/')) return [];
   // A unit test may be the one that kills a mutant.
   if (/^src\/.*\.test\.ts$/.test(file)) return selected(namesOf(file)?.includes('mutants') ? ['mutants'] : []);

@@ -60,10 +60,8 @@ const { values: options, positionals: coreFiles } = parseArgs({
 
 function chooseParts(): Part[] {
   try {
-    const all = longParts(coreFiles, randomInt(1_000, 2 ** 30));
-    const wanted = selectParts(all, options.only);
-    if (options.since === undefined) return wanted;
-    return affectedParts(all, changedFiles(process.cwd(), options.since)).filter((part) => wanted.includes(part));
+    const wanted = selectParts(longParts(coreFiles, randomInt(1_000, 2 ** 30)), options.only);
+    return options.since === undefined ? wanted : affectedParts(wanted, changedFiles(process.cwd(), options.since));
   } catch (error) {
     return fail((error as Error).message);
   }

@@ -44,11 +44,13 @@ export function longParts(coreFiles: readonly string[], firstSeed: number): Part
  */
 export function selectParts(parts: readonly Part[], only: string): Part[] {
   const wanted = only.split(',').flatMap((name) => name.trim() || []);
-  const selects = (prefix: string, { name }: Part): boolean =>
-    name.startsWith(prefix) && /^($|[/.-])/.test(name.slice(prefix.length));
-  const unknown = wanted.find((prefix) => !parts.some((part) => selects(prefix, part)));
+  const unknown = wanted.find((prefix) => !parts.some((part) => isSelectedBy(prefix, part)));
   if (unknown !== undefined) {
     throw new Error(`ONLY=${unknown} selects no part. The parts are: ${parts.map(({ name }) => name).join(', ')}`);
   }
-  return parts.filter((part) => wanted.length === 0 || wanted.some((prefix) => selects(prefix, part)));
+  return parts.filter((part) => wanted.length === 0 || wanted.some((prefix) => isSelectedBy(prefix, part)));
+}
+
+export function isSelectedBy(prefix: string, { name }: Part): boolean {
+  return name.startsWith(prefix) && /^($|[/.-])/.test(name.slice(prefix.length));
 }

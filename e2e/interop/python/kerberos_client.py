@@ -5,10 +5,9 @@ whoami logs in with kazoo and prints the id that ACLs get. token prints the firs
 
 import sys
 
+import kerberos
 from kazoo.client import KazooClient
 from kazoo.security import make_acl
-
-import kerberos
 
 command, target = sys.argv[1:]
 if command == "token":
