@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
-import { X509Certificate } from 'node:crypto';
+import { sign, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
+import { BitString, Sequence } from 'asn1js';
 import { test, type TestContext } from 'node:test';
 import { freePorts } from '../../../../common/testing/free-ports.ts';
 import {
@@ -16,6 +17,7 @@ import {
 } from '../../../../security/testing/certificates.ts';
 import { startTls } from '../connector.ts';
 import { echoes, startEchoPort } from '../testing.ts';
+import { fieldsIn, parseElement } from './der.ts';
 import { fieldsOf } from './certificate-fields.ts';
 import { RevocationChecker } from './checker.ts';
 import { isListed, readCrl } from './crl.ts';
@@ -61,6 +63,8 @@ test('a CRL counts only if it is authentic, complete and current', async (t) => 
     [scoped('onlyAA=TRUE'), /not supported/],
     // The name of the distribution point is of no known kind.
     [crlOf(ca, [], '2.5.29.28=critical,DER:3004a002a200'), /malformed/],
+    // onlyContainsUserCerts comes first, and would hide the name of another distribution point.
+    [crlOf(ca, [], '2.5.29.28=critical,DER:300a8101ffa005a003860178'), /malformed/],
     [crlOf(ca, [], '2.5.29.27=DER:020101'), /delta CRLs/],
     [crlOf(ca, [], '1.2.3.4=critical,ASN1:NULL'), /critical extension 1\.2\.3\.4/],
     [Buffer.from('<html>'), /not a CRL/],
@@ -92,6 +96,21 @@ test('a CRL with thousands of entries is read to its end, while the event loop t
   const list = await readCrl(crl, fields(ca));
   assert.deepEqual([list.serialNumbers.size, isListed(list, fields(subject))], [5001, true]);
   assert.ok(turns > 10, `${turns} turns`);
+});
+
+test('a CRL whose entries follow its extensions is malformed, and not empty', async () => {
+  const pem = crlOf(ca, [withCrl('http://127.0.0.1/')], '1.2.3.4=ASN1:NULL');
+  const [content, algorithm] = fieldsIn(parseElement(Buffer.from(String(pem).replaceAll(/-.*-/g, ''), 'base64')));
+  assert.ok(content && algorithm);
+  const read = (value: ReturnType<typeof fieldsIn>) => {
+    const signed = new Sequence({ value: [...value] });
+    const signature = new BitString({ valueHex: sign('sha256', Buffer.from(signed.toBER()), ca.key) });
+    const bytes = Buffer.from(new Sequence({ value: [signed, algorithm, signature] }).toBER());
+    return readCrl(bytes, fieldsOf(new X509Certificate(ca.certificate)));
+  };
+  const fields = fieldsIn(content);
+  assert.equal((await read(fields)).serialNumbers.size, 1);
+  await assert.rejects(read([...fields.slice(0, -2), ...fields.slice(-2).toReversed()]), /malformed/);
 });
 
 test('a CA may sign with RSA-PSS, and name a directory beside the URL of its CRL', async (t) => {

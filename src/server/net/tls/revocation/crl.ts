@@ -6,10 +6,21 @@ import {
   IssuingDistributionPoint,
   RevokedCertificate,
   TBSCertList,
+  type Extension,
 } from '@peculiar/asn1-x509';
 import type { Answer } from './answer-cache.ts';
 import { urlsOf, type CertificateFields } from './certificate-fields.ts';
-import { decode, encodingOf, extensionValue, leaveUndecoded, parse, rejectCritical, type Element } from './der.ts';
+import {
+  decode,
+  encodingOf,
+  fieldsIn,
+  leaveUndecoded,
+  parse,
+  parseElement,
+  rejectCritical,
+  throwMalformed,
+  type Element,
+} from './der.ts';
 import { isSignedBy, requireCurrent, Signed } from './signed.ts';
 
 const SEQUENCE_TAG = 0x30;
@@ -59,6 +70,8 @@ export async function readCrl(bytes: Buffer, issuer: CertificateFields): Promise
   if (!isSignedBy(signed, issuer.certificate.publicKey)) throw new Error('the CRL is not signed by the CA');
   const content = decode(signed.content, CrlContent);
   const { thisUpdate, nextUpdate, crlExtensions } = content;
+  if (Object.values(content).filter((field) => field !== undefined).length < fieldsIn(signed.content).length)
+    throwMalformed();
   if (nextUpdate === undefined) throw new Error('the CRL has no nextUpdate');
   const nextUpdateMs = Number(nextUpdate.getTime());
   requireCurrent(Number(thisUpdate.getTime()), nextUpdateMs);
@@ -69,7 +82,7 @@ export async function readCrl(bytes: Buffer, issuer: CertificateFields): Promise
   return {
     nextUpdateMs,
     issuerName: encodingOf(content.issuer),
-    scope: scopeOf(extensionValue(crlExtensions, id_ce_issuingDistributionPoint, ScopeExtension)),
+    scope: scopeOf(crlExtensions?.find(({ extnID }) => extnID === id_ce_issuingDistributionPoint)),
     serialNumbers: await serialNumbersOf(content.revokedCertificates ?? []),
   };
 }
@@ -104,7 +117,12 @@ function derOf(bytes: Buffer): Buffer {
   return Buffer.from(base64, 'base64');
 }
 
-function scopeOf(point = new ScopeExtension()): Scope {
+function scopeOf(extension: Extension | undefined): Scope {
+  if (extension === undefined) return { urls: undefined, coversCas: true, coversEndEntities: true };
+  const element = parseElement(extension.extnValue.buffer);
+  const tags = fieldsIn(element).map(({ idBlock }) => idBlock.tagNumber);
+  if (tags.some((tag, index) => tag <= (tags[index - 1] ?? -1))) throwMalformed();
+  const point = decode(element, ScopeExtension);
   if (point.indirectCRL || point.onlySomeReasons !== undefined || point.onlyContainsAttributeCerts) {
     throw new Error('indirect CRLs, and CRLs for only some reasons, are not supported');
   }

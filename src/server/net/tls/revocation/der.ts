@@ -1,6 +1,6 @@
 import { AsnParser, AsnProp, AsnPropTypes, type IAsnConverter } from '@peculiar/asn1-schema';
 import type { Extension } from '@peculiar/asn1-x509';
-import { fromBER, type AsnType } from 'asn1js';
+import { Constructed, fromBER, type AsnType } from 'asn1js';
 
 /** An element of ASN.1 that is not decoded into a structure yet. It has the bytes that were received. */
 export type Element = AsnType;
@@ -21,9 +21,14 @@ export function leaveUndecoded(
  * @throws Error if it is malformed
  */
 export function parse<Structure>(bytes: ArrayBuffer | Uint8Array, schema: new () => Structure): Structure {
+  return decode(parseElement(bytes), schema);
+}
+
+/** Like {@link parse}, without a schema. */
+export function parseElement(bytes: ArrayBuffer | Uint8Array): Element {
   // The default limit of 10,000 nodes would reject a CRL of a few thousand entries.
   const { offset, result } = fromBER(bytes, { parseEmbedded: false, maxNodes: bytes.byteLength + 1 });
-  return offset === bytes.byteLength ? decode(result, schema) : throwMalformed();
+  return offset === bytes.byteLength ? result : throwMalformed();
 }
 
 /** @throws Error if the element is not that structure */
@@ -33,6 +38,11 @@ export function decode<Structure>(element: Element, schema: new () => Structure)
   } catch {
     return throwMalformed();
   }
+}
+
+/** The library stops at a field that is out of order, and silently drops the rest. These are the elements that it was given. */
+export function fieldsIn(element: Element): readonly Element[] {
+  return element instanceof Constructed ? element.valueBlock.value : throwMalformed();
 }
 
 /** The bytes as they were received, with tag and length. Encoding a decoded structure again can give other bytes. */
