@@ -17,11 +17,13 @@ const NPM = `
       mkdir -p package/bin
       printf '#!/bin/sh\\necho v%s' "$PUBLISHED" >package/bin/node
       chmod +x package/bin/node
-      tar -czf "\${3#*=}/\${4%@*}-$PUBLISHED.tgz" package ;;
+      tar -czf "\${3#*=}/\${4%@*}-$PUBLISHED.tgz" package
+      sum=$(sha256sum "\${3#*=}"/*.tgz | cut -c 1-64)
+      [ -n "$TAMPERED" ] || sed -i "/darwin/s/[0-9a-f]\\{64\\}/$sum/" src/tools/release/pins.json ;;
     *) exit 1 ;;
   esac`;
 
-function install(t: TestContext, system: string, published: string) {
+function install(t: TestContext, system: string, published: string, tampered = '') {
   const folder = mkdtempSync(join(tmpdir(), 'install-'));
   t.after(() => rmSync(folder, { recursive: true }));
   const script = 'src/tools/install-packages.sh';
@@ -29,10 +31,10 @@ function install(t: TestContext, system: string, published: string) {
   const bin = join(folder, 'bin');
   mkdirSync(bin);
   symlinkSync(process.execPath, join(bin, 'node'));
-  for (const [name, body] of Object.entries({ npm: NPM, uname: `echo ${system}` })) {
+  for (const [name, body] of Object.entries({ npm: NPM, uname: `echo ${system}`, shasum: 'sha256sum "$3"' })) {
     writeFileSync(join(bin, name), `#!/bin/sh\n${body}\n`, { mode: 0o755 });
   }
-  const env = { PATH: `${bin}:${process.env['PATH']}`, PUBLISHED: published };
+  const env = { PATH: `${bin}:${process.env['PATH']}`, PUBLISHED: published, TAMPERED: tampered };
   const { status, stderr } = spawnSync('sh', [script], { cwd: folder, env, encoding: 'utf8' });
   return { folder, status, stderr, isComplete: existsSync(join(folder, 'node_modules/.package-lock.json')) };
 }
@@ -41,6 +43,12 @@ test('a Mac gets the Node that is pinned for macOS', (t) => {
   const { folder, status, stderr, isComplete } = install(t, 'Darwin', PINNED);
   assert.deepEqual([status, stderr, isComplete], [0, '', true]);
   assert.equal(String(spawnSync(join(folder, 'node_modules/.bin/node')).stdout), `v${PINNED}\n`);
+});
+
+test('a Mac does not unpack a Node with another hash than the pinned one', (t) => {
+  const { folder, status, stderr } = install(t, 'Darwin', PINNED, 'yes');
+  assert.deepEqual([status, existsSync(join(folder, 'node_modules/.bin/node'))], [1, false]);
+  assert.match(stderr, /SHA-256/);
 });
 
 test('without a Node for the machine, the installation names that cause and stays incomplete', (t) => {
