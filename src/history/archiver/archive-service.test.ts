@@ -124,6 +124,32 @@ void describe('an archiver', { concurrency: true }, () => {
     assert.partialDeepStrictEqual(origins.get(create.zxid), { users: ['digest:alice'], address: '127.0.0.1' });
   });
 
+  void it('collects the last origins although it is stopped while it stores earlier ones', async (t) => {
+    const world = await setUp(t);
+    const [reached, released] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+    const create = world.objects.create.bind(world.objects);
+    t.mock.method(world.objects, 'create', async (key: string, bytes: Uint8Array) => {
+      if (key.includes('/origins/')) {
+ reached.resolve();
+ await released.promise;
+}
+      return await create(key, bytes);
+    });
+    await world.create('/in-base');
+    const archiver = world.startArchiver();
+    const [{ ranges }] = await Promise.all([archiver.untilComplete(0), reached.promise]);
+    await world.create('/later');
+    const stopped = archiver.stop();
+    released.resolve();
+    await stopped;
+
+    const archive = await ArchiveHistory.open(world.objects);
+    const point = await archive.resolve(LATEST);
+    const entries = (await Array.fromAsync(archive.transactions(Number(ranges[0]?.toZxid), point))).flat();
+    const { header } = decodeLogEntry(entries[1]?.bytes ?? assert.fail());
+    assert.deepEqual((await archive.origins(point, [header])).get(header.zxid)?.users, ['digest:alice']);
+  });
+
   void it('confirms an idle ensemble with one mark, and serves its status and metrics', async (t) => {
     const world = await setUp(t);
     const archiver = world.startArchiver();

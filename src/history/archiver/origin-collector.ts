@@ -25,8 +25,10 @@ export async function keepCollectingOrigins(
     ).catch(() => undefined);
     return response?.timeline === run.ensembleTimeline ? response.origins : [];
   };
-  while (!finish.aborted) {
+  for (let isLastRound = false; !isLastRound; ) {
     await pause(COLLECT_INTERVAL_MS, finish);
+    // Only a round that begins after the request to finish has the last transactions.
+    isLastRound = finish.aborted;
     // Rejected credentials would get this address locked out sooner.
     if (members.isRejectedByAll) continue;
     const byMember = await Promise.all(collectedZxids.map((after, member) => collect(member, after)));
