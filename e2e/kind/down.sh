@@ -1,12 +1,19 @@
 #!/bin/bash
 # `make down`: removes what `make up` created: the kind cluster, the images, and the Docker engine if `make up` started it. With
-# CONTEXT=name, it removes the ensembles, the operator and the CRDs from that cluster instead. Compiled programs are kept.
+# CONTEXT=name, it removes the ensemble, the operator and the CRDs from that cluster instead. Compiled programs are kept.
 source "$(dirname "$0")/lib.sh"
 if [ -n "${CONTEXT:-}" ]; then
   kubectl() { command kubectl --context "$CONTEXT" "$@"; }
-  step "removing the ensemble, the operator and the CRDs from '$CONTEXT'"
-  # Ensembles first: the operator must still run to remove their finalizers.
-  kubectl delete cc --all --all-namespaces --ignore-not-found --timeout=120s 2>/dev/null || ! kubectl get crd coordinationclusters.zabkeeper.dev >/dev/null 2>&1
+  if [ -n "$(kubectl get crd coordinationclusters.zabkeeper.dev --ignore-not-found -o name)" ]; then
+    # Deleting the CRDs would delete these too.
+    found=$(kubectl get cc,cb,cbs --all-namespaces -o jsonpath='{range .items[*]}{.kind} {.metadata.namespace}/{.metadata.name}{"\n"}{end}')
+    mapfile -t others < <(grep -vx -e 'CoordinationCluster default/example' -e '' <<<"$found")
+    [ ${#others[@]} = 0 ] || die "nothing was removed, because '$CONTEXT' has resources that make up did not create:" "${others[@]}" "Delete them, and run this again."
+    step "removing the ensemble from '$CONTEXT'"
+    # First, because the operator must still run to remove its finalizer.
+    kubectl -n default delete cc example --ignore-not-found --timeout=120s
+  fi
+  step "removing the operator and the CRDs from '$CONTEXT'"
   kubectl delete -k "$project/config/default" --ignore-not-found --timeout=120s
 fi
 ! command -v docker >/dev/null || may_use_docker
