@@ -130,9 +130,9 @@ void describe('an archiver', { concurrency: true }, () => {
     const create = world.objects.create.bind(world.objects);
     t.mock.method(world.objects, 'create', async (key: string, bytes: Uint8Array) => {
       if (key.includes('/origins/')) {
- reached.resolve();
- await released.promise;
-}
+        reached.resolve();
+        await released.promise;
+      }
       return await create(key, bytes);
     });
     await world.create('/in-base');

@@ -25,7 +25,7 @@ export async function keepCollectingOrigins(
     ).catch(() => undefined);
     return response?.timeline === run.ensembleTimeline ? response.origins : [];
   };
-  for (let isLastRound = false; !isLastRound; ) {
+  for (let isLastRound = false; !isLastRound;) {
     await pause(COLLECT_INTERVAL_MS, finish);
     // Only a round that begins after the request to finish has the last transactions.
     isLastRound = finish.aborted;
