@@ -41,7 +41,8 @@ export async function runCommands(namespace: string, commands: string, timeoutMs
   const options = kubectlCommand(['-n', namespace]).args.join(' ');
   const inNamespace = `kubectl() { if [ "$1" = zab ]; then shift; node '${PLUGIN}' ${options} "$@"; else command kubectl ${options} "$@"; fi; }`;
   const script = `${inNamespace}\n${commands}`;
-  const { exitCode, output } = await runProgram({ program: 'bash', args: ['-euc', script], timeoutMs });
+  // Bash takes Node's pipes for a remote login, and would then read the bashrc files, which can print.
+  const { exitCode, output } = await runProgram({ program: 'bash', args: ['--norc', '-euc', script], timeoutMs });
   assert.equal(exitCode, 0, output);
   return output;
 }
