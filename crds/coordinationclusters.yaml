@@ -4260,7 +4260,7 @@ spec:
                     - rule: "!has(self.kmsKeyId) || has(self.destination.s3)"
                       message: "archive.kmsKeyId applies only to a bucket: remove it, and encrypt the volume through its StorageClass"
                 restore:
-                  description: Replaces the data of the formed ensemble, once. The cluster keeps its name, Services and CA; all sessions expire. Removing the request before it is completed brings the old data back.
+                  description: Replaces the data of the formed ensemble, once. The cluster keeps its name, Services and CA; all sessions expire. Removing the request before it is completed brings the old data back, unless a client has already used the restored data.
                   type: object
                   properties:
                     s3:
@@ -5333,6 +5333,21 @@ spec:
                       required:
                         - name
                         - zxid
+                    toReinstate:
+                      description: Members that could not start when a request was cancelled. Their volumes may have the cancelled timeline, so each returns to its old data before its server starts.
+                      type: object
+                      properties:
+                        epoch:
+                          type: integer
+                          description: The first epoch of the cancelled timeline.
+                        members:
+                          type: array
+                          items:
+                            type: string
+                          description: Their pods.
+                      required:
+                        - epoch
+                        - members
                     epoch:
                       type: integer
                       description: The first epoch of the new timeline. No later request uses it again.

@@ -134,9 +134,14 @@ describe('timelines', () => {
     await runOnAll('restore', backup, '--replace', '--epoch', '2100');
     await ensemble.startAll();
     await create(leader, '/later');
-    await runOnAll('reinstate', '--epoch', '2100');
+    await Promise.all(members.map((member) => member.kill()));
+    assert.equal((await zabctl('reinstate', '--epoch', '2100', ...directoriesOf(leader))).exitCode, 1);
     await ensemble.startAll();
-    assert.deepEqual(await created(leader), ['kept', 'later'], 'once it has served, there is no way back');
+    assert.deepEqual(await created(leader), ['kept', 'later'], 'once it has served, the way back needs --force');
+
+    await runOnAll('reinstate', '--epoch', '2100', '--force');
+    await ensemble.startAll();
+    assert.deepEqual(await created(leader), ['kept', 'mistake']);
   });
 
   it('one member of three recovers the ensemble, and the other two stay out', { timeout: 180_000 }, async (t) => {

@@ -377,6 +377,10 @@ export const CLUSTER_REASONS = {
     'Recovering',
     'The request was removed or changed before it was completed. The members start again with their old data.',
   ),
+  RecoveryCancelled: working(
+    'Recovering',
+    'The request is cancelled, and no member starts with the data of the request.',
+  ),
 
   // Clients are not served.
   Recovering: waiting(

@@ -22,7 +22,7 @@ export const restoreInPlace = restoreRequest('restore')
   )
   .optional()
   .describe(
-    'Replaces the data of the formed ensemble, once. The cluster keeps its name, Services and CA; all sessions expire. Removing the request before it is completed brings the old data back.',
+    'Replaces the data of the formed ensemble, once. The cluster keeps its name, Services and CA; all sessions expire. Removing the request before it is completed brings the old data back, unless a client has already used the restored data.',
   );
 
 /** `spec.recover` of a CoordinationCluster. */
@@ -83,6 +83,15 @@ export const recoveryStatus = z
       .object({ name: z.string().describe('Its pod.'), zxid: z.string().describe('Its last transaction.') })
       .optional()
       .describe('The member that the ensemble is recovered from.'),
+    toReinstate: z
+      .object({
+        epoch: z.int().describe('The first epoch of the cancelled timeline.'),
+        members: z.array(z.string()).describe('Their pods.'),
+      })
+      .optional()
+      .describe(
+        'Members that could not start when a request was cancelled. Their volumes may have the cancelled timeline, so each returns to its old data before its server starts.',
+      ),
     epoch: z.int().describe('The first epoch of the new timeline. No later request uses it again.'),
     previousEpoch: z.int().describe('The first epoch of the timeline before; 0 for that of the bootstrap.'),
     replicas: z.int().describe('How many voters take part.'),

@@ -199,8 +199,8 @@ export const ERROR_CODES = {
   },
   ZK_RESTORE_REJECTED: {
     meaning:
-      'The target of a restore is a running server, or a data directory that is not empty. A restore never overwrites data.',
-    remedy: 'Stop the server, and restore into an empty data directory.',
+      'A restore, a recovery or `zabctl reinstate` does not fit the data directory, and has changed nothing. For example, the directory is not empty, or the member has served the timeline that is to be undone.',
+    remedy: 'Follow the message. For a plain restore, stop the server, and use an empty data directory.',
   },
   ZK_TAKE_OVER_BLOCKED: {
     meaning: '`zabctl assess` found a reason why the ensemble cannot be taken over as it is.',

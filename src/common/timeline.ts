@@ -24,6 +24,9 @@ export interface TimelineJson extends Omit<Timeline, 'parent' | 'branchZxid'> {
 /** Ids become parts of object keys, file names and Kubernetes labels. */
 export const TIMELINE_ID = /^[A-Za-z0-9][\w-]{0,62}$/;
 
+/** How long data that was set aside is kept after the new timeline has served. It is the only copy of what a restore has undone. */
+export const SET_ASIDE_KEPT_MS = 24 * 3_600_000;
+
 export function timelineJson({ id, parent, branchZxid, firstEpoch }: Timeline): TimelineJson {
   return { id, parent, branchZxid: formatZxid(branchZxid), firstEpoch };
 }

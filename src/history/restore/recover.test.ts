@@ -47,6 +47,7 @@ const ATTEMPTS = {
 } satisfies Record<string, Attempt>;
 
 const goBack: Attempt = ({ dataDir, dataLogDir }, epoch) => reinstate(dataDir, dataLogDir, epoch);
+const forceBack: Attempt = ({ dataDir, dataLogDir }, epoch) => reinstate(dataDir, dataLogDir, epoch, { force: true });
 
 /** The files that a server would start from. */
 function liveFiles({ root }: Member): Record<string, string> {
@@ -183,11 +184,30 @@ test('data that the new timeline has superseded is not reinstated, and is purged
   await ATTEMPTS['restore --replace'](member, 1100);
   assert.deepEqual(await purgeSuperseded(member, Infinity), []);
   for (const setAside of listSetAside(member.dataDir)) supersede(member.dataDir, setAside);
-  assert.equal(await goBack(member, 1100), undefined);
+  await assert.rejects(goBack(member, 1100), { code: 'ZK_RESTORE_REJECTED', message: /has served .* --force/ });
   assert.deepEqual(await purgeSuperseded(member, Date.now() - 60_000), []);
   assert.equal((await purgeSuperseded(member, Date.now() + 1000)).length, 1);
   assert.deepEqual(filesBelow(member.root), liveFiles(member));
+  await assert.rejects(forceBack(member, 1100), { code: 'ZK_RESTORE_REJECTED', message: /no older data is set aside/ });
 });
+
+for (const [name, attempt] of Object.entries(ATTEMPTS)) {
+  test(`reinstate --force undoes ${name} after the member has served, and all that came later, once`, async (t) => {
+    const member = await createMember(t);
+    const original = liveFiles(member);
+    assert.equal(await forceBack(member, 1100), undefined);
+    for (const hasLaterAttempt of [false, true]) {
+      await attempt(member, 1100);
+      for (const setAside of listSetAside(member.dataDir)) supersede(member.dataDir, setAside);
+      if (hasLaterAttempt) await ATTEMPTS['restore --replace'](member, 2100);
+      assert.notEqual(await forceBack(member, 1100), undefined);
+      assert.equal(await forceBack(member, 1100), undefined);
+      assert.deepEqual(liveFiles(member), original);
+    }
+    await purgeSuperseded(member, Date.now() + 1000);
+    assert.deepEqual(filesBelow(member.root), original);
+  });
+}
 
 test('reinstate never separates the snapshots from their log', async (t) => {
   const member = await createMember(t);

@@ -107,31 +107,56 @@ export async function recoverEmpty(dataDir: string, options: RecoverOptions): Pr
 /**
  * Undoes the restores and recoveries up to an epoch after which the member has not served: puts back the data from before the first one.
  *
- * @returns the directory that the data came from; undefined if there is none.
- * @throws CodedError ZK_STORAGE_MISSING, so that a mistyped path is not taken for a member with nothing to put back.
+ * @param force Puts back the data from before this epoch instead, even if the member has served since. The present data is set aside.
+ * @returns the directory that the data came from; undefined if there is nothing to undo.
+ * @throws CodedError ZK_RESTORE_REJECTED if the member stays in the new timeline, and ZK_STORAGE_MISSING, so that a mistyped path is not
+ *   taken for a member with nothing to put back.
  */
 export async function reinstate(
   dataDir: string,
   dataLogDir: string | undefined,
   epoch: number,
+  { force = false }: { readonly force?: boolean | undefined } = {},
 ): Promise<string | undefined> {
   requireDirectory(dataDir);
   return await changeDataDirectory('reinstate the data of', dataDir, dataLogDir, (directories) => {
-    const [first, ...later] = unfinishedAttempts(dataDir);
-    const newest = later.at(-1) ?? first;
-    if (first === undefined || newest === undefined || first.epoch > epoch) return undefined;
-    if (newest.epoch > epoch) {
-      throw restoreRejected(
-        `${dataDir} was replaced again for epoch ${newest.epoch}; to undo that too, use this --epoch`,
-      );
-    }
+    const first = force ? dataBefore(directories, epoch) : firstUnserved(directories, epoch);
+    if (first === undefined) return undefined;
     const incoming = setAsideName(first);
     const affected = directoriesToReinstate(directories, first);
     checkIsReplaceable(affected);
-    for (const attempt of later) supersede(dataDir, attempt);
+    for (const attempt of unfinishedAttempts(dataDir))
+      if (attempt.sequence > first.sequence) supersede(dataDir, attempt);
     replaceData(affected, incoming, setAsideName({ sequence: nextSequence(dataDir), epoch, isSuperseded: true }));
     return join(dataDir, incoming);
   });
+}
+
+/** The newest data from before an epoch. Undefined if the member has not reached that epoch. */
+function dataBefore(directories: DataDirectories, epoch: number): SetAside | undefined {
+  if (!hasReachedEpoch(directories, epoch)) return undefined;
+  // What an earlier reinstate has discarded has the same epoch in its name, but is of the new timeline.
+  const found = listSetAside(directories.dataDir).findLast(
+    (one) => one.epoch >= epoch && !hasReachedEpoch(subdirectories(directories, setAsideName(one)), epoch),
+  );
+  if (found !== undefined) return found;
+  throw restoreRejected(
+    `${directories.dataDir} has reached epoch ${epoch}, and no older data is set aside there; move the files of this member to another place, or restore a backup`,
+  );
+}
+
+function firstUnserved(directories: DataDirectories, epoch: number): SetAside | undefined {
+  const { dataDir } = directories;
+  const [first, ...later] = unfinishedAttempts(dataDir);
+  if (first === undefined || first.epoch > epoch) {
+    if (dataBefore(directories, epoch)?.isSuperseded !== true) return undefined;
+    throw restoreRejected(
+      `${dataDir} has served the timeline of epoch ${epoch}; to discard what clients have written since, use --force on every member`,
+    );
+  }
+  const newest = later.at(-1) ?? first;
+  if (newest.epoch <= epoch) return first;
+  throw restoreRejected(`${dataDir} was replaced again for epoch ${newest.epoch}; to undo that too, use this --epoch`);
 }
 
 /** The snapshots must come back together with their log, whether or not the attempt was told its directory. */

@@ -1,6 +1,6 @@
 import { TIMELINE_EPOCH_VARIABLE } from '../../common/environment-variables.ts';
 import { CodedError } from '../../common/errors.ts';
-import { isBeforeTimeline } from '../../common/timeline.ts';
+import { isBeforeTimeline, SET_ASIDE_KEPT_MS } from '../../common/timeline.ts';
 import type { Logger } from '../../common/types.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
 import { awaitedTimelineEpoch, epochOfData } from '../../state/storage/node/directory-epochs.ts';
@@ -13,9 +13,6 @@ import {
 import { listSetAside, purgeSuperseded, supersede } from '../../state/storage/node/set-aside.ts';
 
 const HOUR_MS = 3_600_000;
-
-/** How long data that was set aside is kept after the new timeline has served. It is the only copy of what a restore has undone. */
-const SET_ASIDE_KEPT_MS = 24 * HOUR_MS;
 
 /**
  * Completes an interrupted restore or recovery, and checks that the data belongs to the ensemble's timeline.
@@ -53,7 +50,7 @@ export class SetAsideKeeper {
     this.#logger = logger;
   }
 
-  /** Call it before the first reply to a client. From then on `zabctl reinstate` must not bring the old data back. */
+  /** Call it before the first reply to a client. From then on `zabctl reinstate` brings the old data back only with `--force`. */
   serving(epoch: number): void {
     const { dataDir, purge } = this.#config;
     const replaced = listSetAside(dataDir);

@@ -157,19 +157,24 @@ async function recover(dataDir: string, options: RecoverArguments, signal: Abort
 }
 
 function addReinstateCommand(program: Command): void {
-  const summary = 'undo a restore or recovery that has not served';
+  const summary = 'undo a restore in place or a recovery';
   const description =
-    'Put back the data that restore --replace or recover has set aside. It does nothing once the member has served the new timeline.';
+    'Put back the data that restore --replace or recover has set aside. Once the member has served the new timeline, it fails without --force.';
   localCommand(program, 'reinstate <dataDir>', summary, description)
     .addOption(dataLogDirOption())
     .addOption(epochOption('--epoch of the last attempt'))
+    .option(
+      '--force',
+      'put back the data from before --epoch even if the member has served; later writes are discarded',
+    )
     .addHelpText('after', examples('zabctl reinstate /data --epoch 1100     # on every member'))
-    .action(async (dataDir: string, options: TimelineArguments) => {
+    .action(async (dataDir: string, options: TimelineArguments & { readonly force?: boolean }) => {
       const epoch = required(options.epoch, 'reinstate');
       if (isBootstrapped('reinstated')) return;
-      const reinstated = await reinstate(dataDir, options.dataLogDir, epoch);
+      const reinstated = await reinstate(dataDir, options.dataLogDir, epoch, options);
       if (reinstated !== undefined) await print(render({ dataDir, reinstated }, options.output));
-      else printProgress(`nothing reinstated: ${dataDir} has no data that an unfinished attempt has set aside`);
+      else
+        printProgress(`nothing reinstated: ${dataDir} was not replaced for epoch ${epoch}, or is reinstated already`);
     });
 }
 

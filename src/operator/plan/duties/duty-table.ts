@@ -24,6 +24,7 @@ import { retryPodCreation } from './pod-creation.ts';
 import { checkPreconditions } from './preconditions.ts';
 import { checkReadiness } from './readiness.ts';
 import { planRebuild } from './rebuild.ts';
+import { trackReinstatement } from './recovery/reinstatement.ts';
 import { advanceRecovery } from './recovery/phases.ts';
 import { acceptRequest, tokenStatus } from './recovery/request.ts';
 import { planRestore, restoreStatus } from './restore.ts';
@@ -113,6 +114,8 @@ export const DUTIES: readonly Duty[] = [
   duty(acceptRequest, ['Running'], 'together', {
     status: (state) => ({ ...tokenStatus(state), ...restoreStatus(state) }),
   }),
+  // It only records, and below the row above, whose record of a new request must win.
+  duty(trackReinstatement, ['Running'], 'together'),
   // It stops all members, which makes restarting one of them pointless.
   duty(planHibernation, OWN_STAGES, 'members'),
   // A certificate that fails explains an absent member better than the rows below. Pods need the Secrets when they are created.

@@ -63,6 +63,8 @@ export interface ClusterState extends Members {
   readonly image: string;
   /** The image of pods that get credentials which the members do not have. */
   readonly toolImage: string;
+  /** The image that came with the operator, whose `zabctl` has every option that the operator uses. */
+  readonly operatorImage: string;
   /** The TLS mode of new pods. */
   readonly tlsMode: TlsMode;
   /** How new pods treat session passwords without a secret; undefined if they reject them. */
@@ -167,6 +169,7 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
     needsCertificates: usesCertificates,
     certificates: planCertificates({ ...basis, members: members.members }, usesCertificates),
     toolImage: trustedImage(cluster, settings),
+    operatorImage: settings.defaultImage,
     latch,
     recovery,
     source,

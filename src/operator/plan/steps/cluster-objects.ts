@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { recoveryRecord } from '../../resources/backup/recovery-record.ts';
-import { recoveredConfigMap, withRecovery } from '../../resources/backup/recovery.ts';
+import { recoveredConfigMap, withRecovery, withReinstatement } from '../../resources/backup/recovery.ts';
 import { withRestore } from '../../resources/backup/restore.ts';
 import { bootstrappedConfigMap } from '../../resources/bootstrapped.ts';
 import { configMap } from '../../resources/config-map.ts';
@@ -65,8 +65,14 @@ function marks({ cluster, observed: { existing } }: ClusterState): ConfigMap[] {
   ];
 }
 
-function inRecovery({ recovery, toolImage }: ClusterState, ensemble: Ensemble, set: StatefulSet): StatefulSet {
-  return recovery === undefined ? set : withRecovery(set, recovery, ensemble, toolImage);
+function inRecovery(
+  { cluster, recovery, operatorImage }: ClusterState,
+  ensemble: Ensemble,
+  set: StatefulSet,
+): StatefulSet {
+  if (recovery !== undefined) return withRecovery(set, recovery, ensemble, operatorImage);
+  const ended = recoveryRecord(cluster);
+  return ended?.toReinstate === undefined ? set : withReinstatement(set, ended, ensemble, operatorImage);
 }
 
 /**

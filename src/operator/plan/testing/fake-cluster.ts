@@ -177,7 +177,7 @@ export class FakeCluster extends FaultyCluster {
       claims: [...this.claims.values()],
       claimsOnLostNodes: new Set(),
       restoreCheck: this.snapshotChecks.observe(),
-      unreachableClaims: new Set(),
+      unreachableClaims: new Set(kubernetes.unreachableClaims),
       ...this.tls.observe(new Map(reachable.map((server) => [server.name, ensemble.report(server)]))),
     });
   }

@@ -1,3 +1,4 @@
+import assert from 'node:assert/strict';
 import type { KubeObject } from '../../../api/objects.ts';
 import { BOOTSTRAPPED_VARIABLE, TIMELINE_EPOCH_VARIABLE } from '../../../common/environment-variables.ts';
 import { RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
@@ -46,8 +47,10 @@ function prepare(podName: string, disk: FakeDisk, args: readonly string[]): void
   if (args.includes('--if-empty')) {
     disk.lastWrite ??= SNAPSHOT_WRITE;
   } else if (args[0] === 'reinstate') {
-    if (disk.timelineEpoch === epoch)
-      Object.assign(disk, { timelineEpoch: undefined, setAside: undefined }, disk.setAside);
+    while ((disk.timelineEpoch ?? 0) >= epoch && (args.includes('--force') || disk.hasServed !== true)) {
+      assert.ok(disk.setAside, `${podName} has set its old data aside`);
+      Object.assign(disk, { timelineEpoch: undefined, setAside: undefined, hasServed: false }, disk.setAside);
+    }
   } else if (disk.timelineEpoch !== epoch) {
     const recovered = option('--survivor') === podName ? disk.lastWrite : MAY_ONLY_VOTE;
     const lastWrite = args[0] === 'restore' ? SNAPSHOT_WRITE : recovered;
@@ -57,6 +60,7 @@ function prepare(podName: string, disk: FakeDisk, args: readonly string[]): void
       configuration: undefined,
       isCorrupt: false,
       timelineEpoch: epoch,
+      hasServed: false,
     });
   }
 }

@@ -23,6 +23,8 @@ export interface FakeDisk {
   timelineEpoch?: number | undefined;
   /** What it had before that timeline. */
   setAside?: FakeDisk | undefined;
+  /** Its server has served that timeline, which supersedes the data that was set aside. */
+  hasServed?: boolean;
 }
 
 /** The last write of an empty member in a recovery: it votes, but never leads. */
@@ -50,7 +52,7 @@ export class FakeEnsemble {
   #epoch = 0;
   #timelineEpoch = 0;
   /** What was acknowledged and committed on the other timelines, which a cancelled request returns to. */
-  readonly #timelines = new Map<number, Pick<FakeEnsemble, 'acknowledged' | 'committed'>>();
+  readonly #timelines = new Map<number, Pick<FakeEnsemble, 'acknowledged' | 'committed'> & { epoch: number }>();
 
   constructor(running: () => readonly FakeServer[]) {
     this.#running = running;
@@ -104,6 +106,7 @@ export class FakeEnsemble {
       disk.lastWrite = lastWrite;
       disk.configuration = this.committed;
       disk.timelineEpoch = leader.disk.timelineEpoch;
+      disk.hasServed = true;
     }
   }
 
@@ -145,7 +148,7 @@ export class FakeEnsemble {
       serverId: id,
       state: serving ? role : 'looking',
       serving,
-      epoch: this.#epoch,
+      epoch: serving ? this.#epoch : 0,
       lastZxid: `0x${Math.max(0, server.disk.lastWrite ?? 0).toString(16)}`,
       leaderId: this.leader,
       version: '0.1.0',
@@ -161,9 +164,11 @@ export class FakeEnsemble {
     const [epoch = 0, ...others] = new Set(voters.map(({ disk }) => disk.timelineEpoch ?? 0));
     assert.deepEqual(others, [], 'voters of different timelines never run together');
     if (epoch === this.#timelineEpoch) return;
-    this.#timelines.set(this.#timelineEpoch, { acknowledged: this.acknowledged, committed: this.committed });
+    const { acknowledged, committed } = this;
+    this.#timelines.set(this.#timelineEpoch, { acknowledged, committed, epoch: this.#epoch });
     this.#timelineEpoch = epoch;
-    Object.assign(this, this.#timelines.get(epoch) ?? { acknowledged: 0, committed: undefined });
+    const entered = this.#timelines.get(epoch) ?? { acknowledged: 0, committed: undefined, epoch };
+    [this.acknowledged, this.committed, this.#epoch] = [entered.acknowledged, entered.committed, entered.epoch];
   }
 
   /** The other servers that are connected to the leader. */

@@ -49,6 +49,8 @@ export class FakeKubernetes {
   readonly nodesDown = new Set<number>();
   /** Ordinals of members whose node is frozen: neither server nor kubelet answers, and the status of the pod stays as it was. */
   readonly frozenNodes = new Set<number>();
+  /** Names of claims whose volumes no node can use. */
+  readonly unreachableClaims = new Set<string>();
   /** What a ResourceQuota allows. */
   podsMax = Infinity;
   /** Why pods could not be created, by their names. */
@@ -266,6 +268,7 @@ export class FakeKubernetes {
           podIP: `10.0.0.${serverId(pod.metadata.name)}`,
           conditions: [{ type: 'Ready', status: ready, lastTransitionTime }, ...this.#schedulingCondition(pod)],
           containerStatuses,
+          initContainerStatuses: initContainerStatusesOf(pod),
         },
       });
     }
@@ -275,9 +278,13 @@ export class FakeKubernetes {
     return this.frozenNodes.has(serverId(podName) - 1);
   }
 
+  #hasVolume(claimName: string): boolean {
+    return this.claims.get(claimName)?.status?.capacity !== undefined && !this.unreachableClaims.has(claimName);
+  }
+
   /** The scheduler waits for the volume of a pod. */
   #schedulingCondition({ claimName }: FakePod): PodCondition[] {
-    if (this.claims.get(claimName)?.status?.capacity !== undefined) return [];
+    if (this.#hasVolume(claimName)) return [];
     const message = '0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims.';
     return [{ type: 'PodScheduled', status: 'False', reason: 'Unschedulable', message }];
   }
@@ -328,6 +335,7 @@ export class FakeKubernetes {
     const { storage } = resources.requests;
     const hasVolume = !storageClassName?.includes('missing');
     const labels = template.metadata.labels ?? {};
+    this.unreachableClaims.delete(name);
     this.claims.set(name, {
       apiVersion: 'v1',
       kind: 'PersistentVolumeClaim',
@@ -352,8 +360,7 @@ export class FakeKubernetes {
     const { voters, observers } = initialConfiguration;
     assert.ok([...voters, ...observers].includes(serverId(name)), `the zoo.cfg of ${name} lists the server itself`);
     const image = container?.image ?? '';
-    const hasVolume = this.claims.get(claimName)?.status?.capacity !== undefined;
-    const isPending = !hasVolume || image.includes('missing');
+    const isPending = !this.#hasVolume(claimName) || image.includes('missing');
     const process = isPending ? 'pending' : image.includes('crashing') ? 'crashing' : 'running';
     if (!isPending) startContainers(name, this.disk(claimName), template.spec, this.objects);
     this.pods.set(name, {
@@ -420,6 +427,12 @@ export function serverId(podName: string): number {
 
 function statefulSetOf(podName: string): string {
   return podName.slice(0, podName.lastIndexOf('-'));
+}
+
+function initContainerStatusesOf({ process, containers: { initContainers = [] } }: FakePod): ContainerStatus[] {
+  return process === 'pending'
+    ? []
+    : initContainers.map(({ name }) => ({ name, state: { terminated: { exitCode: 0 } } }));
 }
 
 function containerStatusesOf({ process, containers }: FakePod, isCorrupt: boolean): ContainerStatus[] {

@@ -177,6 +177,16 @@ export class FaultyCluster {
     this.elect();
   }
 
+  /** The zone of a member's volume loses all its nodes, or has one again. */
+  setVolumeReachable(podName: string, isReachable: boolean): void {
+    const { unreachableClaims } = this.kubernetes;
+    const claimName = `${DATA_CLAIM}-${podName}`;
+    if (unreachableClaims.has(claimName) !== isReachable) return;
+    if (isReachable) unreachableClaims.delete(claimName);
+    else unreachableClaims.add(claimName);
+    this.killPod(podName);
+  }
+
   /** An empty disk replaces that of a running pod. */
   wipeDisk(podName: string): void {
     this.kubernetes.wipeDisk(podName);

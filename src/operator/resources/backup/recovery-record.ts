@@ -18,3 +18,8 @@ export function timelineEpoch(cluster: CoordinationCluster): number {
   if (record === undefined) return 0;
   return record.phase === 'Starting' || record.phase === 'Completed' ? record.epoch : record.previousEpoch;
 }
+
+/** The first epoch that a cancellation undoes. A volume that has missed an earlier cancellation goes back before that one too. */
+export function cancelledEpoch({ toReinstate, epoch }: RecoveryStatus): number {
+  return toReinstate?.epoch ?? epoch;
+}

@@ -5,29 +5,28 @@ import { ownedMetadata, type Ensemble } from '../ensemble.ts';
 import type { ConfigMap, StatefulSet } from '../kubernetes.ts';
 import { CLIENT_TRAFFIC_LABEL, recoveredConfigMapName } from '../names.ts';
 import { DATA_DIRECTORY } from '../zoo-cfg.ts';
-import { restoreCommand, timelineOptions, withPreparation, type Preparation } from './restore.ts';
+import { cancelledEpoch } from './recovery-record.ts';
+import { REINSTATE_COMMAND, restoreCommand, timelineOptions, withPreparation, type Preparation } from './restore.ts';
 
 /**
- * The StatefulSet in a phase of a request. Until the request ends, its pods are in no client Service: the data that a cancelled
- * request discards has no write of a client.
+ * The StatefulSet in a phase of a request. Until the request ends, its pods are in no client Service, so that a cancellation discards no
+ * write of its clients.
  *
- * @param toolImage Reinstates the old data, so that this works even if the members' own image was too old for the request.
+ * @param operatorImage See {@link withReinstatement}.
  */
 export function withRecovery(
   set: StatefulSet,
   record: RecoveryStatus,
-  { cluster, image }: Ensemble,
-  toolImage: string,
+  ensemble: Ensemble,
+  operatorImage: string,
 ): StatefulSet {
+  const { cluster, image } = ensemble;
   if (record.phase === 'Stopping' || record.phase === 'Cancelling')
     return { ...set, spec: { ...set.spec, replicas: 0 } };
-  const command =
+  const prepared =
     record.phase === 'Starting'
-      ? { image, ...beginTimeline(cluster, record) }
-      : { image: toolImage, args: ['reinstate', DATA_DIRECTORY, '--epoch', String(record.epoch)] };
-  const configMapKeyRef = { name: recoveredConfigMapName(cluster), key: keyOf(record), optional: true };
-  const marks = BOOTSTRAPPED_VARIABLES.map((name) => ({ name, valueFrom: { configMapKeyRef } }));
-  const prepared = withPreparation(set, cluster, { ...command, marks, movesData: true });
+      ? withCommand(set, cluster, record, { image, ...beginTimeline(cluster, record) })
+      : withReinstatement(set, record, ensemble, operatorImage);
   const { template } = prepared.spec;
   const labels = { ...template.metadata.labels, [CLIENT_TRAFFIC_LABEL]: 'false' };
   return {
@@ -36,7 +35,34 @@ export function withRecovery(
   };
 }
 
-/** Marks a request as ended for the pods that carried it out, as `bootstrapped.ts` does for the bootstrap. */
+/**
+ * Makes each member return to its data from before a cancelled request. A majority may have served the new timeline before the operator
+ * saw it, which takes `--force`.
+ *
+ * @param image Not the members' own, which may be too old for the command.
+ */
+export function withReinstatement(
+  set: StatefulSet,
+  record: RecoveryStatus,
+  { cluster }: Ensemble,
+  image: string,
+): StatefulSet {
+  const args = [REINSTATE_COMMAND, DATA_DIRECTORY, '--epoch', String(cancelledEpoch(record)), '--force'];
+  return withCommand(set, cluster, record, { image, args });
+}
+
+function withCommand(
+  set: StatefulSet,
+  cluster: CoordinationCluster,
+  record: RecoveryStatus,
+  command: Omit<Preparation, 'marks'>,
+): StatefulSet {
+  const configMapKeyRef = { name: recoveredConfigMapName(cluster), key: keyOf(record), optional: true };
+  const marks = BOOTSTRAPPED_VARIABLES.map((name) => ({ name, valueFrom: { configMapKeyRef } }));
+  return withPreparation(set, cluster, { ...command, marks, movesData: true });
+}
+
+/** Marks a request as ended for the pods that carried it out, as `bootstrapped.ts` does for the bootstrap. A member that has yet to return to its old data must not see the mark. */
 export function recoveredConfigMap(
   cluster: CoordinationCluster,
   record: RecoveryStatus,
@@ -47,7 +73,7 @@ export function recoveredConfigMap(
     kind: 'ConfigMap',
     metadata: ownedMetadata(cluster, recoveredConfigMapName(cluster)),
     // The pods of an earlier request may still run.
-    data: { ...present?.data, [keyOf(record)]: 'true' },
+    data: { ...present?.data, ...(record.toReinstate === undefined && { [keyOf(record)]: 'true' }) },
     immutable: false,
   };
 }

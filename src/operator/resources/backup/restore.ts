@@ -14,6 +14,9 @@ import { proxyVariables } from './snapshot-job.ts';
 /** The init container that prepares the volume of a member for a new timeline. */
 export const RESTORE_CONTAINER = 'restore';
 
+/** The only command of that container that begins no timeline. */
+export const REINSTATE_COMMAND = 'reinstate';
+
 /** What that container runs. Each of its commands is atomic, and does nothing the second time. */
 export interface Preparation {
   readonly image: string;
@@ -110,5 +113,6 @@ export function withPreparation(set: StatefulSet, cluster: CoordinationCluster, 
 /** Whether a pod of this template may bootstrap an ensemble, with an empty tree or from a snapshot. */
 export function mayBootstrap({ spec }: PodTemplate): boolean {
   const initializes = spec.containers[0].args.includes(INITIALIZE_FLAG);
-  return initializes || (spec.initContainers?.some(({ name }) => name === RESTORE_CONTAINER) ?? false);
+  const preparation = spec.initContainers?.find(({ name }) => name === RESTORE_CONTAINER);
+  return initializes || (preparation !== undefined && preparation.args[0] !== REINSTATE_COMMAND);
 }

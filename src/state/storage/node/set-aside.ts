@@ -17,7 +17,7 @@ export interface SetAside {
   readonly sequence: number;
   /** The first epoch of the timeline that replaced it. */
   readonly epoch: number;
-  /** The member has served since, so this data must not come back. Its name in dataDir then ends in `.superseded`. */
+  /** The member has served since, so this data comes back only on explicit demand. Its name in dataDir then ends in `.superseded`. */
   readonly isSuperseded: boolean;
 }
 

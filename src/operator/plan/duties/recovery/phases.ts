@@ -1,6 +1,9 @@
 import type { RecoveryStatus } from '../../../../api/recovery.ts';
-import { RESTORE_CONTAINER } from '../../../resources/backup/restore.ts';
+import { SET_ASIDE_KEPT_MS } from '../../../../common/timeline.ts';
+import { counterOf, epochOf } from '../../../../common/zxid.ts';
+import { cancelledEpoch } from '../../../resources/backup/recovery-record.ts';
 import { memberSlots } from '../../../resources/names.ts';
+import type { Observed } from '../../model/observed.ts';
 import type { Report } from '../../model/report.ts';
 import type { Step } from '../../model/step.ts';
 import { deleteIfUnchanged } from '../../shared/deletions.ts';
@@ -16,6 +19,7 @@ import { isObservedByKubernetes } from '../../state/stateful-sets.ts';
 import type { DutyResult } from '../duty.ts';
 import { replaceVolumes, volumeLoss } from '../rebuild.ts';
 import { hasCurrentTemplate } from '../rollout.ts';
+import { hasReached, isPrepared } from './reinstatement.ts';
 
 type Recovering = StateIn<'Recovering'>;
 
@@ -32,9 +36,11 @@ export function advanceRecovery(state: Recovering): DutyResult {
   const isWithdrawn = requestHash(cluster) !== recovery.request;
   switch (recovery.phase) {
     case 'Stopping':
-      return isWithdrawn ? end(state, 'Cancelled') : (awaitStop(state) ?? awaitSessions(state));
+      return isWithdrawn
+        ? end(state, recovery, 'Cancelled', NOTHING_REPLACED)
+        : (awaitStop(state) ?? awaitSessions(state));
     case 'Starting':
-      return isWithdrawn ? enter(state, { phase: 'Cancelling' }, CANCELLING) : awaitQuorum(state);
+      return isWithdrawn ? withdraw(state) : awaitQuorum(state);
     case 'Cancelling':
       return awaitStop(state) ?? enter(state, { phase: 'Reinstating' }, CANCELLING);
     default:
@@ -46,6 +52,23 @@ const CANCELLING = {
   reason: 'CancellingRecovery',
   message: 'The request was removed or changed. The old data is brought back',
 } as const;
+
+const NOTHING_REPLACED = 'The request is cancelled before any data was replaced';
+
+/** No Service has admitted a client yet, but one that connects to the pods directly may have acknowledged writes on the new timeline. */
+function withdraw(state: Recovering): DutyResult {
+  const { recovery, leader, now } = state;
+  const lastZxid = Number(leader?.report?.lastZxid ?? 0);
+  const isUsed = epochOf(lastZxid) >= recovery.epoch && counterOf(lastZxid) > 0;
+  const mayBePurged = elapsedMs(recovery.stoppedAt ?? now, now) >= SET_ASIDE_KEPT_MS;
+  if (!servesNewTimeline(state) || !(isUsed || mayBePurged)) return enter(state, { phase: 'Cancelling' }, CANCELLING);
+  const why = isUsed ? 'clients have already used the new timeline' : 'the members may have deleted the old data';
+  return complete(state, `The request was removed or changed too late: ${why}. The old data is not brought back`);
+}
+
+function servesNewTimeline({ recovery, hasQuorum, leader }: Recovering): boolean {
+  return hasQuorum && (leader?.report?.epoch ?? 0) >= recovery.epoch;
+}
 
 /** A pod that does not terminate may still serve the old data behind a partition. Only an administrator can know that it is off. */
 function awaitStop({ members, observed }: Recovering): DutyResult | undefined {
@@ -82,8 +105,9 @@ function awaitSessions(state: Recovering): DutyResult {
 
 /** A member that is not ready by then joins later, or is rebuilt: its server refuses the data of the old timeline. */
 function awaitQuorum(state: Recovering): DutyResult {
-  const { recovery, members, hasQuorum, leader } = state;
-  if (hasQuorum && (leader?.report?.epoch ?? 0) >= recovery.epoch) return end(state, 'Completed');
+  const { recovery, members } = state;
+  if (servesNewTimeline(state))
+    return complete(state, 'A majority serves on the new timeline. Clients are admitted now');
   const wayBack = 'The old data is kept: to return to it, remove the request';
   const survivor = members.find(({ slot }) => slot.podName === recovery.survivor?.name);
   const loss = survivor && volumeLoss(survivor, state.observed);
@@ -96,18 +120,37 @@ function awaitQuorum(state: Recovering): DutyResult {
   return { steps: repair(state), report: failure(absent, state, wayBack) ?? { reason: 'StartingTimeline', message } };
 }
 
-/** Every member must be back on the old timeline: one that kept the new one would win every election. */
+/** Every member must be back on the old timeline, or return to it before it starts: one that kept the new one would win every election. */
 function awaitOldData(state: Recovering): DutyResult {
-  const pending = state.members.filter((member) => !isPrepared(member));
-  if (pending.length === 0) return end(state, 'Cancelled');
-  const message = `${CANCELLING.message}. Waiting for ${listAbsent(pending)}`;
-  const wayOut = 'Every member must start once, or its volume claim must be deleted';
-  return { steps: repair(state), report: failure(pending, state, wayOut) ?? { ...CANCELLING, message } };
+  const { recovery, members, observed } = state;
+  const epoch = cancelledEpoch(recovery);
+  // Its pod is from an earlier operator, whose command kept a timeline that had served.
+  if (members.some((member) => hasReached(epoch, member))) return enter(state, { phase: 'Cancelling' }, CANCELLING);
+  const pending = members.filter((member) => !isPrepared(member));
+  const awaited = pending.filter((member) => !isStranded(member, observed));
+  if (awaited.length > 0) {
+    const message = `${CANCELLING.message}. Waiting for ${listAbsent(awaited)}`;
+    const wayOut = 'Every member must start once, or its volume claim must be deleted';
+    return { steps: repair(state), report: failure(awaited, state, wayOut) ?? { ...CANCELLING, message } };
+  }
+  const { toReinstate, ...record } = recovery;
+  const isOutside = (name: string): boolean => !members.some(({ slot }) => slot.podName === name);
+  const left = [...pending.map(({ slot }) => slot.podName), ...(toReinstate?.members.filter(isOutside) ?? [])];
+  if (left.length === 0)
+    return end(state, record, 'Cancelled', 'The request is cancelled. Every member has its old data again');
+  const message = `The request is cancelled. ${left.join(', ')} cannot start now, and will return to the old data before starting`;
+  return end(state, { ...record, toReinstate: { epoch, members: left } }, 'Cancelled', message);
 }
 
-function isPrepared({ pod, report }: Member): boolean {
-  const container = pod?.status?.initContainerStatuses?.find(({ name }) => name === RESTORE_CONTAINER);
-  return report !== undefined || container?.state?.terminated?.exitCode === 0;
+/** No node runs the pod with its volume, which may last for good. */
+function isStranded(member: Member, observed: Observed): boolean {
+  const { problem } = member.diagnosis ?? {};
+  return (problem === 'Unschedulable' || problem === 'MountFailed') && !isReplaced(member, observed);
+}
+
+function isReplaced(member: Member, observed: Observed): boolean {
+  const isDeleted = [member.claim, member.logClaim].some((claim) => claim && isTerminating(claim));
+  return isDeleted || volumeLoss(member, observed) !== undefined;
 }
 
 /** Replaces claims whose volumes no longer exist, and pods that a corrected manifest may help. No member serves clients now. */
@@ -126,11 +169,8 @@ function repair(state: Recovering): readonly Step[] {
 
 /** A long replay also keeps a pod from being ready, and a pod waits for a volume that is being replaced: neither is a failure. */
 function failure(members: readonly Member[], { observed }: Recovering, remedy: string): Report | undefined {
-  const isReplaced = (member: Member): boolean =>
-    volumeLoss(member, observed) !== undefined ||
-    [member.claim, member.logClaim].some((claim) => claim && isTerminating(claim));
   const failed = members.find(
-    (member) => ![undefined, 'NotReady'].includes(member.diagnosis?.problem) && !isReplaced(member),
+    (member) => ![undefined, 'NotReady'].includes(member.diagnosis?.problem) && !isReplaced(member, observed),
   );
   if (failed?.diagnosis === undefined) return undefined;
   const { podName } = failed.slot;
@@ -144,12 +184,22 @@ function enter({ recovery }: Recovering, change: Partial<RecoveryStatus>, report
   return { records: { recovery: { ...recovery, ...change } }, report };
 }
 
-function end(state: Recovering, phase: 'Completed' | 'Cancelled'): DutyResult {
-  const report: Report =
-    phase === 'Completed'
-      ? { reason: 'RecoveryCompleted', message: 'A majority serves on the new timeline. Clients are admitted now' }
-      : { reason: 'CancellingRecovery', message: 'The request is cancelled. The members continue with the old data' };
-  const { records } = enter(state, { phase, endedAt: state.now }, report);
+function complete(state: Recovering, message: string): DutyResult {
+  // A server rejects every earlier timeline from now on, also a cancelled one.
+  const { toReinstate: _, ...record } = state.recovery;
+  return end(state, record, 'Completed', message);
+}
+
+function end(
+  { now }: Recovering,
+  record: RecoveryStatus,
+  phase: 'Completed' | 'Cancelled',
+  message: string,
+): DutyResult {
+  const reason = phase === 'Completed' ? 'RecoveryCompleted' : 'RecoveryCancelled';
   // Members that are still starting are no fault.
-  return { records: { ...records, operation: 'WakeUp' }, report };
+  return {
+    records: { recovery: { ...record, phase, endedAt: now }, operation: 'WakeUp' },
+    report: { reason, message },
+  };
 }

@@ -239,6 +239,51 @@ for (const phase of ['Stopping', 'Starting']) {
   }
 }
 
+for (const [what, lastZxid, hours] of [
+  ['a client has used the restored data', '0x3ea00000001', 0],
+  ['the members may have purged the old data', '0x3ea00000000', 24],
+] as const) {
+  test(`a request that is removed after ${what} is completed, and says so`, () => {
+    const cluster = clusterWithWrites();
+    restore(cluster);
+    runUntil(cluster, 'Starting');
+    cluster.run(2);
+    cluster.kubernetes.nowMs += hours * 3_600_000;
+    cluster.overrideObserved((observed) => ({
+      ...observed,
+      reports: new Map([...observed.reports].map(([name, report]) => [name, { ...report, lastZxid }])),
+    }));
+    cluster.edit({ restore: undefined });
+    assert.ok(cluster.run(1).some(({ message }) => message.includes('removed or changed too late')));
+    assert.equal(cluster.status.recovery?.phase, 'Completed');
+    cluster.overrideObserved();
+    assertReady(cluster, [5, 5, 5]);
+  });
+}
+
+test('a cancellation ends without volumes that no node can use, and these return to the old data later', () => {
+  const cluster = clusterWithWrites();
+  restore(cluster);
+  runUntil(cluster, 'Starting');
+  cluster.run(2);
+  for (const name of ['test-0', 'test-2']) cluster.setVolumeReachable(name, false);
+  cluster.edit({ restore: undefined });
+  runUntil(cluster, 'Cancelled');
+  assert.match(cluster.status.message ?? '', /test-0, test-2 cannot start now/);
+  assert.deepEqual(cluster.lastWrites, [SNAPSHOT_WRITE, 20, SNAPSHOT_WRITE]);
+  recover(cluster, { zxid: '0x1' });
+  runUntil(cluster, 'Rejected');
+  cluster.edit({ recover: undefined });
+
+  cluster.setVolumeReachable('test-0', true);
+  cluster.run(5);
+  assert.deepEqual(cluster.status.recovery?.toReinstate?.members, ['test-2']);
+  assert.equal(cluster.condition('Available').status, 'True');
+  cluster.setVolumeReachable('test-2', true);
+  assertReady(cluster, [20, 20, 20]);
+  assert.equal(initArgs(cluster), '');
+});
+
 test('the operator may crash after any write of any reconcile', () => {
   for (let reconcile = 0; reconcile < 14; reconcile++) {
     for (let writes = 0; writes < 14; writes += 1 + (reconcile % 2)) {

@@ -140,11 +140,13 @@ function rejected(message: string): DutyResult {
 }
 
 function newRecord({ cluster, currentSizes, now }: ClusterState): Omit<RecoveryStatus, 'phase'> {
+  const { epoch = 0, toReinstate } = recoveryRecord(cluster) ?? {};
   return {
+    ...(toReinstate && { toReinstate }),
     id: cluster.metadata.uid ?? '',
     token: confirmationToken(cluster),
     request: requestHash(cluster) ?? '',
-    epoch: recoveryRecord(cluster)?.epoch ?? 0,
+    epoch,
     previousEpoch: timelineEpoch(cluster),
     replicas: currentSizes.participant,
     observers: currentSizes.observer,
