@@ -31,6 +31,14 @@ export function timelineJson({ id, parent, branchZxid, firstEpoch }: Timeline): 
   return { id, parent, branchZxid: formatZxid(branchZxid), firstEpoch };
 }
 
+/**
+ * What members tell each other of their timeline. The id alone is not enough, because a user can give one id to different restores.
+ * Members of different releases compare this text, so its form must never change.
+ */
+export function timelineName({ id, parent, branchZxid, firstEpoch }: Timeline): string {
+  return `${id} from ${parent === undefined ? '' : `${parent}:`}${formatZxid(branchZxid)} at epoch ${firstEpoch}`;
+}
+
 /** Whether an epoch is of an earlier timeline than the one that begins with `firstEpoch`. Epoch 0 is of none: it means an empty disk. */
 export function isBeforeTimeline(epoch: number, firstEpoch: number): boolean {
   return epoch > 0 && epoch < firstEpoch;

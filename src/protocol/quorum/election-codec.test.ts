@@ -100,6 +100,10 @@ test("the sender's epoch follows all that earlier servers read", () => {
   const bytes = encodeNotification(notification).subarray(4);
   assert.deepEqual(decodeNotification(bytes), notification);
   assert.deepEqual(decodeNotification(bytes.subarray(0, -4)), NOTIFICATION);
+  const restored = { ...notification, timeline: 'a from 0x5 at epoch 7' };
+  const longer = encodeNotification(restored).subarray(4);
+  assert.deepEqual(decodeNotification(longer), restored);
+  assert.deepEqual(decodeNotification(longer.subarray(0, bytes.length)), notification);
 });
 
 test('an election message without a proposed leader has -2^63 as leader, zxid and epoch', () => {

@@ -60,10 +60,11 @@ export function encodeNotification(notification: Notification): Uint8Array {
   scratch.writeExactLong(notification.peerEpoch);
   scratch.writeInt(MESSAGE_VERSION);
   scratch.writeBuffer(encodeUtf8(notification.config));
-  const { nextConfig, senderEpoch } = notification;
+  const { nextConfig, senderEpoch, timeline } = notification;
   // Extensions of zabkeeper. ZooKeeper's servers ignore everything after the configuration.
   if (nextConfig !== '' || senderEpoch !== undefined) scratch.writeBuffer(encodeUtf8(nextConfig));
   if (senderEpoch !== undefined) scratch.writeInt(senderEpoch);
+  if (senderEpoch !== undefined && timeline !== undefined) scratch.writeString(timeline);
   scratch.endLength(mark);
   return scratch.copy();
 }
@@ -84,7 +85,9 @@ export function decodeNotification(message: Uint8Array): Notification {
   const config = version < MESSAGE_VERSION || reader.remaining === 0 ? '' : reader.readString();
   const nextConfig = reader.remaining < 4 ? '' : reader.readString();
   const notification = { state, leader, zxid, electionEpoch, peerEpoch, config, nextConfig };
-  return reader.remaining < 4 ? notification : { ...notification, senderEpoch: reader.readInt() };
+  if (reader.remaining < 4) return notification;
+  const senderEpoch = reader.readInt();
+  return { ...notification, senderEpoch, ...(reader.remaining >= 4 && { timeline: reader.readString() }) };
 }
 
 /** Splits the byte stream of an election connection, after its handshake, into messages. */

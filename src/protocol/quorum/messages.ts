@@ -45,7 +45,12 @@ export interface LearnerInfo {
   readonly serverId: ServerId;
   readonly protocolVersion: number;
   readonly configVersion: Zxid;
+  /** The `timelineName` of the learner's data, if that was restored or recovered. An extension of zabkeeper. */
+  readonly timeline?: string | undefined;
 }
+
+/** The data of LEADERINFO. */
+export type LeaderInfo = Pick<LearnerInfo, 'protocolVersion' | 'timeline'>;
 
 /** The version of the protocol between leader and learners, as sent in LEADERINFO and {@link LearnerInfo}. */
 export const QUORUM_PROTOCOL_VERSION = 0x10000;
@@ -75,8 +80,10 @@ export interface Notification {
    * of zabkeeper.
    */
   readonly nextConfig: string;
-  /** The epoch of the sender's own data, if it has any and that is below `peerEpoch`. An extension of zabkeeper. */
+  /** The epoch of the sender's own data, if that is below `peerEpoch` or `timeline` follows. An extension of zabkeeper. */
   readonly senderEpoch?: number;
+  /** As in {@link LearnerInfo}. It is sent only together with `senderEpoch`. */
+  readonly timeline?: string;
 }
 
 /** A message from the start of a stream, and its length in bytes. */

@@ -20,7 +20,10 @@ testCodecs([
   ),
   bytesCodec(
     'LearnerInfo',
-    fc.record({ serverId: zxid, protocolVersion: int, configVersion: zxid }),
+    fc.record(
+      { serverId: zxid, protocolVersion: int, configVersion: zxid, timeline: text },
+      { requiredKeys: ['serverId', 'protocolVersion', 'configVersion'] },
+    ),
     quorum.encodeLearnerInfo,
     quorum.decodeLearnerInfo,
   ),
@@ -54,7 +57,12 @@ testCodecs([
     (v) => quorum.encodeDesignatedLeader(v.leader, v.proposal),
     quorum.decodeDesignatedLeader,
   ),
-  bytesCodec('int data', int, quorum.encodeInt, quorum.decodeInt),
+  bytesCodec(
+    'LEADERINFO data',
+    fc.record({ protocolVersion: int, timeline: text }, { requiredKeys: ['protocolVersion'] }),
+    quorum.encodeLeaderInfo,
+    quorum.decodeLeaderInfo,
+  ),
   bytesCodec(
     'ACKEPOCH data',
     fc.record({ currentEpoch: int, snapshotZxid: zxid, acceptsCumulativeCommits: fc.boolean() }),

@@ -3,7 +3,7 @@ import type { Zxid } from '../../common/zxid.ts';
 import { JuteReader } from '../jute-reader.ts';
 import { JuteWriter } from '../jute-writer.ts';
 import { readIdentities, writeIdentities } from '../record-codecs.ts';
-import type { LearnerInfo, QuorumPacket } from './messages.ts';
+import type { LeaderInfo, LearnerInfo, QuorumPacket } from './messages.ts';
 
 /*
  * The packets between a leader and its learners, and the contents of their `data` field. Packets have no length prefix,
@@ -39,6 +39,7 @@ export function encodeLearnerInfo(info: LearnerInfo): Uint8Array {
     scratch.writeExactLong(info.serverId);
     scratch.writeInt(info.protocolVersion);
     scratch.writeExactLong(info.configVersion);
+    if (info.timeline !== undefined) scratch.writeString(info.timeline);
   });
 }
 
@@ -49,16 +50,25 @@ export function decodeLearnerInfo(data: Uint8Array): LearnerInfo {
     serverId: reader.readExactLong(),
     protocolVersion: reader.remaining >= 4 ? reader.readInt() : 1,
     configVersion: reader.remaining >= 8 ? reader.readExactLong() : 0,
+    ...readTimeline(reader),
   };
 }
 
-/** The data of LEADERINFO: the protocol version as a 32-bit integer. */
-export function encodeInt(value: number): Uint8Array {
-  return encode(() => scratch.writeInt(value));
+export function encodeLeaderInfo({ protocolVersion, timeline }: LeaderInfo): Uint8Array {
+  return encode(() => {
+    scratch.writeInt(protocolVersion);
+    if (timeline !== undefined) scratch.writeString(timeline);
+  });
 }
 
-export function decodeInt(data: Uint8Array): number {
-  return new JuteReader(data).readInt();
+export function decodeLeaderInfo(data: Uint8Array): LeaderInfo {
+  const reader = new JuteReader(data);
+  return { protocolVersion: reader.readInt(), ...readTimeline(reader) };
+}
+
+/** ZooKeeper's servers send no timeline, and ignore one. */
+function readTimeline(reader: JuteReader): Pick<LearnerInfo, 'timeline'> {
+  return reader.remaining >= 4 ? { timeline: reader.readString() } : {};
 }
 
 /** The data of ACKEPOCH. */

@@ -198,10 +198,10 @@ class ZabMember implements Member {
     }
   }
 
-  #start(acceptedEpoch: number, currentEpoch: number, mayVote: boolean, knownTimelineEpoch = 0): void {
+  #start(acceptedEpoch: number, currentEpoch: number, mayVote: boolean, timelineEpoch = 0): void {
     assert(this.#zab === undefined, 'a member must be started only once');
-    const timelineEpoch = Math.max(knownTimelineEpoch, readTimeline(this.#database)?.firstEpoch ?? 0);
-    const recovered = { acceptedEpoch, currentEpoch, timelineEpoch, ...this.#recovery.takeRecovered() };
+    const timeline = readTimeline(this.#database);
+    const recovered = { acceptedEpoch, currentEpoch, timeline, timelineEpoch, ...this.#recovery.takeRecovered() };
     this.#readOnlyMode.recover(currentEpoch);
     this.#zab = createZabPeer({ ...this.#config.zab, mayVote }, recovered);
     this.#clients.stopServing();
@@ -290,8 +290,8 @@ class ZabMember implements Member {
     if (progress === 'partial') {
       this.#stepZab({ type: 'snapshotProgress' });
     } else if (progress === 'complete') {
-      const timelineEpoch = readTimeline(this.#database)?.firstEpoch;
-      this.#stepZab({ type: 'snapshotReceived', configuration: readStoredConfig(this.#database), timelineEpoch });
+      const timeline = readTimeline(this.#database);
+      this.#stepZab({ type: 'snapshotReceived', configuration: readStoredConfig(this.#database), timeline });
     } else {
       this.#step.log('warn', 'the snapshot from the leader is corrupt; reconnecting', { error: progress.message });
       this.#stepZab({ type: 'stepDown', reason: 'the snapshot from the leader is corrupt' });

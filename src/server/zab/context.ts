@@ -55,7 +55,10 @@ export interface LearnerMaster {
 export class PeerContext {
   readonly config: ZabConfig;
   readonly history: History;
-  readonly fence = new TimelineFence((message, fields) => this.log('warn', message, fields));
+  readonly fence = new TimelineFence({
+    hasData: () => this.history.lastLoggedZxid > 0,
+    warn: (message, fields) => this.log('warn', message, fields),
+  });
   /** The configuration in force: the newest one known to be committed. */
   membership: Membership;
   /**
@@ -111,6 +114,7 @@ export class PeerContext {
     this.membership = config.membership;
     this.mayVote = config.mayVote;
     this.fence.raise(recovered.timelineEpoch);
+    this.fence.enter(recovered.timeline);
     this.snapshotZxid = snapshotZxid;
     this.resetNextConfig(recovered.configuration);
     this.history = new History(config.committedLogEntries, lastZxid, recovered.recentEntries);
@@ -337,11 +341,9 @@ export class PeerContext {
     // The vote may be for a server of a later timeline, which must not count it. See `TimelineFence`.
     const senderEpoch = dataEpoch(this.currentEpoch, this.history.lastLoggedZxid);
     const isBehind = senderEpoch > 0 && senderEpoch < peerEpoch;
-    this.#outputs.push({
-      type: 'sendVote',
-      to,
-      notification: isBehind ? { ...notification, senderEpoch } : notification,
-    });
+    const { timeline } = this.fence;
+    const sender = timeline === undefined ? isBehind && { senderEpoch } : { senderEpoch, timeline };
+    this.#outputs.push({ type: 'sendVote', to, notification: { ...notification, ...sender } });
   }
 
   takeOutputs(): readonly ZabOutput[] {

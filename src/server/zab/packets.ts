@@ -1,6 +1,11 @@
 import { encodeUtf8 } from '../../common/utf8.ts';
 import { makeZxid, type Zxid } from '../../common/zxid.ts';
-import { encodeEpochAck, encodeInt, encodeLearnerInfo, type EpochAck } from '../../protocol/quorum/packet-codec.ts';
+import {
+  encodeEpochAck,
+  encodeLeaderInfo,
+  encodeLearnerInfo,
+  type EpochAck,
+} from '../../protocol/quorum/packet-codec.ts';
 import {
   PacketType,
   QUORUM_PROTOCOL_VERSION,
@@ -23,8 +28,9 @@ export function learnerInfoPacket(observer: boolean, acceptedEpoch: number, info
 }
 
 /** LEADERINFO: the new epoch that the leader proposes. */
-export function leaderInfoPacket(epoch: number): QuorumPacket {
-  return packet(PacketType.leaderInfo, makeZxid(epoch, 0), encodeInt(QUORUM_PROTOCOL_VERSION));
+export function leaderInfoPacket(epoch: number, timeline: string | undefined): QuorumPacket {
+  const info = { protocolVersion: QUORUM_PROTOCOL_VERSION, timeline };
+  return packet(PacketType.leaderInfo, makeZxid(epoch, 0), encodeLeaderInfo(info));
 }
 
 /** ACKEPOCH: the learner accepts the epoch and reports the end of its log. */

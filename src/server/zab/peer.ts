@@ -237,7 +237,7 @@ class Peer implements ZabPeer {
         this.#role.snapshotProgress();
         return;
       case 'snapshotReceived':
-        this.#context.fence.raise(input.timelineEpoch);
+        this.#context.fence.enter(input.timeline);
         this.#role.snapshotReceived(input.configuration);
         return;
       case 'reloaded':

@@ -1,3 +1,4 @@
+import type { Timeline } from '../../common/timeline.ts';
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import type { Notification, QuorumPacket } from '../../protocol/quorum/messages.ts';
@@ -115,7 +116,9 @@ export interface RecoveredState {
   readonly snapshotZxid: Zxid;
   /** The text of the newest configuration in log and snapshot, committed or not. */
   readonly configuration?: string | undefined;
-  /** The first epoch of the ensemble's timeline, if it was restored or recovered. See `TimelineFence`. */
+  /** The timeline in the tree, if the data was restored or recovered. See `TimelineFence`. */
+  readonly timeline?: Timeline | undefined;
+  /** The first epoch of the ensemble's timeline, if it is known from elsewhere than the tree. */
   readonly timelineEpoch?: number | undefined;
 }
 
@@ -145,7 +148,7 @@ export type ZabInput =
   | {
       readonly type: 'snapshotReceived';
       readonly configuration?: string | undefined;
-      readonly timelineEpoch?: number | undefined;
+      readonly timeline?: Timeline | undefined;
     }
   /** The `persist` output with this ticket, and all before it, are durable. */
   | { readonly type: 'persisted'; readonly ticket: Ticket }

@@ -75,6 +75,11 @@ export const TIMELINE_MUTANTS: readonly Mutant[] = [
   {
     name: 'timelines: a member does not read its timeline from the tree',
     killedBy,
-    replacements: [replace('server/pipeline/member.ts', 'readTimeline(this.#database)?.firstEpoch ?? 0', '0')],
+    replacements: [replace('server/zab/context.ts', 'this.fence.enter(recovered.timeline);', '')],
+  },
+  {
+    name: 'timelines: members of two restores with one first epoch form an ensemble',
+    killedBy,
+    replacements: [replace('server/zab/timeline-fence.ts', 'timeline !== this.timeline', 'false')],
   },
 ];

@@ -43,6 +43,8 @@ class TimelineRun {
   #old: readonly ServerId[] = [];
   /** Those of them that had never reached a leader. They have no data, and may join like any empty member. */
   #empty: readonly ServerId[] = [];
+  /** One of them that was restored too, with the same first epoch, but to another point. */
+  #stray: ServerId | undefined;
 
   constructor(context: RunContext) {
     this.#context = context;
@@ -81,9 +83,12 @@ class TimelineRun {
     };
     this.#old = cluster.ids;
     this.#empty = cluster.ids.filter((server) => this.#acceptedEpochOf(server) === 0);
+    const others = this.#voters.filter((server) => server !== source);
+    // An empty member could form a quorum with the stray one.
+    this.#stray = !isRecovery && this.#empty.length === 0 && random.chance(0.4) ? others.at(-1) : undefined;
+    if (this.#stray !== undefined) this.#restoreOtherPoint(this.#stray, timeline, source);
     for (const server of cluster.ids) cluster.leaveBehind(server);
 
-    const others = this.#voters.filter((server) => server !== source);
     const withoutQuorum = isRecovery && random.chance(0.3) ? others : [source, ...others.slice(0, this.#quorum - 2)];
     for (const server of withoutQuorum) join(server);
     this.#runWithoutQuorum(withoutQuorum, source);
@@ -135,6 +140,15 @@ class TimelineRun {
     return { timeline, snapshot };
   }
 
+  #restoreOtherPoint(server: ServerId, { parent, firstEpoch }: Timeline, source: ServerId): void {
+    const { cluster, random, log } = this.#context;
+    const disk = cluster.diskOf(source).files;
+    const base = random.pick(snapshotFiles(disk.list()));
+    const stray = { id: 'stray', parent, firstEpoch, branchZxid: random.pick(reachableZxids(disk, base)) };
+    log(`server ${server} is restored to ${formatZxid(stray.branchZxid)} instead`);
+    cluster.replaceDisk(server, restoredDisk(stray, firstSnapshotOf(stray, disk, base), random.fork()));
+  }
+
   /** These members cannot elect a leader by themselves. Some old ones run too, perhaps a quorum of them. */
   #runWithoutQuorum(members: readonly ServerId[], source: ServerId): void {
     const { cluster, scheduler, random, log } = this.#context;
@@ -154,7 +168,8 @@ class TimelineRun {
   #checkOldMembers(): void {
     for (const server of this.#old) {
       const epoch = this.#acceptedEpochOf(server);
-      if (epoch < (this.#timeline?.firstEpoch ?? 0) || this.#empty.includes(server)) continue;
+      const firstLeaderEpoch = (this.#timeline?.firstEpoch ?? 0) + (server === this.#stray ? 1 : 0);
+      if (epoch < firstLeaderEpoch || this.#empty.includes(server)) continue;
       this.#violations.push(`the old member ${server} has accepted epoch ${epoch} of the new timeline`);
     }
   }

@@ -269,7 +269,7 @@ export class Leader implements Role, LearnerMaster {
 
   #sendLeaderInfo(handler: LearnerHandler): void {
     this.#learners.advance(handler, 'offeredEpoch');
-    this.#learners.send(handler, leaderInfoPacket(this.#epoch));
+    this.#learners.send(handler, leaderInfoPacket(this.#epoch, this.#context.fence.timeline));
   }
 
   #receiveEpochAck(handler: LearnerHandler, ack: QuorumPacket): void {

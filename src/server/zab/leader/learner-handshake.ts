@@ -24,12 +24,13 @@ export function readLearnerInfo(
     throwViolation(`received packet type ${type} instead of FOLLOWERINFO or OBSERVERINFO`);
   }
   if (data === null) throwViolation('FOLLOWERINFO or OBSERVERINFO has no data');
-  const { serverId, protocolVersion, configVersion } = decodeLearnerInfo(data);
+  const { serverId, protocolVersion, configVersion, timeline } = decodeLearnerInfo(data);
   if (protocolVersion < QUORUM_PROTOCOL_VERSION) {
     throwViolation(`learner ${serverId} uses the protocol of ZooKeeper 3.3 or older; upgrade it`);
   }
   const acceptedEpoch = epochOf(zxid);
   context.fence.checkLearner(serverId, acceptedEpoch);
+  context.fence.checkTimeline(`learner ${serverId}`, timeline);
   const { membership, nextMembership, config } = context;
   // While reconfigEnabled is switched on member by member, a learner may have the initial configuration with the version that an earlier
   // leader gave it. That is no reconfiguration, and rejecting it could leave a static leader without a quorum.

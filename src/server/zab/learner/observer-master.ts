@@ -91,7 +91,7 @@ export class ObserverMaster implements LearnerMaster {
         if (!handler.isObserver) throwViolation(`server ${serverId} is a follower, and this server is not the leader`);
         this.#observers.identify(handler, serverId);
         this.#observers.advance(handler, 'offeredEpoch');
-        this.#observers.send(handler, leaderInfoPacket(this.#context.currentEpoch));
+        this.#observers.send(handler, leaderInfoPacket(this.#context.currentEpoch, this.#context.fence.timeline));
         return;
       }
       case 'offeredEpoch':

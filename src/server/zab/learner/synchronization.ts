@@ -1,6 +1,7 @@
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import { epochOf, formatZxid, makeZxid, type Zxid } from '../../../common/zxid.ts';
 import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { decodeLeaderInfo } from '../../../protocol/quorum/packet-codec.ts';
 import type { PeerContext } from '../context.ts';
 import { isPlausibleLeaderEpoch } from '../epoch-bounds.ts';
 import { ackEpochPacket, learnerInfoPacket, packet } from '../packets.ts';
@@ -73,8 +74,13 @@ export class Synchronization {
 
   /** Sends the first packet of a connection. */
   register(): void {
-    const { serverId, acceptedEpoch, membership } = this.#context;
-    const info = { serverId, protocolVersion: QUORUM_PROTOCOL_VERSION, configVersion: membership.version };
+    const { serverId, acceptedEpoch, membership, fence } = this.#context;
+    const info = {
+      serverId,
+      protocolVersion: QUORUM_PROTOCOL_VERSION,
+      configVersion: membership.version,
+      timeline: fence.timeline,
+    };
     this.#send(learnerInfoPacket(this.#isObserver, acceptedEpoch, info));
   }
 
@@ -123,7 +129,7 @@ export class Synchronization {
 
   /* discovery */
 
-  #receiveLeaderInfo({ type, zxid }: QuorumPacket): void {
+  #receiveLeaderInfo({ type, zxid, data }: QuorumPacket): void {
     if (type !== PacketType.leaderInfo) throwViolation(`received packet type ${type} instead of LEADERINFO`);
     const epoch = epochOf(zxid);
     const { acceptedEpoch, currentEpoch } = this.#context;
@@ -133,6 +139,7 @@ export class Synchronization {
     const minEpoch = this.#isAcceptedEpochBinding ? acceptedEpoch : currentEpoch;
     if (epoch < minEpoch) throwViolation(`the leader's epoch ${epoch} is older than epoch ${minEpoch} of this server`);
     if (this.#context.fence.isOld(epoch)) throwViolation(`the leader's epoch ${epoch} is of an earlier timeline`);
+    if (data !== null) this.#context.fence.checkTimeline('the leader', decodeLeaderInfo(data).timeline);
     if (!isPlausibleLeaderEpoch(this.#context, epoch))
       throwViolation(`the leader offers an impossible epoch: ${epoch}`);
     this.#epoch = epoch;

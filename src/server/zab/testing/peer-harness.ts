@@ -2,9 +2,10 @@ import type { ServerId } from '../../../common/types.ts';
 import { encodeUtf8 } from '../../../common/utf8.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
-import { encodeInt, encodeLearnerInfo } from '../../../protocol/quorum/packet-codec.ts';
+import { encodeLearnerInfo } from '../../../protocol/quorum/packet-codec.ts';
 import { PacketType, QUORUM_PROTOCOL_VERSION, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import type { LogEntry } from '../../../protocol/transactions.ts';
+import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { entryPacket, learnerInfoPacket, packet } from '../packets.ts';
 import { createZabPeer } from '../peer.ts';
 import type {
@@ -48,7 +49,7 @@ export class PeerHarness {
   constructor(options: PeerHarnessOptions) {
     const { membership, serverId, mayVote = true, hasObserverMasters = false } = options;
     const { acceptedEpoch = 0, currentEpoch = 0, lastZxid = 0, recentEntries = [], snapshotZxid = 0 } = options;
-    const { configuration, offersCumulativePackets = false } = options;
+    const { configuration, timeline, offersCumulativePackets = false } = options;
     const config: ZabConfig = {
       membership,
       serverId,
@@ -61,7 +62,7 @@ export class PeerHarness {
       committedLogEntries: 500,
       readMembership: membership.text === '' ? undefined : readMembership,
     };
-    const recovered = { acceptedEpoch, currentEpoch, lastZxid, recentEntries, snapshotZxid, configuration };
+    const recovered = { acceptedEpoch, currentEpoch, lastZxid, recentEntries, snapshotZxid, configuration, timeline };
     this.#peer = createZabPeer(config, recovered);
     this.step('starts', { type: 'start' });
   }
@@ -144,6 +145,12 @@ export class PeerHarness {
     const info = { serverId, protocolVersion: QUORUM_PROTOCOL_VERSION, configVersion };
     this.receiveFromLearner(connection, learnerInfoPacket(observer, acceptedEpoch, info));
   }
+}
+
+function encodeInt(value: number): Uint8Array {
+  const writer = new JuteWriter();
+  writer.writeInt(value);
+  return writer.copy();
 }
 
 /** Packets as ZooKeeper's leader and learners send them. */
