@@ -30,7 +30,12 @@ export function printable(text: string): string {
 
 /** Like {@link printable}, for text that must not add a line or a column either. */
 export function printableLine(text: string): string {
-  return text.replaceAll(/[\p{Cc}\p{Bidi_Control}]/gu, escapeOf);
+  return text.replaceAll(/[\p{Cc}\p{Bidi_Control}\p{Zl}\p{Zp}]/gu, escapeOf);
+}
+
+/** A line of a log in JSON, with its line feed. JSON itself escapes only the first 32 control characters. */
+export function printableLogLine(line: string): string {
+  return `${printableLine(line.trimEnd())}\n`;
 }
 
 function escapeOf(character: string): string {

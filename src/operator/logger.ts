@@ -1,4 +1,5 @@
 import { pino } from 'pino';
+import { printableLogLine } from '../common/text.ts';
 import type { Logger } from '../common/types.ts';
 
 /** A logger that writes JSON lines to standard output. */
@@ -8,6 +9,7 @@ export function jsonLogger(level: string): Logger {
     base: null,
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: (label) => ({ level: label }) },
+    hooks: { streamWrite: printableLogLine },
   });
   return {
     debug: (message, fields) => logger.debug(fields, message),

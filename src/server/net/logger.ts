@@ -1,6 +1,6 @@
 import { destination, pino, type Logger as PinoLogger } from 'pino';
 import type { LogRecord } from '../../common/log-record.ts';
-import { shorten } from '../../common/text.ts';
+import { printableLogLine, shorten } from '../../common/text.ts';
 import type { Logger } from '../../common/types.ts';
 import type { WriteAuditLine } from './audit/audit-log.ts';
 
@@ -27,6 +27,7 @@ export function createLogs(level: string, serverId: number): Logs {
     messageKey: 'msg' satisfies keyof LogRecord,
     timestamp: pino.stdTimeFunctions.isoTime,
     formatters: { level: levelName, log: shortenFields },
+    hooks: { streamWrite: printableLogLine },
   };
   const base: Pick<LogRecord, 'serverId'> = { serverId };
   const isLevel = [...Object.keys(pino.levels.values), 'silent'].includes(level.toLowerCase());
