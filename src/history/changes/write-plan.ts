@@ -24,13 +24,13 @@ type Data = Uint8Array | null;
 /** A difference that stays. `concurrent`: another client wrote while the plan was carried out. */
 export interface Conflict {
   readonly path: string;
-  readonly reason: 'data' | 'acl' | 'ephemeral' | 'hidden' | 'noParent' | 'notEmpty' | 'concurrent';
+  readonly reason: 'data' | 'acl' | 'ephemeral' | 'lifetime' | 'hidden' | 'noParent' | 'notEmpty' | 'concurrent';
   /** For `data`: the write that is kept. */
   readonly write?: { readonly zxid: Zxid; readonly timeMs: number };
 }
 
 export interface WritePlan {
-  /** Creations with parents first, then deletions with children first, then ACLs, which may lock the client out. */
+  /** Creations with parents first, then deletions with children first, then ACLs, which may lock the client out. A znode that is replaced is deleted just before its creation. */
   readonly steps: readonly WriteStep[];
   readonly conflicts: readonly Conflict[];
   /** Wanted znodes that are left out, because they belong to a session. */
@@ -154,6 +154,10 @@ class Planner {
       this.#barren.add(path);
       return;
     }
+    this.#writeNew(path, wanted);
+  }
+
+  #writeNew(path: string, wanted: ZnodeContent): void {
     const { data, acl } = wanted;
     const create = { type: 'create', path, data, acl, lifetime: lifetimeOf(wanted) } as const;
     const names = this.#namesToCreate(path, wanted);
@@ -182,13 +186,30 @@ class Planner {
       this.#barren.add(path);
     } else if (live.isHidden) {
       if (!this.#isAncestor(path)) this.#conflicts.push({ path, reason: 'hidden' });
-    } else {
+    } else if (this.#isAncestor(path) || !this.#replaceShortLived(path, wanted, live)) {
       const isUnfinished = live.acl.some(({ id }) => id === UNFINISHED.id);
       if (isUnfinished || !this.#isAncestor(path)) this.#updateContent(path, wanted, live, isUnfinished);
       // An ancestor that exists may be unrelated to the wanted one, as the parent of a copy is.
       if (!isUnfinished && this.#isAncestor(path) && !this.#namesToCreate(path, wanted).some(isSequential)) return;
       this.#writes.push(...this.#raiseCounter(path, wanted, live.storedCversion, this.#namesToCreate(path, wanted)));
     }
+  }
+
+  /** The leader deletes a container or TTL znode, whatever is written to it, and no request changes its kind. True if it is replaced. */
+  #replaceShortLived(path: string, wanted: ZnodeContent, live: LiveZnode): boolean {
+    if (lifetimeOf(live).mode === 'persistent' || live.storedEphemeralOwner === wanted.storedEphemeralOwner)
+      return false;
+    const { overwrite = false, mistake } = this.#options;
+    const { stat: seen } = live;
+    const wrong = mistake?.znode(path);
+    if (wrong?.storedEphemeralOwner === wanted.storedEphemeralOwner) return false;
+    if (seen.numChildren > 0 || !(overwrite || wrong?.stat.mzxid === seen.mzxid)) {
+      this.#conflicts.push({ path, reason: 'lifetime' });
+      return false;
+    }
+    this.#writes.push({ type: 'delete', path, seen });
+    this.#writeNew(path, wanted);
+    return true;
   }
 
   #updateContent(path: string, wanted: ZnodeContent, live: LiveZnode, isUnfinished: boolean): void {

@@ -3,6 +3,7 @@ import type { Stat, ZooKeeper } from '../../client/zookeeper.ts';
 import { isSameAcl } from '../changes/tree-diff.ts';
 import { ancestorsOf, childPath, type TreeView, type ZnodeContent } from '../../state/replay/tree.ts';
 import type { LiveZnode } from '../changes/write-plan.ts';
+import { lifetimeMarker } from '../../protocol/lifetime-marker.ts';
 import { EMPTY_STAT, type Acl } from '../../protocol/records.ts';
 
 export interface LiveTreeOptions {
@@ -13,7 +14,7 @@ export interface LiveTreeOptions {
 }
 
 /** Znodes that are read at once. Their requests stay below the default of `globalOutstandingLimit`. */
-const BATCH_SIZE = 400;
+const BATCH_SIZE = 300;
 const READ_ATTEMPTS = 5;
 
 /** What ZooKeeper returns in place of a digest's hash to a client without the admin permission. */
@@ -21,7 +22,7 @@ const MASKED_HASH = ':x';
 
 /**
  * Reads a subtree of a running ensemble, and its ancestors without their other children. It is not a snapshot: the tree can change while
- * it is read. Clients cannot tell container and TTL znodes from persistent ones.
+ * it is read. Container and TTL znodes count as persistent, unless they are expected and the server knows {@link lifetimeMarker}.
  */
 export async function readLiveTree(
   zk: ZooKeeper,
@@ -57,14 +58,18 @@ export async function readLiveZnode(
   try {
     return await repeatRead(async () => {
       // The ACL is read last. A version from the first reply then never vouches for a newer state than the one that was seen.
-      const [{ data, stat }, { acl }] = await Promise.all([zk.get(path), zk.getAcl(path)]);
+      const [{ data, stat }, { acl }, marked] = await Promise.all([
+        zk.get(path),
+        zk.getAcl(path),
+        expected && zk.exists(lifetimeMarker(path)),
+      ]);
       return {
         // A copy, because a reply is a view of a larger buffer.
         data: data && Uint8Array.from(data),
         acl: expected !== undefined && isSameAcl(expected.acl.map(masked), acl) ? expected.acl : acl,
         stat,
         storedCversion: counterOf(stat),
-        storedEphemeralOwner: stat.ephemeralOwner,
+        storedEphemeralOwner: (marked?.czxid === stat.czxid ? marked : stat).ephemeralOwner,
         children: withChildren && stat.numChildren > 0 ? (await zk.children(path)).children : [],
       };
     });

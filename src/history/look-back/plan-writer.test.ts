@@ -122,3 +122,23 @@ test('batches shrink below a low jute.maxbuffer, and a counter is raised without
   assert.deepEqual(await writeSteps(user, (await plan(user, wanted)).steps, QUIET), []);
   assert.deepEqual([await differences(wanted), counterOf((await admin.get('/app')).stat)], [[], 500]);
 });
+
+test('a znode that has become a container or TTL znode is a conflict, or is replaced by a persistent one', async (t) => {
+  const { admin, read, plan, remove } = await start(t, 'extendedTypesEnabled=true');
+  const paths = ['/app/container', '/app/ttl', '/app/used'];
+  for (const path of ['/app', ...paths, '/app/container/child']) await admin.create(path);
+  const wanted = await read();
+  await remove('/app/container/child', ...paths);
+  await admin.create('/app/ttl', null, { mode: 'persistentTtl', ttlMs: 3_600_000 });
+  for (const path of ['/app/container', '/app/used']) await admin.create(path, null, { mode: 'container' });
+  await admin.create('/app/used/lock');
+  const conflicts = async () =>
+    (await plan(admin, wanted)).conflicts.map(({ path, reason }) => `${path} ${reason}`).toSorted();
+  assert.deepEqual(
+    await conflicts(),
+    paths.map((path) => `${path} lifetime`),
+  );
+  assert.deepEqual(await writeSteps(admin, (await plan(admin, wanted, { overwrite: true })).steps, QUIET), []);
+  assert.deepEqual(await conflicts(), ['/app/used lifetime']);
+  assert.deepEqual((await admin.children('/app/container')).children, ['child']);
+});

@@ -18,6 +18,8 @@ const CONFLICT_TITLES: Readonly<Record<Conflict['reason'], string>> = {
   data: 'the data differs, and stays without --overwrite',
   acl: 'the ACL differs, and stays without --overwrite',
   ephemeral: 'an ephemeral znode has the path',
+  lifetime:
+    'it is now a container or TTL znode, which the server will delete; --overwrite replaces it once it has no children',
   hidden: 'not compared, because this login may not read it',
   noParent: 'the parent was deleted later, or is ephemeral',
   notEmpty: 'not deleted, because a child stays',

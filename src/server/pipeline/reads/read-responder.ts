@@ -10,7 +10,8 @@ import * as requests from '../../../protocol/client/requests.ts';
 import { writeWhoAmIResponse } from '../../../protocol/client/responses.ts';
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { OpCode, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
-import { writeAcl } from '../../../protocol/record-codecs.ts';
+import { markedZnode } from '../../../protocol/lifetime-marker.ts';
+import { writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
 import type { Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
 import type { Client, CloseClient } from '../clients/client.ts';
@@ -149,9 +150,18 @@ export class ReadResponder implements ReadService {
     if (znode !== undefined && !this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noAuth;
     // A watch on a missing znode fires when the znode is created.
     if (watch && !this.#watchRequests.set(client, 'data', path)) return ReplyCode.systemError;
-    if (znode === undefined) return ReplyCode.noNode;
+    if (znode === undefined) return this.#lifetime(client, xid, markedZnode(path), identities);
     znode.writeStat(this.#begin(client, xid));
     this.#observer?.onRead?.(path, 0);
+    return this.#end();
+  }
+
+  /** See `lifetime-marker.ts`. */
+  #lifetime(client: Client, xid: number, path: string | undefined, identities: readonly Identity[]): number {
+    const znode = path === undefined ? undefined : this.#database.znode(path);
+    if (znode === undefined || znode.storedEphemeralOwner === znode.stat.ephemeralOwner) return ReplyCode.noNode;
+    if (!this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noNode;
+    writeStat(this.#begin(client, xid), { ...znode.stat, ephemeralOwner: znode.storedEphemeralOwner });
     return this.#end();
   }
 
