@@ -1,4 +1,6 @@
 import { Option } from 'commander';
+import { parseCursor } from '../../history/timeline/cursor.ts';
+import { fixedPoint } from './points.ts';
 
 // The commands that `zabctl` and `kubectl zab` have in common. The plugin passes these options on as they are.
 
@@ -12,10 +14,13 @@ export interface LookBackCommand {
 /** The first line of stdin replaces `--auth`. Arguments of `kubectl exec` would be in the audit log of Kubernetes. */
 export const LOGIN_ON_STDIN = '--login-on-stdin';
 
-const POINT = '<time|zxid>';
+/** The plugin reads a point on the user's machine, whose clock and time zone are not those of the pod. */
+function pointOption(flag: string, description: string): Option {
+  return new Option(`${flag} <time|zxid>`, description).argParser(fixedPoint);
+}
 
 export function atOption(): Option {
-  return new Option(`--at ${POINT}`, 'read the past: a time with its zone, a zxid, or latest');
+  return pointOption('--at', 'read the past: a time with its zone, -10m, a zxid, or latest');
 }
 
 export function depthOption(): Option {
@@ -37,7 +42,7 @@ export function changesOptions(): Option[] {
     new Option(
       '--from <cursor>',
       'start after this cursor or zxid; with a location also a time (default: now, or the start of the newest range)',
-    ),
+    ).argParser((text) => (text === 'now' || parseCursor(text) !== undefined ? text : fixedPoint(text))),
     new Option('--no-follow', 'stop after what is committed now'),
     new Option('--heartbeat', 'print a line of the type progress every second while there is no transaction'),
   ];
@@ -48,8 +53,8 @@ export const DIFF: LookBackCommand = {
   description:
     'Print the znodes of a subtree that were created (+), deleted (-) or changed (~) between two points, or between a point and now.',
   options: () => [
-    new Option(`--since ${POINT}`, 'the earlier point: a time with its zone, a zxid, or latest').makeOptionMandatory(),
-    new Option(`--until ${POINT}`, 'the later point (default: the running ensemble)'),
+    pointOption('--since', 'the earlier point: a time with its zone, -10m, a zxid, or latest').makeOptionMandatory(),
+    pointOption('--until', 'the later point (default: the running ensemble)'),
   ],
 };
 
@@ -59,8 +64,8 @@ export const HISTORY: LookBackCommand = {
     'Print each change of a znode with its time, zxid and session, and with the user and the address if an archive has recorded them.',
   options: () => [
     new Option('-R, --recursive', 'also the changes of its descendants'),
-    new Option(`--since ${POINT}`, 'only changes after this point'),
-    new Option(`--until ${POINT}`, 'only changes up to this point'),
+    pointOption('--since', 'only changes after this point'),
+    pointOption('--until', 'only changes up to this point'),
   ],
 };
 
@@ -69,8 +74,8 @@ export const UNDO: LookBackCommand = {
   description:
     'Create the znodes of a subtree that existed at a point and are missing now, with their ACLs and sequence counters. Znodes that differ are reported and kept, unless an option says otherwise. The plan is shown first. After an interruption, run the same command again.',
   options: () => [
-    new Option(`--to ${POINT}`, 'the last good point: a time with its zone, a zxid, or latest').makeOptionMandatory(),
-    new Option(`--until ${POINT}`, 'revert the changes up to this point, also of data and ACLs, and no later ones'),
+    pointOption('--to', 'the last good point: a time with its zone, -10m, a zxid, or latest').makeOptionMandatory(),
+    pointOption('--until', 'revert the changes up to this point, also of data and ACLs, and no later ones'),
     ...planOptions(),
     new Option('-y, --yes', 'do not ask'),
   ],

@@ -1,5 +1,6 @@
 import { Command, Option } from 'commander';
 import { parseCount, parseTimeoutMs } from '../command-line/arguments.ts';
+import { fixedPoint } from '../command-line/points.ts';
 import { consoleCommand } from '../command-line/console-options.ts';
 import { formatUsageError } from '../command-line/format-error.ts';
 import { authOption } from '../command-line/global-options.ts';
@@ -83,7 +84,7 @@ function addInspectionCommands(program: Command): void {
     .description('Print the logs of all members, merged by time.')
     .option('-f, --follow', 'keep printing new lines, also after a member has restarted')
     .addOption(new Option('-p, --previous', 'print the logs of containers that have crashed').conflicts('follow'))
-    .option('--since <duration>', 'only lines that are newer, such as 30s, 10m or 2h')
+    .option('--since <duration|time>', 'only lines that are newer, such as 10m, 2h or a time with its zone')
     .option('--tail <lines>', `lines of each member (default: ${DEFAULT_TAIL}; all with --since)`, (text) =>
       parseCount('--tail', text),
     )
@@ -172,7 +173,7 @@ function addOperationCommands(program: Command): void {
     .description(
       'Replace all data of a cluster, which keeps its name, Services and CA. The source is checked first. Then all members stop, and all sessions expire.',
     )
-    .option('--to <point>', 'a point of the archive: a time with its zone, a zxid, or latest')
+    .option('--to <point>', 'a point of the archive: a time with its zone, -10m, a zxid, or latest', fixedPoint)
     .option('--timeline <id>', 'the timeline of the archive (default: the one that was archived last)')
     .addOption(new Option('--backup <name>', 'a complete CoordinationBackup').conflicts(['to', 'timeline']))
     .option('-y, --yes', 'do not ask')

@@ -10,12 +10,14 @@ import { continueReplay, replayTo } from './replay-history.ts';
 import { creates, filesBelow, writeDataFile, writeLog, writeSnapshot } from '../testing/data-directories.ts';
 import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 
+const CLOCK = { nowMs: 0, offsetMsAt: () => 0 };
+
 const [FIRST, SECOND] = [creates(2, 6), creates(3, 3)];
 
 /** The zxid and the number of created znodes at a target. */
 async function stateAt(directory: string, target: string, options?: DirectoryOptions): Promise<[string, number]> {
   const source = new DirectoryHistory(directory, options);
-  const { tree } = await replayTo(source, await source.resolve(parseTarget(target)));
+  const { tree } = await replayTo(source, await source.resolve(parseTarget(target, CLOCK)));
   return [formatZxid(tree.lastZxid), tree.descendantCount('/') - tree.descendantCount('/zookeeper') - 1];
 }
 
@@ -66,9 +68,9 @@ test('an observer sees the tree before and after each transaction of a period', 
   writeSnapshot(data, FIRST.slice(0, 4));
   writeLog(data, FIRST);
   const source = new DirectoryHistory(data);
-  const replay = await replayTo(source, await source.resolve(parseTarget('0x200000003')));
+  const replay = await replayTo(source, await source.resolve(parseTarget('0x200000003', CLOCK)));
   const seen: string[] = [];
-  await continueReplay(replay, source, await source.resolve(parseTarget('0x200000005')), {
+  await continueReplay(replay, source, await source.resolve(parseTarget('0x200000005', CLOCK)), {
     before: ({ header }, tree) => seen.push(`before ${header.cxid}: ${tree.znode('/n2-5') !== undefined}`),
     after: ({ header }, tree) => seen.push(`after ${header.cxid}: ${tree.znode('/n2-5') !== undefined}`),
   });

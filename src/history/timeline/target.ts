@@ -1,5 +1,6 @@
 import { CodedError } from '../../common/errors.ts';
 import { epochOf, EPOCH_MAX, formatZxid, type Zxid } from '../../common/zxid.ts';
+import { parseTimeMs, type UserClock } from './times.ts';
 
 /** A point in the past as a user names it. A time selects all transactions before the first one that is later. */
 export type Target =
@@ -11,38 +12,22 @@ export const LATEST: Target = { type: 'latest' };
 
 const ZXID = /^0x[0-9a-f]{1,16}$/i;
 
-const FORMS = 'write a time such as 2026-03-01T14:02:00Z, a zxid such as 0x300000005, or latest';
-
-/** RFC 3339, which allows a space for the T. The seconds are optional, and so is the colon of the offset, as `date +%z` prints it. */
-const TIME = /^(\d{4}-\d\d-\d\d)[T ](\d\d:\d\d)(?::(\d\d)(?:[.,](\d+))?)? ?(Z|UTC|[+-]\d\d(?::?\d\d)?)?$/i;
+const FORMS = "write a time such as 2026-03-01T14:02:00Z or '10 minutes ago', a zxid such as 0x300000005, or latest";
 
 /**
- * Reads `latest`, a zxid such as `0x300000005`, or a time with its zone.
+ * Reads `latest` or `now`, a zxid such as `0x300000005`, or a time.
  * @throws CodedError ZK_CLI_ARGUMENTS
  */
-export function parseTarget(input: string): Target {
+export function parseTarget(input: string, clock: UserClock): Target {
   const text = input.trim();
-  if (text.toLowerCase() === 'latest') return LATEST;
+  if (/^(latest|now)$/i.test(text)) return LATEST;
   if (ZXID.test(text)) return { type: 'zxid', zxid: parseZxid(text) };
   if (/^[0-9a-f]+$/i.test(text)) {
     throw invalid(`'${input}' is not a point in time; ${adviceForNumber(text)}`);
   }
-  const [, date, minutes, seconds = '00', fraction = '', zone] = TIME.exec(text) ?? [];
-  if (date === undefined) {
-    throw invalid(`'${input}' is not a point in time; ${FORMS}`);
-  }
-  const local = `${date}T${minutes}:${seconds}`;
-  if (zone === undefined) {
-    throw invalid(`'${input}' has no time zone; write ${local}Z for UTC, or an offset as in ${local}+01:00`);
-  }
-  const utc = `${local}.${fraction.padEnd(3, '0').slice(0, 3)}Z`;
-  const utcMs = Date.parse(utc);
-  const offsetMs = parseOffsetMs(zone);
-  // Date.parse turns February 30 into a day of March.
-  if (Number.isNaN(utcMs + offsetMs) || formatTime(utcMs) !== utc) {
-    throw invalid(`'${input}' is not a time that exists; check its day, hour and zone`);
-  }
-  return { type: 'time', timeMs: utcMs - offsetMs };
+  const timeMs = parseTimeMs(text, clock);
+  if (timeMs === undefined || timeMs < 0) throw invalid(`'${input}' is not a point in time; ${FORMS}`);
+  return { type: 'time', timeMs };
 }
 
 /** @throws CodedError ZK_CLI_ARGUMENTS */
@@ -82,13 +67,6 @@ function adviceForNumber(digits: string): string {
   // The seconds of `date +%s`, or the milliseconds of a znode's ctime and mtime.
   if (/^\d{10}(\d{3})?$/.test(digits)) choices.push(`${formatTime(Number(digits.padEnd(13, '0')))} for the Unix time`);
   return choices.length === 0 ? FORMS : `write ${choices.join(', or ')}`;
-}
-
-/** NaN if it is out of range. */
-function parseOffsetMs(zone: string): number {
-  const [, sign, hours = '0', minutes = '0'] = /^([+-])(\d\d):?(\d\d)?$/.exec(zone) ?? [];
-  if (Number(hours) > 23 || Number(minutes) > 59) return Number.NaN;
-  return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
 }
 
 function invalid(message: string): CodedError {

@@ -4,7 +4,7 @@ import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { join as shellJoin } from 'shlex';
 import { counterOf, formatZxid } from '../../../common/zxid.ts';
-import { formatTarget, parseTarget } from '../../../history/timeline/target.ts';
+import { fixedPoint } from '../../command-line/points.ts';
 import { WARNING_PREFIX } from '../../command-line/output.ts';
 import type { JsonLines, TransitionFields, ValueFields } from '../../command-line/znode-json.ts';
 import type { Change, ChangeList, Child, Diff, Difference, PastValue, PastZnode } from '../api.ts';
@@ -141,7 +141,7 @@ async function readLines(
 }
 
 function pointOption(name: string, point: string | undefined): string[] {
-  return point === undefined ? [] : [`--${name}=${formatTarget(parseTarget(point))}`];
+  return point === undefined ? [] : [`--${name}=${fixedPoint(point)}`];
 }
 
 function withShortValues<T extends TransitionFields>(line: T) {

@@ -1,3 +1,5 @@
+import { invalidArgument } from '../../command-line/arguments.ts';
+import { parsePoint } from '../../command-line/points.ts';
 import { setTimeout as delay } from 'node:timers/promises';
 import { formatError } from '../../command-line/format-error.ts';
 import { printUnchanged } from '../../command-line/output.ts';
@@ -24,7 +26,7 @@ export const DEFAULT_TAIL = 100;
 export async function logs(target: Target, options: LogOptions): Promise<void> {
   const { kubectl, cluster } = target;
   const { follow = false, previous = false, since, tail = since === undefined ? DEFAULT_TAIL : -1, output } = options;
-  const flags = [`--tail=${tail}`, `--previous=${previous}`, ...(since === undefined ? [] : [`--since=${since}`])];
+  const flags = [`--tail=${tail}`, `--previous=${previous}`, ...(since === undefined ? [] : [sinceFlag(since)])];
   const startedAt = new Date().toISOString();
   const members = (await listPods(target)).map(nameOf);
   const histories = await Promise.all(
@@ -82,4 +84,11 @@ async function* readLog(kubectl: Kubectl, member: string, flags: readonly string
 
 function warn(error: unknown): undefined {
   process.stderr.write(`${formatError(error)}\n`);
+}
+
+function sinceFlag(since: string): string {
+  if (/^([\d.]+(h|[mnuµ]?s|m))+$|^0$/.test(since)) return `--since=${since}`;
+  const point = parsePoint(since);
+  if (point.type === 'time') return `--since-time=${new Date(point.timeMs).toISOString()}`;
+  throw invalidArgument(`--since '${since}' names no time; write for example 10m or 2026-03-01T14:02:00Z`);
 }

@@ -3,7 +3,8 @@ import { MemberStream } from '../../../history/archiver/member-stream.ts';
 import { followEnsemble, readChanges, type Changes } from '../../../history/look-back/follow-changes.ts';
 import { openHistory } from '../../../history/sources/open-history.ts';
 import { formatCursor, parseCursor, type NamedCursor } from '../../../history/timeline/cursor.ts';
-import { formatTime, parseTarget } from '../../../history/timeline/target.ts';
+import { parsePoint } from '../../command-line/points.ts';
+import { formatTime } from '../../../history/timeline/target.ts';
 import { invalidArgument } from '../../command-line/arguments.ts';
 import { readGlobalOptions } from '../../command-line/global-options.ts';
 import { examples } from '../../command-line/help.ts';
@@ -75,7 +76,7 @@ function fromEnsemble(program: Command, { from = 'now' }: ChangesArguments): Asy
 async function fromSource(location: string, options: ChangesArguments): Promise<AsyncIterable<Changes>> {
   const { from, dataLogDir: logDirectory } = options;
   let cursor: NamedCursor | undefined = from === undefined ? undefined : parseCursor(from);
-  const target = from === undefined || cursor !== undefined ? undefined : parseTarget(from);
+  const target = from === undefined || cursor !== undefined ? undefined : parsePoint(from);
   const source = await openHistory(location, s3Options(options), undefined, { logDirectory, onWarning: printProgress });
   if (source.kind === 'backup') {
     throw invalidArgument(`${location} is a backup, which has no transactions; use an archive or a data directory`);

@@ -3,7 +3,7 @@ import { openHistory } from '../../../history/sources/open-history.ts';
 import { replayTo } from '../../../history/sources/replay-history.ts';
 import { parseConnectString } from '../../../client/connect-string.ts';
 import { formatPoint, type HistoryPoint, type HistorySource } from '../../../history/timeline/source.ts';
-import { parseTarget } from '../../../history/timeline/target.ts';
+import { parsePoint } from '../../command-line/points.ts';
 import { rebase, type TreeView } from '../../../state/replay/tree.ts';
 import { invalidArgument } from '../../command-line/arguments.ts';
 import type { GlobalOptions } from '../../command-line/global-options.ts';
@@ -55,7 +55,7 @@ export class Past {
 
   /** @throws CodedError ZK_CLI_ARGUMENTS, ZK_TARGET_UNAVAILABLE */
   async resolve(target: string, timeline = this.#timeline): Promise<HistoryPoint> {
-    return await this.source.resolve(parseTarget(target), timeline);
+    return await this.source.resolve(parsePoint(target), timeline);
   }
 
   /** Says on stderr which transaction a time stands for. */

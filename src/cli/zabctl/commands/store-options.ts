@@ -2,7 +2,8 @@ import { writeFileSync } from 'node:fs';
 import { Option, type Command } from 'commander';
 import type { S3Options } from '../../../history/stores/snapshot-store.ts';
 import { CodedError } from '../../../common/errors.ts';
-import { parseTarget, type Target } from '../../../history/timeline/target.ts';
+import { parsePoint } from '../../command-line/points.ts';
+import type { Target } from '../../../history/timeline/target.ts';
 import { outputOption } from '../../command-line/output.ts';
 import { render } from './backup-report.ts';
 
@@ -66,7 +67,7 @@ function nonEmpty(value: string | undefined): string | undefined {
 }
 
 export function targetOption(): Option {
-  return new Option('--to <time|zxid>', 'a time with its zone, a zxid, or latest (the default)').argParser(parseTarget);
+  return new Option('--to <time|zxid>', 'a time, a zxid, or latest (the default)').argParser(parsePoint);
 }
 
 export function timelineOption(): Option {
