@@ -2,6 +2,7 @@ import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { json } from 'node:stream/consumers';
 import {
   ADMIN_PATHS,
+  BASE_SNAPSHOT_PARAMETER,
   CHANGES,
   DISCONNECT_CLIENTS,
   SESSION_ORIGINS,
@@ -117,8 +118,8 @@ export class AdminClient {
   }
 
   /** Starts a download, from Apache ZooKeeper too. @param gzip Whether the member may compress the snapshot. */
-  async snapshot(gzip: boolean): Promise<SnapshotDownload> {
-    const path = `${ADMIN_PATHS.commands}/${SNAPSHOT}?streaming=true`;
+  async snapshot(gzip: boolean, isBase = false): Promise<SnapshotDownload> {
+    const path = `${ADMIN_PATHS.commands}/${SNAPSHOT}?streaming=true${isBase ? `&${BASE_SNAPSHOT_PARAMETER}` : ''}`;
     const body = await this.#send('GET', path, { 'accept-encoding': gzip ? 'gzip' : 'identity' });
     const { statusCode, headers } = body;
     // Apache ZooKeeper reports some errors as JSON with status 200.

@@ -25,6 +25,9 @@ export const SNAPSHOT_ZXID_HEADER = 'last_zxid';
 export const SNAPSHOT_TIME_HEADER = 'taken_at_ms';
 export const SNAPSHOT_CONTENT_TYPE = 'application/octet-stream';
 
+/** The query parameter of `snapshot` with which an archiver asks for a base. It paces itself, and must not use up the turn of a backup. */
+export const BASE_SNAPSHOT_PARAMETER = 'base';
+
 /** The response header of `snapshot` and `changes` with the id of the member's timeline. */
 export const TIMELINE_HEADER = 'timeline';
 

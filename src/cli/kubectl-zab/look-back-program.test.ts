@@ -11,7 +11,11 @@ async function execOf(t: TestContext, spec: object, ...words: readonly string[])
   const { resource } = readyCluster();
   const items = [{ ...resource, spec: { ...resource.spec, ...spec } }];
   const data = { username: btoa('super'), password: btoa('secret') };
-  t.mock.method(Kubectl.prototype, 'run', async () => JSON.stringify({ items, data }));
+  const template = { metadata: {}, spec: { containers: [{}] } };
+  t.mock.method(Kubectl.prototype, 'runAtExit', () => undefined);
+  t.mock.method(Kubectl.prototype, 'run', async ([verb]: readonly string[]) =>
+    verb === 'create' ? 'pod/temporary' : JSON.stringify({ items, data, spec: { template } }),
+  );
   const exec = t.mock.method(Kubectl.prototype, 'exec', async () => undefined);
   await createPlugin().parseAsync(words, { from: 'user' });
   return exec.mock.calls[0]?.arguments;
@@ -19,11 +23,22 @@ async function execOf(t: TestContext, spec: object, ...words: readonly string[])
 
 test('the archiver gets the options that were given, and no text of the user as an option', async (t) => {
   const archive = { destination: { volume: { claimName: 'backups' } } };
-  assert.deepEqual(await execOf(t, { archive }, 'get', '--at', '--auth=x', '-o', 'json', '--', '--server=$(id)'), [
-    ['deployment/test-archiver', '--container=archiver'],
-    ['zabctl', 'get', '--at=--auth=x', '--output=json', '--from=/backups/test/archive/', '--', '--server=$(id)'],
-    undefined,
-  ]);
+  assert.deepEqual(
+    await execOf(t, { archive }, 'get', '--timeline', '--auth=x', '-o', 'json', '--', '--server=$(id)'),
+    [
+      ['deployment/test-archiver', '--container=archiver'],
+      [
+        'zabctl',
+        'get',
+        '--output=json',
+        '--timeline=--auth=x',
+        '--from=/backups/test/archive/',
+        '--',
+        '--server=$(id)',
+      ],
+      undefined,
+    ],
+  );
 });
 
 test('a member gets the password on stdin, and not as an argument', async (t) => {
@@ -37,4 +52,18 @@ test('a member gets the password on stdin, and not as an argument', async (t) =>
 test('a source that does not exist is reported', async (t) => {
   await assert.rejects(execOf(t, {}, 'ls', '/'), /has no spec.archive; name a source with --backup/);
   await assert.rejects(execOf(t, {}, 'ls', '/', '--backup', 'daily'), /has no complete backup daily/);
+});
+
+test('a time is read on the machine of the user, and reaches the pod in UTC', async (t) => {
+  t.mock.timers.enable({ apis: ['Date'], now: Date.parse('2026-05-04T14:12:00Z') });
+  const [, args] = (await execOf(t, {}, 'get', '/a', '--at', '-10m', '--member', 'test-1')) ?? [];
+  assert.equal(args?.[2], '--at=2026-05-04T14:02:00.000Z');
+});
+
+test('the archive of a hibernated cluster is read in a temporary pod, and what needs the members is refused', async (t) => {
+  const spec = { hibernated: true, archive: { destination: { volume: { claimName: 'backups' } } } };
+  assert.deepEqual((await execOf(t, spec, 'ls', '/'))?.[0], ['pod/temporary', '--container=archiver']);
+  for (const words of [['undo', '/a', '--to', '0x5'], ['ls', '/', '--member', 'test-1'], ['changes']]) {
+    await assert.rejects(execOf(t, spec, ...words), /test is hibernated, and this command needs its members/);
+  }
 });

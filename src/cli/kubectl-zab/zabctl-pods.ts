@@ -3,6 +3,7 @@ import { invalidArgument } from '../command-line/arguments.ts';
 import { printProgress } from '../command-line/output.ts';
 import { archiveAccess, ARCHIVER_CONTAINER } from '../../operator/resources/backup/archiver.ts';
 import { backupSnapshotAccess } from '../../operator/resources/backup/backup-jobs.ts';
+import { activeRecovery } from '../../operator/resources/backup/recovery-record.ts';
 import type { SnapshotAccess } from '../../operator/resources/backup/snapshot-access.ts';
 import {
   SNAPSHOT_CONTAINER,
@@ -10,7 +11,7 @@ import {
   withMemoryForTree,
   zabctlPod,
 } from '../../operator/resources/backup/snapshot-job.ts';
-import type { Pod } from '../../operator/resources/kubernetes.ts';
+import type { Deployment, Job, Pod } from '../../operator/resources/kubernetes.ts';
 import { archiverName, SERVER_CONTAINER } from '../../operator/resources/names.ts';
 import { adminTlsMount } from '../../operator/resources/tls/mounts.ts';
 import { DATA_DIRECTORY, LOG_DIRECTORY } from '../../operator/resources/zoo-cfg.ts';
@@ -29,6 +30,11 @@ export interface ZabctlPlace {
 const POD_LIFETIME_SECONDS = 24 * 3600;
 const POD_START_TIMEOUT = '120s';
 
+/** The NetworkPolicy of the members admits this component. */
+const TEMPORARY_LABELS = { 'app.kubernetes.io/name': 'zabkeeper', 'app.kubernetes.io/component': 'backup' };
+
+type PodTemplate = Job['spec']['template'];
+
 const NO_STORE: SnapshotAccess = {
   zabctlLocation: '',
   url: '',
@@ -40,14 +46,23 @@ const NO_STORE: SnapshotAccess = {
   serviceAccount: {},
 };
 
-/** The archiver has the credentials of the store and of the super user. */
-export function inArchiver({ cluster }: Target): ZabctlPlace {
+/** No archiver runs while the members are stopped, but the archive is still there. */
+export function isArchiverStopped({ cluster }: Target): boolean {
+  return cluster.spec.hibernated || activeRecovery(cluster)?.stoppedAt !== undefined;
+}
+
+/** The archiver has the credentials of the store and of the super user. While it is stopped, a temporary pod stands in. */
+export async function inArchiver(target: Target): Promise<ZabctlPlace> {
+  const { cluster } = target;
   const { archive } = cluster.spec;
   if (archive === undefined) {
     throw invalidArgument(`${nameOf(cluster)} has no spec.archive; name a source with --backup NAME or --member POD`);
   }
+  const pod = isArchiverStopped(target)
+    ? await startPod(target, await podLikeArchiver(target))
+    : `deployment/${archiverName(cluster)}`;
   return {
-    container: [`deployment/${archiverName(cluster)}`, `--container=${ARCHIVER_CONTAINER}`],
+    container: [pod, `--container=${ARCHIVER_CONTAINER}`],
     location: archiveAccess(cluster, archive).zabctlLocation,
     options: [],
   };
@@ -70,9 +85,25 @@ export function inMember({ cluster }: Target, name: string): ZabctlPlace {
  * backup if one is named.
  */
 export async function inTemporaryPod(target: Target, backupName: string | undefined): Promise<ZabctlPlace> {
-  const { kubectl } = target;
   const snapshot = backupName === undefined ? NO_STORE : await accessToBackup(target, backupName);
-  const manifest = JSON.stringify(await temporaryPod(target, snapshot));
+  return {
+    container: [await startPod(target, await temporaryPod(target, snapshot)), `--container=${SNAPSHOT_CONTAINER}`],
+    location: snapshot.zabctlLocation,
+    options: snapshot.zabctlOptions,
+  };
+}
+
+/** Starts a pod that only waits, and returns its name as `pod/NAME`. */
+async function startPod({ kubectl, cluster }: Target, { metadata, spec }: PodTemplate): Promise<string> {
+  const command = ['node', '--eval', `setTimeout(() => {}, ${POD_LIFETIME_SECONDS * 1000})`];
+  const [container] = spec['containers'] as readonly object[];
+  const containers = [{ ...container, command, args: [], livenessProbe: undefined }];
+  const manifest = JSON.stringify({
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { ...metadata, generateName: `${nameOf(cluster)}-zabctl-` },
+    spec: { ...spec, containers, restartPolicy: 'Never', terminationGracePeriodSeconds: 1 },
+  });
   const pod = (await kubectl.run(['create', '--filename=-', '--output=name'], manifest)).trim();
   kubectl.runAtExit(['delete', pod, '--wait=false', '--ignore-not-found']);
   printProgress(`Waiting for ${pod}`);
@@ -81,11 +112,14 @@ export async function inTemporaryPod(target: Target, backupName: string | undefi
     const warning = await kubectl.run(['get', 'events', selector, '--output=jsonpath={.items[*].message}']);
     throw rejected(`${pod} did not start within ${POD_START_TIMEOUT}; its Events: ${warning || 'no warning'}`);
   });
-  return {
-    container: [pod, `--container=${SNAPSHOT_CONTAINER}`],
-    location: snapshot.zabctlLocation,
-    options: snapshot.zabctlOptions,
-  };
+  return pod;
+}
+
+/** Without the archiver's own labels, for which the operator and the Deployment would take it for an archiver. */
+async function podLikeArchiver({ kubectl, cluster }: Target): Promise<PodTemplate> {
+  const { metadata, spec } = (await kubectl.get<Deployment>('deployment', archiverName(cluster))).spec.template;
+  const labels = { ...cluster.spec.jobs?.podLabels, ...TEMPORARY_LABELS };
+  return { metadata: { ...metadata, labels }, spec };
 }
 
 async function accessToBackup({ kubectl }: Target, name: string): Promise<SnapshotAccess> {
@@ -96,7 +130,7 @@ async function accessToBackup({ kubectl }: Target, name: string): Promise<Snapsh
   throw invalidArgument(`the namespace has no complete backup ${name}; kubectl get coordinationbackups lists them`);
 }
 
-async function temporaryPod(target: Target, snapshot: SnapshotAccess): Promise<object> {
+async function temporaryPod(target: Target, snapshot: SnapshotAccess): Promise<PodTemplate> {
   const { cluster } = target;
   const member: (Pod['spec'] & { securityContext?: object }) | undefined = (await listPods(target))[0]?.spec;
   const image = member?.containers?.find(({ name }) => name === SERVER_CONTAINER)?.image;
@@ -104,25 +138,11 @@ async function temporaryPod(target: Target, snapshot: SnapshotAccess): Promise<o
   const { imagePullPolicy, jobs } = cluster.spec;
   const tls = adminTlsMount(cluster);
   const tlsVariables = Object.entries(tls.zabctlVariables).map(([name, value]) => ({ name, value }));
-  // The NetworkPolicy of the members admits this component.
-  const labels = { 'app.kubernetes.io/name': 'zabkeeper', 'app.kubernetes.io/component': 'backup' };
   const { metadata, spec } = zabctlPod(
-    labels,
+    TEMPORARY_LABELS,
     { image, imagePullPolicy, cluster, hasAssignedIds: false, options: withMemoryForTree(cluster, jobs) },
     { snapshot, tls, args: [], env: [...superUserVariables(cluster), ...tlsVariables] },
   );
-  const command = ['node', '--eval', `setTimeout(() => {}, ${POD_LIFETIME_SECONDS * 1000})`];
-  const [container] = spec['containers'] as readonly object[];
-  return {
-    apiVersion: 'v1',
-    kind: 'Pod',
-    metadata: { ...metadata, generateName: `${nameOf(cluster)}-zabctl-` },
-    // The ids of a member are valid in this namespace, also where OpenShift assigns them.
-    spec: {
-      ...spec,
-      containers: [{ ...container, command }],
-      securityContext: member?.securityContext,
-      terminationGracePeriodSeconds: 1,
-    },
-  };
+  // The ids of a member are valid in this namespace, also where OpenShift assigns them.
+  return { metadata, spec: { ...spec, securityContext: member?.securityContext } };
 }

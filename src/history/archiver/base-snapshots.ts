@@ -16,7 +16,7 @@ const CHECK_INTERVAL_MS = 100;
 /** A member that is rate limited is asked again this soon. */
 const RETRY_MS_MAX = 10_000;
 
-/** After a snapshot could not be stored. Each attempt uses up a member's rate limit, which backups need too. */
+/** After a snapshot could not be stored. Members do not limit the rate of bases, and each costs them work. */
 const FAILED_UPLOAD_PAUSES_MS = [0, 10_000, 60_000, 300_000];
 
 /** Stores a base snapshot whenever the current range has none, or only old ones. Segments are stored meanwhile. */
@@ -67,7 +67,7 @@ async function requestSnapshot(
         // This brings the member up to the tail, and shows that it has the archive's history.
         const { type } = await client.changes({ timeline: run.ensembleTimeline, after: tail.last });
         if (type !== 'batch' && type !== 'tooOld') throw new Error('it is on another timeline');
-        return await client.snapshot(true);
+        return await client.snapshot(true, true);
       });
       const isUsable = download.timeline === run.ensembleTimeline && Number(download.zxid) >= tail.last.zxid;
       if (isUsable && !Number.isNaN(download.takenAtMs)) return download;

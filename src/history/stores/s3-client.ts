@@ -5,7 +5,7 @@ import { rootCertificates, type SecureContextOptions } from 'node:tls';
 import { S3Client } from '@aws-sdk/client-s3';
 import { CodedError } from '../../common/errors.ts';
 import { withoutLogin } from '../../common/text.ts';
-import { addCredentialsMiddleware } from './s3-credentials.ts';
+import { addCredentialsMiddleware, readCredentials } from './s3-credentials.ts';
 import { proxyVariables } from './s3-proxy.ts';
 import { addEncryptionMiddleware, addWriteMiddleware } from './s3-write-middleware.ts';
 import type { S3Options } from './snapshot-store.ts';
@@ -23,12 +23,13 @@ const TIMEOUTS = { connectionTimeout: 10_000, socketTimeout: 60_000 };
  * @throws CodedError ZK_CLI_ARGUMENTS
  */
 export function createS3Client(options: S3Options, signal?: AbortSignal): S3Client {
-  const { endpoint, region, pathStyle, caBundle, kmsKeyId } = options;
+  const { endpoint, region, pathStyle, caBundle, credentialsDirectory, kmsKeyId } = options;
   const agentOptions = { keepAlive: true, proxyEnv: proxyVariables(process.env, endpoint) };
   const client = new S3Client({
     // The SDK requires a region. Most other servers ignore it.
     region: region ?? firstSetVariable('AWS_REGION', 'AWS_DEFAULT_REGION') ?? 'us-east-1',
     ...(endpoint === undefined ? {} : { endpoint: checkEndpoint(endpoint) }),
+    ...(credentialsDirectory !== undefined && { credentials: () => readCredentials(credentialsDirectory) }),
     forcePathStyle: pathStyle,
     maxAttempts: ATTEMPTS_MAX,
     // Many servers do not support the CRC checksums that the SDK adds by default. Each write has a Content-MD5 instead.

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { writeFile } from 'node:fs/promises';
+import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { FakeS3 } from '../testing/fake-s3.ts';
@@ -73,4 +73,20 @@ test('a role that cannot be assumed is named with the answer of STS, and without
   });
   assert.match(error, /cannot assume the role \S+role\/backups .*AccessDenied: Not authorized.*trust policy/);
   assert.doesNotMatch(error, /hunter2/);
+});
+
+test('a key that is rotated in a directory signs the next request', async (t) => {
+  const [s3, directory] = [await FakeS3.start(t), await temporaryDirectory(t)];
+  const store = s3.store('k', undefined, directory);
+  const signer = async () => {
+    await store.exists();
+    return /Credential=(\w+)/.exec(s3.requests.at(-1)?.request.headers.authorization ?? '')?.[1];
+  };
+  await writeFile(join(directory, 'secretAccessKey'), 'secret');
+  for (const id of ['first', 'second']) {
+    await writeFile(join(directory, 'accessKeyId'), id);
+    assert.equal(await signer(), id);
+  }
+  await rm(join(directory, 'accessKeyId'));
+  assert.equal(await signer(), process.env['AWS_ACCESS_KEY_ID']);
 });

@@ -1,4 +1,5 @@
-import { readFile } from 'node:fs/promises';
+import { readFile, realpath } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import type { S3Client } from '@aws-sdk/client-s3';
 import { withoutLogin } from '../../common/text.ts';
 
@@ -10,6 +11,29 @@ const ANSWER_LENGTH_MAX = 400;
 
 /** The SDK got no credentials, so no request was sent to the S3 server. The message has the remedy. */
 export class CredentialsError extends Error {}
+
+type Credentials = Awaited<ReturnType<S3Client['config']['credentials']>>;
+
+/** The current key in a mounted Secret. Once the Secret is deleted, the variables still have the key with which the pod started. */
+export async function readCredentials(directory: string): Promise<Credentials> {
+  // The kubelet replaces all files together, by a link to another directory. So id and secret belong to the same key.
+  const current = await realpath(join(directory, 'accessKeyId')).then(dirname, () => undefined);
+  const read = async (file: string, variable: string): Promise<string | undefined> =>
+    current === undefined
+      ? process.env[variable]
+      : await readFile(join(current, file), 'utf8').then(
+          (text) => text.trim(),
+          () => undefined,
+        );
+  const accessKeyId = await read('accessKeyId', 'AWS_ACCESS_KEY_ID');
+  const secretAccessKey = await read('secretAccessKey', 'AWS_SECRET_ACCESS_KEY');
+  const sessionToken = await read('sessionToken', 'AWS_SESSION_TOKEN');
+  if (accessKeyId === undefined || secretAccessKey === undefined) {
+    throw new Error(`${directory} lacks the file accessKeyId or secretAccessKey`);
+  }
+  // The SDK keeps credentials for ever, unless they are about to expire.
+  return { accessKeyId, secretAccessKey, ...(sessionToken && { sessionToken }), expiration: new Date() };
+}
 
 /** Gets the credentials before each request, so that an error of their source is not taken for one of the S3 server. The SDK caches them. */
 export function addCredentialsMiddleware({ middlewareStack, config }: S3Client): void {

@@ -35,6 +35,8 @@ export interface S3Options {
   readonly pathStyle: boolean;
   /** PEM certificates of authorities to trust in addition to the public ones. */
   readonly caBundle: string | undefined;
+  /** A mounted Secret with the files `accessKeyId`, `secretAccessKey` and perhaps `sessionToken`. It is read for each request. */
+  readonly credentialsDirectory?: string | undefined;
   /** The key with which the server encrypts new objects (SSE-KMS). Default: as the bucket is configured. */
   readonly kmsKeyId?: string | undefined;
 }

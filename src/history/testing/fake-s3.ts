@@ -40,9 +40,9 @@ export class FakeS3 {
     return fake;
   }
 
-  store(key: string, signal?: AbortSignal): S3Store {
+  store(key: string, signal?: AbortSignal, credentialsDirectory?: string): S3Store {
     const options = { endpoint: this.endpoint, region: undefined, pathStyle: true, caBundle: undefined };
-    return new S3Store(`s3://bucket/${key}`, 'bucket', key, options, signal);
+    return new S3Store(`s3://bucket/${key}`, 'bucket', key, { ...options, credentialsDirectory }, signal);
   }
 
   async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {

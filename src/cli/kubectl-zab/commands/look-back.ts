@@ -1,6 +1,6 @@
 import { LOGIN_ON_STDIN } from '../../command-line/look-back-options.ts';
 import { memberAddress, PORTS } from '../../../operator/resources/names.ts';
-import { membersOf, type Target } from '../clusters.ts';
+import { membersOf, nameOf, rejected, type Target } from '../clusters.ts';
 import { readSuperUser } from '../member-admin.ts';
 import { inArchiver, inMember, inTemporaryPod, type ZabctlPlace } from '../zabctl-pods.ts';
 
@@ -22,9 +22,10 @@ export interface ZabctlCall {
 
 /** `kubectl zab get`, `ls`, `tree`, `stat`, `diff`, `history` and `undo`. */
 export async function lookBack(target: Target, call: ZabctlCall, { backup, member }: SourceOptions): Promise<void> {
+  if (call.isLive || member !== undefined) requireAwake(target);
   let place: ZabctlPlace;
   if (member !== undefined) place = inMember(target, member);
-  else place = backup === undefined ? inArchiver(target) : await inTemporaryPod(target, backup);
+  else place = await (backup === undefined ? inArchiver(target) : inTemporaryPod(target, backup));
   const login = call.isLive && member !== undefined ? `digest:${await readSuperUser(target)}` : undefined;
   const live = login === undefined ? serverOption(target, PORTS.operator) : LOGIN_ON_STDIN;
   const args = [
@@ -44,12 +45,18 @@ export async function changes(
   options: readonly string[],
   { archive = false, member }: SourceOptions & { readonly archive?: boolean },
 ): Promise<void> {
+  if (!archive) requireAwake(target);
   let place: ZabctlPlace;
   if (member !== undefined) place = inMember(target, member);
-  else place = archive || target.cluster.spec.archive ? inArchiver(target) : await inTemporaryPod(target, undefined);
+  else place = await (archive || target.cluster.spec.archive ? inArchiver(target) : inTemporaryPod(target, undefined));
   const source =
     archive || member !== undefined ? [place.location, ...place.options] : [serverOption(target, PORTS.admin)];
   await target.kubectl.exec(place.container, ['zabctl', 'changes', ...source, ...options]);
+}
+
+function requireAwake({ cluster }: Target): void {
+  if (!cluster.spec.hibernated) return;
+  throw rejected(`${nameOf(cluster)} is hibernated, and this command needs its members; set spec.hibernated to false`);
 }
 
 export function serverOption({ cluster }: Target, port: number): string {

@@ -12,7 +12,7 @@ import { adminSecretName } from '../../../operator/resources/tls/secrets.ts';
 import { findCluster, membersOf, nameOf, resourceName, type Target } from '../clusters.ts';
 import { serverOption } from '../commands/look-back.ts';
 import { readAdminTls, readSuperUser } from '../member-admin.ts';
-import { inArchiver, inTemporaryPod, type ZabctlPlace } from '../zabctl-pods.ts';
+import { inArchiver, inTemporaryPod, isArchiverStopped, type ZabctlPlace } from '../zabctl-pods.ts';
 import { requirePermissions, type Permission } from './permissions.ts';
 import { Tunnels } from './tunnels.ts';
 
@@ -110,12 +110,12 @@ class KubernetesDeployment implements Deployment {
   /** A temporary pod serves many commands, but it can be evicted or reach the end of its lifetime. */
   async #placeOf(target: Target, source: string): Promise<ZabctlPlace> {
     const known = this.#places.get(source);
-    if (known !== undefined && source === ARCHIVE) return inArchiver(target);
+    if (known !== undefined && source === ARCHIVE && !isArchiverStopped(target)) return await inArchiver(target);
     const phase =
-      known &&
+      known?.container[0]?.startsWith('pod/') === true &&
       (await target.kubectl.run([
         'get',
-        known.container[0] ?? '',
+        known.container[0],
         '--ignore-not-found',
         '--output=jsonpath={.status.phase}',
       ]));
@@ -142,19 +142,19 @@ class KubernetesDeployment implements Deployment {
 }
 
 async function placeOf(target: Target, source: string): Promise<ZabctlPlace> {
-  if (source === ARCHIVE) {
+  if (source === ARCHIVE && !isArchiverStopped(target)) {
     await requirePermissions(target, 'reading the archive', [
       ['create', 'pods/exec'],
       ['list', 'pods'],
     ]);
-    return inArchiver(target);
+    return await inArchiver(target);
   }
-  await requirePermissions(target, 'reading a backup', [
+  await requirePermissions(target, `reading ${source === ARCHIVE ? 'the archive of a stopped cluster' : 'a backup'}`, [
     ['create', 'pods/exec'],
     ['create', 'pods'],
     ['delete', 'pods'],
   ]);
-  return await inTemporaryPod(target, source.slice(BACKUP_PREFIX.length));
+  return await (source === ARCHIVE ? inArchiver(target) : inTemporaryPod(target, source.slice(BACKUP_PREFIX.length)));
 }
 
 /** The newest first. */

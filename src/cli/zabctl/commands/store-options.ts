@@ -26,6 +26,7 @@ const ABOUT_LOCATIONS = `
 A backup is a file, or s3://bucket/key. An archive is a directory, or s3://bucket/prefix/.
 Environment variables for S3:
   AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY   credentials; others of the AWS CLI work, too
+  ZABCTL_S3_CREDENTIALS_DIRECTORY            a directory with the files accessKeyId and secretAccessKey, which may change
   ZABCTL_S3_ENDPOINT, ZABCTL_S3_REGION       defaults of the options; also ZABCTL_S3_PATH_STYLE=true
   ZABCTL_S3_CA_BUNDLE                        PEM text of a private certificate authority
   HTTPS_PROXY, HTTP_PROXY, NO_PROXY          a proxy, and the hosts and ranges to reach without it`;
@@ -59,6 +60,7 @@ export function s3Options({ s3Endpoint, s3Region, s3PathStyle }: S3Arguments): S
     region: s3Region ?? nonEmpty(process.env['ZABCTL_S3_REGION']),
     pathStyle: s3PathStyle ?? process.env['ZABCTL_S3_PATH_STYLE'] === 'true',
     caBundle: nonEmpty(process.env['ZABCTL_S3_CA_BUNDLE']),
+    credentialsDirectory: nonEmpty(process.env['ZABCTL_S3_CREDENTIALS_DIRECTORY']),
   };
 }
 

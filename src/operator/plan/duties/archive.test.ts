@@ -37,6 +37,7 @@ test('turning the archive on and off restarts no member, and only the archiver h
     lagSeconds: 1,
   });
   assert.match(JSON.stringify(deployment(cluster)), /"name":"keys"/);
+  assert.match(JSON.stringify(deployment(cluster)), /ZABCTL_S3_CREDENTIALS_DIRECTORY.*"secretName":"keys"/);
   assert.doesNotMatch(JSON.stringify(cluster.statefulSet), /"name":"keys"/);
   cluster.edit({ archive: undefined });
   cluster.run(2);
@@ -52,12 +53,27 @@ test('a fault of the bucket is reported once it lasts, and the restorable range 
   const cluster = archivedCluster();
   const failure = { code: 'ZK_STORAGE_FAILED', message: 'the bucket is full', since: RANGE.toTime };
   report(cluster, { ranges: [RANGE], lagMs: 5000, failure });
+  cluster.run(30);
   assert.equal(cluster.status.phase, 'Ready');
   report(cluster, { ranges: [RANGE], lagMs: 31_000, failure });
   assert.equal(cluster.status.phase, 'Degraded');
   assert.match(cluster.condition('ArchiveHealthy').message, /since 2026-01-01T00:00:09.000Z: .*the bucket is full/);
   report(cluster, undefined);
   assert.deepEqual(cluster.status.archive?.ranges, [RANGE]);
+});
+
+test('the lag from a time without members is a fault only if it lasts', () => {
+  const cluster = archivedCluster();
+  cluster.edit({ hibernated: true });
+  cluster.run(40);
+  cluster.edit({ hibernated: false });
+  report(cluster, { ranges: [RANGE], lagMs: 600_000 });
+  const reasons = new Set<string>();
+  for (let step = 0; step < 60; step++) {
+    cluster.run(1);
+    if (cluster.condition('Available').status === 'True') reasons.add(cluster.condition('ArchiveHealthy').reason);
+  }
+  assert.deepEqual([...reasons], ['ArchiverStarting', 'ArchiveFailing']);
 });
 
 test('an archive that grows does not rewrite the status in every reconcile', () => {

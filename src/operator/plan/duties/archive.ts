@@ -1,7 +1,9 @@
 import { STATUS_RANGES_MAX } from '../../../api/archive.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { ARCHIVER_PORT } from '../../../api/ports.ts';
 import { archiveAccess, ARCHIVER_CONTAINER } from '../../resources/backup/archiver.ts';
 import { hasDestination } from '../../resources/backup/snapshot-access.ts';
+import type { Pod } from '../../resources/kubernetes.ts';
 import { archiverName } from '../../resources/names.ts';
 import type { Report } from '../model/report.ts';
 import { isTerminating } from '../shared/objects.ts';
@@ -56,6 +58,9 @@ function archiverProblem({ cluster, observed, now }: ClusterState): Report | und
       : starting;
   }
   const { failure, lagMs, ranges } = report;
+  if (lagMs >= LAG_MAX_MS && isCatchingUp(cluster, live, now)) {
+    return { reason: 'ArchiverStarting', message: `Waiting for ${name} to catch up with the members` };
+  }
   if (failure !== undefined && (lagMs >= LAG_MAX_MS || ranges.length === 0)) {
     return failing(
       `Nothing is archived since ${failure.since}: ${failure.code}: ${failure.message}. The archiver keeps trying, and clients are not affected`,
@@ -67,6 +72,18 @@ function archiverProblem({ cluster, observed, now }: ClusterState): Report | und
     : failing(
         `The archive is more than ${LAG_MAX_MS / 1000} s behind the ensemble. If it does not catch up, raise spec.archive.resources, and see kubectl logs deployment/${name}`,
       );
+}
+
+/** The lag also grows while the archiver or the members are stopped, as in a restore. It is a fault only if it outlasts their start. */
+function isCatchingUp({ status }: CoordinationCluster, pods: readonly Pod[], now: string): boolean {
+  const condition = (type: string) => status?.conditions?.find((each) => each.type === type);
+  if (condition('ArchiveHealthy')?.reason === 'ArchiveFailing') return false;
+  const available = condition('Available');
+  const starts = [
+    available?.status === 'True' ? available.lastTransitionTime : now,
+    ...pods.map(({ metadata }) => metadata.creationTimestamp ?? now),
+  ];
+  return starts.some((time) => elapsedMs(time, now) < LAG_MAX_MS);
 }
 
 function failing(message: string): Report {

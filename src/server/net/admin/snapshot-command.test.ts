@@ -135,6 +135,16 @@ test('a second snapshot within the interval is rejected with the time to wait', 
   response.resume();
 });
 
+test('a base of the archiver neither waits for the interval nor begins it', async () => {
+  const { port, snapshotRequests } = await startAdmin({});
+  for (const query of ['?base', '', '?base']) {
+    const response = await get(port, `/commands/snapshot${query}`);
+    assert.equal(response.statusCode, 200);
+    await buffer(response);
+    await until('the download has ended', () => !snapshotRequests.streaming);
+  }
+});
+
 test('one snapshot is sent at a time, and closed if its client disconnects', async () => {
   const options = { database: databaseOf(20_000), config: 'admin.snapshot.intervalInMS=0' };
   const { port, open, snapshotRequests } = await startAdmin(options);

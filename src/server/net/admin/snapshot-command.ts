@@ -4,6 +4,7 @@ import { pipeline } from 'node:stream/promises';
 import { setImmediate } from 'node:timers/promises';
 import { constants, createGzip } from 'node:zlib';
 import {
+  BASE_SNAPSHOT_PARAMETER,
   SNAPSHOT,
   SNAPSHOT_CONTENT_TYPE,
   SNAPSHOT_TIME_HEADER,
@@ -24,6 +25,9 @@ import { NOT_SERVING, sendError, type AdminError } from './admin-response.ts';
  */
 const STALL_TIMEOUT_MS = 60_000;
 
+/** When to ask again while another download runs. Most take seconds. */
+const BUSY_RETRY_MS = 5_000;
+
 /**
  * Answers `GET /commands/snapshot`, for administrators: a consistent snapshot of the tree in ZooKeeper's file format. The header
  * `last_zxid` has its zxid, and `snapshot_size` its size in bytes before compression.
@@ -34,7 +38,7 @@ const STALL_TIMEOUT_MS = 60_000;
 export class SnapshotCommand {
   readonly #view: ServerView;
   readonly #auth: AdminAuth;
-  /** Monotonic time at which the last download started. */
+  /** Monotonic time at which the last download started that was not a base. */
   #startedMs = -Infinity;
 
   constructor(view: ServerView, auth: AdminAuth) {
@@ -49,7 +53,7 @@ export class SnapshotCommand {
     if (snapshot === undefined) {
       return sendError(response, SNAPSHOT, error ?? { status: 503, error: NOT_SERVING });
     }
-    this.#startedMs = performance.now();
+    if (!query.has(BASE_SNAPSHOT_PARAMETER)) this.#startedMs = performance.now();
     this.#view.snapshotRequests.streaming = true;
     try {
       await this.#stream(snapshot, acceptsGzip(request), response);
@@ -69,9 +73,8 @@ export class SnapshotCommand {
     if ((query.get('streaming') ?? 'true') !== 'true') {
       return { status: 400, error: 'this server can only stream snapshots: remove streaming=false' };
     }
-    const waitMs = snapshotRequests.streaming
-      ? STALL_TIMEOUT_MS
-      : this.#startedMs + admin.snapshotIntervalMs - performance.now();
+    const dueMs = query.has(BASE_SNAPSHOT_PARAMETER) ? -Infinity : this.#startedMs + admin.snapshotIntervalMs;
+    const waitMs = Math.max(snapshotRequests.streaming ? BUSY_RETRY_MS : 0, dueMs - performance.now());
     if (waitMs <= 0) return undefined;
     snapshotRequests.rateLimited++;
     return {
