@@ -106,6 +106,18 @@ test('a StatefulSet that a GitOps tool creates again stops the take-over, and th
   });
 });
 
+test('a pod whose files cannot be read is rebuilt on request, and keeps them', async () => {
+  const leader = await cluster.leader();
+  const pod = SOURCE_PODS.find((name) => name !== leader) ?? '';
+  await withoutLoss(client, SERVICE, async () => {
+    await onVolume(namespace, pod, `cd data/version-2; rm snapshot.*; echo damaged >${DAMAGED}`);
+    await run('delete', 'pod', pod);
+    await runRemedy(await holdsWith('TakeOverStalled', /rebuild it from the others/));
+    await holdsWith('OnTrial');
+    await onVolume(namespace, pod, `test -f data/unreadable.*/${DAMAGED}`);
+  });
+});
+
 test('the take-over completes with a Service of another name, and the original StatefulSet cannot return', async (t) => {
   await run('expose', 'service', 'zookeeper', '--name=coordination', '--port=2181');
   await withoutLoss(client, 'coordination:2181', async () => {

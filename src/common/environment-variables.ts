@@ -22,6 +22,9 @@ export const STOP_DELAY_VARIABLE = 'ZABKEEPER_STOP_DELAY_MS';
 /** `true` makes a server reject symbolic links in its data directories. */
 export const REJECT_LINKS_VARIABLE = 'ZABKEEPER_REJECT_LINKS';
 
+/** `true` lets a member that cannot read its files rename them, and synchronize from the leader. */
+export const REBUILD_VARIABLE = 'ZABKEEPER_REBUILD';
+
 /** The client port of this host that zabctl connects to without `--server`. */
 export const CLIENT_PORT_VARIABLE = 'ZABCTL_CLIENT_PORT';
 

@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util';
 import {
   hasImageVariables,
   isMarkedBootstrapped,
+  REBUILD_VARIABLE,
   REJECT_LINKS_VARIABLE,
   STOP_DELAY_VARIABLE,
   TIMELINE_EPOCH_VARIABLE,
@@ -17,6 +18,7 @@ import { formatHostPort, localAddress } from './config/servers.ts';
 import { parseStopDelayMs } from './config/stop-delay.ts';
 import { parseTimelineEpoch } from './config/timeline-epoch.ts';
 import { parseZooCfg, type ParsedZooCfg } from './config/zoo-cfg.ts';
+import type { ZooConfig } from './config/zoo-config.ts';
 import { readImageConfiguration } from './image/configuration.ts';
 import { initializeVolume, rejectForeignVolumes, rootAclMarker } from './image/volumes.ts';
 import { readAsZkServer } from './image/zk-server.ts';
@@ -29,6 +31,7 @@ import { createLogs } from './net/logger.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
+import { setUnreadableDataAside } from './net/unreadable-data.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
 import { logMissingInterfacesTo } from './runtime/missing-interfaces.ts';
 import { USAGE } from './usage.ts';
@@ -53,7 +56,22 @@ function fail(error: unknown): never {
   const isCoded = error instanceof CodedError;
   const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
   process.stderr.write(`${isCoded ? `${error.code}: ${error.message}` : text}\n`);
-  process.exit((isCoded ? EXIT_CODES[error.code] : undefined) ?? SERVER_EXIT_CODES.failed);
+  const exitCode = (isCoded ? EXIT_CODES[error.code] : undefined) ?? SERVER_EXIT_CODES.failed;
+  if (exitCode === SERVER_EXIT_CODES.dataCorrupt && running === undefined && rebuildable !== undefined)
+    rebuild(rebuildable);
+  process.exit(exitCode);
+}
+
+/** Starts again without the unreadable files, and in this process: Kubernetes would wait up to five minutes before it starts another. */
+function rebuild(config: ZooConfig): void {
+  const directories = setUnreadableDataAside(config);
+  if (directories.length === 0) return;
+  process.stderr.write(
+    `${REBUILD_VARIABLE}: the files are now in ${directories.join(' and ')}; synchronizing from the leader\n`,
+  );
+  // The entry point has removed the name of this program from process.argv.
+  const { header } = process.report.getReport() as { header: { commandLine: string[] } };
+  process.execve?.(process.execPath, header.commandLine, { ...process.env, [REBUILD_VARIABLE]: '' });
 }
 
 /** @param isOperatorPod The operator checks and compares the settings of its members, so flags must not change them. */
@@ -115,6 +133,7 @@ async function main(): Promise<void> {
   const idConflict = image && initializeVolume(image);
   const id = readServerId(configured.dataDir, flags['my-id-from-hostname']);
   const { config, own } = applyDynamicConfiguration(configured, id, file);
+  if (process.env[REBUILD_VARIABLE] === 'true') rebuildable = config;
   const { logger, writeAudit } = createLogs(process.env['LOG_LEVEL'] || (image?.logLevel ?? 'info'), own.id);
   if (config.auditEnabled) auditLog = new AuditLog(writeAudit);
   for (const warning of warnings) logger.warn(warning);
@@ -153,6 +172,7 @@ async function main(): Promise<void> {
 }
 
 let running: { readonly server: ZooServer; readonly logger: Logger; readonly stopDelayMs: number } | undefined;
+let rebuildable: ZooConfig | undefined;
 let auditLog: AuditLog | undefined;
 let stopping = false;
 

@@ -1,6 +1,7 @@
 import {
   BOOTSTRAPPED_VARIABLE,
   FORMED_VARIABLE,
+  REBUILD_VARIABLE,
   REJECT_LINKS_VARIABLE,
   STOP_DELAY_VARIABLE,
   TIMELINE_EPOCH_VARIABLE,
@@ -12,6 +13,7 @@ const VARIABLES: Readonly<Record<string, string>> = {
   [TIMELINE_EPOCH_VARIABLE]: 'first epoch of the timeline: older data is rejected',
   [STOP_DELAY_VARIABLE]: 'how long to serve after SIGTERM (default 0)',
   [REJECT_LINKS_VARIABLE]: 'true: no symbolic links in the data directories',
+  [REBUILD_VARIABLE]: 'true: set unreadable files aside (needs db.autocreate=false)',
   JVMFLAGS: 'settings as -Dzookeeper.KEY=VALUE, as for Java',
   SERVER_JVMFLAGS: 'the same',
   'ZOO_*': "without <zoo.cfg>: as in ZooKeeper's images",

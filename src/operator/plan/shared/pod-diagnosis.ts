@@ -55,6 +55,8 @@ export interface Diagnosis {
 export interface DiagnosisContext {
   /** The container that does the pod's work. */
   readonly container: string;
+  /** Whether it runs zabkeeper's server, whose exit codes have a meaning. By default its name tells. */
+  readonly isServer?: boolean;
   /** Why Kubernetes did not create the pod, if an Event says so. */
   readonly creationError?: string | undefined;
   /** Why its kubelet cannot attach or mount a volume, if an Event says so. */
@@ -96,7 +98,7 @@ export function diagnosePod(pod: Pod | undefined, context: DiagnosisContext): Di
   if (isPodReady(pod)) return undefined;
   const overdue = diagnosis(mountError === undefined ? 'NotReady' : 'MountFailed', mountError);
   return (
-    diagnoseContainer(pod, container) ??
+    diagnoseContainer(pod, container, context.isServer) ??
     diagnoseSidecars(pod) ??
     diagnoseScheduling(pod) ??
     (unchangedMs(pod, now) >= NOT_READY_TIMEOUT_MS ? overdue : undefined)
@@ -113,7 +115,7 @@ function diagnoseSidecars(pod: Pod): Diagnosis | undefined {
 }
 
 /** Why the container of a pod that is not ready cannot start, or ended with an error; undefined if it did neither. */
-export function diagnoseContainer(pod: Pod, name: string): Diagnosis | undefined {
+export function diagnoseContainer(pod: Pod, name: string, isServer = name === SERVER_CONTAINER): Diagnosis | undefined {
   if (isPodReady(pod)) return undefined;
   const container = blockingContainer(pod, name);
   const { reason = '', message } = container?.state?.waiting ?? {};
@@ -124,8 +126,8 @@ export function diagnoseContainer(pod: Pod, name: string): Diagnosis | undefined
   const ended = lastFailedState(container);
   if (ended !== undefined) {
     if (ended.reason === 'OOMKilled') return diagnosis('OutOfMemory', terminationDetail(ended));
-    const isServer = container?.name === SERVER_CONTAINER;
-    const problem = (isServer ? PROBLEMS_BY_EXIT_CODE[ended.exitCode] : undefined) ?? 'ContainerFailed';
+    const problem =
+      (isServer && container?.name === name ? PROBLEMS_BY_EXIT_CODE[ended.exitCode] : undefined) ?? 'ContainerFailed';
     return diagnosis(problem, terminationDetail(ended));
   }
   return isStartBlocked(container) ? diagnosis('ContainerFailed', message ?? reason) : undefined;

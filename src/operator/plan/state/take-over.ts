@@ -12,6 +12,7 @@ import {
 } from '../../../client/take-over/source-ensemble.ts';
 import { isPodReady, type Pod } from '../../resources/kubernetes.ts';
 import { joinHostPort, type MemberRole } from '../../resources/names.ts';
+import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import type { Observed, ObservedSource } from '../model/observed.ts';
 import { diagnosePod, elapsedMs, type Diagnosis } from '../shared/pod-diagnosis.ts';
@@ -126,7 +127,8 @@ export function sharedEnsemble(
   const oldServers = record.servers.map(({ id, name, host }) => {
     const pod = source.pods.find(({ metadata }) => metadata.name === name);
     const address = layout === undefined ? name : podAddress(pod, layout.clientPort);
-    const diagnosis = layout && diagnosePod(pod, { container: layout.container, now });
+    const diagnosis =
+      layout && diagnosePod(pod, { container: layout.container, isServer: revisionOf(pod) !== undefined, now });
     const isUp = layout === undefined || (pod !== undefined && isPodReady(pod));
     return probed({ id, name, host, isOwn: false, pod, address, diagnosis }, isUp);
   });

@@ -1,3 +1,4 @@
+import { SERVER_EXIT_CODES } from '../../../common/exit-codes.ts';
 import assert from 'node:assert/strict';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { TakeOver } from '../../../api/take-over.ts';
@@ -124,10 +125,11 @@ export class FakeTakeOver {
       const conditions = [
         { type: 'Ready', status: this.#isRunning(name) && this.leader !== undefined ? 'True' : 'False' },
       ];
+      const exitCode = SOURCE_PODS.includes(name) ? SERVER_EXIT_CODES.dataCorrupt : SERVER_EXIT_CODES.failed;
       const container = this.crashes(pod)
         ? {
             state: { waiting: { reason: 'CrashLoopBackOff' } },
-            lastState: { terminated: { exitCode: 1, message: 'cannot read snapshot.5' } },
+            lastState: { terminated: { exitCode, message: 'cannot read snapshot.5' } },
           }
         : { state: { running: { startedAt } } };
       const user = this.imageUser === undefined ? {} : { linux: { uid: this.imageUser } };

@@ -1,7 +1,7 @@
 import type { ObjectMeta } from '../../../api/objects.ts';
 import type { SourceLayout, TakeOverStatus } from '../../../api/take-over.ts';
 import { CONFIGURABLE_KEYS, KEYS_WITH_A_FIELD, SUPER_DIGEST_KEY } from '../../../api/zoo-cfg-keys.ts';
-import { STOP_DELAY_VARIABLE } from '../../../common/environment-variables.ts';
+import { REBUILD_VARIABLE, STOP_DELAY_VARIABLE } from '../../../common/environment-variables.ts';
 import type { Ensemble } from '../ensemble.ts';
 import { fingerprint } from '../fingerprint.ts';
 import type { ConfigMap, Probe } from '../kubernetes.ts';
@@ -20,6 +20,10 @@ import { replacementSecurity, securityKeys } from './source-security.ts';
 // new ones with the same host names and volumes. They have no owner, so that nothing deletes the servers along with something else.
 
 const REVISION_ANNOTATION = 'zabkeeper.dev/take-over-revision';
+
+/** A person sets it to `true` on a pod whose files zabkeeper cannot read. It ends with the pod, and counts from its next container on. */
+export const REBUILD_ANNOTATION = 'zabkeeper.dev/rebuild';
+
 const CONFIG_VOLUME = 'zabkeeper-config';
 
 /** The keys that mean the same in a pod of the source as in one of the operator's own. */
@@ -125,7 +129,13 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
     name,
     // The id comes from the file myid. So a server does not start in a directory that was detected wrongly.
     args: ['server', `${CONFIG_DIRECTORY}/zoo.cfg`],
-    env: [{ name: STOP_DELAY_VARIABLE, value: String(STOP_DELAY_MS) }],
+    env: [
+      { name: STOP_DELAY_VARIABLE, value: String(STOP_DELAY_MS) },
+      {
+        name: REBUILD_VARIABLE,
+        valueFrom: { fieldRef: { fieldPath: `metadata.annotations['${REBUILD_ANNOTATION}']` } },
+      },
+    ],
     // The Services of the source refer to their names.
     ports: predecessor.ports ?? [],
     startupProbe: byNumber(server.startupProbe),

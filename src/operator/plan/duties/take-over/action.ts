@@ -1,5 +1,6 @@
 import type { TakeOverStatus } from '../../../../api/take-over.ts';
 import { whyNotServing } from '../../../../client/take-over/source-ensemble.ts';
+import { REBUILD_ANNOTATION } from '../../../resources/take-over/interim-sets.ts';
 import type { Report } from '../../model/report.ts';
 import type { Step } from '../../model/step.ts';
 import { explainBriefly } from '../../shared/pod-diagnosis.ts';
@@ -63,11 +64,20 @@ export function awaitServing(
   // On the way back, no earlier duty reports why no server is probed.
   if (absent.length > 0 && source.storeProblem !== undefined) return hold('ClientSecretUnusable', source.storeProblem);
   const remedy = isFinal(record) ? 'Correct that' : 'Correct that, or change the goal';
-  for (const { name, diagnosis, probe } of absent) {
+  for (const { name, diagnosis, probe, pod, isOwn } of absent) {
     if (diagnosis === undefined || probe !== undefined) continue;
+    const problem = `${name}: ${explainBriefly(diagnosis)}`;
+    const isRebuildable = diagnosis.problem === 'DataCorrupt' && !isOwn && leader !== undefined;
+    if (isRebuildable && pod?.metadata.annotations?.[REBUILD_ANNOTATION] === 'true') {
+      return hold(
+        'TakeOverStalled',
+        `${problem}. It is rebuilt when Kubernetes starts its container again, within five minutes`,
+      );
+    }
+    const offer = `. To keep its files and rebuild it from the others, run: kubectl annotate pod ${name} ${REBUILD_ANNOTATION}=true`;
     return hold(
       'TakeOverStalled',
-      `${name}: ${explainBriefly(diagnosis)}. ${remedy}; no other server is changed meanwhile`,
+      `${problem}. ${remedy}; no other server is changed meanwhile${isRebuildable ? offer : ''}`,
     );
   }
   // A server elsewhere has no pod that would show it to be starting.

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import { parseSourceConfiguration } from '../../../../client/take-over/source-ensemble.ts';
-import type { ConfigMap } from '../../../resources/kubernetes.ts';
+import type { ConfigMap, Pod } from '../../../resources/kubernetes.ts';
 import { revisionOf } from '../../../resources/take-over/interim-sets.ts';
 import { FakeTakeOver } from '../../testing/fake-take-over.ts';
 import { SOURCE_PODS, sourceService, sourceSet } from '../../testing/sources.ts';
@@ -105,6 +105,21 @@ for (const situation of ['statefulSet', 'servers'] as const) {
       assertHolds(world, 'TakeOverStalled', /cannot read snapshot/);
       assert.equal(world.leader, 'zk-1');
       revert(world);
+    });
+
+    it('offers to rebuild only a replaced pod, whose server reads the annotation', () => {
+      const world = new FakeTakeOver(situation, 'Complete');
+      world.crashes = (pod) => revisionOf(pod) !== undefined || NEW_PODS.includes(pod.metadata.name);
+      assertHolds(world, 'TakeOverStalled', /cannot read snapshot/);
+      const offered = /run: kubectl annotate pod (\S+) zabkeeper.dev\/rebuild=true$/.exec(
+        world.cluster.condition('Ready').message,
+      )?.[1];
+      const replaced = world.namespace.list<Pod>('Pod').find((pod) => revisionOf(pod) !== undefined);
+      assert.equal(offered, replaced?.metadata.name, world.cluster.condition('Ready').message);
+      assert.equal(
+        JSON.stringify(replaced ?? {}).includes("annotations['zabkeeper.dev/rebuild']"),
+        offered !== undefined,
+      );
     });
 
     it('creates no member with an id below those of the source', () => {

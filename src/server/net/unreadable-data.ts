@@ -1,0 +1,24 @@
+import { existsSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { INITIALIZE_FILE, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
+import { fsyncPath } from '../../state/storage/node/durable-files.ts';
+import type { ZooConfig } from '../config/zoo-cfg.ts';
+
+/**
+ * Renames the snapshots and logs of a member that cannot read them, so that it synchronizes from the leader. Its id and its
+ * configuration stay, because Apache ZooKeeper may run in this directory again.
+ *
+ * @returns the new directories; none for a server that would vote with an empty disk, which could lose acknowledged writes.
+ */
+export function setUnreadableDataAside({ dataDir, dataLogDir, mayVoteWithoutData, standalone }: ZooConfig): string[] {
+  if (mayVoteWithoutData || standalone) return [];
+  rmSync(join(dataDir, INITIALIZE_FILE), { force: true });
+  const name = `unreadable.${Date.now()}`;
+  // dataDir is first: once its epoch files are gone, the member does not vote, whatever a crash leaves of the rest.
+  return [dataDir, dataLogDir].flatMap((directory) => {
+    if (!existsSync(join(directory, VERSION_DIRECTORY))) return [];
+    renameSync(join(directory, VERSION_DIRECTORY), join(directory, name));
+    fsyncPath(directory);
+    return [join(directory, name)];
+  });
+}
