@@ -69,10 +69,11 @@ test-changed: linux install ## run the parts of test-long that your changes can 
 check: install ## check format, types, lint, layers, dead code and generated files
 	@TAP='$(TAP)' .ci/check
 
-# The limit is in seconds of CPU for each process. The slowest file needs about 40.
+# The limit is in seconds of CPU for each process. The slowest file needs about 40. By default, Node would leave one core unused.
 unit: install ## run the unit tests [TESTS=glob] [SEED=n repeats their random inputs]
 	@export SEED=$(or $(SEED),$$RANDOM$$RANDOM); ulimit -t 300; \
-	  $(node_test) --import='$(CURDIR)/src/unit-test-setup.ts' $(if $(TESTS),'$(TESTS)','src/**/*.test.ts' 'e2e/{long,interop/full}/*.test.ts') || \
+	  $(node_test) --test-concurrency=$$(getconf _NPROCESSORS_ONLN) --import='$(CURDIR)/src/unit-test-setup.ts' \
+	    $(if $(TESTS),'$(TESTS)','src/**/*.test.ts' 'e2e/{long,interop/full}/*.test.ts') || \
 	  { echo "to repeat this run: make unit SEED=$$SEED"; exit 1; }
 
 sim: install ## simulate clusters with faults [SEED=n repeats one run] [RUNS=n] [FIRST=seed] [SCENARIO=text]
