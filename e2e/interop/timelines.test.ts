@@ -73,6 +73,32 @@ function startClient(t: TestContext, { program, args }: Command): (expected: str
 }
 
 describe('timelines', () => {
+  it('members that were restored to different points form no ensemble', { timeout: 120_000 }, async (t) => {
+    const ensemble = await startEnsemble(t, {});
+    const { members } = ensemble;
+    const leader = await ensemble.leader();
+    const backupOf = ({ spec }: Member): string => join(ensemble.directory, `backup-${spec.id}`);
+    for (const member of members) {
+      await create(leader, `/for${member.spec.id}`);
+      await zabctlJson('backup', backupOf(member), '--from-dir', ...directoriesOf(leader));
+    }
+    const restore = async (member: Member, source: Member): Promise<void> => {
+      await member.kill();
+      await member.wipe();
+      await zabctlJson('restore', backupOf(source), ...directoriesOf(member), '--epoch', '1100');
+      await member.start();
+    };
+    await Promise.all(members.map((member) => member.kill()));
+    for (const member of members) await restore(member, member);
+    for (const member of members) await untilLogged(member, /(from another restore[^]*){2}/);
+    for (const member of members) assert.equal((await statusOf(member)).serving, false);
+
+    const [first, second, third] = members as [Member, Member, Member];
+    await restore(second, first);
+    for (const member of [first, second]) assert.deepEqual(await created(member), ['for1']);
+    assert.equal((await statusOf(third)).serving, false);
+  });
+
   it('restores reuse no zxid, and old clients get "session expired"', { timeout: 180_000 }, async (t) => {
     const ensemble = await startEnsemble(t, { maxSessionTimeout: 600_000 });
     const { members, connectString } = ensemble;

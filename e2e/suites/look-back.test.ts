@@ -3,6 +3,7 @@ import { after, before, test } from 'node:test';
 import { waitFor } from '../support/wait-for.ts';
 import { createBackup, waitForBackup } from './support/backups.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
+import { eventMessages } from './support/events.ts';
 import { commandsOf, runCommands } from './support/guide.ts';
 import { apply, kubectl } from './support/kubectl.ts';
 import { recreateNamespace } from './support/namespaces.ts';
@@ -37,7 +38,6 @@ before(async () => {
   await apply(
     cluster.manifest({
       replicas: 1,
-      config: { 'admin.rateLimiterIntervalInMS': 100 },
       archive: { destination: s3.destination() },
     }),
   );
@@ -89,4 +89,46 @@ test('undo brings back a subtree, a value, and the changes of a period', async (
   await zabctl('set /app/config v3');
   await guide('A wrong value');
   assert.equal(await zabctl('get /app/config'), 'v1');
+});
+
+test('a changed key reaches the archiver without a restart', async () => {
+  const pods = () => shell('kubectl get pods -l app.kubernetes.io/component=archiver -o jsonpath={..containerID}');
+  const running = await pods();
+  assert.notEqual(running, '');
+  const rotate = async (secretAccessKey: string): Promise<void> => {
+    await apply({
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 's3', namespace },
+      stringData: { accessKeyId: 'me', secretAccessKey },
+    });
+    // A change of the pod makes the kubelet update its files at once.
+    await shell(`kubectl annotate pods -l app.kubernetes.io/component=archiver --overwrite key=${secretAccessKey}`);
+    await zabctl('create /app/rotated- -m persistentSequential');
+  };
+  await rotate('revoked');
+  await cluster.waitForCondition('ArchiveHealthy', { reason: 'ArchiveFailing', message: /credentials/ }, 240_000);
+  await rotate('a-secret-key');
+  await cluster.waitUntilReady(240_000);
+  assert.equal(await pods(), running);
+});
+
+test('the archive of a hibernated cluster can be read, and waking it raises no alarm', async () => {
+  const hibernate = (hibernated: boolean) =>
+    shell(`kubectl patch cc example --type=merge -p '{"spec":{"hibernated":${hibernated}}}'`);
+  const alarms = await eventMessages(namespace, 'ArchiveFailing');
+  await hibernate(true);
+  await shell(
+    'kubectl wait --for=delete pods -l app.kubernetes.io/instance=example,app.kubernetes.io/component!=backup --timeout=50s',
+  );
+  assert.match(
+    await shell(
+      `kubectl zab get /app/config --at '${new Date(Date.parse(times['2026-05-04T14:04:00Z'] ?? '') + 1000).toUTCString()}'`,
+    ),
+    /^v[12]/m,
+  );
+  await assert.rejects(shell('kubectl zab undo /app --to -1m --yes'), /example is hibernated/);
+  await hibernate(false);
+  await cluster.waitUntilReady();
+  assert.equal(await eventMessages(namespace, 'ArchiveFailing'), alarms);
 });
