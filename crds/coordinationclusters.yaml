@@ -3880,7 +3880,7 @@ spec:
                           message: bootstrap.restore must have exactly one of backup (a CoordinationBackup), archive (a point in time), s3 (a bucket) and volume (a PersistentVolumeClaim)
                         - rule: "!has(self.archive) || !has(self.sha256)"
                           message: "bootstrap.restore.sha256 is the checksum of one file: an archive has none"
-                      description: What every member restores before it starts. Sessions and ephemeral znodes are left out.
+                      description: What the ensemble is restored from. It can be removed once the ensemble is formed. Sessions and ephemeral znodes are left out.
                     join:
                       type: object
                       properties:
@@ -5321,7 +5321,7 @@ spec:
                             - epoch
                             - zxid
                     survivor:
-                      description: The member that the ensemble is recovered from.
+                      description: "The member that the others get their data from: the survivor, or the one that has restored from a volume."
                       type: object
                       properties:
                         name:
@@ -5539,7 +5539,7 @@ spec:
             - rule: "!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated"
               message: "hibernated cannot be changed while paused is set: set paused to false first"
               fieldPath: .spec.hibernated
-            - rule: "!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))"
+            - rule: "!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap)) || self.status.bootstrap.phase == 'Completed' && oldSelf.spec.?bootstrap.?restore.hasValue() && (!has(self.spec.bootstrap) || self.spec.?bootstrap.?restore.?archive.hasValue() && oldSelf.spec.?bootstrap.?restore.?archive.hasValue() && (has(self.spec.bootstrap.restore.archive.destination) ? has(oldSelf.spec.bootstrap.restore.archive.destination) && self.spec.bootstrap.restore.archive.destination == oldSelf.spec.bootstrap.restore.archive.destination : !has(oldSelf.spec.bootstrap.restore.archive.destination)) && (has(self.spec.bootstrap.restore.archive.clusterName) ? has(oldSelf.spec.bootstrap.restore.archive.clusterName) && self.spec.bootstrap.restore.archive.clusterName == oldSelf.spec.bootstrap.restore.archive.clusterName : !has(oldSelf.spec.bootstrap.restore.archive.clusterName)) && (has(self.spec.bootstrap.restore.archive.clusterNamespace) ? has(oldSelf.spec.bootstrap.restore.archive.clusterNamespace) && self.spec.bootstrap.restore.archive.clusterNamespace == oldSelf.spec.bootstrap.restore.archive.clusterNamespace : !has(oldSelf.spec.bootstrap.restore.archive.clusterNamespace)) && (has(self.spec.bootstrap.restore.archive.to) ? has(oldSelf.spec.bootstrap.restore.archive.to) && self.spec.bootstrap.restore.archive.to == oldSelf.spec.bootstrap.restore.archive.to : !has(oldSelf.spec.bootstrap.restore.archive.to)) && (has(self.spec.bootstrap.restore.archive.timeline) ? has(oldSelf.spec.bootstrap.restore.archive.timeline) && self.spec.bootstrap.restore.archive.timeline == oldSelf.spec.bootstrap.restore.archive.timeline : !has(oldSelf.spec.bootstrap.restore.archive.timeline)))"
               message: "bootstrap cannot be changed once the bootstrap has started: use spec.restore to restore another snapshot"
               fieldPath: .spec.bootstrap
             - rule: "!self.spec.hibernated || self.spec.replicas == oldSelf.spec.replicas"

@@ -196,3 +196,12 @@ test('the same manifest restores its archive again and again', async () => {
   assert.equal((await cluster.status()).bootstrap?.origin, 'Restored');
   assert.ok((await czxidOf('/two')) > (await czxidOf('/one')) + 2 ** 32);
 });
+
+test('a formed cluster lets allowEmpty and then the whole bootstrap go, but accepts no other source', async () => {
+  const withArchive = (archive: object) => apply(cluster.manifest({ ...spec, bootstrap: { restore: { archive } } }));
+  await assert.rejects(withArchive({ to: '0x1' }), /bootstrap cannot be changed/);
+  await withArchive({});
+  await apply(cluster.manifest({ ...spec, bootstrap: undefined }));
+  assert.equal(await field('.spec.bootstrap'), '');
+  await cluster.waitUntilReady();
+});

@@ -32,7 +32,9 @@ export const bootstrap = z
   .object({
     restore: restoreRequest('bootstrap.restore')
       .meta(validated(...restoreRules('bootstrap.restore')))
-      .describe('What every member restores before it starts. Sessions and ephemeral znodes are left out.')
+      .describe(
+        'What the ensemble is restored from. It can be removed once the ensemble is formed. Sessions and ephemeral znodes are left out.',
+      )
       .optional(),
     join: join.optional(),
     takeOver: takeOver.optional(),

@@ -31,6 +31,21 @@ import { TAKE_OVER_RULES } from './take-over.ts';
 /** In CEL: the ensemble has not been formed yet. */
 const NOT_FORMED = "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed'";
 
+const ARCHIVE = 'spec.bootstrap.restore.archive';
+const SAME_ARCHIVE = ['destination', 'clusterName', 'clusterNamespace', 'to', 'timeline']
+  .map((field) => `${ARCHIVE}.${field}`)
+  .map(
+    (path) => `(has(self.${path}) ? has(oldSelf.${path}) && self.${path} == oldSelf.${path} : !has(oldSelf.${path}))`,
+  )
+  .join(' && ');
+const namesArchive = (object: string): string => `${object}.spec.?bootstrap.?restore.?archive.hasValue()`;
+
+/**
+ * A completed restore is removed, or only `allowEmpty` changes. Both decide what the manifest does to a future cluster. Another source stays
+ * rejected, because it would look like a restore and do nothing.
+ */
+const RETIRES_RESTORE = `self.status.bootstrap.phase == 'Completed' && oldSelf.spec.?bootstrap.?restore.hasValue() && (!has(self.spec.bootstrap) || ${namesArchive('self')} && ${namesArchive('oldSelf')} && ${SAME_ARCHIVE})`;
+
 /** The kinds of the group; each has a file in `crds/`. */
 export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
   {
@@ -88,7 +103,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
         '.spec.hibernated',
       ),
       rule(
-        "!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap))",
+        `!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap)) || ${RETIRES_RESTORE}`,
         'bootstrap cannot be changed once the bootstrap has started: use spec.restore to restore another snapshot',
         '.spec.bootstrap',
       ),
