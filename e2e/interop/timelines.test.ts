@@ -168,6 +168,16 @@ describe('timelines', () => {
     await runOnAll('reinstate', '--epoch', '2100', '--force');
     await ensemble.startAll();
     assert.deepEqual(await created(leader), ['kept', 'mistake']);
+
+    // As the operator restores from a volume: one member reads it, and then all get the same command.
+    await leader.kill();
+    await zabctlJson('restore', backup, '--replace', '--epoch', '3100', ...directoriesOf(leader));
+    await runOnAll('recover', '--empty', '--epoch', '3100');
+    await ensemble.startAll();
+    for (const member of members) assert.deepEqual(await created(member), ['kept']);
+    await runOnAll('reinstate', '--epoch', '3100', '--force');
+    await ensemble.startAll();
+    for (const member of members) assert.deepEqual(await created(member), ['kept', 'mistake']);
   });
 
   it('one member of three recovers the ensemble, and the other two stay out', { timeout: 180_000 }, async (t) => {

@@ -81,8 +81,8 @@ test('a cluster restores a snapshot by its location, and explains a wrong locati
   assert.ok(source?.status?.location);
   const file = source.status.location.replace('volume://backups/of/zoo/', '');
   const volume = { claimName: 'backups', path: 'of/zoo', file };
-  // Only one node at a time can mount this volume.
-  const restore = (from: object) => apply(restoredFromVolume.manifest({ replicas: 1, bootstrap: { restore: from } }));
+  // Only one node at a time can mount this volume, and the cluster has three members.
+  const restore = (from: object) => apply(restoredFromVolume.manifest({ bootstrap: { restore: from } }));
   await restore({ volume: { ...volume, path: 'of/another' } });
   await restoredFromVolume.waitForCondition('Accepted', {
     reason: 'SnapshotUnusable',
@@ -99,6 +99,7 @@ test('a cluster restores a snapshot by its location, and explains a wrong locati
   assert.deepEqual(await restoredFromVolume.pods(), [], 'no member is started');
   await restore({ volume, sha256: source.status.sha256 });
   await restoredFromVolume.waitUntilReady();
+  assert.doesNotMatch(JSON.stringify(await restoredFromVolume.pods()), /"claimName":"backups"/);
   const name = 'of-restored';
   await createBackup(namespace, name, { clusterRef: { name: restoredFromVolume.name }, destination: s3.destination() });
   const copy = await waitForBackup(namespace, name);

@@ -104,7 +104,6 @@ test('kubectl apply upgrades the operator, which restarts each member once, the 
 
 test('a backup of the previous version is unchanged, and a new cluster restores it', async () => {
   const bootstrap = { restore: { backup: { name: 'before' } } };
-  // Only one node at a time can mount the volume with the backup.
   await apply(restored.manifest({ replicas: 1, bootstrap }));
   await restored.waitUntilReady();
   const printed = (await client.run('list_children', restored.address, '/before')).split('\n');

@@ -82,7 +82,9 @@ export const recoveryStatus = z
     survivor: z
       .object({ name: z.string().describe('Its pod.'), zxid: z.string().describe('Its last transaction.') })
       .optional()
-      .describe('The member that the ensemble is recovered from.'),
+      .describe(
+        'The member that the others get their data from: the survivor, or the one that has restored from a volume.',
+      ),
     toReinstate: z
       .object({
         epoch: z.int().describe('The first epoch of the cancelled timeline.'),

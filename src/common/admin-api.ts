@@ -59,7 +59,10 @@ export interface AdminStatus {
   readonly serving: boolean;
   /** It has no quorum, and answers clients that accept a read-only server. */
   readonly readOnly: boolean;
+  /** That of its leader; 0 while it has none. */
   readonly epoch: number;
+  /** The epoch of the last leader that it has synchronized with, which it keeps without a leader. */
+  readonly currentEpoch?: number | undefined;
   /** As `0x300000005`. */
   readonly lastZxid: string;
   /** Absent if its data was never restored or recovered. */

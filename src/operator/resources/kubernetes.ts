@@ -259,7 +259,11 @@ export interface Pod extends KubeObject {
       readonly configMap?: { readonly name?: string } | undefined;
     }[];
     /** With restart policy `Always`, an init container is a sidecar and keeps running. */
-    readonly initContainers?: readonly { readonly name: string; readonly restartPolicy?: string }[];
+    readonly initContainers?: readonly {
+      readonly name: string;
+      readonly restartPolicy?: string;
+      readonly volumeMounts?: readonly { readonly name: string }[] | undefined;
+    }[];
   };
   readonly status?: {
     readonly phase?: string;

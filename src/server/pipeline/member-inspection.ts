@@ -5,21 +5,17 @@ import type { MemberParts } from './member-parts.ts';
 import type { Inspection, MemberStatus } from './member-status.ts';
 
 /** The state and the counts of a member, for `/status` and metrics. */
-export function memberStatus({
-  config,
-  step,
-  database,
-  replies,
-  clients,
-  readOnlyMode,
-  role,
-}: MemberParts): MemberStatus {
+export function memberStatus(
+  { config, step, database, replies, clients, readOnlyMode, role }: MemberParts,
+  currentEpoch: number,
+): MemberStatus {
   const { current } = role;
   return {
     role: current,
     isReadOnly: readOnlyMode.isActive,
     lastZxid: database.lastZxid,
     epoch: current.state === 'looking' ? 0 : current.epoch,
+    currentEpoch,
     timeline: readTimeline(database),
     znodes: database.znodeCount,
     ephemerals: database.ephemeralCount,

@@ -14,7 +14,10 @@ export interface MemberStatus {
   /** Whether the member has no leader and serves clients that accept a read-only server. */
   readonly isReadOnly: boolean;
   readonly lastZxid: Zxid;
+  /** 0 without a leader. */
   readonly epoch: number;
+  /** The epoch of the last leader that it has synchronized with. */
+  readonly currentEpoch: number;
   /** Absent if its data was never restored or recovered. */
   readonly timeline?: Timeline | undefined;
   readonly znodes: number;

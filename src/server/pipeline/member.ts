@@ -107,7 +107,7 @@ class ZabMember implements Member {
   }
 
   status(): MemberStatus {
-    return memberStatus(this.#parts);
+    return memberStatus(this.#parts, this.#zab?.currentEpoch() ?? 0);
   }
 
   ensemble(): EnsembleStatus {

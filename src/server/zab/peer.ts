@@ -118,6 +118,10 @@ class Peer implements ZabPeer {
     return mayVote && membership.weightOf(serverId) > 0;
   }
 
+  currentEpoch(): number {
+    return this.#context.currentEpoch;
+  }
+
   #process(input: ZabInput): void {
     assert((this.#role === undefined) === (input.type === 'start'), `the input '${input.type}' is out of order`);
     this.#dispatch(input);

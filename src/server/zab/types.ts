@@ -317,4 +317,6 @@ export interface ZabPeer {
   learners(): readonly LearnerStatus[];
   /** Whether this server counts in quorums: it votes in the committed configuration and has not lost its data. */
   isVoting(): boolean;
+  /** The epoch of the last leader that this server has synchronized with. An election compares it first. */
+  currentEpoch(): number;
 }

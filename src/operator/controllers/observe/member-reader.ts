@@ -40,6 +40,7 @@ export const memberReport: z.ZodType<MemberReport> = z.object({
   state: z.enum(MEMBER_STATES),
   serving: z.boolean(),
   epoch: z.int(),
+  currentEpoch: z.int().optional(),
   lastZxid: z.string(),
   leaderId: z
     .int()

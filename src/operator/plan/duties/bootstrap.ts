@@ -3,6 +3,7 @@ import { sourceAccess } from '../../resources/backup/snapshot-access.ts';
 import { deleteIfHeld } from '../shared/job-progress.ts';
 import { explain } from '../shared/pod-diagnosis.ts';
 import { addFinalizer } from '../shared/prerequisites.ts';
+import { formingReplicas } from '../state/bootstrap-decision.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
 import { listAbsent } from '../state/member-health.ts';
 import { initialMembership } from '../state/membership.ts';
@@ -21,7 +22,12 @@ export function decideBootstrapOnce(state: ClusterState): DutyResult {
   const latch: BootstrapLatch =
     restored === undefined
       ? bootstrapDecision.latch
-      : { ...bootstrapDecision.latch, origin: 'Restored', restoreFrom: restored };
+      : {
+          ...bootstrapDecision.latch,
+          origin: 'Restored',
+          restoreFrom: restored,
+          replicas: formingReplicas(cluster, restored),
+        };
   const operation = latch.phase === 'Completed' ? 'WakeUp' : undefined;
   // A configuration from a copied status or an earlier attempt is overwritten: server-side apply cannot remove fields of another manager.
   const membership = cluster.status?.membership && initialMembership(cluster, latch);
@@ -42,7 +48,7 @@ function describe({ origin, replicas, restoreFrom }: BootstrapLatch): string {
   if (origin === 'ExistingVolumes')
     return `Starting ${replicas} members with the volumes of an earlier cluster of this name`;
   const source = restoreFrom === undefined ? '' : ` from ${sourceAccess(restoreFrom).url}`;
-  return `Forming a new ensemble of ${replicas} members${source}`;
+  return `Forming a new ensemble of ${replicas} member${replicas === 1 ? '' : 's'}${source}`;
 }
 
 /** Waits until all members of a new ensemble serve together, then marks the latch as completed. */

@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import * as fc from 'fast-check';
 import { parseCoordinationBackup, type CoordinationBackup } from '../../../api/coordination-backup.ts';
-import { RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
-import type { Job, PersistentVolumeClaim } from '../../resources/kubernetes.ts';
+import { mountsRestoreSource, RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
+import type { Job } from '../../resources/kubernetes.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
-import type { CheckOutcome } from '../testing/fake-snapshot-checks.ts';
+import { BACKUP_CLAIM, type CheckOutcome } from '../testing/fake-snapshot-checks.ts';
 
 const sha256 = 'ab'.repeat(32);
 const bucket = { bucket: 'backups', endpoint: 'http://s3:7070', credentialsSecretRef: { name: 'keys' } };
@@ -306,10 +306,6 @@ function backup(options: BackupOptions = {}): CoordinationBackup {
   } as Parameters<typeof parseCoordinationBackup>[0]);
 }
 
-function claim(...accessModes: readonly string[]): PersistentVolumeClaim {
-  return { apiVersion: 'v1', kind: 'PersistentVolumeClaim', metadata: { name: 'disk' }, spec: { accessModes } };
-}
-
 /** A cluster that restores, after some reconciles in which the operator observes these objects. */
 function reconciledWith(restore: object, objects: Partial<Observed>, spec: object = {}): FakeCluster {
   const cluster = restoringCluster(restore, spec);
@@ -336,11 +332,14 @@ describe('spec.bootstrap.restore', () => {
     assert.equal(cluster.status.bootstrap?.origin, 'Restored');
   });
 
-  test('can name a volume that all members can mount', () => {
-    const single = reconciledWith(volume, { restoreClaim: claim('ReadWriteOnce') }, { replicas: 1 });
-    assert.equal(single.status.bootstrap?.origin, 'Restored');
-    const shared = reconciledWith(volume, { restoreClaim: claim('ReadWriteMany') });
-    assert.equal(shared.status.bootstrap?.origin, 'Restored');
+  test('can name a volume that only one node can mount: one member restores, and releases it once the others have joined', () => {
+    const cluster = reconciledWith(volume, { restoreClaim: BACKUP_CLAIM });
+    assert.deepEqual([cluster.status.bootstrap?.origin, cluster.status.bootstrap?.replicas], ['Restored', 1]);
+    for (let second = 0; second < 60 && cluster.status.phase !== 'Ready'; second++) cluster.run(1);
+    assert.equal(cluster.status.phase, 'Ready');
+    assert.deepEqual(cluster.lastWrites, [5, 5, 5]);
+    assert.deepEqual(cluster.restarted, ['test-0']);
+    assert.deepEqual([...cluster.pods.values()].filter(mountsRestoreSource), []);
   });
 
   test('waits for a backup that is running', () => {
@@ -395,11 +394,6 @@ describe('spec.bootstrap.restore', () => {
       /pods of another namespace cannot mount\. Restore in namespace other/,
     ],
     'is on a volume that does not exist': [volume, {}, /^PersistentVolumeClaim disk does not exist\. Create it/],
-    'is on a volume that only one node can mount': [
-      volume,
-      { restoreClaim: claim('ReadWriteOnce') },
-      /^3 members cannot mount .* Set spec\.replicas to 1/,
-    ],
   };
   for (const [what, [restore, observed, message]] of Object.entries(unavailable)) {
     test(`blocks the cluster if the backup ${what}`, () => {

@@ -9,6 +9,8 @@ export interface MemberReport extends Pick<
   /** Undefined instead of null. */
   readonly leaderId?: NonNullable<AdminStatus['leaderId']> | undefined;
   readonly learners?: readonly Pick<NonNullable<AdminStatus['learners']>[number], 'id' | 'lag'>[] | undefined;
+  /** Servers before version 0.4 do not report it. */
+  readonly currentEpoch?: AdminStatus['currentEpoch'];
   readonly voting?: AdminStatus['voting'] | undefined;
   /** Servers of version 0.1 do not report it. */
   readonly dataSize?: AdminStatus['dataSize'] | undefined;

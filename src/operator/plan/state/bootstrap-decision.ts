@@ -1,4 +1,5 @@
 import { VOTERS_MAX, type BootstrapLatch, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { RestoreSource } from '../../../api/restore.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import { allMemberSlots, isMemberClaim, ordinalOfClaim, selectorLabels } from '../../resources/names.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
@@ -83,12 +84,18 @@ function unusable(problem: string, remedy: string): BootstrapDecision {
   return { problem: { reason: 'ExistingVolumesUnusable', message: `${problem}. ${KEEP_VOLUMES}. ${remedy}` } };
 }
 
+/** How many members form a new ensemble. A volume may attach to only one node, so one member restores from it, and scaling adds the others. */
+export function formingReplicas({ spec }: CoordinationCluster, restoreFrom: RestoreSource | undefined): number {
+  return restoreFrom?.volume === undefined ? spec.replicas : 1;
+}
+
 /** What the manifest asks for that differs from the bootstrap under way; undefined if nothing does. */
 export function bootstrapChange(
-  { spec: { replicas } }: CoordinationCluster,
+  cluster: CoordinationCluster,
   latch: BootstrapLatch,
   restore: RestoreSourceState | undefined,
 ): string | undefined {
+  const replicas = formingReplicas(cluster, latch.restoreFrom);
   if (replicas !== latch.replicas) return `spec.replicas changed from ${latch.replicas} to ${replicas}`;
   // A source that has become unavailable since the decision does not count as a change of the manifest.
   if (restore !== undefined && 'problem' in restore) return undefined;

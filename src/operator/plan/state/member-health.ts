@@ -82,6 +82,11 @@ export function isAbsentForLong({ pod, isInSync, isPodReady }: Member, now: stri
   return !isPodReady && unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;
 }
 
+/** Whether no node runs the pod with its volumes, which may last for good. */
+export function lacksNode({ diagnosis }: Member): boolean {
+  return diagnosis?.problem === 'Unschedulable' || diagnosis?.problem === 'MountFailed';
+}
+
 /** Whether a joining member has failed, or has not synchronized within `timeoutMs`. */
 export function hasJoinTimedOut(
   { pod, hasLivePod, isInSync, diagnosis }: Member,

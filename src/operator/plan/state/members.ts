@@ -14,7 +14,8 @@ import {
   type MemberSlot,
 } from '../../resources/names.ts';
 import { templateFingerprint } from '../../resources/pod-template.ts';
-import { RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
+import { activeRecovery } from '../../resources/backup/recovery-record.ts';
+import { mountsRestoreSource, RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
 import { zooCfg } from '../../resources/zoo-cfg.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
@@ -121,9 +122,9 @@ export function observeMembers(ensemble: Ensemble, stage: Stage, observed: Obser
   );
   return allMemberSlots(cluster).map((slot) =>
     observedMember(slot, observed, nearlyFull.has(slot.podName), (pod) => {
-      return (
-        differs(pod, wanted[slot.role]) || !mounts(pod.spec, configMap) || (stage === 'Running' && repeatsRestore(pod))
-      );
+      if (differs(pod, wanted[slot.role]) || !mounts(pod.spec, configMap)) return true;
+      const report = observed.reports.get(slot.podName);
+      return (stage === 'Running' && repeatsRestore(pod)) || mustReleaseSource(pod, report, cluster, stage);
     }),
   );
 }
@@ -245,6 +246,22 @@ export function mounts(spec: Pod['spec'], configMap: string | undefined): boolea
  */
 function repeatsRestore(pod: Pod): boolean {
   return failedInitContainer(pod)?.name === RESTORE_CONTAINER;
+}
+
+/**
+ * Whether the pod has to end so that backups and the archiver can use the volume that it has restored from. A new ensemble grows to its
+ * size first, so that the restart interrupts no client.
+ */
+function mustReleaseSource(
+  pod: Pod,
+  report: MemberReport | undefined,
+  cluster: CoordinationCluster,
+  stage: Stage,
+): boolean {
+  if (!mountsRestoreSource(pod)) return false;
+  if (stage === 'Recovering') return activeRecovery(cluster)?.survivor !== undefined;
+  const voters = report?.configuration.servers.filter(({ role }) => role === 'participant') ?? [];
+  return stage === 'Running' && voters.length >= cluster.spec.replicas;
 }
 
 /** A pod created after the deletion request only waits for a new claim; an older one keeps the claim until it ends. */

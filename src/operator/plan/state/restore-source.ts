@@ -32,7 +32,7 @@ export function restoreSource(cluster: CoordinationCluster, observed: Observed):
   if ('source' in resolved && !hasDestination(resolved.source)) return { field, ...unavailable(explainPruned(field)) };
   return {
     field,
-    ...(('source' in resolved ? volumeProblem(cluster, field, resolved.source, observed) : undefined) ?? resolved),
+    ...(('source' in resolved ? volumeProblem(field, resolved.source, observed) : undefined) ?? resolved),
   };
 }
 
@@ -100,25 +100,9 @@ function fromBackup(
   return { source: { ...location, ...(status.sha256 === undefined ? {} : { sha256: status.sha256 }) } };
 }
 
-/** Several members read the volume at the same time, so several nodes must be able to mount it. */
-function volumeProblem(
-  { spec }: CoordinationCluster,
-  field: string,
-  { volume }: RestoreSource,
-  { restoreClaim: claim }: Observed,
-): Resolution | undefined {
-  if (volume === undefined) return undefined;
-  const { claimName } = volume;
-  if (claim === undefined) {
-    return unavailable(`PersistentVolumeClaim ${claimName} does not exist. Create it, or correct ${field}`);
-  }
-  const modes = claim.spec.accessModes ?? [];
-  if (spec.replicas === 1 || modes.some((mode) => mode === 'ReadWriteMany' || mode === 'ReadOnlyMany'))
-    return undefined;
-  return unavailable(
-    `${spec.replicas} members cannot mount PersistentVolumeClaim ${claimName} at the same time (${modes.join(', ')}). ` +
-      'Set spec.replicas to 1 and scale up afterwards, or restore from a bucket',
-  );
+function volumeProblem(field: string, { volume }: RestoreSource, { restoreClaim }: Observed): Resolution | undefined {
+  if (volume === undefined || restoreClaim !== undefined) return undefined;
+  return unavailable(`PersistentVolumeClaim ${volume.claimName} does not exist. Create it, or correct ${field}`);
 }
 
 function unavailable(message: string): Resolution {

@@ -40,7 +40,11 @@ export function snapshotCheck(
   observed: Observed,
 ): SnapshotCheck {
   const { jobs, pods, creationError } = observed.restoreCheck ?? { jobs: [], pods: [] };
-  const wantedJob = restoreCheckJob(cluster, source, image, observed.hasAssignedIds);
+  const isArchiverScheduled = observed.archiver?.pods.some(({ spec }) => spec?.nodeName !== undefined);
+  const wantedJob = restoreCheckJob(cluster, source, image, {
+    hasAssignedIds: observed.hasAssignedIds,
+    isArchiverScheduled,
+  });
   const job = jobs.find(({ metadata }) => metadata.name === wantedJob.metadata.name);
   const obsoleteJobs = jobs.filter((one) => one !== job);
   const known = { source, wantedJob, job, obsoleteJobs };

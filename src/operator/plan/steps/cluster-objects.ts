@@ -1,5 +1,5 @@
 import type { KubeObject } from '../../../api/objects.ts';
-import { recoveryRecord } from '../../resources/backup/recovery-record.ts';
+import { awaitsReader, recoveryRecord } from '../../resources/backup/recovery-record.ts';
 import { recoveredConfigMap, withRecovery, withReinstatement } from '../../resources/backup/recovery.ts';
 import { withRestore } from '../../resources/backup/restore.ts';
 import { bootstrappedConfigMap } from '../../resources/bootstrapped.ts';
@@ -14,6 +14,7 @@ import {
   DATA_CLAIM,
   OBSERVER_LABEL,
   recoveredConfigMapName,
+  type MemberRole,
 } from '../../resources/names.ts';
 import { clientService, peerService } from '../../resources/services.ts';
 import { ownServiceAccount } from '../../resources/service-account.ts';
@@ -21,6 +22,7 @@ import { statefulSet, type ClaimOptions, type StatefulSetOptions } from '../../r
 import type { Step } from '../model/step.ts';
 import { deleteIfUnchanged } from '../shared/deletions.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
+import { lacksNode } from '../state/member-health.ts';
 import { SERVING_STAGES } from '../state/stage.ts';
 import { memberServiceSteps, networkPolicySteps } from './network-objects.ts';
 
@@ -43,7 +45,7 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
     {
       do: 'apply',
       kind: 'StatefulSet',
-      object: onlyOver(observed.statefulSet, inRecovery(state, ensemble, voterSet(state, ensemble))),
+      object: onlyOver(observed.statefulSet, inRecovery(state, ensemble, 'participant', voterSet(state, ensemble))),
     },
     ...observerSet(state, ensemble),
     ...(isIn(state, SERVING_STAGES)
@@ -65,14 +67,21 @@ function marks({ cluster, observed: { existing } }: ClusterState): ConfigMap[] {
   ];
 }
 
-function inRecovery(
-  { cluster, recovery, operatorImage }: ClusterState,
-  ensemble: Ensemble,
-  set: StatefulSet,
-): StatefulSet {
-  if (recovery !== undefined) return withRecovery(set, recovery, ensemble, operatorImage);
-  const ended = recoveryRecord(cluster);
-  return ended?.toReinstate === undefined ? set : withReinstatement(set, ended, ensemble, operatorImage);
+function inRecovery(state: ClusterState, ensemble: Ensemble, role: MemberRole, set: StatefulSet): StatefulSet {
+  const { cluster, recovery, operatorImage } = state;
+  if (recovery === undefined) {
+    const ended = recoveryRecord(cluster);
+    return ended?.toReinstate === undefined ? set : withReinstatement(set, ended, ensemble, operatorImage);
+  }
+  const readers = role === 'participant' ? readerCount(state) : 0;
+  const replicas = awaitsReader(recovery) ? Math.min(set.spec.replicas, readers) : set.spec.replicas;
+  return withRecovery({ ...set, spec: { ...set.spec, replicas } }, recovery, ensemble, operatorImage);
+}
+
+/** The first voter reads the volume of a restore. If no node can mount both its volume and that one, the next voter tries too. */
+function readerCount({ members, observed }: ClusterState): number {
+  const able = members.find((member) => member.slot.role === 'participant' && !lacksNode(member));
+  return Math.max((able?.slot.index ?? Infinity) + 1, observed.statefulSet?.spec.replicas ?? 0);
 }
 
 /**
@@ -112,7 +121,9 @@ function observerSet(state: ClusterState, ensemble: Ensemble): readonly Step[] {
   }
   const claims = claimOptions(cluster.spec.storage, existing);
   const set = statefulSet(ensemble, 'observer', { initialize: false, ...claims });
-  return [{ do: 'apply', kind: 'StatefulSet', object: onlyOver(existing, inRecovery(state, ensemble, set)) }];
+  return [
+    { do: 'apply', kind: 'StatefulSet', object: onlyOver(existing, inRecovery(state, ensemble, 'observer', set)) },
+  ];
 }
 
 /** The claim template is immutable in an existing StatefulSet, so it stays as it is; volumes are expanded one by one. */

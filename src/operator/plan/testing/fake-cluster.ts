@@ -9,7 +9,7 @@ import {
 } from '../../../api/coordination-cluster.ts';
 import type { Restrictions } from '../../../api/restrictions.ts';
 import { unreachable } from '../../../common/errors.ts';
-import type { Pod } from '../../resources/kubernetes.ts';
+import type { PersistentVolumeClaim, Pod } from '../../resources/kubernetes.ts';
 import { KUBECTL_RESTART_ANNOTATION, ORPHAN_FINALIZER } from '../../resources/names.ts';
 import { superUser } from '../../resources/operator-secret.ts';
 import type { Observed } from '../model/observed.ts';
@@ -46,6 +46,8 @@ export class FakeCluster extends FaultyCluster {
   operatorKey = 'the first key';
   /** What the installer allows. */
   restrictions: Restrictions = {};
+  /** The claim that a restore names. */
+  restoreClaim: PersistentVolumeClaim | undefined;
   /** A webhook adds an init container to each pod. */
   hasInjector = false;
   readonly tls = new FakeTls(this.kubernetes);
@@ -176,6 +178,7 @@ export class FakeCluster extends FaultyCluster {
       podCreationErrors: new Map(kubernetes.podCreationErrors),
       claims: [...this.claims.values()],
       claimsOnLostNodes: new Set(),
+      restoreClaim: this.restoreClaim,
       restoreCheck: this.snapshotChecks.observe(),
       unreachableClaims: new Set(kubernetes.unreachableClaims),
       ...this.tls.observe(new Map(reachable.map((server) => [server.name, ensemble.report(server)]))),

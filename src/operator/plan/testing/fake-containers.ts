@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import type { KubeObject } from '../../../api/objects.ts';
 import { BOOTSTRAPPED_VARIABLE, TIMELINE_EPOCH_VARIABLE } from '../../../common/environment-variables.ts';
-import { RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
-import type { ConfigMap, EnvVar } from '../../resources/kubernetes.ts';
+import { mountsRestoreSource, RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
+import { STORE_VOLUME } from '../../resources/backup/snapshot-access.ts';
+import type { ConfigMap, EnvVar, Pod, PodTemplate } from '../../resources/kubernetes.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
 import { MAY_ONLY_VOTE, type FakeDisk } from './fake-ensemble.ts';
 
@@ -38,6 +39,14 @@ export function startContainers(
   const epoch = Number(server?.env?.find(({ name }) => name === TIMELINE_EPOCH_VARIABLE)?.value ?? 0);
   // The server refuses the data of an earlier timeline like damaged data.
   if (disk.lastWrite !== undefined && (disk.timelineEpoch ?? 0) < epoch) disk.isCorrupt = true;
+}
+
+/** The volume of a restore may attach to only one node. A pod without a node does not hold it. */
+export function checkSingleReader(pods: Iterable<Pod>, { volumes }: PodTemplate['spec'], podName: string): void {
+  if (!volumes.some(({ name }) => name === STORE_VOLUME)) return;
+  const isScheduled = ({ status }: Pod): boolean => status?.phase !== 'Pending';
+  const holder = [...pods].find((pod) => mountsRestoreSource(pod) && isScheduled(pod));
+  assert.equal(holder?.metadata.name, undefined, `${podName} needs a volume that another pod has mounted`);
 }
 
 /** The commands `restore`, `recover` and `reinstate` of zabctl. */

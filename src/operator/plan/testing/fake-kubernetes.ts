@@ -20,7 +20,7 @@ import {
 import { statefulClaims } from '../../resources/stateful-pod.ts';
 import type { Step } from '../model/step.ts';
 import { assertNoImmutableChange } from './api-validation.ts';
-import { startContainers, type FakeContainers } from './fake-containers.ts';
+import { checkSingleReader, startContainers, type FakeContainers } from './fake-containers.ts';
 import { configurationIn, type FakeConfiguration, type FakeDisk, type FakeServer } from './fake-ensemble.ts';
 
 /** What the server's process in a pod does. Pending: it has not started, since its volume or image is missing. */
@@ -360,6 +360,7 @@ export class FakeKubernetes {
     const { voters, observers } = initialConfiguration;
     assert.ok([...voters, ...observers].includes(serverId(name)), `the zoo.cfg of ${name} lists the server itself`);
     const image = container?.image ?? '';
+    checkSingleReader(this.pods.values(), template.spec, name);
     const isPending = !this.#hasVolume(claimName) || image.includes('missing');
     const process = isPending ? 'pending' : image.includes('crashing') ? 'crashing' : 'running';
     if (!isPending) startContainers(name, this.disk(claimName), template.spec, this.objects);
@@ -376,6 +377,7 @@ export class FakeKubernetes {
       },
       spec: {
         containers: template.spec.containers,
+        ...(template.spec.initContainers && { initContainers: template.spec.initContainers }),
         volumes: [
           ...template.spec.volumes,
           ...set.spec.volumeClaimTemplates.map(({ metadata }) => ({ name: metadata.name })),

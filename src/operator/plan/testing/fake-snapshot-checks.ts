@@ -1,4 +1,5 @@
 import type { InspectOutput } from '../../../common/job-results.ts';
+import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import type { Observed } from '../model/observed.ts';
 import { FakeJobs } from './fake-jobs.ts';
 
@@ -8,6 +9,14 @@ export type CheckOutcome =
   | { readonly empty: true }
   | { readonly error: string }
   | 'cannot start';
+
+/** A claim with backups, which only one node can mount. */
+export const BACKUP_CLAIM: PersistentVolumeClaim = {
+  apiVersion: 'v1',
+  kind: 'PersistentVolumeClaim',
+  metadata: { name: 'disk' },
+  spec: { accessModes: ['ReadWriteOnce'] },
+};
 
 const TREE = { location: 'today.gz', zxid: '0x5', znodes: 5, digest: '0x9', bytes: 100 };
 

@@ -4,6 +4,7 @@ import type { CoordinationCluster, CoordinationClusterStatus } from '../../../ap
 import { isFormerCondition } from '../../../api/former-names.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';
+import { mountsRestoreSource } from '../../resources/backup/restore.ts';
 import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM, isFenced } from '../../resources/names.ts';
 import { isLarger } from '../shared/quantity.ts';
@@ -96,10 +97,15 @@ export function checkPodDeletion(cluster: CheckedCluster, name: string): boolean
   const { initContainerStatuses = [] } = pod.status ?? {};
   const cannotStart = initContainerStatuses.some(({ state }) => state?.waiting !== undefined);
   assert.ok(
-    isRebuilt || cannotStart || outdated.includes(name) || hasOldBootstrapConfig(cluster, pod),
+    isRebuilt ||
+      cannotStart ||
+      mountsRestoreSource(pod) ||
+      outdated.includes(name) ||
+      hasOldBootstrapConfig(cluster, pod),
     `${name} is deleted without a reason`,
   );
-  if (!serving.includes(name) || isBootstrapRetried(cluster)) return false;
+  const isReader = activeRecovery(resource) !== undefined && mountsRestoreSource(pod);
+  if (!serving.includes(name) || isBootstrapRetried(cluster) || isReader) return false;
   const isVoter = cluster.voters.includes(serverId(name));
   assert.ok(!isVoter || everyVoterServes(cluster), `${name} is restarted while another voter is down`);
   const isLeader = cluster.leader === serverId(name);
@@ -107,7 +113,7 @@ export function checkPodDeletion(cluster: CheckedCluster, name: string): boolean
   const keepsOrdinalOrder =
     cluster.hasInjector && resource.spec.storage.transactionLog !== undefined && name === outdated.toSorted()[0];
   assert.ok(
-    !isLeader || outdated.length === 1 || keepsOrdinalOrder,
+    !isLeader || outdated.every((other) => other === name) || keepsOrdinalOrder,
     `the leader ${name} is restarted before ${outdated.join()}`,
   );
   return true;

@@ -11,6 +11,7 @@ import {
   snapshotLocation,
   type SnapshotAccess,
 } from './snapshot-access.ts';
+import { preferArchivers, sharesArchiveVolume } from './archiver-affinity.ts';
 import { snapshotJob, superUserVariables, type PodSettings, type SnapshotTask } from './snapshot-job.ts';
 
 /** How often Kubernetes retries a failed pod, with exponential backoff. */
@@ -105,7 +106,12 @@ function buildJob(
   task: Omit<SnapshotTask, 'backoffLimit' | 'ttlSecondsAfterFinished'>,
 ): Job {
   const identity = { name, labels: backupLabels(backup), ownerType: COORDINATION_BACKUP };
-  return snapshotJob(backup, identity, settings, {
+  const { cluster, options } = settings;
+  const scheduling = { ...options?.scheduling, affinity: preferArchivers(options?.scheduling?.affinity) };
+  const placed = sharesArchiveVolume(cluster, task.snapshot)
+    ? { ...settings, options: { ...options, scheduling } }
+    : settings;
+  return snapshotJob(backup, identity, placed, {
     ...task,
     backoffLimit: BACKOFF_LIMIT,
     ttlSecondsAfterFinished: TTL_SECONDS_AFTER_FINISHED,

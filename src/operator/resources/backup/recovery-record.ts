@@ -23,3 +23,11 @@ export function timelineEpoch(cluster: CoordinationCluster): number {
 export function cancelledEpoch({ toReinstate, epoch }: RecoveryStatus): number {
   return toReinstate?.epoch ?? epoch;
 }
+
+/**
+ * Whether a restore waits for one member to read its source. A volume may attach to only one node, so the first member that has read it
+ * is recorded as the survivor, and the others synchronize from that member as in a recovery.
+ */
+export function awaitsReader({ phase, restoreFrom, survivor }: RecoveryStatus): boolean {
+  return phase === 'Starting' && restoreFrom?.volume !== undefined && survivor === undefined;
+}

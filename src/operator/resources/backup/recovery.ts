@@ -82,7 +82,11 @@ function beginTimeline(
   cluster: CoordinationCluster,
   { restoreFrom, survivor, epoch }: RecoveryStatus,
 ): Pick<Preparation, 'args' | 'env' | 'access'> {
-  if (restoreFrom !== undefined) return restoreCommand(cluster, restoreFrom, '--replace');
+  if (restoreFrom !== undefined) {
+    if (survivor === undefined) return restoreCommand(cluster, restoreFrom, '--replace');
+    // It changes nothing on the member that has restored, which has the epoch already.
+    return { args: ['recover', DATA_DIRECTORY, '--empty', ...timelineOptions(cluster, epoch)] };
+  }
   const choice = ['--member', '$(POD_NAME)', '--survivor', survivor?.name ?? '', '--zxid', survivor?.zxid ?? ''];
   return {
     args: ['recover', DATA_DIRECTORY, ...choice, ...timelineOptions(cluster, epoch)],

@@ -2,6 +2,7 @@ import type { RestoreSource } from '../../../api/restore.ts';
 import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { fingerprint } from '../fingerprint.ts';
 import type { Job } from '../kubernetes.ts';
+import { preferArchivers, requireArchiver, sharesArchiveVolume } from './archiver-affinity.ts';
 import { targetOptions } from './restore.ts';
 import { sourceAccess } from './snapshot-access.ts';
 import { snapshotJob, withMemoryForTree } from './snapshot-job.ts';
@@ -26,12 +27,14 @@ export function restoreCheckLabels({ metadata }: CoordinationCluster): Record<st
  *
  * Its name contains a hash of its spec: the same manifest never creates a second Job, and a corrected manifest creates
  * a new one.
+ *
+ * @param isArchiverScheduled The archiver of the cluster has a node.
  */
 export function restoreCheckJob(
   cluster: CoordinationCluster,
   source: RestoreSource,
   image: string,
-  hasAssignedIds = false,
+  { hasAssignedIds = false, isArchiverScheduled = false } = {},
 ): Job {
   const snapshot = sourceAccess(source);
   const { archive = {} } = source;
@@ -39,7 +42,19 @@ export function restoreCheckJob(
   const { imagePullPolicy } = cluster.spec;
   const identity = { name: '', labels: restoreCheckLabels(cluster), ownerType: COORDINATION_CLUSTER };
   const options = source.archive === undefined ? cluster.spec.jobs : withMemoryForTree(cluster, cluster.spec.jobs);
-  const settings = { image, imagePullPolicy, cluster, hasAssignedIds, options };
+  const isHeld = isArchiverScheduled && sharesArchiveVolume(cluster, snapshot);
+  const { affinity } = options?.scheduling ?? {};
+  const scheduling = {
+    ...options?.scheduling,
+    affinity: isHeld ? requireArchiver(affinity, cluster) : preferArchivers(affinity),
+  };
+  const settings = {
+    image,
+    imagePullPolicy,
+    cluster,
+    hasAssignedIds,
+    options: snapshot.volumes.length === 0 ? options : { ...options, scheduling },
+  };
   const job = snapshotJob(cluster, identity, settings, {
     snapshot,
     args: [

@@ -3,12 +3,13 @@ import type { RestoreSource } from '../../../api/restore.ts';
 import { bootstrappedVariables } from '../bootstrapped.ts';
 import type { Ensemble } from '../ensemble.ts';
 import { fingerprint } from '../fingerprint.ts';
-import type { EnvVar, PodTemplate, StatefulSet } from '../kubernetes.ts';
+import type { EnvVar, Pod, PodTemplate, StatefulSet } from '../kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM } from '../names.ts';
 import { INITIALIZE_FLAG } from '../pod-template.ts';
 import { CONTAINER_SECURITY_CONTEXT } from '../security-context.ts';
 import { DATA_DIRECTORY, LOG_DIRECTORY } from '../zoo-cfg.ts';
-import { escapeVariables, sourceAccess, type SnapshotAccess } from './snapshot-access.ts';
+import { preferArchivers } from './archiver-affinity.ts';
+import { escapeVariables, sourceAccess, STORE_VOLUME, type SnapshotAccess } from './snapshot-access.ts';
 import { proxyVariables } from './snapshot-job.ts';
 
 /** The init container that prepares the volume of a member for a new timeline. */
@@ -106,8 +107,15 @@ export function withPreparation(set: StatefulSet, cluster: CoordinationCluster, 
       ...(template.spec.initContainers ?? []),
     ],
     volumes: [...template.spec.volumes, ...(access?.volumes ?? [])],
+    affinity: access?.volumes.length ? preferArchivers(template.spec.affinity) : template.spec.affinity,
   };
   return { ...set, spec: { ...set.spec, template: { ...template, spec } } };
+}
+
+/** Whether the pod of a member mounts the volume that it restores from, which no other node can attach meanwhile. */
+export function mountsRestoreSource({ spec }: Pod): boolean {
+  const container = spec?.initContainers?.find(({ name }) => name === RESTORE_CONTAINER);
+  return container?.volumeMounts?.some(({ name }) => name === STORE_VOLUME) ?? false;
 }
 
 /** Whether a pod of this template may bootstrap an ensemble, with an empty tree or from a snapshot. */

@@ -11,6 +11,9 @@ import type { EnvVar } from '../kubernetes.ts';
 /** Where a volume with backups is mounted in a pod. */
 const VOLUME_DIRECTORY = '/backups';
 
+/** The name of that volume in the pod. */
+export const STORE_VOLUME = 'backups';
+
 /** A stored snapshot, and what a pod needs to access it with `zabctl`. */
 export interface SnapshotAccess {
   /** The location as an argument of `zabctl`. */
@@ -63,8 +66,8 @@ const ACCESS: { readonly [K in DestinationKind]: (location: NonNullable<Snapshot
       zabctlOptions: [],
       zabctlVariables: {},
       env: [],
-      volumes: [{ name: 'backups', persistentVolumeClaim: { claimName } }],
-      volumeMounts: [{ name: 'backups', mountPath: VOLUME_DIRECTORY }],
+      volumes: [{ name: STORE_VOLUME, persistentVolumeClaim: { claimName } }],
+      volumeMounts: [{ name: STORE_VOLUME, mountPath: VOLUME_DIRECTORY }],
       serviceAccount: {},
     };
   },

@@ -107,3 +107,15 @@ test('the admin client sends each command, and reports why one is rejected', asy
   assert.deepEqual((await leader.transferLeadership(followerId)).candidates, [followerId]);
   assert.equal((await untilServingAfter(epoch)).leaderId, followerId);
 });
+
+// It stops two members, so it is the last test of this file.
+test('a member without a leader still reports the epoch of its data', async () => {
+  const { epoch } = await untilServingAfter(0);
+  await Promise.all(servers.splice(1).map((server) => server.stop()));
+  const looking = await until('the member has no leader', async () => {
+    const status = await adminOf(1).status();
+    return status.state === 'looking' ? status : undefined;
+  });
+  assert.equal(looking.epoch, 0);
+  assert.ok((looking.currentEpoch ?? 0) >= epoch);
+});

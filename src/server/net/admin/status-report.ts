@@ -22,6 +22,7 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     serving: isServing(view),
     readOnly: status.isReadOnly,
     epoch: status.epoch,
+    currentEpoch: status.currentEpoch,
     lastZxid: formatZxid(status.lastZxid),
     timeline: status.timeline && timelineJson(status.timeline),
     leaderId: role.state === 'looking' ? null : role.state === 'leading' ? own.id : role.leader,

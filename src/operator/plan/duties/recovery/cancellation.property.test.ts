@@ -3,13 +3,18 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { readyCluster, type FakeCluster } from '../../testing/fake-cluster.ts';
 import { SNAPSHOT_WRITE } from '../../testing/fake-containers.ts';
+import { BACKUP_CLAIM } from '../../testing/fake-snapshot-checks.ts';
 
-const SOURCES = { bucket: { s3: { bucket: 'backups', key: 'zoo.gz' } } } as const;
+const SOURCES = {
+  bucket: { s3: { bucket: 'backups', key: 'zoo.gz' } },
+  volume: { volume: { claimName: 'disk', file: 'zoo.gz' } },
+} as const;
 const OLD_WRITE = 20;
 
 function startRestore(source: keyof typeof SOURCES, replicas: number): FakeCluster {
   const cluster = readyCluster({ replicas, config: { maxSessionTimeout: 4000 } });
   cluster.snapshotChecks.outcome = { sha256: 'ab'.repeat(32), nextEpoch: 1001 };
+  cluster.restoreClaim = BACKUP_CLAIM;
   for (let write = 0; write < OLD_WRITE; write++) cluster.write();
   cluster.run(1);
   request(cluster, source);

@@ -1,7 +1,8 @@
 import type { RecoveryStatus } from '../../../../api/recovery.ts';
 import { SET_ASIDE_KEPT_MS } from '../../../../common/timeline.ts';
 import { counterOf, epochOf } from '../../../../common/zxid.ts';
-import { cancelledEpoch } from '../../../resources/backup/recovery-record.ts';
+import { awaitsReader, cancelledEpoch } from '../../../resources/backup/recovery-record.ts';
+import { mountsRestoreSource } from '../../../resources/backup/restore.ts';
 import { memberSlots } from '../../../resources/names.ts';
 import type { Observed } from '../../model/observed.ts';
 import type { Report } from '../../model/report.ts';
@@ -10,7 +11,7 @@ import { deleteIfUnchanged } from '../../shared/deletions.ts';
 import { isTerminating } from '../../shared/objects.ts';
 import { elapsedMs, explain } from '../../shared/pod-diagnosis.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
-import { listAbsent, listRemaining } from '../../state/member-health.ts';
+import { lacksNode, listAbsent, listRemaining } from '../../state/member-health.ts';
 import type { Member } from '../../state/members.ts';
 import { configurationOf } from '../../state/membership.ts';
 import { requestHash } from '../../shared/recovery-requests.ts';
@@ -20,6 +21,7 @@ import type { DutyResult } from '../duty.ts';
 import { replaceVolumes, volumeLoss } from '../rebuild.ts';
 import { hasCurrentTemplate } from '../rollout.ts';
 import { hasReached, isPrepared } from './reinstatement.ts';
+import { unreachableMajority } from './unreachable-volumes.ts';
 
 type Recovering = StateIn<'Recovering'>;
 
@@ -53,6 +55,7 @@ const CANCELLING = {
   message: 'The request was removed or changed. The old data is brought back',
 } as const;
 
+const WAY_BACK = 'The old data is kept: to return to it, remove the request';
 const NOTHING_REPLACED = 'The request is cancelled before any data was replaced';
 
 /** No Service has admitted a client yet, but one that connects to the pods directly may have acknowledged writes on the new timeline. */
@@ -62,7 +65,9 @@ function withdraw(state: Recovering): DutyResult {
   const isUsed = epochOf(lastZxid) >= recovery.epoch && counterOf(lastZxid) > 0;
   const mayBePurged = elapsedMs(recovery.stoppedAt ?? now, now) >= SET_ASIDE_KEPT_MS;
   if (!servesNewTimeline(state) || !(isUsed || mayBePurged)) return enter(state, { phase: 'Cancelling' }, CANCELLING);
-  const why = isUsed ? 'clients have already used the new timeline' : 'the members may have deleted the old data';
+  const why = isUsed
+    ? 'the new timeline has committed transactions already'
+    : 'the members may have deleted the old data';
   return complete(state, `The request was removed or changed too late: ${why}. The old data is not brought back`);
 }
 
@@ -105,19 +110,47 @@ function awaitSessions(state: Recovering): DutyResult {
 
 /** A member that is not ready by then joins later, or is rebuilt: its server refuses the data of the old timeline. */
 function awaitQuorum(state: Recovering): DutyResult {
-  const { recovery, members } = state;
-  if (servesNewTimeline(state))
+  const { recovery, members, observed } = state;
+  if (awaitsReader(recovery)) return awaitReader(state);
+  const holdsSource = members.some(({ pod }) => pod !== undefined && mountsRestoreSource(pod));
+  if (servesNewTimeline(state) && !holdsSource)
     return complete(state, 'A majority serves on the new timeline. Clients are admitted now');
-  const wayBack = 'The old data is kept: to return to it, remove the request';
   const survivor = members.find(({ slot }) => slot.podName === recovery.survivor?.name);
-  const loss = survivor && volumeLoss(survivor, state.observed);
+  const loss = survivor && survivorLoss(survivor, observed);
   if (loss !== undefined) {
     const message = `${recovery.survivor?.name} cannot start: ${loss}. Remove the request, and restore a backup or the archive`;
     return { report: { reason: 'RecoveryBlocked', message } };
   }
   const absent = members.filter(({ isServing }) => !isServing);
   const message = `The members start on a new timeline. Waiting for ${absent.length === 0 ? 'a leader' : listAbsent(absent)}`;
-  return { steps: repair(state), report: failure(absent, state, wayBack) ?? { reason: 'StartingTimeline', message } };
+  const unreachable = unreachableMajority(state);
+  const blocked: Report | undefined =
+    unreachable === undefined
+      ? failure(absent, state, WAY_BACK)
+      : { reason: 'RecoveryBlocked', message: `The members cannot start: ${unreachable}` };
+  return { steps: repair(state), report: blocked ?? { reason: 'StartingTimeline', message } };
+}
+
+function survivorLoss(survivor: Member, observed: Observed): string | undefined {
+  const { claimName } = survivor.slot;
+  if (Number(survivor.report?.lastZxid) === 0) return `its volume ${claimName} is empty`;
+  const isUnreachable = observed.unreachableClaims.has(claimName);
+  return volumeLoss(survivor, observed) ?? (isUnreachable ? `no node can use its volume ${claimName}` : undefined);
+}
+
+function awaitReader(state: Recovering): DutyResult {
+  const { recovery, members } = state;
+  const readers = members.filter(({ hasLivePod }) => hasLivePod);
+  const name = readers.find(isPrepared)?.slot.podName;
+  if (name !== undefined) {
+    const survivor = { name, zxid: recovery.restoreFrom?.checked?.zxid ?? '' };
+    const message = `${name} has restored the data. The other members start, and synchronize from it`;
+    return enter(state, { survivor }, { reason: 'StartingTimeline', message });
+  }
+  // While a voter lacks a node, the next one tries.
+  const failed = readers.filter((member) => readers.length >= recovery.replicas || !lacksNode(member));
+  const message = `One member restores the data from the volume${readers.length === 0 ? '' : `. Waiting for ${listAbsent(readers)}`}`;
+  return { steps: repair(state), report: failure(failed, state, WAY_BACK) ?? { reason: 'StartingTimeline', message } };
 }
 
 /** Every member must be back on the old timeline, or return to it before it starts: one that kept the new one would win every election. */
@@ -127,7 +160,7 @@ function awaitOldData(state: Recovering): DutyResult {
   // Its pod is from an earlier operator, whose command kept a timeline that had served.
   if (members.some((member) => hasReached(epoch, member))) return enter(state, { phase: 'Cancelling' }, CANCELLING);
   const pending = members.filter((member) => !isPrepared(member));
-  const awaited = pending.filter((member) => !isStranded(member, observed));
+  const awaited = pending.filter((member) => !lacksNode(member) || isReplaced(member, observed));
   if (awaited.length > 0) {
     const message = `${CANCELLING.message}. Waiting for ${listAbsent(awaited)}`;
     const wayOut = 'Every member must start once, or its volume claim must be deleted';
@@ -140,12 +173,6 @@ function awaitOldData(state: Recovering): DutyResult {
     return end(state, record, 'Cancelled', 'The request is cancelled. Every member has its old data again');
   const message = `The request is cancelled. ${left.join(', ')} cannot start now, and will return to the old data before starting`;
   return end(state, { ...record, toReinstate: { epoch, members: left } }, 'Cancelled', message);
-}
-
-/** No node runs the pod with its volume, which may last for good. */
-function isStranded(member: Member, observed: Observed): boolean {
-  const { problem } = member.diagnosis ?? {};
-  return (problem === 'Unschedulable' || problem === 'MountFailed') && !isReplaced(member, observed);
 }
 
 function isReplaced(member: Member, observed: Observed): boolean {

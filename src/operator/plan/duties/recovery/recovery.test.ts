@@ -1,15 +1,20 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { mountsRestoreSource } from '../../../resources/backup/restore.ts';
+import type { Pod } from '../../../resources/kubernetes.ts';
+import { BACKUP_CLAIM } from '../../testing/fake-snapshot-checks.ts';
 import { SNAPSHOT_WRITE } from '../../testing/fake-containers.ts';
 import { readyCluster, type FakeCluster } from '../../testing/fake-cluster.ts';
 
 const BUCKET = { s3: { bucket: 'backups', key: 'zoo.gz' } };
+const VOLUME = { volume: { claimName: 'disk', file: 'zoo.gz' } };
 /** Sessions of 4 s keep the runs short. */
 const SPEC = { config: { maxSessionTimeout: 4000 } };
 
 function clusterWithWrites(spec: object = {}): FakeCluster {
   const cluster = readyCluster({ ...SPEC, ...spec });
   cluster.snapshotChecks.outcome = { sha256: 'ab'.repeat(32), nextEpoch: 1001, timeline: 'first' };
+  cluster.restoreClaim = BACKUP_CLAIM;
   for (let write = 0; write < 20; write++) cluster.write();
   cluster.run(2);
   return cluster;
@@ -67,6 +72,53 @@ test('a restore in place keeps objects and volumes, restarts each member once, a
   cluster.wipeDisk('test-0');
   assert.equal(cluster.disks.get('data-test-0')?.lastWrite, undefined, 'its pod does not restore a second time');
   assertReady(cluster, [6, 6, 6, 6]);
+});
+
+for (const replicas of [1, 3, 5]) {
+  test(`${replicas} voters are restored from a volume that only one node can mount, which is free again at the end`, () => {
+    const cluster = clusterWithWrites({ replicas, observers: { replicas: 1 } });
+    cluster.run(10);
+    restore(cluster, VOLUME);
+    runUntil(cluster, 'Completed');
+    assert.deepEqual([...cluster.pods.values()].filter(mountsRestoreSource), []);
+    assertReady(cluster, Array<number>(replicas + 1).fill(SNAPSHOT_WRITE));
+    assert.deepEqual(cluster.restarted, []);
+  });
+}
+
+test('the next voter reads the volume if no node can run the first', () => {
+  const cluster = clusterWithWrites();
+  cluster.setVolumeReachable('test-0', false);
+  restore(cluster, VOLUME);
+  runUntil(cluster, 'Completed');
+  assert.equal(cluster.status.recovery?.survivor?.name, 'test-1');
+  assert.deepEqual(cluster.lastWrites, [20, SNAPSHOT_WRITE, SNAPSHOT_WRITE]);
+});
+
+test('the member that has read the volume is named if it loses the data before the others have it', () => {
+  const cluster = clusterWithWrites();
+  restore(cluster, VOLUME);
+  runUntil(cluster, 'Starting');
+  cluster.run(3);
+  cluster.wipeDisk('test-0');
+  cluster.run(5);
+  assert.match(
+    cluster.status.message ?? '',
+    /^test-0 cannot start: its volume data-test-0 is empty\. Remove the request/,
+  );
+});
+
+test('the check of a volume runs on the node of the archiver that has it mounted', () => {
+  const cluster = clusterWithWrites();
+  cluster.edit({ archive: { destination: { volume: { claimName: 'disk' } }, retention: '7d', baseInterval: '24h' } });
+  restore(cluster, { archive: {} });
+  const checkWith = (spec: Pod['spec'] & object): string => {
+    const pods = [{ apiVersion: 'v1', kind: 'Pod', metadata: { name: 'test-archiver-a' }, spec }];
+    const { steps } = cluster.plan({ ...cluster.observe(), archiver: { pods } });
+    return JSON.stringify(steps.find((step) => step.do === 'create' && step.kind === 'Job'));
+  };
+  assert.match(checkWith({ nodeName: 'node-1' }), /"podAffinity":\{"required[^\]]*"test"[^\]]*"archiver"/);
+  assert.match(checkWith({}), /"podAffinity":\{"preferred[^\]]*"archiver"/);
 });
 
 test('a manifest with a request does nothing to a new cluster on the same volumes', () => {
@@ -159,6 +211,23 @@ for (const [what, change, message] of [
   });
 }
 
+test('the survivor is the voter with the highest epoch, even if another one has logged more in an earlier epoch', () => {
+  const cluster = withLostQuorum();
+  cluster.overrideObserved((observed) => {
+    const data = (name: string) => (name === 'test-1' ? { currentEpoch: 4 } : { currentEpoch: 5, lastZxid: '0x13' });
+    return {
+      ...observed,
+      reports: new Map([...observed.reports].map(([name, one]) => [name, { ...one, ...data(name) }])),
+    };
+  });
+  recover(cluster);
+  cluster.run(1);
+  assert.match(
+    cluster.status.message ?? '',
+    /test-1 does not have the newest data\. The newest data is on test-2, at 0x13/,
+  );
+});
+
 test('a request that met a quorum is not carried out when the quorum is lost later', () => {
   const cluster = clusterWithWrites();
   recover(cluster);
@@ -191,6 +260,38 @@ test('a survivor whose volume is lost during the recovery is named, and no empty
     /^test-1 cannot start: the PersistentVolume .* is gone\. Remove the request/,
   );
   assert.equal(cluster.leader, undefined);
+});
+
+const GIVE_UP = /no node can use the volumes of test-0, test-2.*kubectl delete pvc data-test-0 data-test-2/;
+
+test('a request is rejected at once while no node can use the volumes of a majority, and works once they are given up', () => {
+  const cluster = clusterWithWrites();
+  for (const name of ['test-0', 'test-2']) cluster.setVolumeReachable(name, false);
+  cluster.run(2);
+  for (const request of [restore, recover]) {
+    cluster.edit({ restore: undefined });
+    request(cluster);
+    cluster.run(2);
+    assert.equal(cluster.status.recovery?.phase, 'Rejected');
+    assert.match(cluster.status.message ?? '', GIVE_UP);
+  }
+  for (const name of ['data-test-0', 'data-test-2']) cluster.deleteClaim(name);
+  recover(cluster);
+  assertReady(cluster, [20, 20, 20]);
+});
+
+test('a recovery names the volumes that have become unreachable, and continues once they are given up', () => {
+  const cluster = withLostQuorum();
+  recover(cluster);
+  runUntil(cluster, 'Starting');
+  cluster.loseVolume('data-test-0');
+  cluster.run(1);
+  for (const name of ['test-0', 'test-2']) cluster.setVolumeReachable(name, false);
+  cluster.run(5);
+  assert.equal(cluster.condition('Progressing').reason, 'RecoveryBlocked');
+  assert.match(cluster.status.message ?? '', GIVE_UP);
+  for (const name of ['data-test-0', 'data-test-2']) cluster.deleteClaim(name);
+  assertReady(cluster, [20, 20, 20]);
 });
 
 test('a member on a lost node holds the recovery until it is confirmed to be off', () => {

@@ -1,4 +1,4 @@
-import { epochOf } from '../../../../common/zxid.ts';
+import { reportedEpoch } from '../../../../common/survivor.ts';
 import { recoveryRecord } from '../../../resources/backup/recovery-record.ts';
 import { RESTORE_CONTAINER } from '../../../resources/backup/restore.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
@@ -11,9 +11,9 @@ export function isPrepared({ pod, report }: Member): boolean {
   return report !== undefined || container?.state?.terminated?.exitCode === 0;
 }
 
-/** Whether the member reports data or a leader of this epoch or a later one. */
+/** Whether the member reports data of this epoch or a later one. */
 export function hasReached(epoch: number, { report }: Member): boolean {
-  return report !== undefined && Math.max(report.epoch, epochOf(Number(report.lastZxid))) >= epoch;
+  return report !== undefined && reportedEpoch(report) >= epoch;
 }
 
 /**

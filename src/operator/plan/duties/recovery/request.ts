@@ -1,5 +1,5 @@
 import type { RecoverRequest, RecoveryStatus } from '../../../../api/recovery.ts';
-import { chooseSurvivor } from '../../../../common/survivor.ts';
+import { chooseSurvivor, reportedEpoch } from '../../../../common/survivor.ts';
 import { epochOf } from '../../../../common/zxid.ts';
 import { recoveryRecord, timelineEpoch } from '../../../resources/backup/recovery-record.ts';
 import { sourceAccess } from '../../../resources/backup/snapshot-access.ts';
@@ -10,6 +10,7 @@ import { notReadyReason } from '../../state/member-health.ts';
 import { confirmationToken, requestHash } from '../../shared/recovery-requests.ts';
 import { NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
 import { checkSource } from '../restore.ts';
+import { unreachableMajority } from './unreachable-volumes.ts';
 
 /** How far a new timeline begins above the highest known epoch: members that did not answer may have held further elections. */
 const EPOCH_MARGIN = 1000;
@@ -48,6 +49,8 @@ function acceptRestore(state: ClusterState): DutyResult {
       `${listForeign(foreignServers)} would keep the present data. Remove the servers outside this cluster from the ensemble first`,
     );
   }
+  const unreachable = unreachableMajority(state);
+  if (unreachable !== undefined) return reject(state, `${unreachable}, and ask again`);
   if (snapshotCheck?.result.is !== 'valid') return checkSource(state);
   const { source } = snapshotCheck.result;
   if (source.checked === undefined) {
@@ -85,7 +88,7 @@ function acceptRecovery(
   if (report === undefined) return reject(state, `${name} does not answer (${notReadyReason(member)}). ${advice}`);
   if (Number(report.lastZxid) !== Number(zxid))
     return reject(state, `${name} is at ${report.lastZxid}, not ${zxid}. ${advice}`);
-  if (best?.epoch !== report.epoch || best.lastZxid !== report.lastZxid) {
+  if (best?.lastZxid !== report.lastZxid || reportedEpoch(best) !== reportedEpoch(report)) {
     return reject(state, `${name} does not have the newest data. ${advice}`);
   }
   if (losesVolumeWithPod) {
@@ -100,6 +103,8 @@ function acceptRecovery(
       `${listForeign(foreignServers)} could form a quorum with the old data. Stop them for good, and confirm that with foreignServersAreOff`,
     );
   }
+  const unreachable = unreachableMajority(state);
+  if (unreachable !== undefined) return reject(state, `${unreachable}, and ask again`);
   const survivor = { name, zxid: report.lastZxid };
   return accept(state, { epoch: nextEpoch(state), survivor }, `Recovering from ${name} at ${survivor.zxid}`);
 }
@@ -112,7 +117,10 @@ function nextEpoch({ cluster, members, observed }: ClusterState): number {
     ...(observed.archiver?.report ?? archive ?? { ranges: [] }).ranges.map(({ toZxid }) => toZxid),
     `0x${membership?.version ?? '0'}`,
   ];
-  const epochs = [...members.map(({ report }) => report?.epoch ?? 0), ...zxids.map((zxid) => epochOf(Number(zxid)))];
+  const epochs = [
+    ...members.map(({ report }) => (report ? Math.max(report.epoch, reportedEpoch(report)) : 0)),
+    ...zxids.map((zxid) => epochOf(Number(zxid))),
+  ];
   return Math.max(recoveryRecord(cluster)?.epoch ?? 0, ...epochs) + EPOCH_MARGIN;
 }
 
