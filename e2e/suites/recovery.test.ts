@@ -27,7 +27,9 @@ const field = (path: string): Promise<string> => shell(`kubectl get cc example -
 async function survivorZxid(): Promise<string> {
   await cluster.waitForCondition('StorageHealthy', { reason: 'MajorityLostData', message: /only example-0 may/ });
   const plan = await follow('A lost quorum');
-  const [, zxid] = /kubectl zab recover example --survivor example-0 --zxid (0x[0-9a-f]+)$/m.exec(plan) ?? [];
+  const [, zxid] =
+    /kubectl zab .*--namespace=e2e-recovery .*recover example --survivor example-0 --zxid (0x[0-9a-f]+)$/m.exec(plan) ??
+    [];
   assert.ok(zxid, plan);
   return zxid;
 }

@@ -25,6 +25,9 @@ export interface PortForward {
 const FORWARD_TIMEOUT_MS = 15_000;
 const CLEAN_UP_TIMEOUT_MS = 10_000;
 
+/** The beginning of a command in a sentence, up to where options belong. The group is set if it names a namespace itself. */
+const NAMED_COMMAND = /\bkubectl (?:zab (?=[a-z])|(?=(-n )|(?:annotate|delete|describe|get|label|logs|patch|scale) ))/g;
+
 const running = new Set<ChildProcess>();
 process.on('exit', () => {
   for (const child of running) child.kill();
@@ -110,9 +113,29 @@ export class Kubectl {
     return ['kubectl', ...this.#flags, ...args];
   }
 
+  /** Runs a command to its end before anything else happens in this process. Returns the output, or undefined if it fails. */
+  runBlocking(args: readonly string[]): string | undefined {
+    const { status, stdout } = spawnSync('kubectl', [...this.#flags, ...args], {
+      timeout: CLEAN_UP_TIMEOUT_MS,
+      encoding: 'utf8',
+    });
+    return status === 0 ? stdout : undefined;
+  }
+
+  /**
+   * Adds the namespace, context and kubeconfig of this run to the commands that a text names, so that a copied command reaches the same
+   * cluster. The operator's messages name commands too, and cannot know these options.
+   */
+  withOptions(message: string): string {
+    return message.replaceAll(NAMED_COMMAND, (program: string, namespaceOption: string | undefined) => {
+      const flags = this.#flags.filter((flag) => namespaceOption === undefined || !flag.startsWith('--namespace='));
+      return program + flags.map((flag) => `${shellWord(flag)} `).join('');
+    });
+  }
+
   /** Cleans up when this process exits, also after Ctrl-C. */
   runAtExit(args: readonly string[]): void {
-    process.once('exit', () => spawnSync('kubectl', [...this.#flags, ...args], { timeout: CLEAN_UP_TIMEOUT_MS }));
+    process.once('exit', () => this.runBlocking(args));
   }
 
   get #flags(): string[] {
@@ -141,6 +164,10 @@ function reasonIn(stderr: string): string {
     .replaceAll(/^[EWI]\d{4} .*$/gm, '')
     .replaceAll(/\s+/g, ' ')
     .trim();
+}
+
+function shellWord(word: string): string {
+  return /^[\w@%+=:,./-]+$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 function failed(message: string): CodedError {

@@ -1,10 +1,16 @@
+import { isDeepStrictEqual } from 'node:util';
 import type { ClusterReason } from '../../api/cluster-reasons.ts';
 import { findCondition } from '../../api/conditions.ts';
-import { COORDINATION_CLUSTER, type CoordinationClusterSpec } from '../../api/coordination-cluster.ts';
+import {
+  COORDINATION_CLUSTER,
+  type CoordinationCluster,
+  type CoordinationClusterSpec,
+} from '../../api/coordination-cluster.ts';
 import type { RecoveryStatus } from '../../api/recovery.ts';
 import { activeRecovery } from '../../operator/resources/backup/recovery-record.ts';
 import { findCluster, nameOf, rejected, requireActive, resourceName, type Target } from './clusters.ts';
 import type { Result } from './format.ts';
+import { explainInterruption, type Farewell } from './interruption.ts';
 import { waitUntilDone, type WaitOptions } from './wait.ts';
 
 /** `spec.restore` or `spec.recover`, without its token. */
@@ -34,59 +40,121 @@ export function requireToken({ cluster }: Target): string {
   return token;
 }
 
+/** A request in the manifest, as the API server has it. */
+type Requests = Pick<CoordinationClusterSpec, 'restore' | 'recover'>;
+
 /** Writes the request into the manifest, waits until clients are served, and removes it again. */
 export async function submitRequest(target: Target, request: RecoveryRequest, options: WaitOptions): Promise<Result> {
+  const { kubectl } = target;
   const confirm = requireToken(target);
   const name = nameOf(target.cluster);
-  const { generation } = await replaceRequest(
-    target,
-    Object.entries(request).map(([field, value]) => ({
-      op: 'add',
-      path: `/spec/${field}`,
-      value: { ...value, confirm },
-    })),
-  );
-  if (options.wait === false) return { text: `The request for ${name} is written`, data: { cluster: name, confirm } };
+  const additions = Object.entries(request).map(([field, value]) => ({
+    op: 'add',
+    path: `/spec/${field}`,
+    value: { ...value, confirm },
+  }));
+  let written: Requests | undefined;
+  const isOwn = (cluster: CoordinationCluster): boolean =>
+    written === undefined
+      ? (cluster.spec.restore ?? cluster.spec.recover)?.confirm === confirm
+      : isDeepStrictEqual(requestsOf(cluster), written);
+  const submit = async (): Promise<Result> => {
+    written = requestsOf(
+      JSON.parse(await kubectl.run(patchArguments(target.cluster, additions))) as CoordinationCluster,
+    );
+    if (options.wait === false) return { text: `The request for ${name} is written`, data: { cluster: name, confirm } };
+    const record = await awaitEnd(target, { confirm, isOwn }, options);
+    const zxid = record?.restoreFrom?.checked?.zxid ?? record?.survivor?.zxid;
+    return {
+      text: `${name} serves the data of ${zxid} on a new timeline. All earlier sessions have expired`,
+      data: { cluster: name, ...record },
+    };
+  };
+  // A terminal that closes, or a pipeline that ends, is no decision against the request.
+  const farewell: Farewell = (signal) =>
+    signal === 'SIGINT' ? withdraw(target, { confirm, isOwn }) : continuation(name);
+  return await explainInterruption(kubectl, farewell, submit);
+}
+
+/** The request of this run. Another run, or a GitOps tool, may replace or remove it at any time. */
+interface Submission {
+  readonly confirm: string;
+  readonly isOwn: (cluster: CoordinationCluster) => boolean;
+}
+
+async function awaitEnd(
+  target: Target,
+  { confirm, isOwn }: Submission,
+  { timeoutMs }: WaitOptions,
+): Promise<RecoveryStatus | undefined> {
+  const { kubectl } = target;
+  const name = nameOf(target.cluster);
   let record: RecoveryStatus | undefined;
-  await waitUntilDone(options.timeoutMs, async () => {
-    const current = await findCluster(target.kubectl, name);
-    const {
-      recovery,
-      message = 'Waiting for the operator',
-      conditions = [],
-      observedGeneration = 0,
-    } = current.cluster.status ?? {};
-    record = recovery?.token === confirm ? recovery : undefined;
-    const unusable =
-      observedGeneration >= generation ? conditions.find(({ reason }) => UNUSABLE.has(reason)) : undefined;
+  await waitUntilDone({ kubectl, timeoutMs, otherwise: continuation(name) }, async () => {
+    const { cluster } = await findCluster(kubectl, name);
+    const { message = 'Waiting for the operator', conditions = [], observedGeneration = 0 } = cluster.status ?? {};
+    const isObserved = observedGeneration >= (cluster.metadata.generation ?? 0);
+    const isPresent = isOwn(cluster);
+    if (!isPresent && (cluster.spec.restore ?? cluster.spec.recover) !== undefined)
+      throw rejected(`another request has replaced this one; see kubectl zab status ${name}`);
+    record = recordOf(cluster, confirm);
+    if (record === undefined && !isPresent && isObserved)
+      throw rejected(
+        'nothing was changed: the request was removed from the manifest before it was accepted, perhaps by a GitOps tool',
+      );
+    const unusable = isObserved ? conditions.find(({ reason }) => UNUSABLE.has(reason)) : undefined;
     const refusal = record === undefined ? unusable?.message : record.message;
     if (refusal !== undefined) {
       // A request that stayed would be carried out whenever its source becomes usable.
-      await replaceRequest(current, []);
+      if (isPresent) await kubectl.run(patchArguments(cluster, []));
       throw rejected(`nothing was changed, and the request is removed: ${refusal}`);
     }
-    if (record?.phase === 'Cancelled') throw rejected(`the request was cancelled; ${name} continues with its old data`);
+    if (record?.phase === 'Cancelled')
+      throw rejected(`the request was removed from the manifest, and is cancelled; ${name} keeps its old data`);
     const isServed = findCondition(conditions, 'Available')?.status === 'True';
     if (record?.phase !== 'Completed' || !isServed) return message;
-    await replaceRequest(current, []);
+    if (isPresent) await kubectl.run(patchArguments(cluster, []));
     return undefined;
   });
-  const zxid = record?.restoreFrom?.checked?.zxid ?? record?.survivor?.zxid;
-  return {
-    text: `${name} serves the data of ${zxid} on a new timeline. All earlier sessions have expired`,
-    data: { cluster: name, ...record },
-  };
+  return record;
 }
 
-/** A JSON patch, because a merge would mix the fields of two requests. */
-async function replaceRequest(
-  { kubectl, cluster }: Target,
-  additions: readonly object[],
-): Promise<{ generation: number }> {
-  const removals = (['restore', 'recover'] as const)
-    .filter((field) => cluster.spec[field] !== undefined)
-    .map((field) => ({ op: 'remove', path: `/spec/${field}` }));
+/** After Ctrl-C: removes the request while no member has replaced its data. Later, the way back would prolong the outage. */
+function withdraw({ kubectl, cluster: earlier }: Target, { confirm, isOwn }: Submission): string {
+  const name = nameOf(earlier);
+  const json = kubectl.runBlocking(['get', resourceName(COORDINATION_CLUSTER), name, '--output=json']);
+  if (json === undefined) return continuation(name);
+  const cluster = JSON.parse(json) as CoordinationCluster;
+  const phase = recordOf(cluster, confirm)?.phase;
+  if (phase === 'Completed') return `the request is completed, and the data of ${name} is replaced`;
+  if (!isOwn(cluster)) return `the request is not in the manifest; see kubectl zab status ${name}`;
+  if (phase === 'Starting' || kubectl.runBlocking(patchArguments(cluster, [])) === undefined) return continuation(name);
+  return `the request is removed, and ${name} keeps its data. Members that have stopped start again; see kubectl zab status ${name}`;
+}
+
+function continuation(name: string): string {
+  const patch = `kubectl patch cc ${name} --type=merge --patch='{"spec":{"restore":null,"recover":null}}'`;
+  return `the request continues. Follow it with kubectl zab status ${name}, or cancel it with ${patch}`;
+}
+
+function recordOf({ status }: CoordinationCluster, confirm: string): RecoveryStatus | undefined {
+  return status?.recovery?.token === confirm ? status.recovery : undefined;
+}
+
+function requestsOf({ spec: { restore, recover } }: CoordinationCluster): Requests {
+  return { restore, recover };
+}
+
+/** Replaces the request that was read, and no other. A JSON patch, because a merge would mix the fields of two requests. */
+function patchArguments(cluster: CoordinationCluster, additions: readonly object[]): string[] {
+  const removals = Object.entries(requestsOf(cluster)).flatMap(([field, value]) =>
+    value === undefined
+      ? []
+      : [
+          { op: 'test', path: `/spec/${field}`, value },
+          { op: 'remove', path: `/spec/${field}` },
+        ],
+  );
   const patch = `--patch=${JSON.stringify([...removals, ...additions])}`;
-  const args = ['patch', resourceName(COORDINATION_CLUSTER), nameOf(cluster), '--type=json', patch];
-  return { generation: Number(await kubectl.run([...args, '--output=jsonpath={.metadata.generation}'])) };
+  return ['patch', resourceName(COORDINATION_CLUSTER), nameOf(cluster), '--type=json', patch, '--output=json'];
 }

@@ -35,7 +35,8 @@ export async function backup(target: Target, options: BackupOptions): Promise<Re
   let object = JSON.parse(created) as CoordinationBackup;
   const name = nameOf(object);
   if (!options.wait) return { text: `Backup ${name} is requested`, data: object };
-  await waitUntilDone(options.timeoutMs, async () => {
+  const otherwise = `backup ${name} continues; follow it with kubectl get cb ${name}`;
+  await waitUntilDone({ ...options, kubectl, otherwise }, async () => {
     object = await kubectl.get(resourceName(COORDINATION_BACKUP), name);
     const { phase = 'Pending', message } = object.status ?? {};
     const progress = `Backup ${name}: ${message ?? phase}`;

@@ -13,9 +13,10 @@ import {
   type Target,
 } from '../clusters.ts';
 import type { Result } from '../format.ts';
+import { explainInterruption } from '../interruption.ts';
 import type { Kubectl } from '../kubectl.ts';
 import { askMember, readLiveStatus, readSuperUser } from '../member-admin.ts';
-import { waitUntilDone, type WaitOptions } from '../wait.ts';
+import { waitUntilDone, type Wait, type WaitOptions } from '../wait.ts';
 import { promote } from './promote.ts';
 
 /** `kubectl zab fence`. The operator keeps new clients away; this command then moves the present ones, and the leadership. */
@@ -33,17 +34,21 @@ export async function fence(target: MemberTarget, options: WaitOptions): Promise
   if (member.role === 'unknown') {
     process.stderr.write(`${name} does not answer the operator, so its present clients are not disconnected\n`);
   } else {
-    await waitForTraffic(kubectl, name, 'false', options);
-    // As before a stop: until kube-proxy has removed the endpoint, clients could return to this member.
-    await delay(STOP_DELAY_MS);
-    const { state, clients } = await readLiveStatus(target, name);
-    const successor = others.find(({ voting }) => voting === true);
-    // An election disconnects the clients too.
-    if (state === 'leader' && successor !== undefined) await promote({ ...target, member: successor }, options);
-    else if (clients > 0) await askMember(target, name, (admin) => admin.disconnectClients(), credentials);
+    const otherwise = `${name} stays fenced, but may keep its present clients; run kubectl zab fence ${name} again, or kubectl zab unfence ${name}`;
+    const moveClients = async (): Promise<void> => {
+      await waitForTraffic(name, 'false', { ...options, kubectl, otherwise });
+      // As before a stop: until kube-proxy has removed the endpoint, clients could return to this member.
+      await delay(STOP_DELAY_MS);
+      const { state, clients } = await readLiveStatus(target, name);
+      const successor = others.find(({ voting }) => voting === true);
+      // An election disconnects the clients too.
+      if (state === 'leader' && successor !== undefined) await promote({ ...target, member: successor }, options);
+      else if (clients > 0) await askMember(target, name, (admin) => admin.disconnectClients(), credentials);
+    };
+    await explainInterruption(kubectl, () => otherwise, moveClients);
   }
   return {
-    text: `${name} is fenced. Undo it with kubectl zab unfence ${name}`,
+    text: kubectl.withOptions(`${name} is fenced. Undo it with kubectl zab unfence ${name}`),
     data: { cluster: nameOf(cluster), member: name, fenced: true },
   };
 }
@@ -62,13 +67,14 @@ export async function findFence(kubectl: Kubectl, name: string): Promise<FenceTa
 export async function unfence({ kubectl, cluster, name }: FenceTarget, options: WaitOptions): Promise<Result> {
   await annotate({ kubectl, cluster }, fenceAnnotation(name), null);
   const isReady = membersOf(cluster).some((member) => member.name === name && member.ready);
-  if (isReady && !cluster.spec.paused) await waitForTraffic(kubectl, name, 'true', options);
+  const otherwise = `the fence is removed, and the operator returns ${name} to the client Service`;
+  if (isReady && !cluster.spec.paused) await waitForTraffic(name, 'true', { ...options, kubectl, otherwise });
   return { text: `${name} is not fenced`, data: { cluster: nameOf(cluster), member: name, fenced: false } };
 }
 
-function waitForTraffic(kubectl: Kubectl, podName: string, value: string, { timeoutMs }: WaitOptions): Promise<void> {
-  return waitUntilDone(timeoutMs, async () => {
-    const { metadata } = await kubectl.get('pod', podName);
+function waitForTraffic(podName: string, value: string, wait: Wait): Promise<void> {
+  return waitUntilDone(wait, async () => {
+    const { metadata } = await wait.kubectl.get('pod', podName);
     return metadata.labels?.[CLIENT_TRAFFIC_LABEL] === value ? undefined : 'Waiting for the operator';
   });
 }

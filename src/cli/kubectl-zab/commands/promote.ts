@@ -18,7 +18,8 @@ export async function promote(target: MemberTarget, { timeoutMs }: WaitOptions):
   const data = { cluster: nameOf(cluster), leader: name, previousLeader: leader.name };
   if (leader.id === id) return { text: `${name} is already the leader`, data };
   await askMember(target, leader.name, (admin) => admin.transferLeadership(id), await readSuperUser(target));
-  await waitUntilDone(timeoutMs, async () => {
+  const otherwise = `the election continues; see its result with kubectl zab status ${nameOf(cluster)}`;
+  await waitUntilDone({ kubectl: target.kubectl, timeoutMs, otherwise }, async () => {
     const { serving, epoch, leaderId } = await readLiveStatus(target, name);
     if (!serving || epoch === before.epoch) return 'Waiting for the election';
     if (leaderId === id) return undefined;

@@ -1,5 +1,7 @@
+import type { ClusterReason } from '../../../api/cluster-reasons.ts';
+import { findCondition } from '../../../api/conditions.ts';
 import { invalidArgument } from '../../command-line/arguments.ts';
-import { chooseSurvivor } from '../../../common/survivor.ts';
+import { chooseSurvivor, reportedEpoch } from '../../../common/survivor.ts';
 import { membersOf, nameOf, rejected, type Target } from '../clusters.ts';
 import { table, withPrintableTexts, type Result } from '../format.ts';
 import { readLiveStatus } from '../member-admin.ts';
@@ -26,7 +28,7 @@ export async function recover(target: Target, options: RecoverOptions): Promise<
     throw invalidArgument('a confirmation needs both --survivor and --zxid; without options, the command shows them');
   }
   const plan = await readPlan(target);
-  return { data: plan, text: formatPlan(withPrintableTexts(plan)) };
+  return { data: plan, text: target.kubectl.withOptions(formatPlan(withPrintableTexts(plan))) };
 }
 
 async function readPlan(target: Target) {
@@ -41,12 +43,30 @@ async function readPlan(target: Target) {
   const serving = members.find(({ live }) => live?.serving === true);
   if (serving !== undefined)
     throw rejected(`${serving.name} serves, so ${nameOf(cluster)} has a quorum; nothing needs to be recovered`);
+  const { conditions = [], message, membership } = cluster.status ?? {};
+  if (findCondition(conditions, 'Available')?.status === 'True' && members.every(({ live }) => live === undefined)) {
+    throw rejected(
+      `no member answers this plugin, but the operator reports that ${nameOf(cluster)} serves; kubectl zab status ${nameOf(cluster)} shows why they do not answer`,
+    );
+  }
+  // Only the operator can tell a volume that is lost from a member that is merely silent.
+  const isLost = conditions.some(({ reason }) => reason === ('MajorityLostData' satisfies ClusterReason));
+  const voters = members.filter(({ voting }) => voting);
+  const empty = voters.filter(({ live }) => live !== undefined && Number(live.lastZxid) === 0);
+  const voterCount = membership?.voters.length ?? voters.length;
   const best = chooseSurvivor(members.flatMap(({ name, voting, live }) => (voting && live ? [{ ...live, name }] : [])));
   return {
     name: nameOf(cluster),
-    members: members.map(({ name, voting, live }) => ({ name, voting, epoch: live?.epoch, zxid: live?.lastZxid })),
-    foreignServers: (cluster.status?.membership?.foreignServers ?? []).map(({ id }) => `server.${id}`),
+    members: members.map(({ name, voting, live }) => ({
+      name,
+      voting,
+      epoch: live && reportedEpoch(live),
+      zxid: live?.lastZxid,
+    })),
+    foreignServers: (membership?.foreignServers ?? []).map(({ id }) => `server.${id}`),
     archive: cluster.status?.archive,
+    message,
+    quorumMayReturn: !isLost && voterCount - empty.length > voterCount / 2,
     survivor: best && { name: best.name, zxid: best.lastZxid },
   };
 }
@@ -59,9 +79,25 @@ function formatPlan(plan: RecoveryPlan): string {
   const sections = [
     table(['MEMBER', 'ROLE', 'VOLUME', 'EPOCH', 'ZXID'], rows),
     formatArchive(plan.archive).join('\n'),
-    advice(plan).join('\n'),
+    (plan.quorumMayReturn ? adviceToWait(plan) : advice(plan)).join('\n'),
   ];
   return sections.filter((section) => section !== '').join('\n\n');
+}
+
+/** No command to copy: a restore or recovery would discard writes that the silent voters still have. */
+function adviceToWait({ members, foreignServers, message, survivor }: RecoveryPlan): string[] {
+  const silent = members.filter(({ voting, zxid }) => voting && zxid === undefined).map(({ name }) => name);
+  const absent = [...silent, ...foreignServers];
+  return [
+    absent.length === 0
+      ? 'A majority of the voters has data, but no leader. Find out why the members cannot reach each other.'
+      : `No answer from ${absent.join(', ')}, whose data may be intact. Bring these servers back first.`,
+    'Once a majority runs with its data, the ensemble serves again and nothing is lost. A restore or recovery could lose acknowledged writes.',
+    ...(message === undefined ? [] : [`The operator reports: ${message}`]),
+    survivor === undefined
+      ? 'Only if all their data is lost for good, restore a backup or the archive.'
+      : `Only if a majority is lost for good, confirm a recovery with the options --survivor and --zxid. ${survivor.name} has the newest data that is known.`,
+  ];
 }
 
 function advice({ name, members, foreignServers, archive, survivor }: RecoveryPlan): string[] {

@@ -10,7 +10,8 @@ export async function restart(target: Target, { wait, timeoutMs }: WaitOptions):
   const name = nameOf(target.cluster);
   const restartedAt = new Date().toISOString();
   await annotate(target, RESTART_ANNOTATION, restartedAt);
-  if (wait) await waitUntilDone(timeoutMs, () => pendingRestart(target));
+  const otherwise = `the restart continues; follow it with kubectl zab status ${name}`;
+  if (wait) await waitUntilDone({ kubectl: target.kubectl, timeoutMs, otherwise }, () => pendingRestart(target));
   return {
     text: wait ? `All members of ${name} are restarted` : `The restart of ${name} is requested`,
     data: { cluster: name, restartedAt, complete: wait },

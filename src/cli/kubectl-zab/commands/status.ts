@@ -23,7 +23,7 @@ type Overview = Awaited<ReturnType<typeof readOverview>>;
 /** `kubectl zab status`. It is needed most when something is broken, so what cannot be read becomes a warning. */
 export async function status(target: Target): Promise<Result> {
   const overview = await readOverview(target);
-  return { data: overview, text: formatOverview(overview, Date.now()), isStyled: true };
+  return { data: overview, text: target.kubectl.withOptions(formatOverview(overview, Date.now())), isStyled: true };
 }
 
 async function readOverview(target: Target) {

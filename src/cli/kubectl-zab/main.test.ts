@@ -1,0 +1,81 @@
+import assert from 'node:assert/strict';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
+
+const CONFIRM = 't1';
+const REQUEST = { restore: { backup: { name: 'monday' }, confirm: CONFIRM } };
+
+/** It logs its arguments. The cluster has the state `before` until it is first patched, and `patched` is the answer to a patch. */
+const KUBECTL = `#!/bin/sh
+cd "$(dirname "$0")"
+echo "$*" >> calls
+case "$*" in
+  *' patch '*) cp after before; cat patched ;;
+  *' pods '*) echo '{"items":[]}' ;;
+  *) cat before ;;
+esac
+`;
+
+function clusterWith(spec: object, status: object = {}): string {
+  const known = { observedGeneration: 1, confirmationToken: CONFIRM, message: 'Waiting, see kubectl logs zoo-0' };
+  return JSON.stringify({ metadata: { name: 'zoo', generation: 1 }, spec, status: { ...known, ...status } });
+}
+
+/** Runs the plugin, and sends it the signal once it waits. */
+async function run(t: TestContext, command: string, after: string, signal?: NodeJS.Signals) {
+  const directory = await temporaryDirectory(t);
+  const files = { kubectl: KUBECTL, before: clusterWith({}), patched: clusterWith(REQUEST), after };
+  for (const [name, content] of Object.entries(files)) writeFileSync(join(directory, name), content, { mode: 0o755 });
+  const args = [join(import.meta.dirname, 'main.ts'), '-n', 'kafka', ...command.split(' ')];
+  const child = spawn(process.execPath, args, { env: { PATH: `${directory}:${process.env['PATH']}` } });
+  let stderr = '';
+  child.stderr.on('data', (chunk) => (stderr += String(chunk))).once('data', () => signal && child.kill(signal));
+  const [code] = (await once(child, 'close')) as [number];
+  return { code, stderr, isRemoved: readFileSync(join(directory, 'calls'), 'utf8').includes('"op":"remove"') };
+}
+
+const RESTORE = 'restore zoo --backup monday --yes';
+const inPhase = (phase: string): string => clusterWith(REQUEST, { recovery: { token: CONFIRM, phase } });
+
+test('Ctrl-C withdraws a restore that has replaced no data', async (t) => {
+  const { code, stderr, isRemoved } = await run(t, RESTORE, clusterWith(REQUEST), 'SIGINT');
+  assert.deepEqual([code, isRemoved], [130, true]);
+  assert.match(stderr, /^Waiting, see kubectl --namespace=kafka logs zoo-0\nInterrupted: the request is removed/);
+});
+
+for (const [signal, phase] of [
+  ['SIGINT', 'Starting'],
+  ['SIGHUP', 'Stopping'],
+] as const) {
+  test(`after ${signal} in the phase ${phase}, the plugin says that the restore continues, and how to cancel it`, async (t) => {
+    const { stderr, isRemoved } = await run(t, RESTORE, inPhase(phase), signal);
+    assert.equal(isRemoved, false);
+    assert.match(stderr, /Interrupted: the request continues.* cancel it with kubectl --namespace=kafka patch cc zoo/);
+  });
+}
+
+test('after Ctrl-C, the plugin says that a restart continues', async (t) => {
+  const { stderr } = await run(t, 'restart zoo', clusterWith({}), 'SIGINT');
+  assert.match(stderr, /Interrupted: the restart continues; follow it with kubectl zab --namespace=kafka status zoo/);
+});
+
+test('a request that was removed before it was accepted ends the wait', async (t) => {
+  const { code, stderr } = await run(t, RESTORE, clusterWith({}));
+  assert.equal(code, 1);
+  assert.match(stderr, /nothing was changed: the request was removed from the manifest/);
+});
+
+test("the success of another request with the same token is not reported as this one's", async (t) => {
+  const other = { restore: { backup: { name: 'tuesday' }, confirm: CONFIRM } };
+  const status = {
+    recovery: { token: CONFIRM, phase: 'Completed' },
+    conditions: [{ type: 'Available', status: 'True' }],
+  };
+  const { code, stderr, isRemoved } = await run(t, RESTORE, clusterWith(other, status));
+  assert.deepEqual([code, isRemoved], [1, false]);
+  assert.match(stderr, /another request has replaced this one; see kubectl zab --namespace=kafka status zoo/);
+});
