@@ -1,17 +1,14 @@
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
-import { logFiles, type ZxidFileName } from '../../state/storage/formats/file-names.ts';
+import { logFiles } from '../../state/storage/formats/file-names.ts';
 import { followsInLog } from '../../state/storage/formats/log-format.ts';
+import { filesAfter, RepeatCheck, type LogFile } from '../../state/storage/log-repeats.ts';
 import { LogReader } from '../../state/storage/log-scan.ts';
 import type { ReadableDisk } from '../../state/storage/types.ts';
 
 /** Small enough that a batch is garbage before it is promoted to the old generation. */
 const BATCH_BYTES = 128 * 1024;
-
-interface LogFile extends ZxidFileName {
-  readonly disk: ReadableDisk;
-}
 
 /** The log of a data directory, ours or Apache ZooKeeper's. Unlike start-up recovery, it repairs nothing, and a server may be writing. */
 export class LogHistory {
@@ -37,13 +34,14 @@ export class LogHistory {
   }
 
   /**
-   * The entries after a zxid, in batches, up to `through` or the end of the log. A torn last write is left out.
+   * The entries after a zxid, in batches, up to `through` or the end of the log. A torn last write is left out, and so are repeats.
    * @throws CodedError ZK_LOG_CORRUPT at a hole or at damaged entries, after all entries before them.
    */
   *entries(after: Zxid, through: Zxid = Infinity): Generator<readonly LogEntry[]> {
     const snapshots = this.#snapshotZxids.filter((zxid) => zxid > after);
-    const first = this.#files.findLastIndex((file) => file.zxid <= after + 1);
-    const files = this.#files.slice(Math.max(0, first));
+    const { overlapping, following } = filesAfter(this.#files, after);
+    const files = overlapping === undefined ? following : [overlapping, ...following];
+    const repeats = new RepeatCheck(files);
     let last = after;
     for (const [index, file] of files.entries()) {
       if (last >= through) return;
@@ -52,6 +50,11 @@ export class LogHistory {
       let batchStart = reader.end;
       for (let entry = reader.next(); entry !== undefined; entry = reader.next()) {
         if (entry.zxid <= after) continue;
+        if (entry.zxid <= last && reader.writer === 'apache') {
+          if (repeats.isHarmless(entry)) continue;
+          yield batch;
+          throw conflictingEntry(last, entry.zxid, file);
+        }
         if (!followsInLog(last, entry.zxid) || entry.zxid > Math.min(through, snapshots[0] ?? Infinity)) {
           yield batch;
           throw missingEntries(last, `${formatZxid(entry.zxid)} in ${file.name}`);
@@ -66,7 +69,7 @@ export class LogHistory {
         batchStart = entry.end;
       }
       yield batch;
-      if (last < through) checkEnd(file, reader, index === files.length - 1);
+      if (last < through && file !== overlapping) checkEnd(file, reader, index === files.length - 1);
     }
     const missing = through === Infinity ? snapshots[0] : through;
     if (missing !== undefined && last < missing) throw missingEntries(last, formatZxid(missing));
@@ -83,4 +86,9 @@ function checkEnd({ name }: LogFile, reader: LogReader, isLast: boolean): void {
 
 function missingEntries(last: Zxid, next: string): CodedError {
   return new CodedError('ZK_LOG_CORRUPT', `the log lacks transactions between ${formatZxid(last)} and ${next}`);
+}
+
+function conflictingEntry(last: Zxid, repeated: Zxid, { name }: LogFile): CodedError {
+  const entry = `${formatZxid(repeated)} follows ${formatZxid(last)} in ${name}`;
+  return new CodedError('ZK_LOG_CORRUPT', `${entry}, and is no repeat of an earlier transaction`);
 }

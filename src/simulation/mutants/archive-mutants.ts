@@ -16,7 +16,7 @@ export const ARCHIVE_MUTANTS: readonly Mutant[] = [
   {
     name: 'the stream has entries that are logged but not committed',
     killedBy: 'archives',
-    replacements: [replace(LOG_READER, 'position, committedZxid, logs);', 'position, Infinity, logs);')],
+    replacements: [replace(LOG_READER, 'start, committedZxid, logs);', 'start, Infinity, logs);')],
   },
   {
     name: "the stream overlooks the hole before a leader's snapshot",

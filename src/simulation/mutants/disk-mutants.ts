@@ -97,7 +97,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'state/storage/snapshot-files.ts',
-        'logs.filter((_log, at) => (logs[at + 1]?.zxid ?? Infinity) <= oldest.zxid + 1)',
+        'logs.filter((log) => log !== overlapping && !following.includes(log))',
         'logs.filter((_log, at) => at + 1 < logs.length)',
       ),
     ],
@@ -106,7 +106,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     name: 'recovery replays entries that the snapshot already contains',
     killedBy: 'lagging servers',
     replacements: [
-      replace('state/storage/recovery.ts', 'if (entry.zxid > this.#snapshotZxid) this.#replay', 'this.#replay'),
+      replace('state/storage/recovery.ts', 'if (entry.zxid <= this.#snapshotZxid) return;', ''),
       replace(
         'state/storage/recovery.ts',
         'if (!followsInLog(this.lastZxid, zxid)) throw missingEntriesError(name, this.lastZxid, zxid);',

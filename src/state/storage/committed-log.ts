@@ -1,7 +1,7 @@
 import type { ChangeAnswer, ChangeCursor, ChangeRejection, ChangeRequest } from '../../common/change-stream.ts';
 import { counterOf, epochOf, type Zxid } from '../../common/zxid.ts';
 import { logFiles, snapshotFiles, type ZxidFileName } from './formats/file-names.ts';
-import { LOG_HEADER_BYTES, followsInLog } from './formats/log-format.ts';
+import { LOG_HEADER_BYTES, decodeLogHeader, followsInLog, isErrorEntry } from './formats/log-format.ts';
 import { RecordWalker } from './formats/log-records.ts';
 
 /** A batch ends with the first record that reaches this size. */
@@ -34,10 +34,13 @@ export interface LogRead {
 /** A computation that yields the reads it needs, so that the server can wait for the disk without blocking its clients. */
 export type Reading<Result> = Generator<LogRead, Result, Uint8Array>;
 
-/** Where a record is in the log. */
-interface Position {
+interface RecordId {
   readonly zxid: Zxid;
   readonly checksum: number;
+}
+
+/** Where a record is in the log. */
+interface Position extends RecordId {
   readonly name: string;
   readonly end: number;
 }
@@ -72,10 +75,12 @@ export class CommittedLogReader {
     const snapshots = snapshotFiles(state.fileNames).map(({ zxid }) => zxid);
     if (!(yield* this.#hasNoHole(after.zxid, committedZxid, logs, snapshots))) return reject('tooOld');
 
-    const position = yield* this.#find(after.zxid, logs);
+    const start = yield* this.#seek(after.zxid, logs);
+    const position = start?.zxid === after.zxid ? start : undefined;
     if (position !== undefined && (after.checksum ?? position.checksum) !== position.checksum)
       return reject('diverged');
-    const { records, first, last } = yield* this.#readAfter(after.zxid, position, committedZxid, logs);
+    const { records, first, last, repeats } = yield* this.#readAfter(after.zxid, start, committedZxid, logs);
+    if (!(yield* this.#equalTheirOriginals(repeats, logs))) return reject('tooOld');
     const isKnown =
       position !== undefined ||
       counterOf(after.zxid) === 0 ||
@@ -100,43 +105,67 @@ export class CommittedLogReader {
     if (epochOf(after) < epochOf(oldest)) return false;
     for (const zxid of this.#isLogged.keys()) if (zxid < oldest) this.#isLogged.delete(zxid);
     for (const zxid of snapshots.filter((each) => each > after && each <= through)) {
-      const isLogged = this.#isLogged.get(zxid) ?? (yield* this.#find(zxid, logs)) !== undefined;
+      const isLogged = this.#isLogged.get(zxid) ?? (yield* this.#seek(zxid, logs))?.zxid === zxid;
       this.#isLogged.set(zxid, isLogged);
       if (!isLogged) return false;
     }
     return true;
   }
 
-  *#find(zxid: Zxid, logs: readonly ZxidFileName[]): Reading<Position | undefined> {
-    const name = logs.findLast((file) => file.zxid <= zxid)?.name;
+  /** The first record with this zxid or, if there is none, the last one before it. */
+  *#seek(zxid: Zxid, logs: readonly ZxidFileName[]): Reading<Position | undefined> {
+    const index = logs.findLastIndex((file) => file.zxid <= zxid);
+    const [before, name] = [logs[index - 1]?.name, logs[index]?.name];
     if (name === undefined) return undefined;
+    const known = this.#positions.find((each) => each.zxid === zxid && (each.name === name || each.name === before));
+    if (known !== undefined) return known;
+    // A file of Apache ZooKeeper can begin with repeats, see log-repeats.ts.
+    if (before !== undefined && decodeLogHeader(yield { name, offset: 0, length: LOG_HEADER_BYTES }) === 'apache') {
+      const original = yield* this.#seekInFile(zxid, before);
+      if (original?.zxid === zxid) return original;
+    }
+    return yield* this.#seekInFile(zxid, name);
+  }
+
+  *#seekInFile(zxid: Zxid, name: string): Reading<Position | undefined> {
     let found: Position | undefined;
     for (const known of this.#positions) {
       if (known.name === name && known.zxid <= zxid && known.zxid > (found?.zxid ?? -1)) found = known;
     }
-    if (found?.zxid === zxid) return found;
+    let previous = found?.zxid ?? -1;
     const scanned = yield* scan(name, found?.end ?? LOG_HEADER_BYTES, (record) => {
+      if (record.zxid <= previous) return 'skip';
       if (record.zxid > zxid) return 'stop';
+      previous = record.zxid;
       return record.zxid === zxid ? 'last' : 'more';
     });
     this.#remember(scanned);
-    return scanned?.zxid === zxid ? scanned : undefined;
+    return scanned ?? found;
   }
 
-  /** The records with `after < zxid <= through`, up to the size of a batch or to a hole. */
+  /**
+   * The records with `after < zxid <= through`, up to the size of a batch or to a hole.
+   * @param start The result of {@link #seek} for `after`.
+   * @returns `repeats` are the records that were skipped, and that would have changed the tree.
+   */
   *#readAfter(
     after: Zxid,
-    position: Position | undefined,
+    start: Position | undefined,
     through: Zxid,
     logs: readonly ZxidFileName[],
-  ): Reading<{ records: Uint8Array[]; first: Zxid | undefined; last: Position | undefined }> {
+  ): Reading<{ records: Uint8Array[]; first: Zxid | undefined; last: Position | undefined; repeats: RecordId[] }> {
     const records: Uint8Array[] = [];
+    const repeats: RecordId[] = [];
     let first: Zxid | undefined;
     let last: Position | undefined;
     let previous = after;
     let bytes = 0;
     let isDone = after === through;
     const accept = (record: RecordWalker): Verdict => {
+      if (record.zxid <= previous) {
+        if (!isErrorEntry(record.entry)) repeats.push({ zxid: record.zxid, checksum: record.checksum });
+        return 'skip';
+      }
       isDone = record.zxid > through || !followsInLog(previous, record.zxid);
       if (isDone) return 'stop';
       first ??= record.zxid;
@@ -145,14 +174,23 @@ export class CommittedLogReader {
       isDone = previous === through || bytes >= this.#batchBytes;
       return isDone ? 'last' : 'more';
     };
-    for (const { name, zxid } of logs) {
+    const firstIndex = logs.findIndex(({ name, zxid }) => name === start?.name || zxid > after);
+    for (const { name } of firstIndex === -1 ? [] : logs.slice(firstIndex)) {
       if (isDone) break;
-      if (zxid <= after && name !== position?.name) continue;
-      const offset = name === position?.name ? position.end : LOG_HEADER_BYTES;
+      const offset = name === start?.name ? start.end : LOG_HEADER_BYTES;
       last = (yield* scan(name, offset, accept, records)) ?? last;
     }
     this.#remember(last);
-    return { records, first, last };
+    return { records, first, last, repeats };
+  }
+
+  /** If two transactions have one zxid, the member may have applied both, and only a snapshot shows the result. */
+  *#equalTheirOriginals(repeats: readonly RecordId[], logs: readonly ZxidFileName[]): Reading<boolean> {
+    for (const { zxid, checksum } of repeats) {
+      const original = yield* this.#seek(zxid, logs);
+      if (original?.zxid === zxid && original.checksum !== checksum) return false;
+    }
+    return true;
   }
 
   #remember(position: Position | undefined): void {
@@ -161,8 +199,8 @@ export class CommittedLogReader {
   }
 }
 
-/** Whether a scan takes a record and continues, takes it and ends, or ends before it. */
-type Verdict = 'more' | 'last' | 'stop';
+/** Whether a scan takes a record and continues, takes it and ends, continues without it, or ends before it. */
+type Verdict = 'more' | 'last' | 'skip' | 'stop';
 
 /**
  * Walks over the records of a file from `offset`, and returns the position of the last one that it took. The end of the file may be
@@ -181,17 +219,23 @@ function* scan(
     const bytes = yield { name, offset: at, length };
     const record = new RecordWalker(bytes);
     let verdict: Verdict = 'more';
-    let [end, zxid, checksum] = [0, 0, 0];
-    while (verdict === 'more' && record.next()) {
+    // The records from `start` to `end` are taken, and not passed on yet.
+    let [start, end, zxid, checksum] = [0, 0, 0, 0];
+    const passOn = (): void => {
+      if (end <= start) return;
+      last = { zxid, checksum, name, end: at + end };
+      taken?.push(bytes.subarray(start, end));
+    };
+    while (verdict !== 'last' && verdict !== 'stop' && record.next()) {
       verdict = accept(record);
-      if (verdict !== 'stop') ({ end, zxid, checksum } = record);
+      if (verdict === 'skip') {
+        passOn();
+        start = record.end;
+      } else if (verdict !== 'stop') ({ end, zxid, checksum } = record);
     }
-    if (end > 0) {
-      at += end;
-      last = { zxid, checksum, name, end: at };
-      taken?.push(bytes.subarray(0, end));
-    }
-    if (verdict !== 'more' || record.cutBytes === 0 || bytes.length < length) return last;
+    passOn();
+    if (verdict === 'last' || verdict === 'stop' || record.cutBytes === 0 || bytes.length < length) return last;
+    at += record.end;
     length = Math.max(Math.min(length * 8, READ_BYTES_MAX), record.cutBytes);
   }
 }

@@ -33,6 +33,14 @@ export function missingEntriesError(name: string, last: Zxid, next: Zxid): Coded
   );
 }
 
+/** A log of Apache ZooKeeper goes back to a zxid, with another transaction than before. */
+export function conflictingEntryError(name: string, last: Zxid, repeated: Zxid): CodedError {
+  return new CodedError(
+    'ZK_LOG_CORRUPT',
+    `${name}: ${formatZxid(repeated)} follows ${formatZxid(last)}, and is no repeat of an earlier transaction; ${RESYNC_ADVICE}`,
+  );
+}
+
 /** The first entry of a log file is not the one in its name. */
 export function wrongFirstEntryError(file: ZxidFileName, first: Zxid): CodedError {
   return new CodedError(

@@ -15,9 +15,11 @@ import {
   type ZxidFileName,
 } from './formats/file-names.ts';
 import { followsInLog } from './formats/log-format.ts';
+import { filesAfter, isApacheLog, RepeatCheck, type LogFile } from './log-repeats.ts';
 import { scanLog, type LogScan } from './log-scan.ts';
 import {
   allSnapshotsCorruptError,
+  conflictingEntryError,
   corruptLogError,
   misplacedFileError,
   missingEntriesError,
@@ -193,7 +195,10 @@ class LogReplay {
   readonly #snapshotZxid: Zxid;
   readonly #receiver: RecoveryReceiver;
   readonly #warnings: string[];
-  readonly #files: readonly ZxidFileName[];
+  readonly #overlapping: LogFile | undefined;
+  readonly #files: readonly LogFile[];
+  readonly #repeats: RepeatCheck;
+  #repeatsSkipped = 0;
   #corruptSnapshotZxids: ReadonlySet<Zxid> = new Set();
   #corruptSnapshotsReached = 0;
 
@@ -203,9 +208,11 @@ class LogReplay {
     this.lastZxid = snapshotZxid;
     this.#receiver = receiver;
     this.#warnings = warnings;
-    const all = logFiles(disk.list());
-    const first = all.findLastIndex((file) => file.zxid <= snapshotZxid + 1);
-    this.#files = all.slice(Math.max(0, first));
+    const all = logFiles(disk.list()).map((file) => ({ ...file, disk }));
+    const { overlapping, following } = filesAfter(all, snapshotZxid);
+    this.#overlapping = overlapping;
+    this.#files = following;
+    this.#repeats = new RepeatCheck(overlapping === undefined ? following : [overlapping, ...following]);
   }
 
   hasEntries(): boolean {
@@ -225,18 +232,41 @@ class LogReplay {
    */
   run(corruptSnapshots: readonly ZxidFileName[]): void {
     this.#corruptSnapshotZxids = new Set(corruptSnapshots.map((file) => file.zxid));
+    // Damage in this file is no error, because it rarely has an entry after the snapshot.
+    if (this.#overlapping !== undefined) this.#replayFile(this.#overlapping);
     for (const [index, file] of this.#files.entries()) {
-      let first: Zxid | undefined;
-      const scan = scanLog(this.#disk, file.name, (entry) => {
-        first ??= entry.zxid;
-        if (entry.zxid > this.#snapshotZxid) this.#replay(entry, file.name);
-      });
+      const { scan, first } = this.#replayFile(file);
       if (first !== undefined && first !== file.zxid) throw wrongFirstEntryError(file, first);
       this.#repairEnd(file.name, scan, index === this.#files.length - 1);
+    }
+    if (this.#repeatsSkipped > 0) {
+      this.#warnings.push(
+        `skipped ${this.#repeatsSkipped} log entries that Apache ZooKeeper wrote with the zxid of an earlier one; no write is lost`,
+      );
     }
     if (this.#corruptSnapshotsReached < this.#corruptSnapshotZxids.size) {
       throw snapshotNotReachedError(corruptSnapshots, this.#snapshotZxid);
     }
+    // Apache ZooKeeper can leave several empty files at the end, and a later entry may need the name of one.
+    for (const { name, zxid } of this.#files.slice(0, -1)) if (zxid > this.lastZxid) this.#disk.remove(name);
+  }
+
+  /** Returns the scan, and the zxid of the file's first entry. */
+  #replayFile(file: LogFile): { readonly scan: LogScan; readonly first: Zxid | undefined } {
+    const mayRepeat = isApacheLog(file);
+    let first: Zxid | undefined;
+    const scan = scanLog(this.#disk, file.name, (entry) => {
+      first ??= entry.zxid;
+      if (entry.zxid <= this.#snapshotZxid) return;
+      if (mayRepeat && entry.zxid <= this.lastZxid) this.#skip(entry, file.name);
+      else this.#replay(entry, file.name);
+    });
+    return { scan, first };
+  }
+
+  #skip(entry: LogEntry, name: string): void {
+    if (!this.#repeats.isHarmless(entry)) throw conflictingEntryError(name, this.lastZxid, entry.zxid);
+    this.#repeatsSkipped++;
   }
 
   #replay({ zxid, bytes }: LogEntry, name: string): void {

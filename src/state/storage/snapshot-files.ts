@@ -3,6 +3,7 @@ import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { SnapshotFileName } from './formats/file-names.ts';
 import { logFiles, snapshotFiles } from './formats/file-names.ts';
 import { SnapshotDecoder, SnapshotEncoder, digestAt } from './formats/snapshot-format.ts';
+import { filesAfter } from './log-repeats.ts';
 import { WindowedFile } from './windowed-file.ts';
 import type { Disk, DiskFile, StorageDisks } from './types.ts';
 
@@ -126,16 +127,16 @@ function decompress(disk: Disk, name: string, method: Decompress): Uint8Array {
 }
 
 /**
- * Removes all snapshots but the newest `retained`, and the log files that no retained snapshot needs. A log file is needed unless the next
- * file begins at or before the entry after the oldest retained snapshot. The oldest files are removed first, so that a crash leaves no gap
- * in the log.
+ * Removes all snapshots but the newest `retained`, and the log files that no retained snapshot needs. The oldest files are removed first,
+ * so that a crash leaves no gap in the log.
  */
 export function purge(disks: StorageDisks, retained: number): void {
   const snapshots = snapshotFiles(disks.snapshots.list());
   const oldest = snapshots[retained - 1];
   if (oldest === undefined) return;
-  const logs = logFiles(disks.logs.list());
-  const unneeded = logs.filter((_log, at) => (logs[at + 1]?.zxid ?? Infinity) <= oldest.zxid + 1);
+  const logs = logFiles(disks.logs.list()).map((file) => ({ ...file, disk: disks.logs }));
+  const { overlapping, following } = filesAfter(logs, oldest.zxid);
+  const unneeded = logs.filter((log) => log !== overlapping && !following.includes(log));
   for (const { name } of snapshots.slice(retained).reverse()) disks.snapshots.remove(name);
   for (const { name } of unneeded) disks.logs.remove(name);
 }

@@ -13,6 +13,7 @@ import {
   followsInLog,
   viewOf,
 } from './formats/log-format.ts';
+import { filesAfter } from './log-repeats.ts';
 import { BATCH_BYTES_MAX, scanLog } from './log-scan.ts';
 import { corruptLogError } from './recovery-errors.ts';
 import type { Disk, DiskFile } from './types.ts';
@@ -183,14 +184,27 @@ export function dropEntriesBeyond(disk: Disk, zxid: Zxid, onCorruption: 'throw' 
     else syncFile(disk, name);
     break;
   }
+  const overlapping = overlappingFile(disk, zxid);
+  if (overlapping === undefined) return;
+  const { end, lastZxid } = scanLog(disk, overlapping, (entry) => entry.zxid <= zxid);
+  if (lastZxid === zxid) truncateLogFile(disk, overlapping, end);
+}
+
+/** The file that can have the originals of the repeats in the file with this entry. */
+function overlappingFile(disk: Disk, zxid: Zxid): string | undefined {
+  const files = logFiles(disk.list()).map((file) => ({ ...file, disk }));
+  return filesAfter(files, zxid - 1).overlapping?.name;
 }
 
 /** True if the log contains the entry with this zxid. */
 export function logContains(disk: Disk, zxid: Zxid): boolean {
   const file = logFiles(disk.list()).findLast((file) => file.zxid <= zxid);
-  if (file === undefined) return false;
+  return [file?.name, overlappingFile(disk, zxid)].some((name) => name !== undefined && fileContains(disk, name, zxid));
+}
+
+function fileContains(disk: Disk, name: string, zxid: Zxid): boolean {
   let found = false;
-  scanLog(disk, file.name, (entry) => {
+  scanLog(disk, name, (entry) => {
     found = entry.zxid === zxid;
     return entry.zxid < zxid;
   });

@@ -1,4 +1,6 @@
 import { EPOCH_MAX, counterOf, epochOf, type Zxid } from '../../../common/zxid.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import { adler32, adler32At } from './adler32.ts';
 
 /*
@@ -36,6 +38,7 @@ const MARK_ZEROS_BYTES = 16;
 export const MARK_BYTES = 48;
 const RECORD_END = 0x42;
 const ZXID_OFFSET = 12;
+const TYPE_OFFSET = 28;
 
 /** The server that created a log file: this one or Apache ZooKeeper. */
 export type LogWriter = 'zabkeeper' | 'apache';
@@ -100,6 +103,11 @@ export function decodeRecordPrefix(view: DataView, offset: number): { checksum: 
 export function zxidOfEntry(view: DataView, offset: number): Zxid | undefined {
   const epoch = view.getUint32(offset + ZXID_OFFSET);
   return epoch <= EPOCH_MAX ? epoch * UINT32 + view.getUint32(offset + ZXID_OFFSET + 4) : undefined;
+}
+
+/** True for the entry of a failed request, which changes nothing. */
+export function isErrorEntry({ bytes }: LogEntry): boolean {
+  return viewOf(bytes).getInt32(TYPE_OFFSET) === OpCode.error;
 }
 
 /** Checks the last byte and the checksum of a record. `body` is the record without its prefix. */

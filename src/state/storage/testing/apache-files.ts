@@ -1,16 +1,25 @@
 import type { Zxid } from '../../../common/zxid.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
+import type { LogEntry } from '../../../protocol/transactions.ts';
 import { adler32 } from '../formats/adler32.ts';
 import { entry } from './test-storage.ts';
 
 /** A log file of Apache ZooKeeper: database id 0, no commit marks, and zeros up to `size`. */
-export function apacheLog(zxids: readonly Zxid[], size: number): Uint8Array {
-  const parts = zxids.flatMap((zxid) => {
-    const { bytes } = entry(zxid);
+export function apacheLog(entries: readonly (Zxid | LogEntry)[], size: number): Uint8Array {
+  const parts = entries.flatMap((each) => {
+    const { bytes } = typeof each === 'number' ? entry(each) : each;
     return [uint32(0, adler32(bytes), bytes.length), bytes, Uint8Array.of(0x42)];
   });
   const file = new Uint8Array(size);
   file.set(concatenate([uint32(0x5a4b4c47, 2, 0, 0), ...parts]));
   return file;
+}
+
+/** The entry of a request that failed. */
+export function errorEntry(zxid: Zxid): LogEntry {
+  const { bytes } = entry(zxid, 4);
+  bytes.set(uint32(OpCode.error), 28);
+  return { zxid, bytes };
 }
 
 /** A snapshot file of Apache ZooKeeper. Older versions write it without the digest or the zxid. */
