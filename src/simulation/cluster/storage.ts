@@ -3,7 +3,7 @@ import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import { createDatabase } from '../../state/database/database.ts';
 import { DEFAULT_SETTINGS } from '../../state/storage/engine.ts';
 import { snapshotName } from '../../state/storage/formats/file-names.ts';
-import { SnapshotWriter, type Decompressors } from '../../state/storage/snapshot-files.ts';
+import { NO_GUNZIP, SnapshotWriter } from '../../state/storage/snapshot-files.ts';
 import { FaultDisk, SimulatedCrash } from '../../state/storage/testing/fault-disk.ts';
 import { SingleThreadStorage } from '../../state/storage/testing/single-thread-storage.ts';
 import type { Recovery, RecoveryReceiver, SnapshotSource, StorageOperation } from '../../state/storage/types.ts';
@@ -91,7 +91,7 @@ export class SimulatedStorage {
       onWarning: () => {},
       trustEmptySnapshot: false,
       isStandalone: false,
-      decompressors: NO_DECOMPRESSORS,
+      gunzip: NO_GUNZIP,
     });
   }
 
@@ -154,12 +154,6 @@ export class SimulatedStorage {
     if (reason instanceof SimulatedCrash) this.disk.losePower();
     this.onFailure(reason);
   }
-}
-
-export const NO_DECOMPRESSORS: Decompressors = { gzip: rejectCompressed, snappy: rejectCompressed };
-
-function rejectCompressed(): never {
-  throw new CodedError('ZK_ASSERTION', 'the simulator writes no compressed snapshots');
 }
 
 /** Whether a server ended because of an injected disk failure or power loss. Any other reason is a bug of the code under test. */

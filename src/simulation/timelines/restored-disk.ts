@@ -9,9 +9,9 @@ import { streamSnapshotFile } from '../../state/snapshots/snapshot-stream.ts';
 import { SnapshotVerifier } from '../../state/snapshots/snapshot-verifier.ts';
 import { writeEpoch } from '../../state/storage/epoch-files.ts';
 import { snapshotFiles, snapshotName, type SnapshotFileName } from '../../state/storage/formats/file-names.ts';
-import { readSnapshot } from '../../state/storage/snapshot-files.ts';
+import { NO_GUNZIP, readSnapshot } from '../../state/storage/snapshot-files.ts';
 import type { Disk } from '../../state/storage/types.ts';
-import { NO_DECOMPRESSORS, SimulatedDisk } from '../cluster/storage.ts';
+import { SimulatedDisk } from '../cluster/storage.ts';
 
 /** The zxids that a replay from this snapshot of a disk reaches, its own first. */
 export function reachableZxids(disk: Disk, base: SnapshotFileName): Zxid[] {
@@ -28,7 +28,7 @@ export function reachableZxids(disk: Disk, base: SnapshotFileName): Zxid[] {
 /** The snapshot file with which a timeline begins. */
 export function firstSnapshotOf(timeline: Timeline, disk: Disk, base: SnapshotFileName): Uint8Array[] {
   const replay = new Replay();
-  readSnapshot(disk, base, NO_DECOMPRESSORS, (bytes) => replay.snapshotChunk(bytes));
+  readSnapshot(disk, base, NO_GUNZIP, (bytes) => replay.snapshotChunk(bytes));
   replay.snapshotEnd(base.zxid, undefined);
   for (const batch of logOf(disk).entries(base.zxid, timeline.branchZxid)) {
     for (const entry of batch) replay.entry(entry);

@@ -109,7 +109,7 @@ export class StorageEngine {
       if (zxid >= this.#log.lastZxid) return;
       const { snapshots } = this.#disks;
       const all = snapshotFiles(snapshots.list());
-      // Compressed snapshots are not checked here: that would need the decompressors.
+      // Compressed snapshots are not checked here: that would need `Gunzip`.
       const base = all.find(
         (file) => file.zxid <= zxid && (file.compression !== 'plain' || isValidSnapshot(snapshots, file)),
       );

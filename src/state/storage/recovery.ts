@@ -28,13 +28,13 @@ import {
   snapshotNotReachedError,
   wrongFirstEntryError,
 } from './recovery-errors.ts';
-import { isValidSnapshot, readSnapshot, SnapshotWriter, type Decompressors } from './snapshot-files.ts';
+import { isValidSnapshot, readSnapshot, SnapshotWriter, type Gunzip } from './snapshot-files.ts';
 import { dropEntriesBeyond, syncFile, truncateLogFile } from './transaction-log.ts';
 import type { Disk, Recovery, RecoveryReceiver, SnapshotSource, StorageDisks } from './types.ts';
 
 /** Options of {@link recoverFromDisk}. */
 export interface RecoveryOptions {
-  readonly decompressors: Decompressors;
+  readonly gunzip: Gunzip;
   /**
    * Whether to accept a log without any snapshot (`snapshot.trust.empty`), for data of ZooKeeper before 3.5. Later
    * servers write a snapshot before their first log entry, so a missing snapshot means data loss (ZOOKEEPER-2325).
@@ -138,7 +138,7 @@ function loadNewestSnapshot(
       return { base, corrupt };
     }
     corrupt.push(file);
-    warnings.push(`ZK_SNAPSHOT_CORRUPT: ${error.message}; trying the previous snapshot`);
+    warnings.push(`ZK_SNAPSHOT_CORRUPT: ${error.message}; trying the previous snapshot instead of ${file.name}`);
   }
   receiver.begin();
   return { base: undefined, corrupt };
@@ -149,11 +149,11 @@ function loadSnapshot(
   disk: Disk,
   file: SnapshotFileName,
   receiver: RecoveryReceiver,
-  { decompressors }: RecoveryOptions,
+  { gunzip }: RecoveryOptions,
 ): CodedError | undefined {
   receiver.begin();
   try {
-    const { digest } = readSnapshot(disk, file, decompressors, (bytes) => receiver.snapshotChunk(bytes));
+    const { digest } = readSnapshot(disk, file, gunzip, (bytes) => receiver.snapshotChunk(bytes));
     receiver.snapshotEnd(file.zxid, digest);
     return undefined;
   } catch (error) {

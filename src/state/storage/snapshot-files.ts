@@ -2,9 +2,9 @@ import { CodedError, assert } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { SnapshotFileName } from './formats/file-names.ts';
 import { logFiles, snapshotFiles } from './formats/file-names.ts';
+import { SnappyDecompressor } from './formats/snappy.ts';
 import { SnapshotDecoder, SnapshotEncoder, digestAt } from './formats/snapshot-format.ts';
 import { filesAfter } from './log-repeats.ts';
-import { WindowedFile } from './windowed-file.ts';
 import type { Disk, DiskFile, StorageDisks } from './types.ts';
 
 /** A snapshot is synced after this many bytes, so that the last sync is short. */
@@ -19,14 +19,16 @@ export function snapshotAbortedMessage(zxid: Zxid, reason: string): string {
   return `snapshot ${formatZxid(zxid)} was aborted: ${reason}; no data is lost, because the log contains everything`;
 }
 
-/** Decompresses a complete file. */
-export type Decompress = (bytes: Uint8Array) => Uint8Array;
+/**
+ * Decompresses a gzip file in pieces. Only Node has an implementation, see `node/gunzip.ts`.
+ * @throws CodedError ZK_SNAPSHOT_CORRUPT
+ */
+export type Gunzip = (compressed: Iterable<Uint8Array>) => Iterable<Uint8Array>;
 
-/** Decompress snapshot files. */
-export interface Decompressors {
-  readonly gzip: Decompress;
-  readonly snappy: Decompress;
-}
+/** For callers that read no file with gzip. */
+export const NO_GUNZIP: Gunzip = () => {
+  throw new Error('a snapshot with gzip is not expected here');
+};
 
 /** Writes an uncompressed snapshot file under a temporary name. The caller renames it after {@link finish}. */
 export class SnapshotWriter {
@@ -85,31 +87,33 @@ export class SnapshotWriter {
 }
 
 /**
- * Reads a snapshot.
+ * Reads a snapshot, with little memory whatever its size and compression.
  * @param onBody Receives the body in pieces. May throw if the body is invalid.
  * @throws CodedError ZK_SNAPSHOT_CORRUPT
  */
 export function readSnapshot(
   disk: Disk,
   snapshot: Pick<SnapshotFileName, 'name' | 'zxid' | 'compression'>,
-  decompressors: Decompressors,
+  gunzip: Gunzip,
   onBody: (bytes: Uint8Array) => void,
 ): { readonly digest: bigint | undefined } {
   const decoder = new SnapshotDecoder(snapshot.name, onBody);
-  if (snapshot.compression === 'plain') {
-    const file = new WindowedFile(disk, snapshot.name);
-    for (let at = 0; at < file.size; at += READ_BYTES) decoder.push(file.read(at, READ_BYTES));
+  const pieces = readInPieces(disk, snapshot.name);
+  const decode = (bytes: Uint8Array): void => decoder.push(bytes);
+  if (snapshot.compression === 'snappy') {
+    const snappy = new SnappyDecompressor(decode);
+    for (const piece of pieces) snappy.push(piece);
+    snappy.end();
   } else {
-    decoder.push(decompress(disk, snapshot.name, decompressors[snapshot.compression]));
+    for (const piece of snapshot.compression === 'gzip' ? gunzip(pieces) : pieces) decode(piece);
   }
   return { digest: digestAt(decoder.end(), snapshot.zxid) };
 }
 
 /** Checks the header and all checksums of an uncompressed snapshot file. */
 export function isValidSnapshot(disk: Disk, file: { name: string; zxid: Zxid }): boolean {
-  const unused: Decompress = (bytes) => bytes;
   try {
-    readSnapshot(disk, { ...file, compression: 'plain' }, { gzip: unused, snappy: unused }, () => undefined);
+    readSnapshot(disk, { ...file, compression: 'plain' }, NO_GUNZIP, () => undefined);
     return true;
   } catch (error) {
     if (error instanceof CodedError && error.code === 'ZK_SNAPSHOT_CORRUPT') return false;
@@ -117,13 +121,9 @@ export function isValidSnapshot(disk: Disk, file: { name: string; zxid: Zxid }):
   }
 }
 
-function decompress(disk: Disk, name: string, method: Decompress): Uint8Array {
-  const compressed = disk.read(name, 0, disk.size(name));
-  try {
-    return method(compressed);
-  } catch (cause) {
-    throw new CodedError('ZK_SNAPSHOT_CORRUPT', `snapshot ${name} cannot be decompressed: ${String(cause)}`, { cause });
-  }
+function* readInPieces(disk: Disk, name: string): Generator<Uint8Array> {
+  const size = disk.size(name);
+  for (let at = 0; at < size; at += READ_BYTES) yield disk.read(name, at, READ_BYTES);
 }
 
 /**

@@ -7,7 +7,7 @@ import { decodeEpoch, encodeEpoch } from './epoch-format.ts';
 import { installingFiles, isLeftover, logFiles, logName, snapshotFiles, snapshotName } from './file-names.ts';
 import { followsInLog } from './log-format.ts';
 import { SnapshotDecoder, SnapshotEncoder } from './snapshot-format.ts';
-import { SnappyCompressor, SnappyDecompressor, decompressSnappy } from './snappy.ts';
+import { SnappyCompressor, SnappyDecompressor } from './snappy.ts';
 
 const bytesOf = (text: string): Uint8Array => new TextEncoder().encode(text);
 
@@ -169,3 +169,11 @@ describe('Snappy', () => {
     assert.throws(() => decompressSnappy(bytesOf('not Snappy')), { code: 'ZK_SNAPSHOT_CORRUPT' });
   });
 });
+
+function decompressSnappy(compressed: Uint8Array): Uint8Array {
+  const blocks: Uint8Array[] = [];
+  const decompressor = new SnappyDecompressor((block) => blocks.push(block));
+  decompressor.push(compressed);
+  decompressor.end();
+  return Buffer.concat(blocks);
+}

@@ -92,28 +92,6 @@ export class SnappyDecompressor {
   }
 }
 
-/**
- * Decompresses a complete stream; see {@link SnappyDecompressor}.
- * @throws CodedError ZK_SNAPSHOT_CORRUPT
- */
-export function decompressSnappy(compressed: Uint8Array): Uint8Array {
-  const blocks: Uint8Array[] = [];
-  let total = 0;
-  const decompressor = new SnappyDecompressor((block) => {
-    blocks.push(block);
-    total += block.length;
-  });
-  decompressor.push(compressed);
-  decompressor.end();
-  const all = new Uint8Array(total);
-  let at = 0;
-  for (const block of blocks) {
-    all.set(block, at);
-    at += block.length;
-  }
-  return all;
-}
-
 function decompressBlock(block: Uint8Array): Uint8Array {
   if (!hasElementsWithin(block)) throw corrupt('an element extends beyond its block');
   try {

@@ -1,16 +1,15 @@
-import { gunzipSync } from 'node:zlib';
 import { Worker } from 'node:worker_threads';
 import { ERROR_CODES, type ErrorCode } from '../../../common/error-codes.ts';
 import { CodedError, assert } from '../../../common/errors.ts';
 import { COUNTERS_BYTES, StorageCounters, type StorageMetrics } from '../counters.ts';
 import type { StorageSettings } from '../engine.ts';
-import { decompressSnappy } from '../formats/snappy.ts';
 import { InitialSnapshot } from '../initial-snapshot.ts';
 import { recoverFromDisk } from '../recovery.ts';
 import { snapshotAbortedMessage } from '../snapshot-files.ts';
 import type { Recovery, RecoveryReceiver, SnapshotSource, Storage, StorageEvents, StorageOperation } from '../types.ts';
 import { FrameSender } from './frame-sender.ts';
 import { FrameType, frame, framesOf, type Frame } from './frames.ts';
+import { gunzip } from './gunzip.ts';
 import { NodeDisk } from './node-disk.ts';
 import { RingWriter, createRing } from './ring-buffer.ts';
 import { SnapshotSaver } from './snapshot-saver.ts';
@@ -18,8 +17,6 @@ import type { LogWorkerMessage, LogWorkerStart } from './worker-messages.ts';
 
 /** Enough for a thousand writes of 1 KiB. If the ring is full, further requests wait in the main thread. */
 const RING_BYTES = 1024 * 1024;
-
-const decompressors = { gzip: (bytes: Uint8Array) => gunzipSync(bytes), snappy: decompressSnappy };
 
 /** Options of a {@link WorkerStorage}. */
 export interface WorkerStorageOptions extends StorageEvents {
@@ -81,7 +78,7 @@ export class WorkerStorage implements Storage {
     try {
       const snapshots = NodeDisk.create(snapshotDirectory);
       const logs = logDirectory === snapshotDirectory ? snapshots : NodeDisk.create(logDirectory);
-      const recovery = recoverFromDisk({ snapshots, logs }, receiver, { ...this.#options, decompressors });
+      const recovery = recoverFromDisk({ snapshots, logs }, receiver, { ...this.#options, gunzip });
       this.#initialSnapshot.onRecovery(recovery.snapshotZxid, recovery.isEmpty);
       this.#send([frame(FrameType.open, recovery.lastZxid)]);
       return recovery;

@@ -2,6 +2,7 @@ import type { Zxid } from '../../../common/zxid.ts';
 import type { LogEntry } from '../../../protocol/transactions.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { DEFAULT_SETTINGS, type StorageSettings } from '../engine.ts';
+import { NO_GUNZIP } from '../snapshot-files.ts';
 import { SingleThreadStorage, type SingleThreadStorageOptions } from './single-thread-storage.ts';
 import type { Recovery, RecoveryReceiver, SnapshotSource, StorageDisks } from '../types.ts';
 
@@ -65,15 +66,6 @@ export class HistoryReceiver implements RecoveryReceiver {
 
 export const TEST_SETTINGS: StorageSettings = { ...DEFAULT_SETTINGS, preallocateBytes: 2048 };
 
-const noDecompressors = {
-  gzip: (): never => {
-    throw new Error('the tests write no compressed snapshots');
-  },
-  snappy: (): never => {
-    throw new Error('the tests write no compressed snapshots');
-  },
-};
-
 /** A storage that runs its tasks when the test calls {@link step} or {@link settle}. */
 export class TestStorage {
   readonly storage: SingleThreadStorage;
@@ -91,7 +83,7 @@ export class TestStorage {
       settings: { ...TEST_SETTINGS, ...settings },
       nowMs: () => 0,
       schedule: (task) => this.#tasks.push(task),
-      decompressors: noDecompressors,
+      gunzip: NO_GUNZIP,
       trustEmptySnapshot: false,
       isStandalone: false,
       initialState: () => snapshotOf([]),
