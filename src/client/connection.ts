@@ -37,8 +37,8 @@ export interface ConnectionEvents {
   closed(reason: string): void;
 }
 
-/** Larger than `jute.maxbuffer`, which limits requests only: the list of a znode's children can be longer. */
-const REPLY_BYTES_MAX = 64 * 1024 * 1024;
+/** Enough for a znode under the highest `jute.maxbuffer`. Memory is allocated only for the bytes that arrive. */
+const REPLY_BYTES_MAX = 1025 * 1024 * 1024;
 
 /** One connection to one server: the handshake, requests with their replies in order, and heartbeats. */
 export class Connection {

@@ -28,7 +28,7 @@ export interface ZooKeeperOptions {
   readonly acceptsReadOnly?: boolean | undefined;
   /** A Unix socket that leads to the server, in place of its address. */
   readonly socketPath?: string | undefined;
-  /** A longer reply ends the connection. Default 64 MiB. */
+  /** A longer reply ends the connection. Default: a little more than 1 GiB. */
   readonly replyBytesMax?: number;
   /** Disconnects for good and fails all operations. Without it, a server that keeps the connection alive can delay them forever. */
   readonly signal?: AbortSignal;

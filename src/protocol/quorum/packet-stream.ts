@@ -20,8 +20,8 @@ export interface QuorumStreamSink {
   snapshotEnd(): void;
 }
 
-/** The maximum data of a packet. A proposal has at most jute.maxbuffer bytes, and a PING 12 bytes for each session. */
-export const QUORUM_DATA_BYTES_MAX = 64 * 1024 * 1024;
+/** The maximum data of a packet besides the request of a client in it. A PING has 12 bytes for each session. */
+const QUORUM_DATA_BYTES_MAX = 64 * 1024 * 1024;
 
 /** The maximum total size of the identities in a packet, much more than real ones need. */
 const AUTHINFO_BYTES_MAX = 1024 * 1024;
@@ -36,13 +36,18 @@ const SIGNATURE_BYTES = 4 + SNAPSHOT_SIGNATURE.length;
 export class QuorumPacketStream {
   readonly #sink: QuorumStreamSink;
   readonly #allowsSnapshots: boolean;
+  readonly #dataBytesMax: number;
   readonly #queue = new ByteQueue();
   readonly #pool = new BytePool();
   #state: 'packets' | 'snapshot' | 'signature' = 'packets';
   #scanner = new SnapshotScanner();
 
-  /** @param allowsSnapshots False on the leader's side, where a SNAP packet is an error. */
-  constructor(sink: QuorumStreamSink, allowsSnapshots: boolean) {
+  /**
+   * @param allowsSnapshots False on the leader's side, where a SNAP packet is an error.
+   * @param requestBytesMax `jute.maxbuffer`.
+   */
+  constructor(sink: QuorumStreamSink, allowsSnapshots: boolean, requestBytesMax = 0) {
+    this.#dataBytesMax = QUORUM_DATA_BYTES_MAX + requestBytesMax;
     this.#sink = sink;
     this.#allowsSnapshots = allowsSnapshots;
   }
@@ -88,7 +93,7 @@ export class QuorumPacketStream {
   }
 
   #consumePacket(bytes: Uint8Array, at: number): number {
-    const length = packetLength(bytes, at);
+    const length = packetLength(bytes, at, this.#dataBytesMax);
     if (length === -1) return 0;
     const { type, zxid, data, authinfo } = readQuorumPacket(new JuteReader(bytes, at, at + length));
     const batchBytes = type === PacketType.proposal ? this.#consumeBatch(bytes, at, zxid) : 0;
@@ -141,12 +146,15 @@ export class QuorumPacketStream {
 }
 
 /** The length of the packet at this offset; -1 if it is incomplete. */
-function packetLength(bytes: Uint8Array, at: number): number {
+function packetLength(bytes: Uint8Array, at: number, dataBytesMax: number): number {
   const available = bytes.length - at;
   if (available < FIXED_BYTES) return -1;
   const dataLength = int32At(bytes, at + 12);
-  if (dataLength < -1 || dataLength > QUORUM_DATA_BYTES_MAX) {
-    throwMalformed(`the data of a packet has the invalid length ${dataLength}`);
+  if (dataLength < -1) throwMalformed(`the data of a packet has the invalid length ${dataLength}`);
+  if (dataLength > dataBytesMax) {
+    throwMalformed(
+      `a packet has ${dataLength} bytes, and ${dataBytesMax} are allowed; set the same jute.maxbuffer on all members`,
+    );
   }
   let length = FIXED_BYTES + Math.max(dataLength, 0);
   if (available < length + 4) return -1;

@@ -129,6 +129,7 @@ export class ZooServer {
       serverId: own.id,
       security: this.#peerSecurity,
       connectTimeoutMs: config.peerConnectTimeoutMs,
+      requestBytesMax: config.frameBytesMax,
     };
     this.#member = createMember(memberConfig(config, own, logger), random, this.#stateMeter, options.auditLog);
     this.#storage = this.#openStorage();
@@ -143,6 +144,8 @@ export class ZooServer {
         connected: (client, address, security) =>
           this.#driver.push({ type: 'clientConnected', client, address, security }),
         frame: (client, frame) => this.#driver.push({ type: 'clientFrame', client, frame }),
+        behind: (client) => this.#driver.push({ type: 'clientBehind', client }),
+        progress: (client) => this.#driver.push({ type: 'clientProgress', client }),
         drained: (client) => this.#driver.push({ type: 'clientDrained', client }),
         closed: (client) => this.#driver.push({ type: 'clientClosed', client }),
         fourLetterWord: (word, connection, argument) =>

@@ -25,6 +25,7 @@ export type CloseCode =
   | 'sessionExpired'
   | 'sessionMoved'
   | 'clientSilent'
+  | 'responsesNotRead'
   | 'authenticationFailed'
   | KerberosFailure
   | 'authenticationRequired'

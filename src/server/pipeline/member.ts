@@ -154,6 +154,12 @@ class ZabMember implements Member {
       case 'clientClosed':
         this.#clients.handleDisconnect(input.client);
         break;
+      case 'clientBehind':
+        this.#clients.handleBehind(input.client);
+        break;
+      case 'clientProgress':
+        this.#clients.handleProgress(input.client);
+        break;
       case 'clientDrained':
         this.#clients.handleDrain(input.client);
         break;

@@ -42,7 +42,11 @@ export type MemberInput =
   /** A frame without its length prefix. The member may keep the bytes, so the driver must not reuse their memory. */
   | { readonly type: 'clientFrame'; readonly client: ClientId; readonly frame: Uint8Array }
   | { readonly type: 'clientClosed'; readonly client: ClientId }
-  /** A paused client has received everything that was sent to it. */
+  /** A client has not received much of what was sent to it. `clientDrained` follows when it has. */
+  | { readonly type: 'clientBehind'; readonly client: ClientId }
+  /** A paused client has received a further part of what was sent to it. */
+  | { readonly type: 'clientProgress'; readonly client: ClientId }
+  /** A client that is paused or behind has received everything that was sent to it. */
   | { readonly type: 'clientDrained'; readonly client: ClientId }
   /* the ensemble */
   | { readonly type: 'vote'; readonly from: ServerId; readonly notification: Notification }

@@ -72,6 +72,10 @@ class TreeDatabase implements Database {
     return Math.max(this.dataBytes, Math.ceil(blocks.allocatedBytes / 2)) + this.znodeCount * ZNODE_BYTES + acls.bytes;
   }
 
+  get hasLargeValues(): boolean {
+    return this.#tree.blocks.hasLargeBlocks;
+  }
+
   get sessions(): ReadonlyMap<SessionId, number> {
     return this.#state.sessions;
   }

@@ -20,6 +20,8 @@ export interface Database {
   readonly dataBytes: number;
   /** The estimated memory of all znodes, with their paths, data and ACLs. */
   readonly sizeBytes: number;
+  /** False if no znode has more than 8 KiB of data. */
+  readonly hasLargeValues: boolean;
   /** Session id -> negotiated timeout in milliseconds. */
   readonly sessions: ReadonlyMap<SessionId, number>;
   readonly watches: Watches;
@@ -104,6 +106,8 @@ export interface Znode {
   writeStat(writer: JuteWriter): void;
   /** Writes the names of the children in the encoding of replies, without creating strings. */
   writeChildNames(writer: JuteWriter): void;
+  /** The length of those names in a reply. The count stops at the name that reaches `bytesMax`. */
+  childNamesBytes(bytesMax: number): number;
 }
 
 /** The names of a znode's children, in the order of their creation. */

@@ -2,12 +2,12 @@ import type { Socket } from 'node:net';
 import { BytePool } from '../../../common/byte-pool.ts';
 import type { ConnectionSecurity } from '../../pipeline/auth/login-settings.ts';
 import { FrameSplitter } from '../../../protocol/client/framing.ts';
-import { int32At } from '../../../protocol/jute-reader.ts';
 import { ConnectionLatency } from '../monitoring/request-latencies.ts';
 import { rejectionOf } from '../rejection-log.ts';
-import { DirectWriter, readDirectly } from '../tcp/direct-io.ts';
+import { readDirectly } from '../tcp/direct-io.ts';
 import { sendText } from '../tcp/send-text.ts';
 import { isEncrypted, remoteAddressOf } from '../tcp/sockets.ts';
+import { SendQueue } from './send-queue.ts';
 
 /** Why a connection ended. The code is undefined if the client or the network ended it, and not this server. */
 export interface ConnectionEnd {
@@ -21,16 +21,23 @@ export interface ConnectionEvents {
   /** A request arrived. The connection does not reuse the memory of `frame`. */
   frame(connection: ClientConnection, frame: Uint8Array): void;
   fourLetterWord(connection: ClientConnection, word: string, argument: Uint8Array): void;
-  /** Everything sent to the client has left for its socket. Called only while {@link ClientConnection.setClientPaused} is on. */
+  /** See the member's input `clientBehind`. */
+  behind(connection: ClientConnection): void;
+  /** See the member's input `clientProgress`. */
+  progress(connection: ClientConnection): void;
+  /** Everything sent to the client has left for its socket. Called after `behind`, and while {@link ClientConnection.setClientPaused} is on. */
   drained(connection: ClientConnection): void;
   /** The connection ended. Not called after {@link ClientConnection.close}. */
   closed(connection: ClientConnection, reason: ConnectionEnd): void;
 }
 
-/** With more unsent bytes than this, the server reads no further requests from the client until it has read its responses. */
-const PAUSE_READING_ABOVE_BYTES = 1024 * 1024;
+/** With more unsent bytes than this, a client is behind. A paused client is behind as soon as its socket is full. */
+const BEHIND_ABOVE_BYTES = 1024 * 1024;
 
-/** With more unsent bytes than this, the connection is closed: a client that does not read must not fill the server's memory. */
+/**
+ * With more unsent bytes than this, the connection is closed: a client that does not read must not fill the server's memory. The longest
+ * output of one step does not count, so a reply may have any size. Only watch events get here, because requests wait while a client is behind.
+ */
 const UNSENT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** How long a closed connection waits for the client to read the last responses. */
@@ -45,8 +52,7 @@ const REQUESTS = new BytePool();
 /**
  * The socket of one client. Splits what arrives into requests, and collects responses until {@link flush} sends them in one write.
  *
- * Reading from the client pauses for any of three reasons: the server has too many requests in progress, the client requested
- * more than it reads, or the send buffer of its socket is full.
+ * The member decides when reading pauses: while the server has too many requests in progress, or while enough requests of this client wait.
  */
 export class ClientConnection {
   readonly id: number;
@@ -58,12 +64,12 @@ export class ClientConnection {
   readonly establishedAtMs = Date.now();
   latency = new ConnectionLatency();
   readonly #socket: Socket;
-  readonly #writer: DirectWriter;
+  readonly #queue: SendQueue;
   readonly #events: ConnectionEvents;
   #unsent: Uint8Array[] = [];
   #allPaused: boolean;
   #clientPaused = false;
-  #isSendBufferFull = false;
+  #isBehind = false;
   #closed = false;
 
   /** @param allPaused See {@link setAllPaused}. */
@@ -81,11 +87,9 @@ export class ClientConnection {
     this.isEncrypted = isEncrypted(socket);
     this.security = security;
     this.#socket = socket;
-    this.#writer = new DirectWriter(socket);
+    this.#queue = new SendQueue(socket);
     this.#events = events;
     this.#allPaused = allPaused;
-    // Node would join queued writes into one TLS record, see #writeRecords.
-    if (this.isEncrypted) Object.assign(socket, { _writev: undefined });
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_AFTER_MS);
     const splitter = new FrameSplitter(
@@ -121,20 +125,20 @@ export class ClientConnection {
 
   /** Sends all queued frames. */
   flush(): void {
-    const socket = this.#socket;
+    const queue = this.#queue;
     const unsent = this.#unsent;
     if (unsent.length === 0 || this.#closed) return;
     this.#unsent = [];
-    for (const frames of unsent) {
-      if (this.isEncrypted) this.#writeRecords(new Uint8Array(frames));
-      else this.#writer.write(frames);
-    }
-    const buffered = socket.writableLength;
-    if (buffered > UNSENT_BYTES_MAX) {
-      const text = `the client does not read its responses: ${buffered} bytes are unsent, and ${UNSENT_BYTES_MAX} are allowed`;
+    for (const frames of unsent) queue.write(frames);
+    if (!queue.isBlocked) {
+      if (this.#clientPaused) this.#events.drained(this);
+    } else if (queue.unsentBytes > UNSENT_BYTES_MAX + queue.longestWriteBytes) {
+      const text = `the client does not read its responses: ${queue.unsentBytes} bytes are unsent, and ${UNSENT_BYTES_MAX} are allowed`;
       this.destroy({ code: 'responsesNotRead', text });
-    } else if (buffered > PAUSE_READING_ABOVE_BYTES) this.#setSendBufferFull(true);
-    if (this.#clientPaused && !this.#closed && !socket.writableNeedDrain) this.#events.drained(this);
+    } else if (!this.#isBehind && (this.#clientPaused || queue.unsentBytes > BEHIND_ABOVE_BYTES)) {
+      this.#isBehind = true;
+      this.#events.behind(this);
+    }
   }
 
   /** Pauses or resumes reading because the server as a whole has too many requests in progress. */
@@ -155,7 +159,7 @@ export class ClientConnection {
     this.flush();
     this.#closed = true;
     const socket = this.#socket;
-    socket.end();
+    if (!this.#queue.isBlocked) socket.end();
     // Keep reading and discard the data: otherwise the client's end of the connection would go unnoticed.
     socket.resume();
     const linger = setTimeout(() => socket.destroy(), LINGER_MS).unref();
@@ -168,18 +172,6 @@ export class ClientConnection {
     this.#end(reason);
   }
 
-  /**
-   * Each frame needs a TLS record of its own. The C client and kazoo wait for the socket after each frame, and would
-   * not notice a second one that OpenSSL has already decrypted.
-   */
-  #writeRecords(frames: Uint8Array): void {
-    for (let start = 0; start < frames.length;) {
-      const end = start + Int32Array.BYTES_PER_ELEMENT + int32At(frames, start);
-      this.#socket.write(frames.subarray(start, end));
-      start = end;
-    }
-  }
-
   #receive(splitter: FrameSplitter, chunk: Uint8Array): void {
     try {
       splitter.push(chunk);
@@ -190,19 +182,21 @@ export class ClientConnection {
   }
 
   #onDrain(): void {
-    this.#setSendBufferFull(false);
-    if (this.#clientPaused && !this.#closed) this.#events.drained(this);
-  }
-
-  #setSendBufferFull(isFull: boolean): void {
-    if (this.#isSendBufferFull === isFull) return;
-    this.#isSendBufferFull = isFull;
-    this.#updateReading();
+    this.#queue.resume();
+    const { isBlocked } = this.#queue;
+    if (this.#closed) {
+      if (!isBlocked) this.#socket.end();
+    } else if (isBlocked) {
+      if (this.#clientPaused) this.#events.progress(this);
+    } else if (this.#isBehind || this.#clientPaused) {
+      this.#isBehind = false;
+      this.#events.drained(this);
+    }
   }
 
   #updateReading(): void {
     if (this.#closed) return;
-    if (this.#allPaused || this.#clientPaused || this.#isSendBufferFull) this.#socket.pause();
+    if (this.#allPaused || this.#clientPaused) this.#socket.pause();
     else this.#socket.resume();
   }
 

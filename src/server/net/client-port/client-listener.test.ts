@@ -35,6 +35,8 @@ async function startListener(limits: Partial<ClientLimits> = {}) {
     {
       connected: (client, address) => void events.push(`connected ${client} ${address}`),
       frame: (client, frame) => void events.push(`frame ${client} ${new TextDecoder().decode(frame)}`),
+      behind: (client) => void events.push(`behind ${client}`),
+      progress: (client) => void events.push(`progress ${client}`),
       drained: (client) => void events.push(`drained ${client}`),
       closed: (client) => void events.push(`closed ${client}`),
       fourLetterWord: (word) => (word === 'ruok' ? ['imok'] : undefined),
@@ -162,7 +164,7 @@ test('a client that exceeds the limit of unsent data while it is closed is subtr
   await until('the frame', () => events.length === 2);
   await connectTo(port);
   await until('the second connection', () => listener.count === 2);
-  listener.send(1, new Uint8Array(80 * 1024 * 1024));
+  for (let mebibytes = 0; mebibytes < 80; mebibytes++) listener.send(1, new Uint8Array(1024 * 1024));
   listener.close(1, { code: 'stopping', text: 'test' });
   assert.equal(listener.count, 1);
   await connectTo(port);
@@ -187,19 +189,32 @@ test('a connection without a complete request is closed after the timeout', asyn
   assert.deepEqual(events, ['connected 1 127.0.0.1', 'frame 1 hello']);
 });
 
-test('a client that does not read its responses is paused, and closed when too much is unsent', async () => {
+test('a client that does not read its responses is behind, and closed when too much is unsent', async () => {
   const { listener, events, socket } = await startWithStalledClient();
   const chunk = Buffer.alloc(4 * 1024 * 1024);
   listener.send(1, chunk);
   listener.send(1, chunk);
   listener.flush();
   socket.write(frames('second'));
-  for (let sent = 0; sent < 64 * 1024 * 1024; sent += chunk.length) {
+  await until('its heartbeats still arrive', () => events.includes('frame 1 second'));
+  for (let sent = 0; sent < 68 * 1024 * 1024; sent += chunk.length) {
     listener.send(1, chunk);
     listener.flush();
   }
-  await until('the connection is closed', () => events.includes('closed 1'));
-  assert.equal(events.includes('frame 1 second'), false);
+  assert.deepEqual(events.slice(2), ['behind 1', 'frame 1 second', 'closed 1']);
+});
+
+test('a response above the limit of unsent data arrives, and so do the events behind it and before the close', async () => {
+  const { listener, socket } = await startWithStalledClient();
+  const large = Buffer.alloc(80 * 1024 * 1024, 'some text');
+  const small = Array.from({ length: 5000 }, (_, index) => Buffer.from(`event ${index}`));
+  for (const bytes of [large, ...small]) {
+    listener.send(1, bytes);
+    listener.flush();
+  }
+  listener.close(1, { code: 'stopping', text: 'test' });
+  const received = Buffer.concat((await socket.toArray()) as Buffer[]);
+  assert.ok(received.equals(Buffer.concat([large, ...small])), `${received.length} bytes`);
 });
 
 test('a paused client is not read from, and each time that it has caught up is reported', async () => {
@@ -211,10 +226,10 @@ test('a paused client is not read from, and each time that it has caught up is r
   socket.write(frames('second'));
   listener.send(1, Buffer.alloc(16 * 1024 * 1024));
   listener.flush();
-  assert.deepEqual(events.slice(3), [], 'the response has not left yet');
+  assert.deepEqual(events.slice(3), ['behind 1']);
   socket.resume();
-  await until('the response has left', () => events.length === 4);
-  assert.deepEqual(events.slice(3), ['drained 1']);
+  await until('the response has left', () => events.lastIndexOf('drained 1') > 2);
+  assert.deepEqual([...new Set(events.slice(4))], ['progress 1', 'drained 1']);
   listener.setClientPaused(1, false);
   await until('the second request', () => events.includes('frame 1 second'));
 });

@@ -14,7 +14,9 @@ export interface ClientEvents {
   /** A client has sent its first request. Connections without any request are not reported. */
   connected(client: ClientId, address: string, security: ConnectionSecurity): void;
   frame(client: ClientId, frame: Uint8Array): void;
-  /** Everything sent to the client has left for its socket. Called only while {@link ClientListener.setClientPaused} is on. */
+  /** These three are the member's inputs `clientBehind`, `clientProgress` and `clientDrained`. */
+  behind(client: ClientId): void;
+  progress(client: ClientId): void;
   drained(client: ClientId): void;
   /** The connection ended. Not called after {@link ClientListener.close}. */
   closed(client: ClientId): void;
@@ -158,6 +160,8 @@ export class ClientListener implements ConnectionsView {
       received: (bytes) => void (this.#counts.bytesReceived += bytes),
       frame: (from, frame) => this.#frame(from, frame),
       fourLetterWord: (from, word, argument) => void this.#fourLetterWord(from, word, argument),
+      behind: ({ id }) => this.#events.behind(id),
+      progress: ({ id }) => this.#events.progress(id),
       drained: ({ id }) => this.#events.drained(id),
       closed: (from, reason) => this.#closed(from, reason),
     });

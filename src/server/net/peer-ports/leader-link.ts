@@ -83,6 +83,7 @@ export class LeaderLink {
         snapshotEnd: () => isCurrent() && this.#events.snapshot(NO_BYTES, true),
       },
       true,
+      this.#options.requestBytesMax,
     );
     this.#packets = packets;
     this.#closeCurrent = () => closeGracefully(socket);

@@ -48,6 +48,7 @@ interface Learner extends IncomingPeer {
 export class LearnerListener {
   readonly #events: LearnerEvents;
   readonly #logger: Logger;
+  readonly #requestBytesMax: number | undefined;
   readonly #admission: PeerAdmission;
   readonly #ports: PeerListener;
   readonly #learners = new Map<LearnerConnection, Learner>();
@@ -56,6 +57,7 @@ export class LearnerListener {
   constructor(events: LearnerEvents, options: PeerPortOptions, logger: Logger, rejections: RejectionLog) {
     this.#events = events;
     this.#logger = logger;
+    this.#requestBytesMax = options.requestBytesMax;
     this.#admission = new PeerAdmission('quorum', options, rejections, async (peer) => {
       await options.security.sasl?.verifyLogin(peer.socket, { mayBeSilent: false });
       if (!peer.socket.destroyed) this.#open(peer);
@@ -144,10 +146,14 @@ export class LearnerListener {
       return;
     }
     const connection = this.#nextConnection++;
-    const sender = new LearnerSender(socket, {
-      progress: () => this.#events.progress(connection),
-      overflow: (unsentBytes) => this.#lost(connection, `the learner reads too slowly (${unsentBytes} bytes unsent)`),
-    });
+    const sender = new LearnerSender(
+      socket,
+      {
+        progress: () => this.#events.progress(connection),
+        overflow: (unsentBytes) => this.#lost(connection, `the learner reads too slowly (${unsentBytes} bytes unsent)`),
+      },
+      this.#requestBytesMax,
+    );
     const stream = new QuorumPacketStream(
       {
         packet: (packet) => this.#receive(connection, packet),
@@ -155,6 +161,7 @@ export class LearnerListener {
         snapshotEnd: ignore,
       },
       false,
+      this.#requestBytesMax,
     );
     const counts = { packetsReceived: 0, packetsSent: 0, requestsReceived: 0 };
     const port = socket.remotePort ?? 0;

@@ -9,7 +9,7 @@ import { PacketWriter } from './packet-writer.ts';
 /** The size of a snapshot chunk: about a millisecond of work, so that other clients and learners are served between two chunks. */
 const CHUNK_BYTES = 256 * 1024;
 
-/** With more unsent bytes than this, the learner is disconnected: a slow learner must not fill the leader's memory. */
+/** With more unsent bytes than this and one request, the learner is disconnected: a slow learner must not fill the leader's memory. */
 const QUEUED_BYTES_MAX = 256 * 1024 * 1024;
 
 /** Callbacks of a {@link LearnerSender}. */
@@ -29,12 +29,14 @@ export class LearnerSender {
   readonly #writer: DirectWriter;
   readonly #packets = new PacketWriter((bytes) => this.#write(bytes));
   readonly #events: LearnerSenderEvents;
+  readonly #unsentBytesMax: number;
   /** The snapshot that is being sent, followed by everything that waits for it. Empty if no snapshot is being sent. */
   #queue: (Uint8Array | StateSnapshot)[] = [];
   #queuedBytes = 0;
   #stopped = false;
 
-  constructor(socket: Socket, events: LearnerSenderEvents) {
+  constructor(socket: Socket, events: LearnerSenderEvents, requestBytesMax = 0) {
+    this.#unsentBytesMax = QUEUED_BYTES_MAX + requestBytesMax;
     this.#socket = socket;
     this.#writer = new DirectWriter(socket);
     this.#events = events;
@@ -81,7 +83,7 @@ export class LearnerSender {
       this.#queuedBytes += bytes.length;
     }
     const { unsentBytes } = this;
-    if (unsentBytes > QUEUED_BYTES_MAX) this.#events.overflow(unsentBytes);
+    if (unsentBytes > this.#unsentBytesMax) this.#events.overflow(unsentBytes);
   }
 
   /** Sends the next item in a later event loop turn, once the socket has room for it. */

@@ -13,6 +13,8 @@ export interface PeerPortOptions {
   readonly security: PeerSecurity;
   /** The time limit for connecting, and for an incoming connection to name its server id. */
   readonly connectTimeoutMs: number;
+  /** `jute.maxbuffer`, which raises the limits for packets. Default: 0. */
+  readonly requestBytesMax?: number;
 }
 
 const PEER_NAMES = { quorum: 'learner', election: 'peer at the election port' } as const;

@@ -83,14 +83,15 @@ export class DirectWriter {
 
   /** What the kernel does not take at once is copied into the stream, so the caller may reuse the memory. */
   write(bytes: Uint8Array): void {
-    const written = this.#tryWrite(bytes);
+    const written = this.tryWrite(bytes);
     if (written === bytes.length) return;
     const rest = bytes.subarray(written);
     // A Buffer comes from Node's pool, and would keep its slab alive if it had to wait for a slow reader.
     this.#socket.write(this.#socket.writableLength === 0 ? Buffer.from(rest) : new Uint8Array(rest));
   }
 
-  #tryWrite(bytes: Uint8Array): number {
+  /** Returns how many bytes the kernel has taken. */
+  tryWrite(bytes: Uint8Array): number {
     const socket = this.#socket;
     // Once a socket is destroyed it is not writable, and its descriptor may belong to another file.
     if (this.#descriptor < 0 || !socket.writable || socket.writableLength > 0) return 0;

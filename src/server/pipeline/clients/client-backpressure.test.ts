@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readMultiResponse, type MultiOperation } from '../../../protocol/client/multi.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
-import type { Ensemble } from '../testing/ensemble.ts';
+import { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf, replyTo, startSingleMember, type SingleMember } from '../testing/single-member.ts';
 import type { TestClient } from '../testing/test-client.ts';
@@ -133,3 +133,101 @@ test('at most one multiRead waits behind a write', () => {
   assert.equal(client.replies.length, 32);
   assert.ok(client.replies.every(({ error }) => error === ReplyCode.ok));
 });
+
+test('a multiRead may have one result of any size', () => {
+  const { ensemble, client } = startSingleMember({ maxFrameBytes: 2 ** 27 });
+  send.create(client, '/large', { data: new Uint8Array(2 ** 26 + 1) });
+  assert.equal(errorOf(ensemble, client, multiRead(client, READ, 1)), ReplyCode.ok);
+});
+
+/** Each sends a write, and returns a function that sends a read with a reply of {@link LARGE_BYTES}. */
+const LARGE_READS: Record<string, (member: SingleMember) => () => number> = {
+  'a large value': ({ ensemble, client }) => {
+    send.create(client, '/large', { data: new Uint8Array(LARGE_BYTES) });
+    ensemble.run();
+    send.create(client, '/first');
+    return () => send.getData(client, '/large');
+  },
+  'the value of that write': ({ client }) => {
+    send.create(client, '/large', { data: new Uint8Array(LARGE_BYTES) });
+    return () => send.getData(client, '/large');
+  },
+};
+
+for (const [what, prepare] of Object.entries(LARGE_READS)) {
+  test(`reads of ${what} behind a write get a limited amount per step`, () => {
+    const member = startSingleMember();
+    const { ensemble, client } = member;
+    const read = prepare(member);
+    const xids = Array.from({ length: 100 }, read);
+    const counts = repliesByStep(ensemble, client);
+    assert.ok(Math.max(...counts) <= 2 * REPLIES_PER_STEP_MAX, `a step sent ${Math.max(...counts)} replies`);
+    assert.ok(xids.every((xid) => client.reply(xid)?.error === ReplyCode.ok));
+  });
+}
+
+test('only one long list of children waits behind a write', () => {
+  const { ensemble, client } = startSingleMember();
+  for (let i = 0; i < 10; i++) send.create(client, `/${String(i).repeat(110_000)}`);
+  ensemble.run();
+  send.create(client, '/first');
+  for (let i = 0; i < 4; i++) send.getChildren(client, '/');
+  assert.deepEqual(
+    repliesByStep(ensemble, client).filter((count) => count > 0),
+    [2, 1, 1, 1],
+  );
+});
+
+test('a client is closed instead of filling the memory if a znode becomes huge while its reads wait', () => {
+  const { ensemble, client } = startSingleMember({ maxFrameBytes: 2 ** 27 });
+  send.create(ensemble.connectClient(1), '/large', { data: new Uint8Array(2 ** 24) });
+  send.create(client, '/first');
+  for (let i = 0; i < 100; i++) send.getData(client, '/large');
+  ensemble.run();
+  assert.match(client.closeReason ?? '', /znodes grew while reads waited/);
+  assert.equal(client.replies.length, 1 + 8);
+});
+
+for (const role of ['leader', 'follower']) {
+  /** A client with a session timeout of 10 s that has not received its replies. */
+  const startBehind = () => {
+    const ensemble = Ensemble.startServing(3);
+    const id = role === 'leader' ? ensemble.leader : (ensemble.followers[0] ?? 0);
+    const client = ensemble.connectClient(id);
+    const report = (type: 'clientBehind' | 'clientProgress' | 'clientDrained'): void =>
+      ensemble.input(id, { type, client: client.id });
+    report('clientBehind');
+    const forHalfAMinute = (act: () => void): void => {
+      for (let i = 0; i < 10; i++) {
+        act();
+        ensemble.advance(3000);
+      }
+    };
+    return { ensemble, client, report, forHalfAMinute };
+  };
+
+  test(`on a ${role}, the pings of a client that is behind keep its session, and are answered when it has caught up`, () => {
+    const { ensemble, client, report, forHalfAMinute } = startBehind();
+    forHalfAMinute(() => client.ping());
+    assert.equal(client.replies.length, 0);
+    report('clientDrained');
+    assert.equal(errorOf(ensemble, client, send.create(client, '/alive')), ReplyCode.ok);
+    assert.equal(client.replies.length, 11);
+  });
+
+  test(`on a ${role}, a client that is behind and silent is closed`, () => {
+    const { ensemble, client } = startBehind();
+    client.ping();
+    ensemble.advance(15_000);
+    assert.match(client.closeReason ?? '', /sent nothing|has expired/);
+  });
+
+  test(`on a ${role}, a client with too many waiting requests is not read from, and lives while it receives`, () => {
+    const { ensemble, client, report, forHalfAMinute } = startBehind();
+    for (let i = 0; i < 5; i++) send.setData(client, '/', 'x'.repeat(1_000_000));
+    forHalfAMinute(() => report('clientProgress'));
+    assert.equal(client.closeReason, undefined);
+    ensemble.advance(15_000);
+    assert.match(client.closeReason ?? '', /has read too little of its responses for 10000 ms, and 5 requests wait/);
+  });
+}

@@ -10,6 +10,15 @@ import { QUEUED_READ_COST_MAX } from '../request-types.ts';
  */
 export const REPLY_BYTES_PER_STEP = 1024 * 1024;
 
+/**
+ * The server continues to read from a client that is behind until its waiting frames take this much memory. Otherwise the heartbeats of a
+ * slow reader would not arrive.
+ */
+const DEFERRED_BYTES_MAX = 4 * 1024 * 1024;
+
+/** The memory of a waiting frame besides its bytes. */
+const DEFERRED_FRAME_BYTES = 256;
+
 /** What {@link ClientBackpressure} does with frames. */
 export interface FrameHandler {
   process(client: Client, frame: Uint8Array): void;
@@ -56,14 +65,24 @@ export class ClientBackpressure {
       client.isPaused = true;
       this.#paused.add(client);
       if (isThrottled) this.#throttle.add(client);
-      this.#step.emit({ type: 'pauseClient', client: client.id, paused: true });
     }
-    client.deferredFrames.push({ frame, sinceMs: this.#step.nowMs });
+    // A frame that waits for long must not keep the memory that it shares with the requests of other clients.
+    client.deferredFrames.push({ frame: client.isBehind ? frame.slice() : frame, sinceMs: this.#step.nowMs });
+    client.deferredBytes += DEFERRED_FRAME_BYTES + frame.length;
+    this.#updateSocket(client);
+  }
+
+  /** Lets the further frames of a client wait until {@link handleDrain}. */
+  handleBehind(client: Client): void {
+    client.isBehind = true;
+    this.#updateSocket(client);
   }
 
   /** Continues with the deferred frames, because the client has received everything that was sent to it. */
   handleDrain(client: Client): void {
+    client.isBehind = false;
     if (client.isPaused && !this.#throttle.waiting.has(client)) this.#continue(client);
+    this.#updateSocket(client);
   }
 
   /** True if {@link admitWaiting} can let a request in. */
@@ -77,6 +96,7 @@ export class ClientBackpressure {
       if (this.#throttle.isFull) return;
       this.#throttle.remove(client);
       this.#continue(client);
+      this.#updateSocket(client);
     }
   }
 
@@ -133,6 +153,7 @@ export class ClientBackpressure {
         return;
       }
       client.deferredFrames.shift();
+      client.deferredBytes -= DEFERRED_FRAME_BYTES + next.frame.length;
       this.#handler.processLate(client, next);
       // Closing the client has removed its deferred frames.
       if (client.phase === 'closed') return;
@@ -146,10 +167,16 @@ export class ClientBackpressure {
     }
     client.isPaused = false;
     this.#paused.delete(client);
-    this.#step.emit({ type: 'pauseClient', client: client.id, paused: false });
   }
 
-  #isOverLimit({ replyBytes, queuedReadCost }: Client): boolean {
-    return replyBytes >= this.#bytesPerStep || queuedReadCost >= QUEUED_READ_COST_MAX;
+  #updateSocket(client: Client): void {
+    const paused = client.isPaused && (!client.isBehind || client.deferredBytes >= DEFERRED_BYTES_MAX);
+    if (paused === client.isSocketPaused || client.phase === 'closed') return;
+    client.isSocketPaused = paused;
+    this.#step.emit({ type: 'pauseClient', client: client.id, paused });
+  }
+
+  #isOverLimit({ isBehind, replyBytes, queuedReadCost }: Client): boolean {
+    return isBehind || replyBytes >= this.#bytesPerStep || queuedReadCost >= QUEUED_READ_COST_MAX;
   }
 }

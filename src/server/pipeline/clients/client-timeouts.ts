@@ -1,4 +1,4 @@
-import type { ClientId } from '../client-connection.ts';
+import type { ClientId, CloseReason } from '../client-connection.ts';
 import type { ExpiryQueue } from '../sessions/expiry-queue.ts';
 import type { Step } from '../step.ts';
 import type { ClientBackpressure } from './client-backpressure.ts';
@@ -44,6 +44,13 @@ export class ClientTimeouts {
     this.#expiry.touch(client, this.#step.nowMs, client.timeoutMs);
   }
 
+  /** Extends the connection and the session of a client whose requests wait, because it shows that it is alive. */
+  keepAlive(client: Client, service: RequestService | undefined): void {
+    if (client.phase !== 'open' || client.missingLogins.length > 0) return;
+    this.#expiry.touch(client, this.#step.nowMs, client.timeoutMs);
+    service?.touch(client);
+  }
+
   remove(client: Client): void {
     this.#expiry.remove(client);
   }
@@ -57,7 +64,7 @@ export class ClientTimeouts {
     for (const client of this.#expiry.poll(nowMs, Infinity)) {
       const timeoutMs = client.timeoutMs || SESSIONLESS_TIMEOUT_MS;
       if (this.#backpressure.isReadPaused(client)) this.#expiry.add(client, nowMs, timeoutMs);
-      else this.#close(client, { code: 'clientSilent', text: `the client sent nothing for ${timeoutMs} ms` });
+      else this.#close(client, timeoutReason(client, timeoutMs));
     }
   }
 
@@ -69,4 +76,11 @@ export class ClientTimeouts {
       if (client.phase === 'open' && backpressure.isReadPaused(client)) service.touch(client);
     }
   }
+}
+
+/** Only a client that this server reads from is known to be silent. */
+function timeoutReason({ isSocketPaused, deferredFrames }: Client, timeoutMs: number): CloseReason {
+  if (!isSocketPaused) return { code: 'clientSilent', text: `the client sent nothing for ${timeoutMs} ms` };
+  const text = `the client has read too little of its responses for ${timeoutMs} ms, and ${deferredFrames.length} requests wait`;
+  return { code: 'responsesNotRead', text };
 }

@@ -63,6 +63,8 @@ export class Client implements Expirable {
   readonly requestsBehindSync = new Fifo<PendingRequest>();
   /** Number of reads in {@link pendingRequests}. A read that can have a large reply counts as several. */
   queuedReadCost = 0;
+  /** The longest write since {@link pendingRequests} was empty. The reads behind it may return its data. */
+  longestWriteBytes = 0;
   /**
    * Bytes of replies and events written in this step. Expensive work with a short reply is added as if it were bytes.
    */
@@ -70,6 +72,12 @@ export class Client implements Expirable {
   /** The client requested more than it has received. Its frames wait in {@link deferredFrames}. */
   isPaused = false;
   readonly deferredFrames = new Fifo<DeferredFrame>();
+  /** The memory of {@link deferredFrames}. */
+  deferredBytes = 0;
+  /** The driver does not read from the client. */
+  isSocketPaused = false;
+  /** Between the inputs `clientBehind` and `clientDrained`. */
+  isBehind = false;
   /** The client has disconnected, but its waiting writes are still processed. */
   isDisconnected = false;
   /** The client has exceeded its watch quota, and the log says so. */
@@ -157,6 +165,8 @@ export class PendingRequest {
   /** The reply code of a completed write or sync. */
   error = 0;
   result: ApplyResult | undefined;
+  /** The share of a read in {@link Client.queuedReadCost}. */
+  readCost = 0;
 
   constructor(client: Client, xid: number, type: number, frame: Uint8Array, offset: number, isReady: boolean) {
     this.client = client;

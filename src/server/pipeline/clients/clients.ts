@@ -171,10 +171,23 @@ export class Clients {
       this.close(client, { code: 'requestTooLarge', text });
     } else {
       this.#backpressure.handleFrame(client, frame);
+      if (client.isPaused) this.#timeouts.keepAlive(client, this.#router.service);
     }
   }
 
-  /** A paused client has received everything that was sent to it. */
+  /** A client has not received much of what was sent to it. */
+  handleBehind(id: ClientId): void {
+    const client = this.#clients.get(id);
+    if (client !== undefined) this.#backpressure.handleBehind(client);
+  }
+
+  /** A paused client has received a further part of what was sent to it. */
+  handleProgress(id: ClientId): void {
+    const client = this.#clients.get(id);
+    if (client !== undefined) this.#timeouts.keepAlive(client, this.#router.service);
+  }
+
+  /** A client that is paused or behind has received everything that was sent to it. */
   handleDrain(id: ClientId): void {
     const client = this.#clients.get(id);
     if (client !== undefined && !this.#isShuttingDown) this.#backpressure.handleDrain(client);

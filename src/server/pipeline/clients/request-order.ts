@@ -1,8 +1,9 @@
 import type { ApplyResult } from '../../../state/database/types.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { CloseReason } from '../client-connection.ts';
+import { REPLY_BYTES_PER_STEP } from './client-backpressure.ts';
 import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
-import { readCost, requestKind } from '../request-types.ts';
+import { QUEUED_READ_COST_MAX, readCost, requestKind } from '../request-types.ts';
 import type { ReadService, RequestService } from './request-service.ts';
 import type { LargeRequestConfig } from './throttle-config.ts';
 import type { WriteResponder } from './write-responder.ts';
@@ -12,6 +13,20 @@ const SESSION_CLOSED: CloseReason = { code: 'sessionClosed', text: 'the client h
 export const SESSION_MOVED: CloseReason = {
   code: 'sessionMoved',
   text: 'the client has moved its session to another server, but still sends requests here',
+};
+
+/** The reads behind a write are answered in one step, so together they should cause the replies of one step. */
+const BYTES_PER_READ_COST = REPLY_BYTES_PER_STEP / QUEUED_READ_COST_MAX;
+
+/**
+ * Znodes can grow while reads wait, and those reads cannot wait any longer once the next write is applied. This limit for their replies is
+ * beyond what the default `jute.maxbuffer` allows.
+ */
+const QUEUED_REPLY_BYTES_MAX = 128 * 1024 * 1024;
+
+const REPLIES_TOO_LARGE: CloseReason = {
+  code: 'responsesNotRead',
+  text: `znodes grew while reads waited for a write, and the replies exceed ${QUEUED_REPLY_BYTES_MAX} bytes; send fewer such reads at once`,
 };
 
 /**
@@ -49,14 +64,21 @@ export class RequestOrder {
     if (client.pendingRequests.length === 0) {
       this.#readService.respond(client, xid, type, frame, REQUEST_HEADER_BYTES, client.identities);
     } else {
-      client.queuedReadCost += readCost(type);
-      this.#enqueue(client, xid, type, frame, true);
+      const bytes = Math.max(
+        client.longestWriteBytes,
+        this.#readService.largeReplyBytes(type, frame, REQUEST_HEADER_BYTES),
+      );
+      const cost = Math.max(readCost(type), Math.floor(bytes / BYTES_PER_READ_COST));
+      client.queuedReadCost += cost;
+      this.#enqueue(client, xid, type, frame, true).readCost = cost;
     }
   }
 
   /** Submits a write or sync. */
   handleWrite(client: Client, xid: number, type: number, frame: Uint8Array, service: RequestService): void {
     if (type === OpCode.closeSession) client.isClosingSession = true;
+    if (client.pendingRequests.length === 0 || frame.length > client.longestWriteBytes)
+      client.longestWriteBytes = frame.length;
     this.#submit(this.#enqueue(client, xid, type, frame, false), service);
   }
 
@@ -151,10 +173,18 @@ export class RequestOrder {
   #respond(client: Client, request: PendingRequest): void {
     const { xid, type, frame, offset, identities } = request;
     if (requestKind(type) === 'read') {
-      client.queuedReadCost -= readCost(type);
-      this.#readService.respond(client, xid, type, frame, offset, identities);
+      client.queuedReadCost -= request.readCost;
+      if (hasTooManyReplyBytes(client)) this.#close(client, REPLIES_TOO_LARGE);
+      else this.#readService.respond(client, xid, type, frame, offset, identities);
     } else if (this.#writeResponder.respond(request) === 'close') {
       this.#close(client, type === OpCode.closeSession ? SESSION_CLOSED : SESSION_MOVED);
     }
   }
+}
+
+function hasTooManyReplyBytes({ replyBytes, replySegments, pendingRequests }: Client): boolean {
+  // `replyBytes` is only an upper bound, because it also counts work. The last read may follow a reply of any size.
+  if (replyBytes <= QUEUED_REPLY_BYTES_MAX || pendingRequests.length === 0) return false;
+  const bytes = replySegments.reduce((sum, offset, at) => (at % 2 === 0 ? sum - offset : sum + offset), 0);
+  return bytes > QUEUED_REPLY_BYTES_MAX;
 }

@@ -83,14 +83,16 @@ export class KeeperReads {
   /** Unlike in ZooKeeper's reply, a failed read keeps its type and has no body. ClickHouse depends on this. */
   multiRead(client: Client, reader: JuteReader, identities: readonly Identity[]): ReadOutcome {
     const writer = new JuteWriter();
-    let filterBytes = 0;
+    let [filterBytes, longestBytes] = [0, 0];
     for (const read of readOperations(reader, readKeeperRead)) {
       const znode = this.#find(client, read, identities);
       writeMultiHeader(writer, read.type, false, typeof znode === 'number' ? znode : ReplyCode.ok);
       if (typeof znode === 'number') continue;
       filterBytes += filterCost(read, znode);
+      const start = writer.length;
       writeResult(writer, read, znode);
-      if (writer.length + filterBytes > MULTI_READ_BYTES_MAX) {
+      longestBytes = Math.max(longestBytes, writer.length - start);
+      if (writer.length - longestBytes + filterBytes > MULTI_READ_BYTES_MAX) {
         client.replyBytes += MULTI_READ_BYTES_MAX;
         return ReplyCode.marshallingError;
       }

@@ -1,4 +1,4 @@
-/** Maximum reply to a multiRead. Far above the limit of any client (`jute.maxbuffer`). */
+/** Maximum reply to a multiRead, without its longest result: whatever a single read returns, a multiRead returns too. */
 export const MULTI_READ_BYTES_MAX = 64 * 1024 * 1024;
 
 /** Cost of visiting a znode that is not part of the reply, in reply bytes that take as long to write. */

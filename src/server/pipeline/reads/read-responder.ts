@@ -14,6 +14,7 @@ import { markedZnode } from '../../../protocol/lifetime-marker.ts';
 import { writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
 import type { Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
+import { REPLY_BYTES_PER_STEP } from '../clients/client-backpressure.ts';
 import type { Client, CloseClient } from '../clients/client.ts';
 import type { ReplyBuffer } from '../clients/reply-buffer.ts';
 import type { ReadService } from '../clients/request-service.ts';
@@ -54,6 +55,19 @@ export class ReadResponder implements ReadService {
     this.#keeperReads = keeperReads;
     this.#close = close;
     this.#observer = observer;
+  }
+
+  largeReplyBytes(type: number, frame: Uint8Array, offset: number): number {
+    const isList = type === OpCode.getChildren || type === OpCode.getChildren2 || type === OpCode.filteredList;
+    // Most trees have only short values, and their reads are spared a second lookup.
+    if (!isList && !(type === OpCode.getData && this.#database.hasLargeValues)) return 0;
+    try {
+      const znode = this.#database.znode(new JuteReader(frame, offset).readString());
+      return (isList ? znode?.childNamesBytes(REPLY_BYTES_PER_STEP) : znode?.dataLength) ?? 0;
+    } catch (error) {
+      if (isMalformed(error)) return 0;
+      throw error;
+    }
   }
 
   respond(
@@ -192,12 +206,14 @@ export class ReadResponder implements ReadService {
 
   #multiRead(client: Client, xid: number, reader: JuteReader, identities: readonly Identity[]): number {
     const results: MultiResult[] = [];
-    let bytes = 0;
+    let [bytes, longestBytes] = [0, 0];
     for (const operation of readMultiRequest(reader)) {
       const result = this.#executeRead(client, operation, identities);
       if (result === undefined) return ReplyCode.marshallingError;
-      bytes += resultBytes(result);
-      if (bytes > MULTI_READ_BYTES_MAX) return ReplyCode.marshallingError;
+      const added = resultBytes(result);
+      bytes += added;
+      longestBytes = Math.max(longestBytes, added);
+      if (bytes - longestBytes > MULTI_READ_BYTES_MAX) return ReplyCode.marshallingError;
       results.push(result);
     }
     writeMultiResponse(this.#begin(client, xid), results);

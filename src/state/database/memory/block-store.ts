@@ -68,6 +68,11 @@ export class BlockStore {
     return this.#allocatedBytes;
   }
 
+  /** False if no block is longer than 8 KiB. */
+  get hasLargeBlocks(): boolean {
+    return this.#large.length - 1 > this.#freeLargeIndexes.length;
+  }
+
   /** How many chunks are allocated. */
   get chunkCount(): number {
     return this.#chunks.length - 1 - this.#freeChunkIndexes.length;

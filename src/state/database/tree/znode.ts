@@ -127,6 +127,19 @@ export class TreeZnode implements Znode, ZnodeChildren {
     }
   }
 
+  childNamesBytes(bytesMax: number): number {
+    const { records } = this.#tree;
+    let bytes = 0;
+    for (
+      let id = this.#int(IntField.firstChild);
+      id !== NO_NODE && bytes < bytesMax;
+      id = records.int(id, IntField.nextSibling)
+    ) {
+      bytes += Int32Array.BYTES_PER_ELEMENT + records.int(id, IntField.nameLength);
+    }
+    return bytes;
+  }
+
   #child(name: string): NodeId {
     if (name === '' || name.includes('/')) return NO_NODE;
     const { path } = this;

@@ -1,0 +1,100 @@
+import type { Socket } from 'node:net';
+import { Fifo } from '../../../common/fifo.ts';
+import { int32At } from '../../../protocol/jute-reader.ts';
+import { DirectWriter } from '../tcp/direct-io.ts';
+import { isEncrypted } from '../tcp/sockets.ts';
+
+/** The stream gets at most this much at once, so that its event `drain` also shows the progress of a long reply. */
+const PIECE_BYTES = 128 * 1024;
+
+/** Short frames that wait share pages of this size. An array for each watch event would take several times its bytes. */
+const PAGE_BYTES = 16 * 1024;
+
+/** Whole frames, of which the bytes from `start` to `end` are unsent. */
+interface Page {
+  readonly bytes: Uint8Array;
+  start: number;
+  end: number;
+  /** With TLS: the end of the frame that is being sent. */
+  frameEnd: number;
+}
+
+/** Writes frames to the socket of a client, and keeps those for which the socket has no room. */
+export class SendQueue {
+  readonly #socket: Socket;
+  readonly #writer: DirectWriter;
+  readonly #isEncrypted: boolean;
+  readonly #pages = new Fifo<Page>();
+  #lastPage: Page | undefined;
+  #queuedBytes = 0;
+  #longestWriteBytes = 0;
+
+  constructor(socket: Socket) {
+    this.#socket = socket;
+    this.#writer = new DirectWriter(socket);
+    this.#isEncrypted = isEncrypted(socket);
+    // Node would join queued writes into one TLS record, see #pieceEnd.
+    if (this.#isEncrypted) Object.assign(socket, { _writev: undefined });
+  }
+
+  get unsentBytes(): number {
+    return this.#queuedBytes + this.#socket.writableLength;
+  }
+
+  /** The longest {@link write} since the queue was empty. */
+  get longestWriteBytes(): number {
+    return this.#longestWriteBytes;
+  }
+
+  /** True until the socket emits `drain`. Call {@link resume} then. */
+  get isBlocked(): boolean {
+    return this.#socket.writableNeedDrain;
+  }
+
+  /** Takes complete frames. The caller may reuse their memory. */
+  write(frames: Uint8Array): void {
+    const isEmpty = this.#lastPage === undefined;
+    const written = isEmpty ? this.#writer.tryWrite(frames) : 0;
+    if (written === frames.length) return;
+    this.#longestWriteBytes = Math.max(isEmpty ? 0 : this.#longestWriteBytes, frames.length);
+    this.#append(frames.subarray(written));
+    this.resume();
+  }
+
+  /** Passes bytes to the socket until it is full. */
+  resume(): void {
+    for (let page = this.#pages.peek(); page !== undefined && !this.isBlocked; page = this.#pages.peek()) {
+      const piece = page.bytes.subarray(page.start, this.#pieceEnd(page));
+      page.start += piece.length;
+      this.#queuedBytes -= piece.length;
+      if (page.start === page.end && this.#pages.shift() === this.#lastPage) this.#lastPage = undefined;
+      this.#socket.write(piece);
+      // If the client has closed its side, this write fails and ends the connection.
+      if (!this.#socket.writable) return;
+    }
+  }
+
+  #append(bytes: Uint8Array): void {
+    let page = this.#lastPage;
+    if (page === undefined || page.end + bytes.length > page.bytes.length) {
+      const length = this.isBlocked && bytes.length < PAGE_BYTES / 4 ? PAGE_BYTES : bytes.length;
+      page = { bytes: new Uint8Array(length), start: 0, end: 0, frameEnd: 0 };
+      this.#pages.push(page);
+      this.#lastPage = page;
+    }
+    page.bytes.set(bytes, page.end);
+    page.end += bytes.length;
+    this.#queuedBytes += bytes.length;
+  }
+
+  /**
+   * With TLS, a record must not have bytes of two frames. The C client and kazoo wait for the socket after each frame, and would not
+   * notice a second one that OpenSSL has already decrypted.
+   */
+  #pieceEnd(page: Page): number {
+    const { bytes, start } = page;
+    if (this.#isEncrypted && start === page.frameEnd)
+      page.frameEnd += Int32Array.BYTES_PER_ELEMENT + int32At(bytes, start);
+    return Math.min(start + PIECE_BYTES, this.#isEncrypted ? page.frameEnd : page.end);
+  }
+}
