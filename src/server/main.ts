@@ -143,8 +143,9 @@ async function main(): Promise<void> {
   if (denial !== undefined) logger.warn(denial);
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
   logMissingInterfacesTo(logger);
-  tuneMemory();
+  const memory = tuneMemory();
   const server = await ZooServer.start({ config, own, logger, auditLog, podUid, timelineEpoch, failed: fail });
+  memory.watch(() => server.releasedBytes);
   if (config.sessionPasswords?.apache !== 'reject') {
     logger.warn(
       'the id of a session is enough to take it over: once no member is Apache ZooKeeper, set sessionPassword.secretFile and sessionPassword.apache=reject',

@@ -234,6 +234,11 @@ export class ZooServer {
     return { clientPort: this.#listenAddresses.own.client.port, ...Object.fromEntries(http) };
   }
 
+  /** See `Database.releasedBytes`. */
+  get releasedBytes(): number {
+    return this.#member.status().releasedBytes;
+  }
+
   /** Stops gracefully: finishes the requests in progress, closes all connections, and waits until everything queued is durable. */
   async stop(): Promise<void> {
     this.#driver.push({ type: 'stop' });

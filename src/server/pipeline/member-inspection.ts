@@ -22,6 +22,7 @@ export function memberStatus(
     watches: database.watches.count,
     dataBytes: database.dataBytes,
     sizeBytes: database.sizeBytes,
+    releasedBytes: database.releasedBytes,
     sizeBytesMax: config.sizeBytesMax,
     sessions: database.sessions.size,
     clients: clients.count,

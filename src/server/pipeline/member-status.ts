@@ -26,6 +26,8 @@ export interface MemberStatus {
   readonly dataBytes: number;
   /** The estimated memory of all znodes, and its limit if there is one. */
   readonly sizeBytes: number;
+  /** See `Database.releasedBytes`. */
+  readonly releasedBytes: number;
   readonly sizeBytesMax: number | undefined;
   readonly sessions: number;
   readonly clients: number;

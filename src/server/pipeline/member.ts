@@ -23,6 +23,9 @@ import type { MemberObserver, WriteAuditor } from './member-observer.ts';
 import type { ClientInfo, Inspection, EnsembleStatus, MemberStatus, ZxidDigest } from './member-status.ts';
 import type { Member, MemberInput, MemberOutput, MemberPersistOperation, Now, StateReceiver } from './types.ts';
 
+/** How often a member without requests continues the compaction of its memory. */
+const COMPACTION_INTERVAL_MS = 2;
+
 /**
  * Creates a member of an ensemble as a pure state machine. See {@link Member}.
  *
@@ -103,6 +106,7 @@ class ZabMember implements Member {
       this.#role.leader?.nextDeadlineMs() ?? Infinity,
       this.#readOnlyMode.deadlineMs,
       this.#shutdown.deadlineMs,
+      this.#database.needsCompaction ? this.#step.nowMs + COMPACTION_INTERVAL_MS : Infinity,
     );
   }
 
@@ -320,6 +324,7 @@ class ZabMember implements Member {
     if (this.#clients.serving && this.#snapshots.startIfDue()) {
       this.#step.emit({ type: 'saveSnapshot', source: this.#database.snapshot() });
     }
+    this.#database.compact();
     this.#clients.limitOutstanding();
     if (this.#shutdown.advance(nowMs, this.#clients, this.#role.leader, () => this.#transferBeforeStop())) this.#stop();
     this.#replies.flush(this.#step.outputs);

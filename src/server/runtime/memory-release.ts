@@ -18,11 +18,15 @@ const PRESSURE_BYTES = 80 * 1024 * 1024;
 /** A busy server soon needs trimmed memory again, which costs page faults. So it trims ever less often, down to once in this many intervals. */
 const BUSY_INTERVALS_PER_TRIM_MAX = 16;
 
+/** How often a quiet server checks whether it has released enough memory for a collection. */
+const WATCH_INTERVAL_MS = 5000;
+const RELEASED_BYTES_MIN = 4 * 1024 * 1024;
+
 /**
- * Returns unused memory to the operating system. Garbage collections are its only sign of activity, so it soon stops waking an idle server.
+ * Returns unused memory to the operating system. Garbage collections are its sign of activity, so it rarely wakes an idle server.
  *
  * - V8 frees a dead buffer, such as a page of deleted znodes, only in a full collection, and starts none unless the heap grows. So the
- *   end of a burst starts one.
+ *   end of a burst starts one, and so do deletions on a quiet server.
  * - V8 keeps the empty pages of its heap, unless a collection is one that saves memory.
  * - glibc returns freed memory only from the end of its heap. `malloc_trim` also returns the gaps.
  */
@@ -43,6 +47,17 @@ export class MemoryRelease {
   afterCollection(): void {
     this.#collectionsInInterval++;
     this.#schedule();
+  }
+
+  /** @param releasedBytes Counts the buffers that the program has dropped. That alone causes no collection. */
+  watch(releasedBytes: () => number): void {
+    let collectedBytes = 0;
+    setInterval(() => {
+      const bytes = releasedBytes();
+      if (this.#busyIntervals > 0 || Math.abs(bytes - collectedBytes) < RELEASED_BYTES_MIN) return;
+      collectedBytes = bytes;
+      startFullCollection();
+    }, WATCH_INTERVAL_MS).unref();
   }
 
   #schedule(): void {

@@ -2,7 +2,7 @@ import { HeapLimits } from './heap-limits.ts';
 import { MemoryRelease } from './memory-release.ts';
 
 /** Limits the heap of this process, and returns unused memory from now on. Does not keep the process alive. */
-export function tuneMemory(): void {
+export function tuneMemory(): Pick<MemoryRelease, 'watch'> {
   const nodeFlags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
   const limits = new HeapLimits(nodeFlags);
   const release = new MemoryRelease(nodeFlags);
@@ -10,4 +10,5 @@ export function tuneMemory(): void {
     limits.afterCollection();
     release.afterCollection();
   }).observe({ type: 'gc' });
+  return release;
 }

@@ -1,5 +1,6 @@
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
+import { OpCode } from '../../protocol/opcodes.ts';
 import type { Txn, TxnHeader } from '../../protocol/transactions.ts';
 import { SnapshotBodyLoader } from './snapshot/snapshot-loader.ts';
 import { SnapshotBodyWriter } from './snapshot/snapshot-writer.ts';
@@ -12,6 +13,9 @@ import { ZNODE_BYTES } from './tree/size-estimate.ts';
 import { TreeZnode } from './tree/znode.ts';
 import type { ApplyResult, Database, DatabaseSnapshot, Quota, SnapshotLoader, WatchSink, Znode } from './types.ts';
 import { ClientWatches } from './watches/client-watches.ts';
+
+const COMPACTED_BYTES_PER_WRITE = 8 * 1024;
+const COMPACTED_BYTES_PER_CALL = 256 * 1024;
 
 /** Options of {@link createDatabase}. */
 export interface DatabaseOptions {
@@ -67,9 +71,15 @@ class TreeDatabase implements Database {
   }
 
   get sizeBytes(): number {
-    const { blocks, acls } = this.#tree;
-    // Deleted znodes leave gaps that only data of the same size can fill. They count once they exceed the data.
-    return Math.max(this.dataBytes, Math.ceil(blocks.allocatedBytes / 2)) + this.znodeCount * ZNODE_BYTES + acls.bytes;
+    return this.dataBytes + this.znodeCount * ZNODE_BYTES + this.#tree.acls.bytes;
+  }
+
+  get needsCompaction(): boolean {
+    return this.#tree.needsCompaction || this.watches.compaction.hasWork;
+  }
+
+  get releasedBytes(): number {
+    return this.#tree.blocks.releasedBytes;
   }
 
   get hasLargeValues(): boolean {
@@ -81,7 +91,15 @@ class TreeDatabase implements Database {
   }
 
   apply(header: TxnHeader, txn: Txn): ApplyResult {
+    // So the compaction keeps up with any load, and also runs while a log is replayed.
+    if (this.#tree.needsCompaction)
+      this.#tree.compact(COMPACTED_BYTES_PER_WRITE * (txn.type === OpCode.multi ? txn.parts.length : 1));
     return this.#applier.apply(this.#state, header, txn);
+  }
+
+  compact(): void {
+    this.#tree.compact(COMPACTED_BYTES_PER_CALL);
+    this.watches.compaction.step(COMPACTED_BYTES_PER_CALL);
   }
 
   znode(path: string): Znode | undefined {

@@ -20,6 +20,10 @@ export interface Database {
   readonly dataBytes: number;
   /** The estimated memory of all znodes, with their paths, data and ACLs. */
   readonly sizeBytes: number;
+  /** True while {@link Database.compact} has work. */
+  readonly needsCompaction: boolean;
+  /** The memory of names and data that was left to the garbage collector. It begins at 0 when the whole state is replaced. */
+  readonly releasedBytes: number;
   /** False if no znode has more than 8 KiB of data. */
   readonly hasLargeValues: boolean;
   /** Session id -> negotiated timeout in milliseconds. */
@@ -35,6 +39,12 @@ export interface Database {
    * The events of triggered watches go to the `watchSink` of `DatabaseOptions` during the call.
    */
   apply(header: TxnHeader, txn: Txn): ApplyResult;
+
+  /**
+   * Closes some of the gaps that deleted znodes and watches have left in memory, in less than a millisecond. It changes no state, but
+   * invalidates znodes as `apply` does.
+   */
+  compact(): void;
 
   /** The znode at a path, or undefined. Valid until the next `apply`. */
   znode(path: string): Znode | undefined;

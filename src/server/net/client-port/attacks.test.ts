@@ -86,20 +86,16 @@ for (const [way, grow] of Object.entries(WAYS_TO_GROW)) {
   });
 }
 
-test('a client cannot fill the memory with the gaps between znodes of many sizes', async (t) => {
+test('the gaps between znodes of many sizes do not count against the limit', async (t) => {
   const client = (await startSecuredServer(t, 'dataMebibytesMax=1')).connect();
-  const attack = async (): Promise<void> => {
-    for (const size of [8192, 7168, 6144, 5120, 4096, 3584]) {
-      const paths = Array.from({ length: (0.6 * MIB) / size }, (_, index) => `/${size}-${index}`);
-      await client.multi(paths.map((path) => ({ type: 'create', path, data: new Uint8Array(size) })));
-      // One znode keeps a whole chunk of the BlockStore allocated.
-      await client.multi(paths.filter((_, index) => index % 25 !== 0).map((path) => ({ type: 'delete', path })));
-    }
-  };
-  await assert.rejects(attack, { failure: 'quotaExceeded' });
-  const { children } = await client.children('/');
-  for (const name of children) if (name !== 'zookeeper') await client.delete(`/${name}`);
+  for (const size of [8192, 7168, 6144, 5120, 4096, 3584]) {
+    const paths = Array.from({ length: (0.6 * MIB) / size }, (_, index) => `/${size}-${index}`);
+    await client.multi(paths.map((path) => ({ type: 'create', path, data: new Uint8Array(size) })));
+    // One znode keeps a whole chunk of the BlockStore allocated, until a compaction.
+    await client.multi(paths.filter((_, index) => index % 25 !== 0).map((path) => ({ type: 'delete', path })));
+  }
   await client.create('/a', new Uint8Array(0.5 * MIB));
+  await assert.rejects(client.create('/b', new Uint8Array(0.5 * MIB)), { failure: 'quotaExceeded' });
 });
 
 test('above the limit, clients can still connect, read, overwrite and delete, and then write again', async (t) => {

@@ -16,7 +16,7 @@ interface Chunk {
   nextUnused: number;
   /** Head of the list of freed slots, or NO_SLOT. The first two bytes of a freed slot hold the next one. */
   firstFree: number;
-  /** Position in the list of chunks with room, or -1 if the chunk is full. */
+  /** Position in the list of chunks with room, or FULL, or EVACUATED. */
   listIndex: number;
 }
 
@@ -30,11 +30,18 @@ const CHUNK_UNITS_FIRST = 2 * 1024;
 /** A longer block is a "large block" and gets an array of its own. */
 const SLOT_BYTES_MAX = 8 * 1024;
 const NO_SLOT = 0xffff;
+const FULL = -1;
+/** The chunk gets no new blocks, because its blocks are moving out. */
+const EVACUATED = -2;
 /** References to slots must be positive 32-bit integers. This allows 16 GiB of slots, and then only large blocks. */
 const CHUNKS_MAX = 2 ** 31 / CHUNK_UNITS_MAX;
 
 /** Released chunks that are kept for reuse. Without them, a block that comes and goes would allocate a chunk each time. */
 const SPARE_CHUNKS_MAX = 4;
+
+/** A compaction visits every record, so it waits until this much was freed: a minimum, plus a fraction of all memory. */
+const COMPACTION_BYTES_MIN = 1024 * 1024;
+const COMPACTION_FRACTION = 1 / 8;
 
 const NO_BYTES = new Uint8Array(0);
 
@@ -45,6 +52,7 @@ const NO_BYTES = new Uint8Array(0);
  *
  * A chunk holds slots of one size class and is released when its last slot is freed. Up to 128 bytes the size classes
  * are the multiples of 8 bytes. Above that there are four for each doubling, so at most a fifth of a slot is wasted.
+ * `Compaction` empties the chunks in which only a few blocks remain.
  */
 export class BlockStore {
   /** Index 0 is unused, so that no reference to a slot is 0. */
@@ -62,10 +70,24 @@ export class BlockStore {
   /** The memory of released chunks of the largest size. */
   readonly #spares: Uint8Array[] = [];
   #allocatedBytes = 0;
+  #releasedBytes = 0;
+  /** The size of the slots that were freed since the last {@link BlockStore.beginEvacuation}. */
+  #freedBytes = 0;
+  #evacuatedIndexes: number[] = [];
 
   /** The memory of all chunks and large blocks, including free slots. */
   get allocatedBytes(): number {
     return this.#allocatedBytes;
+  }
+
+  /** All memory that the store has left to the garbage collector so far. */
+  get releasedBytes(): number {
+    return this.#releasedBytes;
+  }
+
+  /** True if {@link BlockStore.beginEvacuation} is due. */
+  get hasFreedMuch(): boolean {
+    return this.#freedBytes > this.#compactionBytes;
   }
 
   /** False if no block is longer than 8 KiB. */
@@ -129,10 +151,76 @@ export class BlockStore {
     if (ref === 0) return;
     if (ref < 0) {
       this.#allocatedBytes -= this.memory(ref).length;
+      this.#releasedBytes += this.memory(ref).length;
       this.#large[-ref] = undefined;
       this.#freeLargeIndexes.push(-ref);
       return;
     }
+    this.#freedBytes += this.#freeSlot(ref);
+  }
+
+  /**
+   * Chooses the emptiest chunks of each size class, as far as its other chunks have room for their blocks. They get no new blocks until
+   * {@link BlockStore.endEvacuation}.
+   *
+   * @returns false, and chooses none, if that would release too little.
+   */
+  beginEvacuation(): boolean {
+    this.#freedBytes = 0;
+    const indexes = this.#chunksWithRoom.flatMap((withRoom) => this.#dispensable(withRoom));
+    const chunks = indexes.map((index) => this.#chunks[index] as Chunk);
+    if (chunks.reduce((sum, { bytes }) => sum + bytes.length, 0) < this.#compactionBytes / 2) return false;
+    for (const chunk of chunks) {
+      this.#unlist(chunk, SIZE_CLASS_OF_UNITS[chunk.slotUnits] as number);
+      chunk.listIndex = EVACUATED;
+    }
+    this.#evacuatedIndexes = indexes;
+    return true;
+  }
+
+  /** Whether a block is in a chunk that is evacuated. The reference may be that of a freed block. */
+  mustMove(ref: BlockRef): boolean {
+    return ref > 0 && this.#chunks[ref >>> CHUNK_SHIFT]?.listIndex === EVACUATED;
+  }
+
+  /** Moves a block for which {@link BlockStore.mustMove} is true. @returns its new reference. */
+  move(ref: BlockRef, length: number): BlockRef {
+    const start = this.offset(ref);
+    const moved = this.storeRange(this.memory(ref), start, start + length);
+    this.#freeSlot(ref);
+    return moved;
+  }
+
+  /** Lets the chunks that still have blocks take new ones again. */
+  endEvacuation(): void {
+    for (const index of this.#evacuatedIndexes.splice(0)) {
+      const chunk = this.#chunks[index];
+      if (chunk?.listIndex === EVACUATED) this.#list(index, chunk);
+    }
+  }
+
+  get #compactionBytes(): number {
+    return COMPACTION_BYTES_MIN + this.#allocatedBytes * COMPACTION_FRACTION;
+  }
+
+  /** Those of a size class's chunks with room whose blocks fit into the others. */
+  #dispensable(withRoom: readonly number[]): number[] {
+    const chunks = withRoom.map((index) => {
+      const { units, slotUnits, used } = this.#chunks[index] as Chunk;
+      return { index, used, slots: Math.floor(units / slotUnits) };
+    });
+    let freeSlots = chunks.reduce((sum, { slots, used }) => sum + slots - used, 0);
+    const indexes: number[] = [];
+    for (const { index, slots } of chunks.sort((a, b) => a.used / a.slots - b.used / b.slots)) {
+      if (slots > freeSlots) continue;
+      freeSlots -= slots;
+      indexes.push(index);
+    }
+    return indexes;
+  }
+
+  /** @returns the size of the slot. */
+  #freeSlot(ref: BlockRef): number {
     const index = ref >>> CHUNK_SHIFT;
     const unit = ref & (CHUNK_UNITS_MAX - 1);
     const chunk = this.#chunks[index] as Chunk;
@@ -141,7 +229,8 @@ export class BlockStore {
     chunk.firstFree = unit;
     chunk.used--;
     if (chunk.used === 0) this.#releaseChunk(index, chunk);
-    else if (chunk.listIndex === -1) this.#list(index, chunk);
+    else if (chunk.listIndex === FULL) this.#list(index, chunk);
+    return chunk.slotUnits * UNIT_BYTES;
   }
 
   #storeLarge(bytes: Uint8Array): BlockRef {
@@ -163,7 +252,7 @@ export class BlockStore {
     const units = this.#nextChunkUnits[sizeClass] as number;
     this.#nextChunkUnits[sizeClass] = Math.min(units * 4, CHUNK_UNITS_MAX);
     const bytes = (units === CHUNK_UNITS_MAX ? this.#spares.pop() : undefined) ?? new Uint8Array(units * UNIT_BYTES);
-    const chunk = { bytes, units, slotUnits, used: 0, nextUnused: 0, firstFree: NO_SLOT, listIndex: -1 };
+    const chunk = { bytes, units, slotUnits, used: 0, nextUnused: 0, firstFree: NO_SLOT, listIndex: FULL };
     this.#chunks[index] = chunk;
     this.#memory[index] = bytes;
     this.#allocatedBytes += bytes.length;
@@ -189,12 +278,13 @@ export class BlockStore {
   }
 
   #releaseChunk(index: number, chunk: Chunk): void {
-    if (chunk.listIndex !== -1) this.#unlist(chunk, SIZE_CLASS_OF_UNITS[chunk.slotUnits] as number);
+    if (chunk.listIndex >= 0) this.#unlist(chunk, SIZE_CLASS_OF_UNITS[chunk.slotUnits] as number);
     this.#chunks[index] = undefined;
     this.#memory[index] = NO_BYTES;
     this.#allocatedBytes -= chunk.bytes.length;
     this.#freeChunkIndexes.push(index);
     if (chunk.units === CHUNK_UNITS_MAX && this.#spares.length < SPARE_CHUNKS_MAX) this.#spares.push(chunk.bytes);
+    else this.#releasedBytes += chunk.bytes.length;
   }
 
   /** Adds a chunk to the list of those with room. */
@@ -212,7 +302,7 @@ export class BlockStore {
       withRoom[chunk.listIndex] = last;
       (this.#chunks[last] as Chunk).listIndex = chunk.listIndex;
     }
-    chunk.listIndex = -1;
+    chunk.listIndex = FULL;
   }
 }
 

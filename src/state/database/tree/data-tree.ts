@@ -1,6 +1,7 @@
 import { ReplyCode } from '../../../protocol/opcodes.ts';
 import type { Acl } from '../../../protocol/records.ts';
 import { BlockStore } from '../memory/block-store.ts';
+import { Compaction } from '../memory/compaction.ts';
 import { type AclIndex, AclTable, OPEN_ACL_INDEX } from './acl-table.ts';
 import { DoubleField, IntField, NO_NODE, type NodeId, NodeRecords, ROOT } from './node-records.ts';
 import { OwnerIndex } from './owner-index.ts';
@@ -11,6 +12,9 @@ import { TreeVersions } from './tree-versions.ts';
 
 /** The name of `/zookeeper`. The digest omits what is below it, because servers maintain parts of that on their own. */
 const SYSTEM_NAME = 'zookeeper';
+
+/** Freeing a retired record takes about as long as moving this many bytes. */
+const RETIRED_BYTES = 256;
 
 /** Options of a {@link DataTree}. */
 export interface TreeOptions {
@@ -47,6 +51,11 @@ export class DataTree {
   readonly owners = new OwnerIndex();
   /** Undefined if no digest is kept. */
   readonly digest: TreeDigest | undefined;
+  readonly #compaction = new Compaction(this.blocks, {
+    end: () => this.records.pool.end,
+    moveBlocks: (id) => this.#moveBlocks(id),
+    hasPinnedBlocks: () => this.versions.hasOpen,
+  });
   /** The znode `/zookeeper`. */
   #systemRoot: NodeId = NO_NODE;
   #pathAndDataBytes = 0;
@@ -67,6 +76,16 @@ export class DataTree {
   /** The length of all paths and all data in bytes. The root's path counts as `/`. */
   get pathAndDataBytes(): number {
     return this.#pathAndDataBytes + 1;
+  }
+
+  get needsCompaction(): boolean {
+    return this.versions.canFreeRetired || this.#compaction.hasWork;
+  }
+
+  /** Frees what closed snapshots have left, and then closes gaps. Does about as much work as moving this many bytes. */
+  compact(bytesMax: number): void {
+    if (this.versions.canFreeRetired) this.versions.freeRetired(Math.ceil(bytesMax / RETIRED_BYTES));
+    else this.#compaction.step(bytesMax);
   }
 
   /** A view of the znode's data in the tree's memory, valid until the next change; null for null. */
@@ -213,6 +232,25 @@ export class DataTree {
     fillStat(ROOT);
     this.#replaceData(ROOT, data);
     if (this.digest !== undefined) this.#digestContent(ROOT, key);
+  }
+
+  /** What an open snapshot reads stays in its place, because the copies of records refer to it too. */
+  #moveBlocks(id: NodeId): number {
+    const { records, blocks, versions } = this;
+    if (!records.pool.isReadable(id)) return 0;
+    const movesName = blocks.mustMove(records.int(id, IntField.nameBlock));
+    const movesData = blocks.mustMove(records.int(id, IntField.dataBlock));
+    if (!(movesName || movesData) || !this.paths.has(id)) return 0;
+    let bytes = 0;
+    if (movesName && !versions.isRead(id)) bytes += this.#move(id, IntField.nameBlock, IntField.nameLength);
+    if (movesData && !versions.isDataRead(id)) bytes += this.#move(id, IntField.dataBlock, IntField.dataLength);
+    return bytes;
+  }
+
+  #move(id: NodeId, blockField: IntField, lengthField: IntField): number {
+    const length = this.records.int(id, lengthField);
+    this.records.setInt(id, blockField, this.blocks.move(this.records.int(id, blockField), length));
+    return length;
   }
 
   /** Releases everything of a znode that has been unlinked from its parent. */

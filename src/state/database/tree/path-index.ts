@@ -41,6 +41,14 @@ export class PathIndex {
     this.#table.remove(id);
   }
 
+  /** False for a record that is free, or that only a snapshot reads. */
+  has(id: NodeId): boolean {
+    const table = this.#table;
+    let found = table.first(this.#records.int(id, IntField.hash));
+    while (found !== NO_NODE && found !== id) found = table.next();
+    return found === id;
+  }
+
   /** @returns the znode at the key's path, or {@link NO_NODE}. */
   find(key: PathKey): NodeId {
     const table = this.#table;

@@ -11,7 +11,7 @@ interface Retired {
 
 /**
  * A snapshot that was open for minutes can leave millions of retired records. Freeing all of them at once would block
- * the server, so closing a version frees some, and every later change a few more.
+ * the server, so closing a version frees some, every later change a few more, and the compaction the rest.
  */
 const FREED_ON_CLOSE_MAX = 10_000;
 const FREED_PER_CHANGE_MAX = 8;
@@ -50,6 +50,14 @@ export class TreeVersions {
     return this.#open.length > 0;
   }
 
+  /** True if retired memory waits for {@link TreeVersions.freeRetired}. */
+  get canFreeRetired(): boolean {
+    return (
+      this.#retired.length > 0 &&
+      (this.#retired[this.#firstRetired] as Retired).lastNeededBy < (this.#open[0] ?? Infinity)
+    );
+  }
+
   /** Keeps the current state readable until {@link TreeVersions.close}. @returns the number of this version. */
   open(): number {
     this.#current++;
@@ -61,12 +69,12 @@ export class TreeVersions {
     const at = this.#open.indexOf(version);
     if (at === -1) return;
     this.#open.splice(at, 1);
-    this.#freeRetired(FREED_ON_CLOSE_MAX);
+    this.freeRetired(FREED_ON_CLOSE_MAX);
   }
 
   /** Must be called before a record is changed. Copies the record if an open version reads its current content. */
   copyOnWrite(id: number): void {
-    if (this.#retired.length > 0) this.#freeRetired(FREED_PER_CHANGE_MAX);
+    if (this.#retired.length > 0) this.freeRetired(FREED_PER_CHANGE_MAX);
     if (!this.#isVisible(id)) return;
     const records = this.#records;
     const copy = records.duplicate(id);
@@ -87,8 +95,7 @@ export class TreeVersions {
   discard(id: number): void {
     const name = this.#records.int(id, IntField.nameBlock);
     this.freeData(id);
-    // An open version reaches the older content through this record, even if it does not read the current content.
-    if (this.#isVisible(id) || (this.hasOpen && this.#records.int(id, IntField.olderRecord) !== 0)) {
+    if (this.isRead(id)) {
       this.#retire(id, name);
       return;
     }
@@ -102,8 +109,18 @@ export class TreeVersions {
   freeData(id: number): void {
     const block = this.#records.int(id, IntField.dataBlock);
     if (block === 0) return;
-    if (this.#isVisible(id) || this.#sharesData(id, block)) this.#retire(0, block);
+    if (this.isDataRead(id)) this.#retire(0, block);
     else this.#blocks.free(block);
+  }
+
+  /** Whether an open version reads a record and its name. It reaches older content through the record, even if it does not read the current one. */
+  isRead(id: number): boolean {
+    return this.#isVisible(id) || (this.hasOpen && this.#records.int(id, IntField.olderRecord) !== 0);
+  }
+
+  /** Whether an open version reads the current data of a record. */
+  isDataRead(id: number): boolean {
+    return this.#isVisible(id) || this.#sharesData(id, this.#records.int(id, IntField.dataBlock));
   }
 
   /** Whether the copy that an open version reads has this data. Only for a record that is not visible: other copies may be freed. */
@@ -125,7 +142,7 @@ export class TreeVersions {
   }
 
   /** Frees retired memory that no open version needs, at most `count` items. */
-  #freeRetired(count: number): void {
+  freeRetired(count: number): void {
     const retired = this.#retired;
     const oldestOpen = this.#open[0] ?? Infinity;
     const end = Math.min(retired.length, this.#firstRetired + count);

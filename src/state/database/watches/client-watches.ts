@@ -20,6 +20,10 @@ export class ClientWatches implements Watches {
     this.#key = new PathKey(hashSeed);
   }
 
+  get compaction(): WatchTable['compaction'] {
+    return this.#table.compaction;
+  }
+
   get count(): number {
     return this.#table.count;
   }

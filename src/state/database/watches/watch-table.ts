@@ -1,5 +1,6 @@
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import { BlockStore } from '../memory/block-store.ts';
+import { Compaction } from '../memory/compaction.ts';
 import { HashTable } from '../memory/hash-table.ts';
 import { RecordPool } from '../memory/record-pool.ts';
 import { hashByte, type PathKey, SLASH } from '../tree/path-key.ts';
@@ -66,6 +67,11 @@ export class WatchTable {
   readonly #pathIndex = new HashTable(this.#paths, PathField.hash, PathField.hashNext);
   readonly #watches = new RecordPool(WATCH_FIELDS);
   readonly #watchIndex = new HashTable(this.#watches, WatchField.hash, WatchField.hashNext);
+  readonly compaction = new Compaction(this.#blocks, {
+    end: () => this.#paths.end,
+    moveBlocks: (path) => this.#movePath(path),
+    hasPinnedBlocks: () => false,
+  });
   readonly #watchers: WatcherEntry[] = [];
   /** Watcher -> index into `#watchers`. */
   readonly #watcherIndexes = new Map<Watcher, number>();
@@ -268,6 +274,15 @@ export class WatchTable {
     this.#pathBytes += key.length;
     this.#pathIndex.add(path, key.hash);
     return path;
+  }
+
+  #movePath(path: number): number {
+    const paths = this.#paths;
+    if (!paths.isReadable(path) || paths.int(path, PathField.firstWatch) === 0) return 0;
+    const [block, length] = [paths.int(path, PathField.block), paths.int(path, PathField.length)];
+    if (!this.#blocks.mustMove(block)) return 0;
+    paths.setInt(path, PathField.block, this.#blocks.move(block, length));
+    return length;
   }
 
   #addWatcher(watcher: Watcher): number {
