@@ -75,6 +75,8 @@ export class Connection {
       this.#send((writer) => writeConnectRequest(writer, handshake)),
     );
     socket.on('data', (chunk) => {
+      // A long reply on a slow network is no silence.
+      if (this.#open) this.#lastReceivedAtMs = performance.now();
       try {
         if (typeof chunk !== 'string') splitter.push(chunk);
       } catch (error) {
