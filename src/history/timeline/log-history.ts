@@ -1,9 +1,8 @@
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
-import { logFiles } from '../../state/storage/formats/file-names.ts';
 import { followsInLog } from '../../state/storage/formats/log-format.ts';
-import { filesAfter, RepeatCheck, type LogFile } from '../../state/storage/log-repeats.ts';
+import { filesAfter, listLogs, RepeatCheck, type LogFile } from '../../state/storage/log-repeats.ts';
 import { LogReader } from '../../state/storage/log-scan.ts';
 import type { ReadableDisk } from '../../state/storage/types.ts';
 
@@ -21,9 +20,7 @@ export class LogHistory {
    *   at the end of an epoch.
    */
   constructor(disks: readonly ReadableDisk[], snapshotZxids: readonly Zxid[]) {
-    const files = disks
-      .toReversed()
-      .flatMap((disk) => logFiles(disk.list()).map(({ name, zxid }) => ({ name, zxid, disk })));
+    const files = disks.toReversed().flatMap(listLogs);
     this.#files = [...new Map(files.map((file) => [file.zxid, file])).values()].sort((a, b) => a.zxid - b.zxid);
     this.#snapshotZxids = snapshotZxids.toSorted((a, b) => a - b);
   }

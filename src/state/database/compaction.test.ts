@@ -101,12 +101,7 @@ test('what a snapshot has kept is released without a further write', () => {
 });
 
 test('a compaction changes neither the tree nor the snapshots that are open', (t) => {
-  const move = BlockStore.prototype.move;
-  let moves = 0;
-  t.mock.method(BlockStore.prototype, 'move', function (this: BlockStore, ref: number, length: number) {
-    moves++;
-    return move.call(this, ref, length);
-  });
+  const move = t.mock.method(BlockStore.prototype, 'move');
   const step = fc.record({
     size: fc.constantFrom(4000, 8000),
     hasLongNames: fc.boolean(),
@@ -136,7 +131,7 @@ test('a compaction changes neither the tree nor the snapshots that are open', (t
     }),
     { numRuns: 6 },
   );
-  assert.ok(moves > 0);
+  assert.ok(move.mock.callCount() > 0);
 });
 
 test('the paths of watches are compacted too', (t) => {

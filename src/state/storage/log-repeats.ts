@@ -1,6 +1,6 @@
 import type { Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
-import type { ZxidFileName } from './formats/file-names.ts';
+import { logFiles, type ZxidFileName } from './formats/file-names.ts';
 import { LOG_HEADER_BYTES, decodeLogHeader, isErrorEntry } from './formats/log-format.ts';
 import { LogReader } from './log-scan.ts';
 import type { ReadableDisk } from './types.ts';
@@ -23,6 +23,11 @@ export interface LogFile extends ZxidFileName {
 
 /** The digest of the tree, which follows a transaction only if the leader that sent it computes digests. */
 const DIGEST_BYTES = 12;
+
+/** Oldest first. */
+export function listLogs(disk: ReadableDisk): LogFile[] {
+  return logFiles(disk.list()).map(({ name, zxid }) => ({ name, zxid, disk }));
+}
 
 export function isApacheLog({ disk, name }: LogFile): boolean {
   return decodeLogHeader(disk.read(name, 0, LOG_HEADER_BYTES)) === 'apache';

@@ -15,7 +15,7 @@ import {
   type ZxidFileName,
 } from './formats/file-names.ts';
 import { followsInLog } from './formats/log-format.ts';
-import { filesAfter, isApacheLog, RepeatCheck, type LogFile } from './log-repeats.ts';
+import { filesAfter, isApacheLog, listLogs, RepeatCheck, type LogFile } from './log-repeats.ts';
 import { scanLog, type LogScan } from './log-scan.ts';
 import {
   allSnapshotsCorruptError,
@@ -208,8 +208,7 @@ class LogReplay {
     this.lastZxid = snapshotZxid;
     this.#receiver = receiver;
     this.#warnings = warnings;
-    const all = logFiles(disk.list()).map((file) => ({ ...file, disk }));
-    const { overlapping, following } = filesAfter(all, snapshotZxid);
+    const { overlapping, following } = filesAfter(listLogs(disk), snapshotZxid);
     this.#overlapping = overlapping;
     this.#files = following;
     this.#repeats = new RepeatCheck(overlapping === undefined ? following : [overlapping, ...following]);

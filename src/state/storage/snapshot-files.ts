@@ -1,10 +1,10 @@
 import { CodedError, assert } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { SnapshotFileName } from './formats/file-names.ts';
-import { logFiles, snapshotFiles } from './formats/file-names.ts';
+import { snapshotFiles } from './formats/file-names.ts';
 import { SnappyDecompressor } from './formats/snappy.ts';
 import { SnapshotDecoder, SnapshotEncoder, digestAt } from './formats/snapshot-format.ts';
-import { filesAfter } from './log-repeats.ts';
+import { filesAfter, listLogs } from './log-repeats.ts';
 import type { Disk, DiskFile, StorageDisks } from './types.ts';
 
 /** A snapshot is synced after this many bytes, so that the last sync is short. */
@@ -134,7 +134,7 @@ export function purge(disks: StorageDisks, retained: number): void {
   const snapshots = snapshotFiles(disks.snapshots.list());
   const oldest = snapshots[retained - 1];
   if (oldest === undefined) return;
-  const logs = logFiles(disks.logs.list()).map((file) => ({ ...file, disk: disks.logs }));
+  const logs = listLogs(disks.logs);
   const { overlapping, following } = filesAfter(logs, oldest.zxid);
   const unneeded = logs.filter((log) => log !== overlapping && !following.includes(log));
   for (const { name } of snapshots.slice(retained).reverse()) disks.snapshots.remove(name);

@@ -13,7 +13,7 @@ import {
   followsInLog,
   viewOf,
 } from './formats/log-format.ts';
-import { filesAfter } from './log-repeats.ts';
+import { filesAfter, listLogs } from './log-repeats.ts';
 import { BATCH_BYTES_MAX, scanLog } from './log-scan.ts';
 import { corruptLogError } from './recovery-errors.ts';
 import type { Disk, DiskFile } from './types.ts';
@@ -192,8 +192,7 @@ export function dropEntriesBeyond(disk: Disk, zxid: Zxid, onCorruption: 'throw' 
 
 /** The file that can have the originals of the repeats in the file with this entry. */
 function overlappingFile(disk: Disk, zxid: Zxid): string | undefined {
-  const files = logFiles(disk.list()).map((file) => ({ ...file, disk }));
-  return filesAfter(files, zxid - 1).overlapping?.name;
+  return filesAfter(listLogs(disk), zxid - 1).overlapping?.name;
 }
 
 /** True if the log contains the entry with this zxid. */
