@@ -48,6 +48,8 @@ export interface PlanOptions {
   readonly skipCounters?: boolean | undefined;
   /** The state at the end of a mistake. Only what differs there is reverted, and only later writes are conflicts. */
   readonly mistake?: TreeView | undefined;
+  /** What is wanted may have been read from a running ensemble, where containers and TTL znodes look persistent. */
+  readonly mayHideLifetimes?: boolean | undefined;
   /** No ACL restricts the client. */
   readonly isSuperUser: boolean;
   /** That of the client, to which all paths are relative. */
@@ -199,7 +201,9 @@ class Planner {
   #replaceShortLived(path: string, wanted: ZnodeContent, live: LiveZnode): boolean {
     if (lifetimeOf(live).mode === 'persistent' || live.storedEphemeralOwner === wanted.storedEphemeralOwner)
       return false;
-    const { overwrite = false, mistake } = this.#options;
+    const { overwrite = false, mistake, mayHideLifetimes = false } = this.#options;
+    const mayBeEqual = mayHideLifetimes && lifetimeOf(wanted).mode === 'persistent';
+    if (mayBeEqual && isSameData(wanted.data, live.data) && isSameAcl(wanted.acl, live.acl)) return false;
     const { stat: seen } = live;
     const wrong = mistake?.znode(path);
     if (wrong?.storedEphemeralOwner === wanted.storedEphemeralOwner) return false;

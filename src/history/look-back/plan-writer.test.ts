@@ -142,3 +142,31 @@ test('a znode that has become a container or TTL znode is a conflict, or is repl
   assert.deepEqual(await conflicts(), ['/app/used lifetime']);
   assert.deepEqual((await admin.children('/app/container')).children, ['child']);
 });
+
+test('a source that hides the kinds of its znodes leaves an equal container alone', async (t) => {
+  const { admin, read, plan } = await start(t);
+  await admin.create('/app');
+  for (const path of ['/app/equal', '/app/changed']) await admin.create(path, null, { mode: 'container' });
+  const wanted = await read();
+  await admin.set('/app/changed', bytes('later'));
+  const { steps } = await plan(admin, wanted, { overwrite: true, mayHideLifetimes: true });
+  assert.deepEqual(
+    steps.map(({ type, path }) => `${type} ${path}`),
+    ['delete /app/changed', 'create /app/changed'],
+  );
+});
+
+test('an interruption does not come between the deletion and the creation of a znode that is replaced', async (t) => {
+  const { admin, read, plan, remove } = await start(t);
+  const paths = ['/app/a', '/app/b'];
+  for (const path of ['/app', ...paths]) await admin.create(path);
+  const wanted = await read();
+  await remove(...paths);
+  for (const path of paths) await admin.create(path, null, { mode: 'container' });
+  const { steps } = await plan(admin, wanted, { overwrite: true });
+  const stop = new AbortController();
+  await assert.rejects(
+    writeSteps(admin, steps, { signal: stop.signal, batchSteps: 3, onProgress: () => stop.abort() }),
+  );
+  assert.deepEqual((await admin.children('/app')).children.toSorted(), ['a', 'b']);
+});

@@ -176,7 +176,7 @@ function batchEnd(steps: readonly WriteStep[], start: number, bytesMax: number, 
     end++;
   }
   let cut = end;
-  while (cut > start && awaitsChild(steps, cut)) cut--;
+  while (cut > start && (awaitsChild(steps, cut) || isReplacement(steps, cut))) cut--;
   return cut > start ? cut : end;
 }
 
@@ -186,6 +186,12 @@ function awaitsChild(steps: readonly WriteStep[], index: number): boolean {
   const created = steps[steps[index - 1]?.type === 'raiseCounter' ? index - 2 : index - 1];
   if (next === undefined || created?.type !== 'create' || created.lifetime.mode === 'persistent') return false;
   return created.path === (next.type === 'raiseCounter' ? next.path : parentOf(next.path));
+}
+
+/** Whether this step creates the znode that the step before deletes. A second `undo --until` would take its absence for a later deletion. */
+function isReplacement(steps: readonly WriteStep[], index: number): boolean {
+  const previous = steps[index - 1];
+  return previous?.type === 'delete' && previous.path === steps[index]?.path;
 }
 
 function operationsOf(step: WriteStep): TransactionOperation[] {

@@ -56,7 +56,7 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
       await context.run(async (zk, signal) => {
         const znodes = transferable(past ?? (await readSource(zk, source, signal)), source);
         const wanted = rebase({ znode: (each) => znodes.get(each) }, source, root);
-        return await writeCopy(zk, { root, wanted }, options, signal);
+        return await writeCopy(zk, { root, wanted, mayHideLifetimes: past === undefined }, options, signal);
       });
     });
 
@@ -93,7 +93,7 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
       const exported = (await exportFile()).parseExport(bytes, file === '-' ? 'stdin' : file);
       const root = parsePath(path ?? exported.root);
       const wanted = rebase(exported, exported.root, root);
-      await context.run((zk, signal) => writeCopy(zk, { root, wanted }, options, signal));
+      await context.run((zk, signal) => writeCopy(zk, { root, wanted, mayHideLifetimes: true }, options, signal));
     });
 }
 

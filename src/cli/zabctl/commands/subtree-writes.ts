@@ -19,7 +19,7 @@ export interface PlanArguments extends OutputArguments, Pick<PlanOptions, 'overw
 }
 
 /** What `undo`, `copy` and `import` write. */
-export interface SubtreeWrite {
+export interface SubtreeWrite extends Pick<PlanOptions, 'mayHideLifetimes'> {
   readonly root: string;
   readonly wanted: TreeView<ZnodeContent>;
   readonly mistake?: TreeView | undefined;
@@ -62,7 +62,7 @@ export function loginSchemes(zk: ZooKeeper): Promise<string[] | undefined> {
  */
 export async function writeSubtree(
   zk: ZooKeeper,
-  { root, wanted, mistake, fields, confirm }: SubtreeWrite,
+  { root, wanted, mistake, mayHideLifetimes, fields, confirm }: SubtreeWrite,
   options: PlanArguments,
   signal: AbortSignal,
 ): Promise<string> {
@@ -78,6 +78,7 @@ export async function writeSubtree(
   const plan = planWrites(wanted, live, root, {
     ...options,
     mistake,
+    mayHideLifetimes,
     chroot: zk.chroot,
     isSuperUser: schemes?.includes('super') ?? false,
   });
