@@ -26,7 +26,8 @@ const FORWARD_TIMEOUT_MS = 15_000;
 const CLEAN_UP_TIMEOUT_MS = 10_000;
 
 /** The beginning of a command in a sentence, up to where options belong. The group is set if it names a namespace itself. */
-const NAMED_COMMAND = /\bkubectl (?:zab (?=[a-z])|(?=(-n )|(?:annotate|delete|describe|get|label|logs|patch|scale) ))/g;
+const NAMED_COMMAND =
+  /\bkubectl (?:zab (?=[a-z])|(?=(-n )|(?:annotate|delete|describe|get|label|logs|patch|scale|set) ))/g;
 
 const running = new Set<ChildProcess>();
 process.on('exit', () => {

@@ -3,6 +3,7 @@ import { test, type TestContext } from 'node:test';
 import { readyCluster } from '../../operator/plan/testing/fake-cluster.ts';
 import { Kubectl } from './kubectl.ts';
 import { createPlugin } from './program.ts';
+import { inTemporaryPod } from './zabctl-pods.ts';
 
 // e2e/suites/look-back.test.ts runs these commands. This test is about what reaches the pod.
 
@@ -66,4 +67,17 @@ test('the archive of a hibernated cluster is read in a temporary pod, and what n
   for (const words of [['undo', '/a', '--to', '0x5'], ['ls', '/', '--member', 'test-1'], ['changes']]) {
     await assert.rejects(execOf(t, spec, ...words), /test is hibernated, and this command needs its members/);
   }
+});
+
+test('the pod that reads a backup on a volume prefers the node of the archiver, which may hold that volume', async (t) => {
+  const cluster = readyCluster();
+  const spec = { clusterRef: { name: 'test' }, destination: { volume: { claimName: 'backups' } } };
+  const backup = { metadata: { name: 'daily', namespace: 'default', uid: 'u' }, spec, status: { phase: 'Complete' } };
+  t.mock.method(Kubectl.prototype, 'runAtExit', () => undefined);
+  t.mock.method(Kubectl.prototype, 'list', async (kind: string) =>
+    kind.startsWith('pod') ? [...cluster.pods.values()] : [backup],
+  );
+  const run = t.mock.method(Kubectl.prototype, 'run', async () => 'pod/temporary');
+  await inTemporaryPod({ kubectl: new Kubectl({}), cluster: cluster.resource }, 'daily');
+  assert.match(run.mock.calls[0]?.arguments[1] ?? '', /"podAffinity":\{"preferred[^\]]*"archiver"/);
 });

@@ -1,6 +1,7 @@
 import { COORDINATION_BACKUP, type CoordinationBackup } from '../../api/coordination-backup.ts';
 import { invalidArgument } from '../command-line/arguments.ts';
 import { printProgress } from '../command-line/output.ts';
+import { preferArchivers } from '../../operator/resources/backup/archiver-affinity.ts';
 import { archiveAccess, ARCHIVER_CONTAINER } from '../../operator/resources/backup/archiver.ts';
 import { backupSnapshotAccess } from '../../operator/resources/backup/backup-jobs.ts';
 import { activeRecovery } from '../../operator/resources/backup/recovery-record.ts';
@@ -138,9 +139,11 @@ async function temporaryPod(target: Target, snapshot: SnapshotAccess): Promise<P
   const { imagePullPolicy, jobs } = cluster.spec;
   const tls = adminTlsMount(cluster);
   const tlsVariables = Object.entries(tls.zabctlVariables).map(([name, value]) => ({ name, value }));
+  const scheduling = { ...jobs?.scheduling, affinity: preferArchivers(jobs?.scheduling?.affinity) };
+  const options = withMemoryForTree(cluster, snapshot.volumes.length === 0 ? jobs : { ...jobs, scheduling });
   const { metadata, spec } = zabctlPod(
     TEMPORARY_LABELS,
-    { image, imagePullPolicy, cluster, hasAssignedIds: false, options: withMemoryForTree(cluster, jobs) },
+    { image, imagePullPolicy, cluster, hasAssignedIds: false, options },
     { snapshot, tls, args: [], env: [...superUserVariables(cluster), ...tlsVariables] },
   );
   // The ids of a member are valid in this namespace, also where OpenShift assigns them.

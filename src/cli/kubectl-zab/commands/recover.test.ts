@@ -9,7 +9,11 @@ import { recover } from './recover.ts';
 const LOOKING = { serverId: 2, serving: false, epoch: 0, lastZxid: '0x400000008' };
 
 /** The plan while only test-1 answers, with this status; or no member. */
-async function planOf(t: TestContext, { resource }: FakeCluster, status: object | undefined): Promise<string> {
+async function planOf(
+  t: TestContext,
+  { resource }: Pick<FakeCluster, 'resource'>,
+  status: object | undefined,
+): Promise<string> {
   t.mock.method(Kubectl.prototype, 'run', async () => '{}');
   t.mock.method(Kubectl.prototype, 'forward', async (podName: string) => {
     if (podName !== 'test-1' || status === undefined) throw new CodedError('ZK_KUBECTL_FAILED', 'no pod');
@@ -45,6 +49,16 @@ test('while voters merely do not answer, the advice is to bring them back, witho
     assert.match(text, /No answer from test-0, .*test-2, whose data may be intact/);
     assert.doesNotMatch(text, /kubectl zab .*(restore|--survivor)/);
   }
+});
+
+test('while voters do not answer, a survivor is not called the newest if the archive has more', async (t) => {
+  const { resource, status } = without((one, ordinal) => one.stopNode(ordinal));
+  const time = '2026-05-04T14:00:00Z';
+  const ranges = [{ timeline: 'a', fromZxid: '0x1', toZxid: '0x400000009', fromTime: time, toTime: time }];
+  const archive = { location: 's3://backups/', lagSeconds: 0, ranges };
+  const text = await planOf(t, { resource: { ...resource, status: { ...status, archive } } }, LOOKING);
+  assert.match(text, /lost for good, restore the archive, which has more than test-1/);
+  assert.doesNotMatch(text, /--survivor/);
 });
 
 test('members that serve, but that the plugin cannot reach, are not taken for lost', async (t) => {

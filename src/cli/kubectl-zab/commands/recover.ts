@@ -85,7 +85,8 @@ function formatPlan(plan: RecoveryPlan): string {
 }
 
 /** No command to copy: a restore or recovery would discard writes that the silent voters still have. */
-function adviceToWait({ members, foreignServers, message, survivor }: RecoveryPlan): string[] {
+function adviceToWait(plan: RecoveryPlan): string[] {
+  const { members, foreignServers, message } = plan;
   const silent = members.filter(({ voting, zxid }) => voting && zxid === undefined).map(({ name }) => name);
   const absent = [...silent, ...foreignServers];
   return [
@@ -94,10 +95,15 @@ function adviceToWait({ members, foreignServers, message, survivor }: RecoveryPl
       : `No answer from ${absent.join(', ')}, whose data may be intact. Bring these servers back first.`,
     'Once a majority runs with its data, the ensemble serves again and nothing is lost. A restore or recovery could lose acknowledged writes.',
     ...(message === undefined ? [] : [`The operator reports: ${message}`]),
-    survivor === undefined
-      ? 'Only if all their data is lost for good, restore a backup or the archive.'
-      : `Only if a majority is lost for good, confirm a recovery with the options --survivor and --zxid. ${survivor.name} has the newest data that is known.`,
+    lastResort(plan),
   ];
+}
+
+function lastResort({ archive, survivor }: RecoveryPlan): string {
+  if (survivor === undefined) return 'Only if all their data is lost for good, restore a backup or the archive.';
+  return Number(archive?.ranges.at(-1)?.toZxid ?? 0) > Number(survivor.zxid)
+    ? `Only if a majority is lost for good, restore the archive, which has more than ${survivor.name}.`
+    : `Only if a majority is lost for good, confirm a recovery with the options --survivor and --zxid. Of the voters that answer, ${survivor.name} has the newest data.`;
 }
 
 function advice({ name, members, foreignServers, archive, survivor }: RecoveryPlan): string[] {
