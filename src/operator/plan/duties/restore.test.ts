@@ -7,6 +7,7 @@ import type { Job } from '../../resources/kubernetes.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
+import { bootstrapChange } from '../state/bootstrap-decision.ts';
 import { FakeCluster } from '../testing/fake-cluster.ts';
 import { BACKUP_CLAIM, type CheckOutcome } from '../testing/fake-snapshot-checks.ts';
 
@@ -340,6 +341,18 @@ describe('spec.bootstrap.restore', () => {
     assert.deepEqual(cluster.lastWrites, [5, 5, 5]);
     assert.deepEqual(cluster.restarted, ['test-0']);
     assert.deepEqual([...cluster.pods.values()].filter(mountsRestoreSource), []);
+  });
+
+  test('is not begun again if version 0.3 began it from a volume with all members', () => {
+    const { resource, status } = reconciledWith(volume, { restoreClaim: BACKUP_CLAIM });
+    const { bootstrap } = status;
+    assert.ok(bootstrap?.restoreFrom);
+    const restore = { field: 'spec.bootstrap.restore', source: bootstrap.restoreFrom } as const;
+    assert.equal(bootstrapChange(resource, { ...bootstrap, replicas: 3 }, restore), undefined);
+    assert.equal(
+      bootstrapChange(resource, { ...bootstrap, replicas: 5 }, restore),
+      'spec.replicas changed from 5 to 3',
+    );
   });
 
   test('waits for a backup that is running', () => {

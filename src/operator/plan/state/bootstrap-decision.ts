@@ -95,8 +95,10 @@ export function bootstrapChange(
   latch: BootstrapLatch,
   restore: RestoreSourceState | undefined,
 ): string | undefined {
-  const replicas = formingReplicas(cluster, latch.restoreFrom);
-  if (replicas !== latch.replicas) return `spec.replicas changed from ${latch.replicas} to ${replicas}`;
+  const { replicas } = cluster.spec;
+  // Version 0.3 formed an ensemble of the full size also from a volume.
+  if (![replicas, formingReplicas(cluster, latch.restoreFrom)].includes(latch.replicas))
+    return `spec.replicas changed from ${latch.replicas} to ${replicas}`;
   // A source that has become unavailable since the decision does not count as a change of the manifest.
   if (restore !== undefined && 'problem' in restore) return undefined;
   const { restoreFrom } = latch;
