@@ -42,6 +42,7 @@ export const memberReport: z.ZodType<MemberReport> = z.object({
   epoch: z.int(),
   currentEpoch: z.int().optional(),
   lastZxid: z.string(),
+  timeline: z.object({ id: z.string() }).optional(),
   leaderId: z
     .int()
     .nullish()

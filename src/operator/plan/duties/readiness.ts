@@ -2,6 +2,7 @@ import { isTerminating } from '../shared/objects.ts';
 import { explain } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { absentMembers, listAbsent, unexpectedlyAbsent } from '../state/member-health.ts';
+import type { Member } from '../state/members.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
 /** Reports members that should serve and do not, unless the operator itself has just stopped them. */
@@ -10,6 +11,8 @@ export function checkReadiness(state: ClusterState): DutyResult {
   if (isHibernated || isTerminating(cluster)) return NOTHING_TO_DO;
   const outage = hasQuorum ? '' : 'The ensemble has no quorum: clients are not served. ';
   const absent = absentMembers(members);
+  const mixed = absent.length === 0 ? undefined : mixedTimelines(members);
+  if (mixed !== undefined) return { report: { reason: 'MembersNotReady', message: outage + mixed } };
   const failed = absent.find(({ diagnosis }) => diagnosis !== undefined);
   if (failed?.diagnosis !== undefined) {
     const { podName } = failed.slot;
@@ -22,4 +25,14 @@ export function checkReadiness(state: ClusterState): DutyResult {
   return {
     report: { reason: 'MembersNotReady', message: `${outage}Waiting for members to return: ${listAbsent(absent)}` },
   };
+}
+
+/** A cluster that is deleted during a restore leaves such volumes. Its record is gone, so only a person knows which data is wanted. */
+function mixedTimelines(members: readonly Member[]): string | undefined {
+  const found = members.flatMap(({ slot, report }) =>
+    report === undefined || Number(report.lastZxid) === 0 ? [] : [{ name: slot.podName, id: report.timeline?.id }],
+  );
+  if (new Set(found.map(({ id }) => id)).size <= 1) return undefined;
+  const list = found.map(({ name, id }) => `${name} (${id === undefined ? 'never restored' : `timeline ${id}`})`);
+  return `The members have data of different timelines, and cannot all serve: ${list.join(', ')}. If a majority serves the data that you want, delete the volume claims and pods of the others. Otherwise use kubectl zab restore`;
 }

@@ -11,6 +11,8 @@ export interface MemberReport extends Pick<
   readonly learners?: readonly Pick<NonNullable<AdminStatus['learners']>[number], 'id' | 'lag'>[] | undefined;
   /** Servers before version 0.4 do not report it. */
   readonly currentEpoch?: AdminStatus['currentEpoch'];
+  /** Absent if its data was never restored or recovered. */
+  readonly timeline?: Pick<NonNullable<AdminStatus['timeline']>, 'id'> | undefined;
   readonly voting?: AdminStatus['voting'] | undefined;
   /** Servers of version 0.1 do not report it. */
   readonly dataSize?: AdminStatus['dataSize'] | undefined;

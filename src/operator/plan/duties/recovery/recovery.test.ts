@@ -131,7 +131,23 @@ test('a manifest with a request does nothing to a new cluster on the same volume
   cluster.run(30);
   assert.deepEqual(cluster.lastWrites, [20, 20, 20]);
   assert.equal(cluster.condition('Accepted').reason, 'RecoveryRejected');
-  assert.match(cluster.status.message ?? '', new RegExp(`nothing was changed.*set it to ${token(cluster)}`));
+  assert.match(cluster.status.message ?? '', new RegExp(`the request is ignored.*set it to ${token(cluster)}`));
+});
+
+test('volumes of different timelines, as a cluster that is deleted during a restore leaves them, are named', () => {
+  const cluster = clusterWithWrites();
+  const restored = { timeline: { id: 'new' }, serving: false, state: 'looking' } as const;
+  cluster.overrideObserved((observed) => ({
+    ...observed,
+    reports: new Map(
+      [...observed.reports].map(([name, one]) => [name, name === 'test-1' ? { ...one, ...restored } : one]),
+    ),
+  }));
+  cluster.run(1);
+  assert.match(
+    cluster.status.message ?? '',
+    /different timelines.*: test-0 \(never restored\), test-1 \(timeline new\), test-2 \(never restored\)/,
+  );
 });
 
 test('the ensemble serves on while the source is unusable, or the image too old', () => {

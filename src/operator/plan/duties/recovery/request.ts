@@ -29,7 +29,7 @@ export function acceptRequest(state: ClusterState): DutyResult {
   const token = confirmationToken(cluster);
   if (confirm !== token) {
     return rejected(
-      `${field}.confirm is not the present token, so nothing was changed. To replace the data that the ensemble has now, set it to ${token}. Otherwise remove ${field}`,
+      `${field}.confirm is not the present token, so the request is ignored. To replace the data that the ensemble has now, set it to ${token}. Otherwise remove ${field}`,
     );
   }
   if (hibernated) return reject(state, 'the ensemble is hibernated. Set spec.hibernated to false, and ask again');
