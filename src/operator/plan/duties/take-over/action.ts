@@ -71,7 +71,7 @@ export function awaitServing(
     if (isRebuildable && pod?.metadata.annotations?.[REBUILD_ANNOTATION] === 'true') {
       return hold(
         'TakeOverStalled',
-        `${problem}. It is rebuilt when Kubernetes starts its container again, within five minutes`,
+        `${problem}. An image of version 0.4 or later rebuilds it when Kubernetes starts its container again, within five minutes`,
       );
     }
     const offer = `. To keep its files and rebuild it from the others, run: kubectl annotate pod ${name} ${REBUILD_ANNOTATION}=true`;
