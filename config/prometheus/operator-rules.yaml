@@ -97,7 +97,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The archive of CoordinationCluster {{ $labels.namespace }}/{{ $labels.name }} lacks the writes of the last minutes."
+            summary: "The archive of CoordinationCluster {{ $labels.namespace }}/{{ $labels.name }} lags, is damaged, or cannot be relied on."
             description: "Its ArchiveHealthy condition states the reason: kubectl -n {{ $labels.namespace }} describe cc {{ $labels.name }}"
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperarchivefailing
         - alert: ZabkeeperSpecRejected

@@ -43,7 +43,9 @@ export const archiveSpec = z
         limits: resourceAmounts.optional().describe('Default: the memory limit of the members.'),
       })
       .optional()
-      .describe('CPU and memory of the archiver. Reading the past in its pod needs memory for the tree.'),
+      .describe(
+        'CPU and memory of the archiver. Its proof of the archive, and reading the past in its pod, need memory for the tree.',
+      ),
   })
   .meta(
     validated(
@@ -74,6 +76,15 @@ export const archiveStatus = z.object({
     .max(STATUS_RANGES_MAX)
     .describe(`What can be restored, oldest first; at most the last ${STATUS_RANGES_MAX} ranges.`),
   lagSeconds: z.int().describe('How far the archive was behind the ensemble. Updated about once a minute.'),
+  verifiedAt: timestamp
+    .optional()
+    .describe('When the archiver last proved that the ranges of the current timeline restore.'),
+  outageToleranceSeconds: z
+    .int()
+    .optional()
+    .describe(
+      'An estimate of how long the archiver or the store may be away without a gap, at the rate of writes of the last hour. At most 30 days.',
+    ),
 });
 
 /** See {@link archiveSpec}. */

@@ -354,6 +354,15 @@ export const CLUSTER_REASONS = {
   ArchiveFailing: degraded(
     'The archiver does not run, cannot store, or is far behind. Clients are not affected. It catches up once the cause in the message is gone, and records a gap if the members have purged their logs by then.',
   ),
+  ArchiveDamaged: degraded(
+    'Objects of the archive are lost or damaged, and status.archive.ranges leaves out what depends on them. The archiver takes a new base snapshot if the newest state needs one. Find out what deletes or changes objects. The reason ends an hour after the archiver has found the damage, or when the objects are back.',
+  ),
+  ArchiveShared: degraded(
+    'Another ensemble writes to the same archive location, for example a copy of this cluster in a drill. Change spec.archive.destination of one of them. Until then, a restore must name its timeline.',
+  ),
+  ArchiveClocksDiffer: degraded(
+    'The clock of a member or of the archiver is wrong. Transactions are still archived, but restoring to a time and retention may be suspended. Synchronize the clocks of the nodes.',
+  ),
 
   // A restore in place, or the recovery of a lost quorum.
   RecoveryRejected: blocked(

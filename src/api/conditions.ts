@@ -13,7 +13,8 @@ export const CLUSTER_CONDITIONS = {
   StorageHealthy:
     'No volume is nearly full, expanding or marked for deletion, the znodes are not near their limit, and a majority has them.',
   TlsHealthy: 'Members use TLS as the manifest asks, and have loaded valid, current certificates.',
-  ArchiveHealthy: 'The archive of spec.archive, if there is one, has all but the last seconds of writes.',
+  ArchiveHealthy:
+    'The archive of spec.archive, if there is one, has all but the last seconds of writes, and its archiver has found no damage, second ensemble or wrong clock.',
 } as const;
 
 /** A key of {@link CLUSTER_CONDITIONS}. */

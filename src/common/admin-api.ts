@@ -97,6 +97,14 @@ export interface AdminStatus {
   /** A client of the command `snapshot` is downloading one. */
   readonly streamingSnapshot: boolean;
   readonly uptimeMs: number;
+  /** Absent if it never purges its log. */
+  readonly logRetention?: LogRetention | undefined;
+}
+
+/** A purge leaves at least this many of the newest transactions in the log, or this many bytes, whichever is less. */
+export interface LogRetention {
+  readonly transactions: number;
+  readonly bytes?: number | undefined;
 }
 
 /** The size and free space of a volume. */

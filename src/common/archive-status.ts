@@ -4,6 +4,9 @@
 /** The paths of the archiver's status port. */
 export const ARCHIVER_PATHS = { live: '/livez', status: '/status', metrics: '/metrics' } as const;
 
+/** The codes of an archiver's warnings, the most urgent first. */
+export const ARCHIVE_WARNINGS = ['ZK_ARCHIVE_CORRUPT', 'ZK_ARCHIVE_CONFLICT', 'ZK_CLOCKS_DIFFER'] as const;
+
 /** A part of a timeline in which every zxid and every time can be restored. */
 export interface ArchiveRange {
   readonly timeline: string;
@@ -23,9 +26,11 @@ export interface ArchiveContents {
   /** Of all timelines, oldest first. */
   readonly ranges: readonly ArchiveRange[];
   readonly gaps: readonly ArchiveGap[];
+  /** What is lost or damaged. The ranges leave it out. */
+  readonly damage?: readonly string[] | undefined;
   /** The last archived transaction of `timeline`. */
   readonly lastZxid?: string | undefined;
-  /** Every write that was acknowledged before this time is in the archive. */
+  /** Every write that was acknowledged before this time is in the archive. While clients write nothing, it advances once a minute. */
   readonly completeUntil?: string | undefined;
   /** The size of all base snapshots and segments. */
   readonly bytes: number;
@@ -39,6 +44,12 @@ export interface ArchiveStatus extends ArchiveContents {
   readonly lagTransactions: number;
   /** Why the archiver makes no progress. It keeps trying. */
   readonly failure?: ArchiveFailure | undefined;
+  /** What needs a person although the archiver makes progress: at most one for each of {@link ARCHIVE_WARNINGS}. */
+  readonly warnings?: readonly ArchiveFailure[] | undefined;
+  /** When the archiver last proved that the ranges of `timeline` restore. Absent until the first proof. */
+  readonly verifiedAt?: string | undefined;
+  /** How long the archiver may be away without a gap, at the rate of writes of the last hour. Absent if the members do not report it. */
+  readonly outageToleranceMs?: number | undefined;
 }
 
 export interface ArchiveFailure {

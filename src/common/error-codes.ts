@@ -168,13 +168,22 @@ export const ERROR_CODES = {
       'Correct what the message names: the S3 server, the credentials or the free space. The archiver then catches up from the logs of the members, or records a gap.',
   },
   ZK_ARCHIVE_CORRUPT: {
-    meaning: 'A segment or base snapshot of an archive is missing, truncated or altered. Nothing is restored in part.',
+    meaning:
+      'A segment or base snapshot of an archive is missing, truncated or altered. Nothing is restored in part. A running archiver takes a new base snapshot if the newest state depends on the object.',
     remedy:
-      'Put the object back, for example from an earlier version in the bucket, or use one of the targets that the message names. `zabctl archive verify` checks the whole archive.',
+      'Put the object back, for example from an earlier version in the bucket, and delete its `.damaged` file if there is one. Or use one of the targets that the message names. `zabctl archive verify` checks the whole archive.',
   },
   ZK_ARCHIVE_CONFLICT: {
-    meaning: 'Two archivers have different transactions at the same zxid of one timeline. The stored ones stay.',
-    remedy: 'Give each ensemble an archive location of its own.',
+    meaning:
+      'Two ensembles write to one archive location, or did so at the same time. Each has a timeline of its own, and no command guesses which one you mean.',
+    remedy:
+      'Give each ensemble an archive location of its own. To restore or look back meanwhile, name the timeline. You may delete the directory of the timeline that you do not need.',
+  },
+  ZK_CLOCKS_DIFFER: {
+    meaning:
+      'The clock of a member or of the archiver is wrong, or has jumped. Transactions are still archived. While no two clocks agree, the archiver confirms no times and deletes nothing.',
+    remedy:
+      'Synchronize the clocks of the machines, for example with NTP. Until then, restore to a zxid or to `latest`.',
   },
   ZK_ARCHIVE_UNSUPPORTED: {
     meaning: 'The location has an archive of a later release, or the files of another program.',

@@ -46,3 +46,14 @@ function escapeOf(character: string): string {
 export function withoutLogin(address: string): string {
   return address.replace(/^(\w+:\/\/)?.*:.*@/s, '$1***@');
 }
+
+/** As `45 seconds`, `20 minutes` or `8 days`: in the largest unit of which it has at least two. */
+export function formatRoughDuration(durationMs: number): string {
+  const units = [
+    ['days', 86_400_000],
+    ['hours', 3_600_000],
+    ['minutes', 60_000],
+  ] as const;
+  const [unit, unitMs] = units.find(([, ms]) => durationMs >= 2 * ms) ?? ['seconds', 1000];
+  return `${Math.round(durationMs / unitMs)} ${unit}`;
+}

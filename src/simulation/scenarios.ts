@@ -152,7 +152,14 @@ export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
   {
     ...SMALL,
     name: 'archives',
-    faults: { 'stale leader': 2, 'rotating majorities': 2, isolation: 2, 'power failure': 1, 'slow link': 1 },
+    faults: {
+      'stale leader': 2,
+      'rotating majorities': 2,
+      isolation: 2,
+      'power failure': 1,
+      'slow link': 1,
+      'clock jump': 2,
+    },
     hasArchive: true,
   },
   {

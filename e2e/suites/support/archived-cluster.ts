@@ -17,10 +17,11 @@ export async function startArchivedCluster(cluster: ClusterUnderTest, config: ob
 }
 
 /** What `zabctl archive status` prints in the archiver of a cluster. */
-export async function archiveStatus({
-  namespace,
-  name,
-}: ClusterUnderTest): Promise<{ completeUntil: string; gaps: object[] }> {
+export async function archiveStatus({ namespace, name }: ClusterUnderTest): Promise<{
+  completeUntil: string;
+  gaps: object[];
+  ranges: { timeline: string; fromZxid: string; fromTime: string }[];
+}> {
   const status = await runCommands(namespace, `kubectl exec deploy/${name}-archiver -- zabctl archive status -o json`);
   return JSON.parse(status) as Awaited<ReturnType<typeof archiveStatus>>;
 }

@@ -1,145 +1,182 @@
 import { CodedError } from '../../common/errors.ts';
 import { TIMELINE_ID } from '../../common/timeline.ts';
-import type { ChainEnd } from './archiver.ts';
-import {
-  ARCHIVE_FORMAT,
-  directoryOf,
-  FORMAT_KEY,
-  parseBaseName,
-  parseMarkName,
-  parseSegmentName,
-  TIMELINES_DIRECTORY,
-  type Base,
-  type Mark,
-} from './layout.ts';
-import { SegmentChain, type ArchiveObjects, type ListedObject } from './segment-chain.ts';
-import type { FormatObject } from './json-objects.ts';
-import { parseFields, type SegmentHeader } from './segment.ts';
+import type { Unchecked } from '../../common/types.ts';
+import { formatZxid } from '../../common/zxid.ts';
+import type { FormatObject, TimelineObject } from './json-objects.ts';
+import { ARCHIVE_FORMAT, FORMAT_KEY, timelineDirectory, timelineKey, TIMELINES_DIRECTORY } from './layout.ts';
+import { listTimeline, type Listing } from './listing.ts';
+import { subdirectories, type ArchiveObjects } from './objects.ts';
+import { isKnownFormat, parseFields, type SegmentHeader } from './segment.ts';
+import { describeDamage, readSegment, type ListedDamage, type ListedSegment } from './stored-objects.ts';
+import { lossesOf, stretchesOf, type Loss, type Stretch } from './stretches.ts';
 
-export interface StoredBase extends Base {
-  readonly bytes: number;
+export interface ReadStretch extends Stretch {
+  /** The header of its final segment. */
+  readonly tail: SegmentHeader;
+}
+
+export interface DescribedLoss extends Loss {
+  readonly text: string;
 }
 
 /** What is stored of one timeline. */
-export interface TimelineCatalog {
+export interface TimelineCatalog extends Omit<Listing, 'segments' | 'hasDescription'> {
   readonly id: string;
-  /** The number of the oldest segment, and the size of those that were deleted. */
-  readonly firstSegment: number;
-  readonly deletedBytes: number;
-  readonly end: ChainEnd;
-  /** The last intact segment of each range, oldest first. */
-  readonly tails: readonly SegmentHeader[];
-  /** Says what is wrong with the segment after the last intact one, if there is such a segment. */
-  readonly damagedEnd: string | undefined;
-  /** The same for the ends of all ranges. */
-  readonly damagedTails: readonly string[];
-  /** Sorted by range and zxid. */
-  readonly bases: readonly StoredBase[];
-  readonly marks: readonly Mark[];
+  /** Undefined if it is missing. */
+  readonly description: Unchecked<TimelineObject> | undefined;
+  /** Oldest first. */
+  readonly stretches: readonly ReadStretch[];
+  readonly losses: readonly DescribedLoss[];
+  /** The losses, and the damaged bases. */
+  readonly damage: readonly string[];
 }
 
 /**
- * Whether there is an archive at the location.
+ * The format of the archive at the location; undefined if there is none.
  * @throws CodedError ZK_ARCHIVE_UNSUPPORTED
  */
-export async function hasArchive(objects: ArchiveObjects): Promise<boolean> {
+export async function readFormat(objects: ArchiveObjects): Promise<number | undefined> {
   const bytes = await objects.read(FORMAT_KEY);
-  if (bytes === undefined) return false;
+  if (bytes === undefined) return undefined;
   const { format } = parseFields<FormatObject>(bytes);
-  if (format === ARCHIVE_FORMAT) return true;
+  if (isKnownFormat(format)) return format;
   const reason =
     typeof format === 'number'
-      ? `has format ${format}, and this release reads format ${ARCHIVE_FORMAT}; use the release that wrote it`
+      ? `has format ${format}, and this release reads formats up to ${ARCHIVE_FORMAT}; use the release that wrote it`
       : `has a file ${FORMAT_KEY} that is damaged or of another program; check the location`;
   throw new CodedError('ZK_ARCHIVE_UNSUPPORTED', `${objects.location} ${reason}`);
 }
 
 /**
- * Lists all timelines, those with the oldest end first. It needs about ten requests for each, and one more for each gap, however many
- * segments there are.
+ * Lists all timelines, the newest last.
  *
+ * @param known An earlier result, whose objects are not read again.
  * @throws CodedError ZK_ARCHIVE_UNSUPPORTED
  */
-export async function loadCatalog(objects: ArchiveObjects): Promise<TimelineCatalog[]> {
+export async function loadCatalog(
+  objects: ArchiveObjects,
+  known: readonly TimelineCatalog[] = [],
+): Promise<TimelineCatalog[]> {
   // Timelines count even if the file with the format is lost: otherwise a restore could take the archive for an empty one.
-  const [listed] = await Promise.all([objects.list(TIMELINES_DIRECTORY), hasArchive(objects)]);
+  const [listed] = await Promise.all([objects.list(TIMELINES_DIRECTORY), readFormat(objects)]);
   const ids = subdirectories(listed).filter((id) => TIMELINE_ID.test(id));
-  const timelines = await Promise.all(ids.map((id) => loadTimeline(objects, id)));
-  return timelines.sort((a, b) => endTimeOf(a) - endTimeOf(b));
+  const load = async (id: string): Promise<TimelineCatalog> => {
+    const before = known.find((each) => each.id === id);
+    const timeline = await loadTimeline(objects, id, before);
+    // A listing is not atomic. It can miss both a merged segment and those that the merge has deleted.
+    const isNew = timeline.damage.some((text) => before?.damage.includes(text) !== true);
+    return isNew || timeline.damaged.some(isMissing) ? await loadTimeline(objects, id, timeline) : timeline;
+  };
+  return (await Promise.all(ids.map(load))).sort(
+    (a, b) => rankOf(a) - rankOf(b) || followed(a).size - followed(b).size,
+  );
 }
 
-export async function loadTimeline(objects: ArchiveObjects, id: string): Promise<TimelineCatalog> {
-  const [listedBases, listedMarks] = await Promise.all([
-    objects.list(directoryOf(id, 'bases')),
-    objects.list(directoryOf(id, 'marks')),
-  ]);
-  const bases = listedBases.flatMap(({ name, bytes }) => {
-    const base = parseBaseName(name);
-    return base === undefined ? [] : [{ ...base, bytes }];
-  });
-  const marks = listedMarks.flatMap(({ name }) => parseMarkName(name) ?? []);
-  const [listedFirst, listedLast = -1] = await listEnds(objects, id);
-  // Marks and bases reveal that the last segments are lost. Their numbers must not be used again.
-  const last = Math.max(listedLast, marks.at(-1)?.segment ?? -1, bases.at(-1)?.range ?? -1);
-  const firstSegment = listedFirst ?? Math.max(0, last);
-
-  const chain = new SegmentChain(objects, id);
-  const tails: SegmentHeader[] = [];
-  const damages = new Map<number, string>();
-  let bytes = 0;
-  for (let number = last; number >= firstSegment;) {
-    const segment = await chain.read(number);
-    if ('damage' in segment) {
-      // Of several in a row the first one counts, which is visited last.
-      damages.set(tails.length, chain.describe(segment));
-      number--;
-      continue;
+export async function loadTimeline(
+  objects: ArchiveObjects,
+  id: string,
+  known?: TimelineCatalog,
+): Promise<TimelineCatalog> {
+  const { segments: listed, hasDescription, ...listing } = await listTimeline(objects, id);
+  const tails = new Map(known?.stretches.map(({ final, tail }) => [`${final.key} ${final.bytes}`, tail]));
+  const damaged = [...listing.damaged];
+  let stretches: ReadStretch[] | undefined;
+  for (let segments = listed; stretches === undefined;) {
+    const candidates = stretchesOf(segments);
+    const read: ReadStretch[] = [];
+    for (const stretch of candidates) {
+      const { final } = stretch;
+      const cached = tails.get(`${final.key} ${final.bytes}`);
+      const segment = cached ? { header: cached } : await readSegment(objects, id, final);
+      if ('damage' in segment) {
+        // An object of another timeline is no sign that this one had more.
+        damaged.push({
+          ...segment,
+          zxid: segment.damage === 'belongs to another timeline' ? 0 : final.last,
+          isBase: false,
+        });
+        segments = segments.filter((each) => each !== final);
+      } else {
+        tails.set(`${final.key} ${final.bytes}`, segment.header);
+        read.push({ ...stretch, tail: segment.header });
+      }
     }
-    if (tails.unshift(segment.header) === 1) bytes = segment.header.bytesBefore + segment.storedBytes;
-    number = segment.header.range - 1;
+    if (read.length === candidates.length) stretches = read;
   }
-  const oldest = firstSegment === 0 ? undefined : await chain.read(firstSegment);
-  const deletedBytes = oldest === undefined || 'damage' in oldest ? 0 : oldest.header.bytesBefore;
-  const end = { nextSegment: last + 1, tail: tails.at(-1), bytes };
-  const damagedTails = [...damages.values()];
-  return { id, firstSegment, deletedBytes, end, tails, damagedEnd: damages.get(0), damagedTails, bases, marks };
+  const losses = lossesOf(stretches, { ...listing, damaged }).map(({ after, until }) => {
+    return { after, until, text: describeLoss(objects.location, id, { after, until }, damaged) };
+  });
+  const bases = damaged.filter(({ isBase }) => isBase).map((base) => describeDamage(objects.location, base));
+  const description = hasDescription ? (known?.description ?? (await readDescription(objects, id))) : undefined;
+  return {
+    ...listing,
+    id,
+    description,
+    stretches,
+    damaged,
+    losses,
+    damage: [...losses.map(({ text }) => text), ...bases],
+  };
 }
 
-/** The catalog after further segments were stored. */
-export function withEnd(timeline: TimelineCatalog, end: ChainEnd): TimelineCatalog {
-  const { tail } = end;
-  if (tail === undefined || end.nextSegment <= timeline.end.nextSegment) return timeline;
-  const tails = [...timeline.tails.filter(({ range }) => range !== tail.range), tail];
-  return { ...timeline, end, tails, damagedEnd: undefined };
+/** The catalog after an archiver has stored a segment. */
+export function withSegment(timeline: TimelineCatalog, segment: ListedSegment, tail: SegmentHeader): TimelineCatalog {
+  const { after, last } = segment;
+  const end = timeline.stretches.at(-1);
+  if (end !== undefined && last <= end.last) return timeline;
+  const stretches =
+    end === undefined || after > end.last
+      ? [...timeline.stretches, { after, last, segments: [segment], final: segment, tail }]
+      : timeline.stretches.with(timeline.stretches.length - 1, {
+          ...end,
+          last,
+          segments: [...end.segments, segment],
+          final: segment,
+          tail,
+        });
+  return { ...timeline, stretches };
 }
 
-/** Every write that was acknowledged before this time is in the range that ends with `tail`, or before it. */
-export function completeUntilOf({ marks }: TimelineCatalog, tail: SegmentHeader): number {
-  const own = marks.filter(({ segment }) => segment === tail.number);
-  return Math.max(tail.completeUntilMs, ...own.map(({ timeMs }) => timeMs));
+/** The header of the last segment that can be read. */
+export function tailOf({ stretches }: TimelineCatalog): SegmentHeader | undefined {
+  return stretches.at(-1)?.tail;
+}
+
+/** The time of the latest mark after a segment. Such a mark was written later than the segment, so it also corrects a wrong time there. */
+export function markedUntilOf({ marks }: TimelineCatalog, tail: SegmentHeader): number | undefined {
+  const own = marks.filter(({ zxid }) => zxid === tail.last.zxid);
+  return own.length === 0 ? undefined : Math.max(...own.map(({ timeMs }) => timeMs));
 }
 
 /** When the timeline was last archived; 0 if it has no segment. */
 export function endTimeOf(timeline: TimelineCatalog): number {
-  const { tail } = timeline.end;
-  return tail === undefined ? 0 : completeUntilOf(timeline, tail);
+  const tail = tailOf(timeline);
+  return tail === undefined ? 0 : (markedUntilOf(timeline, tail) ?? Math.max(tail.completeUntilMs, tail.lastTimeMs));
 }
 
-/** The names of the directories in a listing, without their slashes. */
-export function subdirectories(listed: readonly ListedObject[]): string[] {
-  return listed.filter(({ name }) => name.endsWith('/')).map(({ name }) => name.slice(0, -1));
+/** See {@link TimelineObject.follows}. */
+export function followed({ description }: TimelineCatalog): ReadonlyMap<string, number> {
+  return new Map(Object.entries(description?.follows ?? {}).map(([id, endMs]) => [id, Number(endMs)]));
 }
 
-/** The numbers of the first and the last segment. A directory can be empty after a crash. */
-async function listEnds(objects: ArchiveObjects, id: string): Promise<readonly (number | undefined)[]> {
-  const directory = directoryOf(id, 'segments');
-  const groups = subdirectories(await objects.list(directory));
-  const findIn = async (ordered: readonly string[], index: number): Promise<number | undefined> => {
-    for (const group of ordered) {
-      const numbers = (await objects.list(`${directory}${group}/`)).flatMap(({ name }) => parseSegmentName(name) ?? []);
-      if (numbers.length > 0) return numbers.at(index);
-    }
-    return undefined;
-  };
-  return await Promise.all([findIn(groups, 0), findIn(groups.toReversed(), -1)]);
+/** A timeline is newer than those that had ended when it began, whatever the clocks showed. */
+function rankOf(timeline: TimelineCatalog): number {
+  return Math.max(endTimeOf(timeline), ...followed(timeline).values());
+}
+
+function isMissing({ damage }: ListedDamage): boolean {
+  return damage === 'is missing';
+}
+
+async function readDescription(objects: ArchiveObjects, id: string): Promise<Unchecked<TimelineObject> | undefined> {
+  const bytes = await objects.read(timelineKey(id));
+  return bytes && parseFields<TimelineObject>(bytes);
+}
+
+function describeLoss(location: string, id: string, { after, until }: Loss, damaged: readonly ListedDamage[]): string {
+  const lost = `the transactions after ${formatZxid(after)}${until === Infinity ? '' : ` up to ${formatZxid(until)}`}`;
+  const cause = damaged.findLast(({ zxid, isBase }) => !isBase && after < zxid && zxid <= until);
+  return cause === undefined
+    ? `a segment is missing in ${location}${timelineDirectory(id)}, with ${lost}`
+    : `the segment ${describeDamage(location, cause)}, with ${lost}`;
 }

@@ -13,6 +13,8 @@ export interface TimelineObject extends Partial<TimelineJson> {
   readonly id: string;
   /** The id by which the members know the timeline. */
   readonly ensembleTimeline: string;
+  /** The other timelines of the archive when this one began, and the time at which each ended then. Absent in format 1. */
+  readonly follows?: Readonly<Record<string, number>>;
 }
 
 /** At `originsKey`, compressed. */

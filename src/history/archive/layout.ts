@@ -2,31 +2,43 @@ import type { Zxid } from '../../common/zxid.ts';
 
 // The keys of an archive's objects, below its location. Numbers have a fixed width, so that names sort as their numbers do.
 
-/** The version of everything in an archive. A reader rejects a later one. */
-export const ARCHIVE_FORMAT = 1;
+/** The version that this release writes. It reads all earlier ones, also mixed in one timeline, and rejects later ones. */
+export const ARCHIVE_FORMAT = 2;
 
 export const FORMAT_KEY = 'archive.json';
 export const TIMELINES_DIRECTORY = 'timelines/';
 export const RESTORES_DIRECTORY = 'restores/';
+export const DESCRIPTION_NAME = 'timeline.json';
 
-/** One page of an S3 listing. A week of segments then has about 600 directories, which is one page too. */
-export const SEGMENTS_PER_DIRECTORY = 1000;
+/** An object with this suffix says that the object with the rest of its name cannot be read. */
+export const DAMAGED_SUFFIX = '.damaged';
 
 const HOUR_MS = 3_600_000;
 
-/** A snapshot from which the transactions of one range are replayed. */
+/** A snapshot from which transactions are replayed. */
 export interface Base {
-  /** The number of the first segment of its range. */
-  readonly range: number;
   readonly zxid: Zxid;
-  /** When it was taken, by the member's clock. */
+  /** When it was taken. */
   readonly timeMs: number;
 }
 
-/** Says that no transaction after a segment was acknowledged before a time. */
+/** Says that no transaction after a zxid was acknowledged before a time. */
 export interface Mark {
-  readonly segment: number;
+  readonly zxid: Zxid;
   readonly timeMs: number;
+}
+
+/** What the name of a segment says. So one listing shows which transactions an archive has, and which it has lost. */
+export interface SegmentName {
+  /** The zxid before its first transaction. Counters cannot show that the end of an epoch is missing. */
+  readonly after: Zxid;
+  /** Its last transaction; `after` if it has none. */
+  readonly last: Zxid;
+  /** Present if the archiver could not get what precedes it: the last zxid before that gap, or 0 at the start of a timeline. */
+  readonly gapAfter: Zxid | undefined;
+  /** Eight hexadecimal digits that an archiver draws at random. Two archivers never write the same key, so neither replaces an object. */
+  readonly writer: string;
+  readonly isMerged: boolean;
 }
 
 /** Keeps retention from deleting what the restore of a zxid needs. */
@@ -41,43 +53,46 @@ export interface ZxidSpan {
   readonly last: Zxid;
 }
 
-export type TimelineDirectory = 'bases' | 'segments' | 'marks' | 'holds' | 'origins';
+export function timelineDirectory(timeline: string): string {
+  return `${TIMELINES_DIRECTORY}${timeline}/`;
+}
 
-export function directoryOf(timeline: string, kind: TimelineDirectory): string {
-  return `${TIMELINES_DIRECTORY}${timeline}/${kind}/`;
+export function directoryOf(timeline: string, kind: 'holds' | 'origins'): string {
+  return `${timelineDirectory(timeline)}${kind}/`;
 }
 
 export function timelineKey(timeline: string): string {
-  return `${TIMELINES_DIRECTORY}${timeline}/timeline.json`;
+  return `${timelineDirectory(timeline)}${DESCRIPTION_NAME}`;
 }
 
-export function segmentKey(timeline: string, number: number): string {
-  const group = decimal(Math.floor(number / SEGMENTS_PER_DIRECTORY), 7);
-  return `${directoryOf(timeline, 'segments')}${group}/${decimal(number)}.zst`;
+export function segmentKey(timeline: string, { after, last, gapAfter, writer, isMerged }: SegmentName): string {
+  const notes = `${gapAfter === undefined ? '' : `-gap-${hex(gapAfter)}`}${isMerged ? '-merged' : ''}`;
+  return `${timelineDirectory(timeline)}segment-${hex(after)}-${hex(last)}-${writer}${notes}.zst`;
 }
 
-export function parseSegmentName(name: string): number | undefined {
-  return /^\d{10}\.zst$/.test(name) ? Number.parseInt(name, 10) : undefined;
+export function parseSegmentName(name: string): SegmentName | undefined {
+  const pattern = /^segment-([0-9a-f]{16})-([0-9a-f]{16})-([0-9a-f]{8})(?:-gap-([0-9a-f]{16}))?(-merged)?\.zst$/;
+  const [, after, last, writer, gap, merged] = pattern.exec(name) ?? [];
+  if (writer === undefined) return undefined;
+  const gapAfter = gap === undefined ? undefined : Number(`0x${gap}`);
+  return { after: Number(`0x${after}`), last: Number(`0x${last}`), gapAfter, writer, isMerged: merged !== undefined };
 }
 
-export function baseKey(timeline: string, { range, zxid, timeMs }: Base): string {
-  return `${directoryOf(timeline, 'bases')}${decimal(range)}-${hex(zxid)}-${stamp(timeMs)}.gz`;
+export function baseKey(timeline: string, { zxid, timeMs }: Base): string {
+  return `${timelineDirectory(timeline)}base-${hex(zxid)}-${stamp(timeMs)}.gz`;
 }
 
+/** In format 1, the name begins with a number. */
 export function parseBaseName(name: string): Base | undefined {
-  const [, range, zxid, time] = /^(\d{10})-([0-9a-f]{16})-(\w+)\.gz$/.exec(name) ?? [];
-  const timeMs = parseStamp(time);
-  return timeMs === undefined ? undefined : { range: Number(range), zxid: Number(`0x${zxid}`), timeMs };
+  return parsePoint(/^(?:base|\d{10})-([0-9a-f]{16})-(\w+)\.gz$/, name);
 }
 
-export function markKey(timeline: string, { segment, timeMs }: Mark): string {
-  return `${directoryOf(timeline, 'marks')}${decimal(segment)}-${stamp(timeMs)}`;
+export function markKey(timeline: string, { zxid, timeMs }: Mark): string {
+  return `${timelineDirectory(timeline)}mark-${hex(zxid)}-${stamp(timeMs)}`;
 }
 
 export function parseMarkName(name: string): Mark | undefined {
-  const [, segment, time] = /^(\d{10})-(\w+)$/.exec(name) ?? [];
-  const timeMs = parseStamp(time);
-  return timeMs === undefined ? undefined : { segment: Number(segment), timeMs };
+  return parsePoint(/^mark-([0-9a-f]{16})-(\w+)$/, name);
 }
 
 export function holdKey(timeline: string, { zxid, untilMs }: Hold): string {
@@ -93,7 +108,7 @@ export function parseHoldName(name: string): Hold | undefined {
 /** @param mark The epoch of a restore, and the ids of its servers, separated by spaces. A later mark has a name that sorts later. */
 export function restoreKey(mark: string): string {
   const [epoch, ...serverIds] = mark.trim().split(' ');
-  return `${RESTORES_DIRECTORY}${[decimal(Number(epoch), 7), ...serverIds].join('-')}`;
+  return `${RESTORES_DIRECTORY}${[String(Number(epoch)).padStart(7, '0'), ...serverIds].join('-')}`;
 }
 
 export function parseRestoreName(name: string): string | undefined {
@@ -105,18 +120,29 @@ export function originsHour(timeMs: number): string {
   return `${stamp(timeMs - (timeMs % HOUR_MS))}/`;
 }
 
-export function originsKey(timeline: string, collectedAtMs: number, { first, last }: ZxidSpan): string {
-  const name = `${hex(first)}-${hex(last)}-${stamp(collectedAtMs)}.json.zst`;
-  return `${directoryOf(timeline, 'origins')}${originsHour(collectedAtMs)}${name}`;
+export function originsKey(timeline: string, collectedAtMs: number, span: ZxidSpan): string {
+  return `${directoryOf(timeline, 'origins')}${originsHour(collectedAtMs)}${originsName(span, stamp(collectedAtMs))}`;
 }
 
-export function parseOriginsName(name: string): ZxidSpan | undefined {
-  const [, first, last] = /^([0-9a-f]{16})-([0-9a-f]{16})-\w+\.json\.zst$/.exec(name) ?? [];
-  return last === undefined ? undefined : { first: Number(`0x${first}`), last: Number(`0x${last}`) };
+/** The name of an object that replaces several of one hour. */
+export function mergedOriginsName(span: ZxidSpan, tag: string): string {
+  return originsName(span, `merged_${tag}`);
 }
 
-function decimal(number: number, digits = 10): string {
-  return String(number).padStart(digits, '0');
+export function parseOriginsName(name: string): (ZxidSpan & { readonly isMerged: boolean }) | undefined {
+  const [, first, last, merged] = /^([0-9a-f]{16})-([0-9a-f]{16})-(merged_)?\w+\.json\.zst$/.exec(name) ?? [];
+  if (last === undefined) return undefined;
+  return { first: Number(`0x${first}`), last: Number(`0x${last}`), isMerged: merged !== undefined };
+}
+
+function originsName({ first, last }: ZxidSpan, tag: string): string {
+  return `${hex(first)}-${hex(last)}-${tag}.json.zst`;
+}
+
+function parsePoint(pattern: RegExp, name: string): Base | undefined {
+  const [, zxid, time] = pattern.exec(name) ?? [];
+  const timeMs = parseStamp(time);
+  return timeMs === undefined ? undefined : { zxid: Number(`0x${zxid}`), timeMs };
 }
 
 function hex(zxid: Zxid): string {
@@ -128,7 +154,7 @@ function stamp(timeMs: number): string {
   return new Date(timeMs).toISOString().replaceAll(/[-:.]/g, '');
 }
 
-function parseStamp(text = ''): number | undefined {
+export function parseStamp(text = ''): number | undefined {
   const pattern = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)(\d{3})Z$/;
   const timeMs = pattern.test(text) ? Date.parse(text.replace(pattern, '$1-$2-$3T$4:$5:$6.$7Z')) : Number.NaN;
   return Number.isNaN(timeMs) ? undefined : timeMs;

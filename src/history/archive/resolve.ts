@@ -2,10 +2,13 @@ import { CodedError } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import { RecordWalker } from '../../state/storage/formats/log-records.ts';
 import { formatPoint, targetUnavailable, type HistoryPoint } from '../timeline/source.ts';
-import { formatTarget, type Target } from '../timeline/target.ts';
-import type { StoredBase } from './catalog.ts';
+import { formatTarget, formatTime, type Target } from '../timeline/target.ts';
+import type { TimelineCatalog } from './catalog.ts';
+import { CLOCK_TOLERANCE_MS } from './clock.ts';
+import { timeOf, uncertaintyAt } from './dating.ts';
 import type { RangeEnd, RestorableRange } from './ranges.ts';
 import { BrokenChainError, type SegmentChain } from './segment-chain.ts';
+import type { ListedSegment, StoredBase } from './stored-objects.ts';
 
 type PastTarget = Exclude<Target, { type: 'latest' }>;
 
@@ -13,9 +16,13 @@ type PastTarget = Exclude<Target, { type: 'latest' }>;
  * The newest range that has a target.
  *
  * @param ranges At least one, oldest first.
- * @throws CodedError ZK_TARGET_UNAVAILABLE with the nearest valid targets.
+ * @throws CodedError ZK_TARGET_UNAVAILABLE, or ZK_ARCHIVE_CORRUPT if the target is lost. Both name the nearest valid targets.
  */
-export function findRange(location: string, ranges: readonly RestorableRange[], target: PastTarget): RestorableRange {
+export function findRange(
+  { location, timelines }: { readonly location: string; readonly timelines: readonly TimelineCatalog[] },
+  ranges: readonly RestorableRange[],
+  target: PastTarget,
+): RestorableRange {
   const found = ranges.findLast((range) => hasTarget(range, target));
   if (found !== undefined) return found;
   const { wanted, valueOf } = scaleOf(target);
@@ -27,11 +34,12 @@ export function findRange(location: string, ranges: readonly RestorableRange[], 
     .filter((end) => end !== undefined)
     .map((end) => `${formatPoint(end)}${hasOneTimeline ? '' : ` of timeline ${end.timeline}`}`);
   const choice = nearest.length === 1 ? 'the nearest valid target is' : 'the nearest valid targets are';
-  throw targetUnavailable(
-    location,
-    formatTarget(target),
-    `${causeOf(before, after)}; ${choice} ${nearest.join(' and ')}`,
-  );
+  const remedy = `${choice} ${nearest.join(' and ')}`;
+  const { losses = [] } = timelines.find(({ id }) => id === (before ?? after)?.timeline) ?? {};
+  const nextZxid = after !== undefined && after.timeline === (before ?? after).timeline ? after.zxid : Infinity;
+  const loss = losses.find((each) => each.after >= (before?.zxid ?? 0) && each.after < nextZxid);
+  if (loss !== undefined) throw new CodedError('ZK_ARCHIVE_CORRUPT', `${loss.text}; ${remedy}`);
+  throw targetUnavailable(location, formatTarget(target), `${causeOf(before, after)}; ${remedy}`);
 }
 
 /** Whether a target is between the ends of a range. */
@@ -73,29 +81,29 @@ export async function findPoint(
   range: RestorableRange,
   target: PastTarget,
 ): Promise<HistoryPoint> {
-  const { timeline, segments, bases } = range;
+  const { timeline, datedBases } = range;
   const base =
     target.type === 'zxid'
       ? baseBefore(range, target.zxid)
-      : (bases.findLast(({ timeMs }) => timeMs <= target.timeMs) ?? bases[0]);
+      : (datedBases.findLast(({ timeMs }) => timeMs <= target.timeMs) ?? datedBases[0]);
   let point = { timeline, zxid: base.zxid, timeMs: base.timeMs };
   if (target.type === 'zxid' && target.zxid === base.zxid) return point;
+  const uncertain = target.type === 'time' ? uncertaintyAt(range.tail, base.zxid, target.timeMs) : undefined;
+  if (uncertain !== undefined) throwWrongClock(`after ${formatTime(uncertain.fromMs)}`, uncertain.zxid);
   // Times can go back, so the search uses their maximum. If that was passed before the base, the segments are scanned from the base on.
-  const first = await chain.search(segments, ({ last, maxTimeMs }) =>
+  const previous = await chain.lastBefore(spineOf(range, base.zxid), ({ last, maxTimeMs }) =>
     target.type === 'zxid' ? last.zxid >= target.zxid : last.zxid > base.zxid && maxTimeMs > target.timeMs,
   );
-  const previous = first > segments.first ? await chain.header(first - 1) : undefined;
-  if (previous !== undefined && previous.last.zxid > base.zxid) {
-    point = { timeline, zxid: previous.last.zxid, timeMs: previous.lastTimeMs };
+  if (previous !== undefined && previous.header.last.zxid > base.zxid) {
+    point = { timeline, zxid: previous.header.last.zxid, timeMs: previous.header.lastTimeMs };
   }
   try {
-    for await (const { records } of chain.follow({ first, last: segments.last }, point.zxid)) {
+    for await (const { header, records } of chain.follow(point.zxid, range.to.zxid)) {
       for (const part of records) {
         for (const record = new RecordWalker(part); record.next();) {
-          const { zxid, timeMs } = record;
-          if (zxid <= point.zxid) continue;
-          const isBeyond = target.type === 'zxid' ? zxid > target.zxid : timeMs > target.timeMs;
-          if (isBeyond) return target.type === 'time' ? point : throwNoSuchZxid(point, zxid);
+          const [zxid, timeMs] = [record.zxid, timeOf(record, header.retimed)];
+          if (target.type === 'zxid' && zxid > target.zxid) throwNoSuchZxid(point, zxid);
+          if (target.type === 'time' && timeMs > target.timeMs) return pointBefore(zxid, timeMs);
           point = { timeline, zxid, timeMs };
           if (target.type === 'zxid' && zxid === target.zxid) return point;
         }
@@ -108,10 +116,34 @@ export async function findPoint(
   const reason = `it is after the end of the archive; the nearest valid target is ${formatPoint(point)}`;
   throw targetUnavailable(location, formatTarget(target), reason);
 
+  /** A time in the future of the archive is wrong. If an archiver has noticed that, its period was checked at the start. */
+  function pointBefore(zxid: Zxid, timeMs: number): HistoryPoint {
+    const isWrong = timeMs > range.to.timeMs + CLOCK_TOLERANCE_MS;
+    const isNoticed = range.tail.uncertain.some((period) => period.zxid >= zxid && period.untilMs >= timeMs);
+    return isWrong && !isNoticed ? throwWrongClock(`after ${formatPoint(point)}`, zxid) : point;
+  }
+
+  function throwWrongClock(when: string, zxid: Zxid): never {
+    const later = datedBases.find((each) => each.zxid >= zxid);
+    const choice = later === undefined ? '' : `, or a time from ${formatTime(later.timeMs)} on`;
+    const cause = `a clock was wrong ${when}, so the times of the transactions up to ${formatZxid(zxid)} are unknown`;
+    throw targetUnavailable(location, formatTarget(target), `${cause}; name a zxid${choice}`);
+  }
+
   function throwNoSuchZxid(previous: HistoryPoint, next: Zxid): never {
     const nearest = `the nearest valid targets are ${formatPoint(previous)} and ${formatZxid(next)}`;
     throw targetUnavailable(location, formatTarget(target), `no committed transaction has this zxid; ${nearest}`);
   }
+}
+
+/** The segments after a zxid, without those that others contain. */
+function spineOf({ segments }: RestorableRange, after: Zxid): ListedSegment[] {
+  let reached = after;
+  return segments.filter(({ last, number }) => {
+    const isFurther = last > reached || (last === reached && number !== undefined);
+    reached = Math.max(reached, last);
+    return isFurther;
+  });
 }
 
 /** Adds to a {@link BrokenChainError} what can still be restored. Other errors stay as they are. */

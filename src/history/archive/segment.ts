@@ -2,28 +2,21 @@ import type { ChangeCursor } from '../../common/change-stream.ts';
 import type { Unchecked } from '../../common/types.ts';
 import { decodeUtf8, encodeUtf8 } from '../../common/utf8.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
-import { ARCHIVE_FORMAT } from './layout.ts';
+import type { RangeTimes, Retimed } from './dating.ts';
+import { ARCHIVE_FORMAT, type SegmentName } from './layout.ts';
 
-/**
- * The segments of a timeline are numbered without holes. Those between two gaps form a range. Each header sums up the chain so far, so
- * that the last one describes its range, and a binary search finds a zxid or a time.
- */
-export interface SegmentHeader {
+/** Its times sum up the range so far, so that the last header describes the range, and a binary search finds a time. */
+export interface SegmentHeader extends RangeTimes {
   readonly timeline: string;
-  readonly number: number;
-  /** The number of the first segment of its range. If that is its own number, a gap or nothing precedes it. */
-  readonly range: number;
-  /** The zxid before its first transaction. Counters cannot show that the end of an epoch is missing. */
-  readonly after: Zxid;
-  /** Its last transaction; `after` if it has none. */
+  /** The transaction before its first one, and its last one. They are the same if it has none. */
+  readonly after: ChangeCursor;
   readonly last: ChangeCursor;
-  /** The time of the last transaction of the range so far, and the latest time of any. 0 before the first one. */
-  readonly lastTimeMs: number;
-  readonly maxTimeMs: number;
-  /** No transaction after `last` was acknowledged before this time. */
-  readonly completeUntilMs: number;
-  /** The stored size of all earlier segments of the timeline, deleted ones included. */
-  readonly bytesBefore: number;
+  /** See {@link SegmentName.gapAfter}. */
+  readonly gapAfter: Zxid | undefined;
+  /** Those of its own transactions whose times are wrong. */
+  readonly retimed: readonly Retimed[];
+  /** Only in format 1: its number, and that of the first segment after the last gap. */
+  readonly numbered?: { readonly number: number; readonly range: number };
 }
 
 export interface Segment {
@@ -32,26 +25,44 @@ export interface Segment {
   readonly records: readonly Uint8Array[];
 }
 
+/** A segment ends with the batch that reaches this size, and a merged one with the segment that does. */
+export const SEGMENT_BYTES = 8 * 1024 * 1024;
+
 /** The first line of a stored segment. */
-interface HeaderLine extends Omit<SegmentHeader, 'after' | 'last'> {
+interface HeaderLine extends Omit<SegmentHeader, 'after' | 'last' | 'gapAfter' | 'numbered'> {
   readonly format: number;
   readonly after: string;
+  readonly afterChecksum: number | undefined;
   readonly last: string;
   readonly lastChecksum: number | undefined;
+  readonly gapAfter: string | undefined;
   readonly recordBytes: number;
+  readonly number?: number;
+  readonly range?: number;
 }
 
 const LINE_FEED = 0x0a;
 
+export function nameOf({ after, last, gapAfter }: SegmentHeader, writer: string, isMerged = false): SegmentName {
+  return { after: after.zxid, last: last.zxid, gapAfter, writer, isMerged };
+}
+
 /** The content of a segment before compression: a line of JSON, and the records. */
 export function encodeSegment({ header, records }: Segment): Uint8Array[] {
-  const { after, last, ...rest } = header;
+  const { timeline, after, last, gapAfter, lastTimeMs, maxTimeMs, completeUntilMs, uncertain, retimed } = header;
   const fields: HeaderLine = {
     format: ARCHIVE_FORMAT,
-    ...rest,
-    after: formatZxid(after),
+    timeline,
+    after: formatZxid(after.zxid),
+    afterChecksum: after.checksum,
     last: formatZxid(last.zxid),
     lastChecksum: last.checksum,
+    gapAfter: gapAfter === undefined ? undefined : formatZxid(gapAfter),
+    lastTimeMs,
+    maxTimeMs,
+    completeUntilMs,
+    uncertain,
+    retimed,
     recordBytes: byteLengthOf(records),
   };
   return [encodeUtf8(`${JSON.stringify(fields)}\n`), ...records];
@@ -61,23 +72,35 @@ export function encodeSegment({ header, records }: Segment): Uint8Array[] {
 export function decodeSegment(bytes: Uint8Array): Segment | undefined {
   const lineEnd = bytes.indexOf(LINE_FEED) + 1;
   const fields = parseFields<HeaderLine>(bytes.subarray(0, lineEnd));
-  const { format, timeline, lastChecksum, recordBytes } = fields;
-  if (format !== ARCHIVE_FORMAT || typeof timeline !== 'string' || recordBytes !== bytes.length - lineEnd) {
+  const { format, timeline, recordBytes } = fields;
+  if (!isKnownFormat(format) || typeof timeline !== 'string' || recordBytes !== bytes.length - lineEnd)
     return undefined;
-  }
-  const numbers = {
-    number: Number(fields.number),
-    range: Number(fields.range),
-    after: Number(fields.after),
-    last: Number(fields.last),
+  const [after, last] = [cursorOf(fields.after, fields.afterChecksum), cursorOf(fields.last, fields.lastChecksum)];
+  const times = {
     lastTimeMs: Number(fields.lastTimeMs),
     maxTimeMs: Number(fields.maxTimeMs),
     completeUntilMs: Number(fields.completeUntilMs),
-    bytesBefore: Number(fields.bytesBefore),
   };
-  if (!Object.values(numbers).every(Number.isSafeInteger) || numbers.range > numbers.number) return undefined;
-  const last = { zxid: numbers.last, checksum: typeof lastChecksum === 'number' ? lastChecksum : undefined };
-  return { header: { timeline, ...numbers, last }, records: [bytes.subarray(lineEnd)] };
+  if (![after.zxid, last.zxid, ...Object.values(times)].every(Number.isSafeInteger)) return undefined;
+  const header: SegmentHeader = {
+    timeline,
+    after,
+    last,
+    gapAfter: fields.gapAfter === undefined ? undefined : Number(fields.gapAfter),
+    ...times,
+    uncertain: Array.isArray(fields.uncertain) ? fields.uncertain : [],
+    retimed: Array.isArray(fields.retimed) ? fields.retimed : [],
+    ...(format === 1 && { numbered: { number: Number(fields.number), range: Number(fields.range) } }),
+  };
+  return { header, records: [bytes.subarray(lineEnd)] };
+}
+
+export function isKnownFormat(format: unknown): format is number {
+  return format === 1 || format === ARCHIVE_FORMAT;
+}
+
+function cursorOf(zxid: unknown, checksum: unknown): ChangeCursor {
+  return { zxid: Number(zxid), checksum: typeof checksum === 'number' ? checksum : undefined };
 }
 
 /** The fields of a JSON object that was written as a `T`; none if the bytes are something else. */

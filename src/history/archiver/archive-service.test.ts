@@ -1,106 +1,18 @@
 import assert from 'node:assert/strict';
-import { readdir, rm, truncate } from 'node:fs/promises';
-import { describe, it, type TestContext } from 'node:test';
-import { AdminClient } from '../../client/admin-client.ts';
-import { ZooKeeper } from '../../client/zookeeper.ts';
-import type { ArchiveStatus } from '../../common/archive-status.ts';
-import { CodedError } from '../../common/errors.ts';
+import { truncate } from 'node:fs/promises';
+import { basename } from 'node:path';
+import { describe, it } from 'node:test';
 import { counterOf } from '../../common/zxid.ts';
-import { SegmentChain } from '../archive/segment-chain.ts';
+import { parseSegmentName } from '../archive/layout.ts';
 import { LATEST } from '../timeline/target.ts';
 import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
-import { freePorts, portOf } from '../../common/testing/free-ports.ts';
-import { SUPER_USER } from '../../server/net/testing/secured-server.ts';
-import { SILENT } from '../../common/testing/silent-logger.ts';
-import { startServer } from '../../server/net/testing/start-server.ts';
+import { portOf } from '../../common/testing/free-ports.ts';
 import { until } from '../../common/testing/until.ts';
-import { replayTo } from '../sources/replay-history.ts';
-import { DirectoryObjects } from '../stores/directory-objects.ts';
-import type { ObjectStore } from '../stores/object-store.ts';
 import { openObjects } from '../stores/open-store.ts';
+import { AUTH, setUp } from '../testing/archived-server.ts';
 import { FakeS3 } from '../testing/fake-s3.ts';
-import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
-import { ArchiveService, type ArchiveSettings } from './archive-service.ts';
 import { ArchiveHistory } from '../sources/archive-source.ts';
-import { ArchiveStore } from '../sources/archive-store.ts';
 import { startStatusServer } from './status-server.ts';
-import { verifyArchive } from '../sources/verify-archive.ts';
-
-const AUTH = `digest:${SUPER_USER.credentials}`;
-
-/** A directory whose writes can be made to fail. */
-class FailingObjects extends DirectoryObjects {
-  isFailing = false;
-
-  override async create(key: string, bytes: Uint8Array): Promise<boolean> {
-    if (this.isFailing) throw new CodedError('ZK_ARCHIVE_FAILED', 'the bucket is away');
-    return await super.create(key, bytes);
-  }
-}
-
-/** A standalone server and an archive, with what it takes to start archivers. */
-async function setUp(t: TestContext, config = '') {
-  const stops: (() => Promise<void>)[] = [];
-  t.after(async () => {
-    for (const stop of stops.toReversed()) await stop();
-  });
-  const directory = await temporaryDirectory(t);
-  const [clientPort, adminPort] = await freePorts(2);
-  const start = (): ReturnType<typeof startServer> =>
-    startServer(`dataDir=${directory}/data
-clientPort=${clientPort}
-clientPortAddress=127.0.0.1
-admin.serverAddress=127.0.0.1
-admin.serverPort=${adminPort}
-admin.rateLimiterIntervalInMS=0
-${SUPER_USER.zooCfg}
-${config}`);
-  let server = await start();
-  stops.push(() => server.stop());
-  const objects = new FailingObjects(`${directory}/archive/`);
-  const servers = `127.0.0.1:${adminPort}`;
-  return {
-    directory,
-    objects,
-    admin: (auth?: string) => new AdminClient(servers, { auth }),
-    async bootstrapAgain(): Promise<void> {
-      await server.stop();
-      await rm(`${directory}/data`, { recursive: true });
-      server = await start();
-    },
-    /** Creates znodes in a session of alice, and closes it. */
-    async create(...paths: readonly string[]): Promise<void> {
-      const client = new ZooKeeper(`127.0.0.1:${clientPort}`);
-      client.addAuth('digest', 'alice:password');
-      for (const path of paths) await client.create(path, Buffer.from(path));
-      await client.close();
-    },
-    startArchiver(settings: Partial<ArchiveSettings> = {}, store: ObjectStore = objects) {
-      const defaults = { servers, auth: AUTH, timeoutMs: 10_000, retentionMs: 1e9, baseIntervalMs: 1e9 };
-      const service = new ArchiveService(store, { ...defaults, ensembleId: undefined, ...settings }, SILENT);
-      const finish = new AbortController();
-      const done = service.run(finish.signal, new AbortController().signal);
-      const stop = async (): Promise<void> => {
-        objects.isFailing = false;
-        finish.abort();
-        await done;
-      };
-      stops.push(stop);
-      const untilStatus = (what: string, holds: (status: ArchiveStatus) => unknown): Promise<ArchiveStatus> =>
-        until(what, () => (holds(service.status()) ? service.status() : undefined));
-      const untilComplete = (sinceMs = Date.now()): Promise<ArchiveStatus> =>
-        untilStatus('the archive is complete', ({ completeUntil = '' }) => Date.parse(completeUntil) > sinceMs);
-      return { service, stop, untilStatus, untilComplete };
-    },
-    /** The children of the root in the latest state, after the whole archive was verified. */
-    async archivedNames(timeline?: string, store: ObjectStore = objects): Promise<string[]> {
-      const archive = await ArchiveHistory.open(store);
-      assert.deepEqual((await verifyArchive(archive)).problems, []);
-      const { tree } = await replayTo(archive, await archive.resolve(LATEST, timeline));
-      return [...(tree.znode('/')?.children ?? [])].filter((name) => name !== 'zookeeper').sort();
-    },
-  };
-}
 
 void describe('an archiver', { concurrency: true }, () => {
   void it('stores what is committed until it is stopped, and who sent it', async (t) => {
@@ -162,9 +74,7 @@ void describe('an archiver', { concurrency: true }, () => {
     assert.match(await (await get('/metrics')).text(), /^zabkeeper_archive_stored_bases_total 1$/m);
     assert.deepEqual([(await get('/livez')).status, (await get('/other')).status], [200, 404]);
     await archiver.stop();
-    const timeline = `${world.directory}/archive/timelines/initial`;
-    assert.equal((await readdir(`${timeline}/marks`)).length, 1);
-    assert.deepEqual(await readdir(`${timeline}/segments/0000000`), ['0000000000.zst']);
+    assert.deepEqual([(await world.files('mark')).length, (await world.files('segment')).length], [1, 1]);
   });
 
   void it('reports a store that fails, and catches up afterwards', async (t) => {
@@ -197,19 +107,15 @@ void describe('an archiver', { concurrency: true }, () => {
     await archiver.stop();
     assert.deepEqual(await world.archivedNames(undefined, bucket), ['once']);
     // The session's start, its write and its end. How many segments they fill depends on when they happen.
-    const chain = new SegmentChain(new ArchiveStore(bucket), 'initial');
-    const keys = [...s3.objects.keys()].filter((key) => key.includes('/segments/'));
-    const headers = await Promise.all(keys.map((_key, number) => chain.header(number)));
-    const counts = headers.map((header) =>
-      header === undefined ? NaN : counterOf(header.last.zxid) - counterOf(header.after),
-    );
+    const segments = [...s3.objects.keys()].flatMap((key) => parseSegmentName(basename(key)) ?? []);
+    const counts = segments.map(({ after, last }) => counterOf(last) - counterOf(after));
     assert.equal(
       counts.reduce((sum, count) => sum + count),
       3,
     );
     assert.deepEqual(
       counts.map((count) => count > 0),
-      keys.map((_key, number) => number > 0),
+      segments.map((_, number) => number > 0),
     );
   });
 
@@ -220,8 +126,7 @@ void describe('an archiver', { concurrency: true }, () => {
     await first.stop();
     world.objects.isFailing = true;
     world.startArchiver({ retentionMs: 100 });
-    const bases = `${world.directory}/archive/timelines/initial/bases`;
-    await until('one base is left', async () => (await readdir(bases)).length === 1);
+    await until('one base is left', async () => (await world.files('base')).length === 1);
   });
 
   void it('reads the transactions of a damaged last segment again', async (t) => {
@@ -230,8 +135,7 @@ void describe('an archiver', { concurrency: true }, () => {
     await first.untilComplete(0);
     await world.create('/again');
     await first.stop();
-    const segments = `${world.directory}/archive/timelines/initial/segments/0000000`;
-    await truncate(`${segments}/${(await readdir(segments)).sort().at(-1)}`, 10);
+    await truncate((await world.files('segment')).at(-1) ?? '', 10);
     await world.startArchiver().untilComplete();
     assert.deepEqual(await world.archivedNames(), ['again']);
   });
@@ -265,13 +169,14 @@ void describe('an archiver', { concurrency: true }, () => {
     assert.deepEqual(await world.archivedNames(), ['new', 'newer']);
   });
 
-  void it('shares one chain with a second archiver, and both apply the retention', async (t) => {
+  void it('shares one timeline with a second archiver, and both apply the retention', async (t) => {
     const world = await setUp(t);
     const archivers = [1, 2].map(() => world.startArchiver({ baseIntervalMs: 1000, retentionMs: 1000 }));
     let znodes = 0;
     await until('the first segment has expired', async () => {
       await world.create(`/${znodes++}`);
-      return (await ArchiveHistory.open(world.objects)).timelines.some(({ firstSegment }) => firstSegment > 0);
+      const [timeline] = (await ArchiveHistory.open(world.objects)).timelines;
+      return timeline?.stretches[0]?.segments.every(({ gapAfter }) => gapAfter === undefined);
     });
     await Promise.all(archivers.map(({ stop }) => stop()));
     assert.equal((await world.archivedNames()).length, znodes);

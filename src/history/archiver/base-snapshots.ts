@@ -1,15 +1,18 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { AdminRejection, type SnapshotDownload } from '../../client/admin-client.ts';
+import { INITIAL_TIMELINE } from '../../common/change-stream.ts';
 import { CodedError } from '../../common/errors.ts';
-import { formatZxid } from '../../common/zxid.ts';
-import type { TimelineCatalog } from '../archive/catalog.ts';
+import { formatZxid, makeZxid, type Zxid } from '../../common/zxid.ts';
+import { longAt, StatOffset, type ZnodeRecord } from '../../state/database/snapshot/snapshot-parser.ts';
+import { needsBase } from '../archive/base-schedule.ts';
+import { CLOCK_TOLERANCE_MS } from '../archive/clock.ts';
 import { baseKey } from '../archive/layout.ts';
 import type { SegmentHeader } from '../archive/segment.ts';
 import { abortable } from '../streams/abortable.ts';
 import { receiveBody } from '../backup/backup.ts';
-import { inspectSnapshot, verifyInTransit } from '../streams/snapshot-file.ts';
+import { inspectSnapshot, verifyInTransit, type InspectedFile } from '../streams/snapshot-file.ts';
 import type { ArchiverContext, TimelineRun } from './timeline-run.ts';
-import { withTimeout } from './timers.ts';
+import { localTime, withTimeout } from './timers.ts';
 
 const CHECK_INTERVAL_MS = 100;
 
@@ -19,36 +22,31 @@ const RETRY_MS_MAX = 10_000;
 /** After a snapshot could not be stored. Members do not limit the rate of bases, and each costs them work. */
 const FAILED_UPLOAD_PAUSES_MS = [0, 10_000, 60_000, 300_000];
 
-/** Stores a base snapshot whenever the current range has none, or only old ones. Segments are stored meanwhile. */
+/** Stores a base snapshot whenever {@link needsBase} says so. Segments are stored meanwhile. */
 export async function keepTakingBases(
   context: ArchiverContext,
   run: TimelineRun,
   intervalMs: number,
   signal: AbortSignal,
 ): Promise<never> {
+  const isNeeded = (): boolean => needsBase(run.catalog, run.archiver, intervalMs);
   for (let failedUploads = 0; ; await delay(CHECK_INTERVAL_MS, undefined, { signal })) {
-    if (!needsBase(run.catalog, intervalMs)) continue;
+    if (!isNeeded()) continue;
     const attempt = async (): Promise<void> => {
       await delay(FAILED_UPLOAD_PAUSES_MS[failedUploads] ?? FAILED_UPLOAD_PAUSES_MS.at(-1), undefined, { signal });
       // Another archiver may have taken it.
-      const catalog = await run.reload();
-      const { tail } = catalog.end;
-      if (tail === undefined || !needsBase(catalog, intervalMs)) return;
+      await run.reload();
+      const { tail } = run.archiver;
+      if (tail === undefined || !isNeeded()) return;
+      await run.prepare();
       const download = await requestSnapshot(context, run, tail, signal);
       failedUploads++;
-      await storeBase(context, download, tail, signal);
+      await storeBase(context, run, download, signal);
       await run.reload();
     };
     await context.health.retry('base', signal, attempt, RETRY_MS_MAX);
     failedUploads = 0;
   }
-}
-
-/** Both times are by the clocks of members. While none answers, time does not advance. */
-function needsBase({ end: { tail }, bases, marks }: TimelineCatalog, intervalMs: number): boolean {
-  if (tail === undefined) return false;
-  const nowMs = Math.max(tail.completeUntilMs, marks.at(-1)?.timeMs ?? 0);
-  return !bases.some(({ range, timeMs }) => range === tail.range && nowMs - timeMs < intervalMs);
 }
 
 /** Starts with the member that returned the last batch. */
@@ -83,19 +81,34 @@ async function requestSnapshot(
 }
 
 async function storeBase(
-  { store, members, logger, counts }: ArchiverContext,
+  { store, members, clock, logger, counts }: ArchiverContext,
+  run: TimelineRun,
   download: SnapshotDownload,
-  { timeline, range }: SegmentHeader,
   signal: AbortSignal,
 ): Promise<void> {
-  const zxid = Number(download.zxid);
-  const target = store.objects.snapshot(baseKey(timeline, { range, zxid, timeMs: download.takenAtMs }));
+  const [timeline, zxid] = [run.catalog.id, Number(download.zxid)];
+  const reading = clock.read(download.takenAtMs, localTime());
+  const timeMs = Math.abs(reading.memberAheadMs) <= CLOCK_TOLERANCE_MS ? download.takenAtMs : reading.timeMs;
+  const target = store.objects.snapshot(baseKey(timeline, { zxid, timeMs }));
   const { location } = target;
-  try {
-    const body = verifyInTransit(receiveBody(download, true, members.timeoutMs), location, ({ summary }) => {
-      if (summary.zxid === zxid) return;
+  let unprovedZxid = zxidBeforeDoubtfulGap(run);
+  const znode = ({ view, statStart }: ZnodeRecord): void => {
+    if (unprovedZxid === undefined) return;
+    const czxid = longAt(view, statStart + StatOffset.czxid);
+    if (czxid > 0 && czxid <= unprovedZxid) unprovedZxid = undefined;
+  };
+  const accept = ({ summary }: InspectedFile): void => {
+    if (summary.zxid !== zxid) {
       throw new CodedError('ZK_BACKUP_FAILED', `the member sent another snapshot than that of ${formatZxid(zxid)}`);
-    });
+    }
+    if (unprovedZxid === undefined) return;
+    run.end ??= 'diverged';
+    const message = `the ensemble has no znode from before the gap after ${formatZxid(unprovedZxid)}, so it gets a new timeline`;
+    logger.warn(message, { timeline });
+    throw new CodedError('ZK_CURSOR_DIVERGED', message);
+  };
+  try {
+    const body = verifyInTransit(receiveBody(download, true, members.timeoutMs), location, accept, { znode });
     const { bytes } = await target.write(abortable(body, signal), (stored) => inspectSnapshot(stored, location));
     counts.bases++;
     counts.bytes += bytes;
@@ -103,4 +116,18 @@ async function storeBase(
   } finally {
     download.body.destroy();
   }
+}
+
+/**
+ * Members that were bootstrapped again in a later epoch cannot tell a foreign cursor from a purged one. So the first base after a gap must
+ * have a znode from before this zxid. Otherwise retention would replace the data of the old ensemble by that of the new one.
+ */
+function zxidBeforeDoubtfulGap({ ensembleTimeline, catalog: { stretches, bases } }: TimelineRun): Zxid | undefined {
+  const based = stretches.findLastIndex(({ after }) => bases.some(({ zxid }) => zxid >= after));
+  const hasGap = stretches
+    .slice(based + 1)
+    .some(({ segments }) => segments.some(({ gapAfter }) => gapAfter !== undefined));
+  const zxid = stretches[based]?.last ?? 0;
+  // A restored ensemble has an id of its own, and one that has never written has nothing to lose.
+  return ensembleTimeline === INITIAL_TIMELINE && hasGap && zxid > makeZxid(1, 0) ? zxid : undefined;
 }

@@ -1,12 +1,14 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import type { ArchiveFailure } from '../../common/archive-status.ts';
+import { ARCHIVE_WARNINGS, type ArchiveFailure } from '../../common/archive-status.ts';
 import { CodedError } from '../../common/errors.ts';
 import type { Logger } from '../../common/types.ts';
 import { formatTime } from '../timeline/target.ts';
 
 /** What the archiver does. If several fail, the status shows the first of this list. */
-export const TASKS = ['store', 'read', 'base', 'retention', 'origins'] as const;
+export const TASKS = ['store', 'read', 'base', 'check', 'retention', 'merge', 'verify', 'origins'] as const;
 export type Task = (typeof TASKS)[number];
+
+type Warning = (typeof ARCHIVE_WARNINGS)[number];
 
 /** An election or a restart of the S3 server is no failure. */
 const REPORTED_AFTER_MS = 3000;
@@ -24,12 +26,13 @@ interface Failing {
   readonly logged: string | undefined;
 }
 
-/** Keeps the failures of the archiver's tasks. It logs when one begins and ends, and not each attempt. */
+/** Keeps the failures of the archiver's tasks, and its warnings. It logs when one begins and ends, and not each attempt. */
 export class Health {
   /** Failed attempts since the start. */
   readonly errors = new Map<Task, number>(TASKS.map((task) => [task, 0]));
   readonly #logger: Logger;
   readonly #failing = new Map<Task, Failing>();
+  readonly #warnings = new Map<Warning, ArchiveFailure>();
 
   constructor(logger: Logger) {
     this.#logger = logger;
@@ -38,6 +41,27 @@ export class Health {
   get failure(): ArchiveFailure | undefined {
     const failing = TASKS.map((task) => this.#failing.get(task)).find((each) => each?.logged !== undefined);
     return failing && { code: failing.error.code, message: failing.error.message, since: formatTime(failing.sinceMs) };
+  }
+
+  get warnings(): ArchiveFailure[] {
+    return ARCHIVE_WARNINGS.flatMap((code) => this.#warnings.get(code) ?? []);
+  }
+
+  /** 0 unless the task fails. */
+  failingForMs(task: Task): number {
+    const failing = this.#failing.get(task);
+    return failing === undefined ? 0 : Date.now() - failing.sinceMs;
+  }
+
+  /** @param message Undefined ends the warning. */
+  warn(code: Warning, message: string | undefined): void {
+    const before = this.#warnings.get(code);
+    if (message === undefined) {
+      if (this.#warnings.delete(code)) this.#logger.info('the warning has ended', { code });
+      return;
+    }
+    if (before === undefined) this.#logger.error(`${code}: ${message}`);
+    this.#warnings.set(code, { code, message, since: before?.since ?? formatTime(Date.now()) });
   }
 
   fail(task: Task, error: CodedError): void {

@@ -35,7 +35,10 @@ export async function keepCollectingOrigins(
     const origins = byMember.flat();
     if (origins.length === 0) continue;
     const first = origins.reduce((zxid, { firstZxid }) => Math.min(zxid, Number(firstZxid)), Infinity);
-    const key = originsKey(run.catalog.id, Date.now(), { first, last: lastZxidOf(origins, 0) });
+    const key = originsKey(run.catalog.id, run.archiver.reading?.timeMs ?? Date.now(), {
+      first,
+      last: lastZxidOf(origins, 0),
+    });
     const bytes = await store.compress([Buffer.from(JSON.stringify({ origins } satisfies OriginsObject))]);
     await health.retry('origins', signal, () => store.objects.create(key, bytes));
     for (const [member, own] of byMember.entries()) collectedZxids[member] = lastZxidOf(own, collectedZxids[member]);

@@ -2,6 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { CodedError } from '../../common/errors.ts';
 import { makeZxid as z } from '../../common/zxid.ts';
+import { loadCatalog } from '../archive/catalog.ts';
+import type { TimelineObject } from '../archive/json-objects.ts';
 import { holdKey, originsKey } from '../archive/layout.ts';
 import { contentsOf, rangesOf } from '../archive/ranges.ts';
 import { ArchiveHistory } from '../sources/archive-source.ts';
@@ -12,9 +14,17 @@ import { MemoryObjects } from '../testing/memory-objects.ts';
 
 const DAY_MS = 86_400_000;
 
+const RESTORED = { parent: 'old', branchZxid: '0x100000001' };
+
 /** A base at the start of each day, and a transaction at its noon. */
-async function archiveDays(objects: MemoryObjects, timeline: string, epoch: number, days: readonly number[]) {
-  const builder = new ArchiveBuilder(objects, timeline, epoch);
+async function archiveDays(
+  objects: MemoryObjects,
+  timeline: string,
+  epoch: number,
+  days: readonly number[],
+  description: Partial<TimelineObject> = {},
+) {
+  const builder = new ArchiveBuilder(objects, timeline, epoch, description);
   for (const day of days) {
     await (day === days[0] ? builder.beginRange(day * DAY_MS) : builder.base(day * DAY_MS));
     const noonMs = (day + 0.5) * DAY_MS;
@@ -22,17 +32,17 @@ async function archiveDays(objects: MemoryObjects, timeline: string, epoch: numb
     await builder.sync(noonMs);
     await objects.create(originsKey(timeline, noonMs, { first: zxid, last: zxid }), new Uint8Array(1));
   }
+  return builder;
 }
 
 /** Prunes with a retention of two days, and returns the first day of each remaining range. */
 async function pruneAt(objects: MemoryObjects, day: number, current = 'old'): Promise<string[]> {
-  const timelines = await prune(
-    new ArchiveStore(objects),
-    current,
-    day * DAY_MS,
-    2 * DAY_MS,
-    new AbortController().signal,
-  );
+  const store = new ArchiveStore(objects);
+  const before = await loadCatalog(store);
+  const own = before.find(({ id }) => id === current) ?? assert.fail();
+  const state = { nowMs: day * DAY_MS, retentionMs: 2 * DAY_MS, timelines: before, current: own };
+  await prune(store, state, new AbortController().signal);
+  const timelines = await loadCatalog(store);
   return timelines.flatMap(rangesOf).map(({ timeline, from }) => `${timeline} ${from.timeMs / DAY_MS}`);
 }
 
@@ -41,10 +51,10 @@ test('retention keeps the newest base before the window, and everything after it
   await archiveDays(objects, 'old', 1, [1, 2, 3, 4, 5]);
   assert.deepEqual(await pruneAt(objects, 3.9), ['old 1']);
   assert.deepEqual(await pruneAt(objects, 5.7), ['old 3']);
-  const sizes = ['segments', 'origins'].map((kind) => objects.keysBelow(`timelines/old/${kind}/`).length);
+  const sizes = ['segment-', 'origins/'].map((kind) => objects.keysBelow(`timelines/old/${kind}`).length);
   assert.deepEqual(sizes, [4, 3]);
   const { timelines } = await ArchiveHistory.open(objects);
-  const bytes = objects.bytesBelow('timelines/old/segments/') + objects.bytesBelow('timelines/old/bases/');
+  const bytes = objects.bytesBelow('timelines/old/segment-') + objects.bytesBelow('timelines/old/base-');
   assert.equal(contentsOf(timelines).bytes, bytes);
   assert.deepEqual(await pruneAt(objects, 1000), ['old 5']);
 });
@@ -64,17 +74,45 @@ test('a restore holds its target until the hold expires', async () => {
 test('an earlier timeline stays until the current one covers the window', async () => {
   const objects = new MemoryObjects();
   await archiveDays(objects, 'old', 1, [1, 2]);
-  await archiveDays(objects, 'new', 1100, [10, 11]);
+  await archiveDays(objects, 'new', 1100, [10, 11], RESTORED);
   assert.deepEqual(await pruneAt(objects, 11.9, 'new'), ['old 2', 'new 10']);
   assert.deepEqual(await pruneAt(objects, 12.1, 'new'), ['new 10']);
   assert.deepEqual(objects.keysBelow('timelines/old/'), []);
+});
+
+test('the last state of a timeline stays if the next ensemble began empty, also when that one is recovered', async () => {
+  const objects = new MemoryObjects();
+  await archiveDays(objects, 'initial', 1, [1, 2]);
+  await archiveDays(objects, 'initial-2', 1, [10, 11], { ensembleTimeline: 'initial' });
+  assert.deepEqual(await pruneAt(objects, 19, 'initial-2'), ['initial 2', 'initial-2 11']);
+  await archiveDays(objects, 'recovered', 1100, [20], { branchZxid: '0x100000002' });
+  assert.deepEqual(await pruneAt(objects, 1000, 'recovered'), ['initial 2', 'recovered 20']);
+});
+
+test('the archiver of a drill deletes nothing of the ensemble that was there first', async () => {
+  const objects = new MemoryObjects();
+  await archiveDays(objects, 'old', 1, [1, 2, 3, 4, 5]);
+  await archiveDays(objects, 'new', 1100, [3, 4, 5], { ...RESTORED, follows: { old: 3 * DAY_MS } });
+  assert.deepEqual(await pruneAt(objects, 1000, 'new'), ['old 1', 'new 5']);
+});
+
+test('a base from a clock that was behind or ahead neither expires the others nor stops retention', async () => {
+  const objects = new MemoryObjects();
+  const builder = await archiveDays(objects, 'old', 1, [40, 41]);
+  for (const day of [10, 70, 42]) {
+    await builder.base(day * DAY_MS);
+    builder.commit(42.5 * DAY_MS);
+    await builder.sync(42.5 * DAY_MS);
+  }
+  assert.deepEqual(await pruneAt(objects, 42.6), ['old 40']);
+  assert.deepEqual(await pruneAt(objects, 44.1), ['old 42']);
 });
 
 test('after a failure at any removal, every range that remains has its transactions, and the next run completes', async (t) => {
   for (let removals = 0, isComplete = false; !isComplete; removals++) {
     const objects = new MemoryObjects();
     await archiveDays(objects, 'old', 1, [1, 2]);
-    await archiveDays(objects, 'new', 1100, [10, 11, 12, 13]);
+    await archiveDays(objects, 'new', 1100, [10, 11, 12, 13], RESTORED);
     const remove = objects.remove.bind(objects);
     let left = removals;
     const failing = t.mock.method(objects, 'remove', async (key: string) => {

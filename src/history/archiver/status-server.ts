@@ -1,9 +1,10 @@
 import { once } from 'node:events';
 import type { Server } from 'node:http';
 import { collectDefaultMetrics, Counter, Gauge, Registry } from 'prom-client';
-import { ARCHIVER_PATHS, type ArchiveStatus } from '../../common/archive-status.ts';
+import { ARCHIVE_WARNINGS, ARCHIVER_PATHS, type ArchiveStatus } from '../../common/archive-status.ts';
 import { CodedError } from '../../common/errors.ts';
 import type { ArchiveService } from './archive-service.ts';
+import { TASKS } from './health.ts';
 
 // Importing node:http would also load its WebSocket client.
 const { createServer } = process.getBuiltinModule('node:http');
@@ -32,6 +33,17 @@ const GAUGES: readonly (readonly [name: string, help: string, (status: ArchiveSt
     ({ completeUntil }) => seconds(completeUntil),
   ],
   ['gaps', 'Gaps within the retention window.', ({ gaps }) => gaps.length],
+  ['damage', 'Places where objects are lost or damaged. /status names them.', ({ damage = [] }) => damage.length],
+  [
+    'verified_timestamp_seconds',
+    'When the archiver last proved that its ranges restore; 0 before the first proof.',
+    ({ verifiedAt }) => seconds(verifiedAt),
+  ],
+  [
+    'outage_tolerance_seconds',
+    'An estimate of how long the archiver may be away without a gap; NaN if it is unknown.',
+    ({ outageToleranceMs = Number.NaN }) => outageToleranceMs / 1000,
+  ],
   ['size_bytes', 'Size of all base snapshots and segments.', ({ bytes }) => bytes],
 ];
 
@@ -66,9 +78,19 @@ export function archiverMetrics(service: ArchiveService): Registry {
       },
     });
   }
+  const warning: Gauge = new Gauge({
+    name: `${PREFIX}warning`,
+    help: '1 while the archiver warns of damage, of a second ensemble or of a wrong clock, by error code.',
+    labelNames: ['code'],
+    registers,
+    collect() {
+      for (const code of ARCHIVE_WARNINGS)
+        warning.set({ code }, Number(health.warnings.some((each) => each.code === code)));
+    },
+  });
   const errors: Counter = new Counter({
     name: `${PREFIX}errors_total`,
-    help: 'Failed attempts, by task (store, read, base, retention, origins).',
+    help: `Failed attempts, by task (${TASKS.join(', ')}).`,
     labelNames: ['task'],
     registers,
     collect() {

@@ -1,4 +1,9 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { LocalTime } from '../archive/clock.ts';
+
+export function localTime(): LocalTime {
+  return { wallMs: Date.now(), monotonicMs: performance.now() };
+}
 
 /** Runs an operation with a signal that is also aborted after a time. Unlike `AbortSignal.any`, it leaves nothing behind in `signal`. */
 export async function withTimeout<T>(

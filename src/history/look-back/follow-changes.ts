@@ -39,7 +39,7 @@ export async function* followEnsemble(
   for (;;) {
     const { member, request } = follower;
     const answer = await members.ask(member, request, signal);
-    const step = follower.handle(request, answer, performance.now());
+    const step = follower.handle(answer, performance.now());
     hasAnswer ||= answer !== undefined;
     if (step.type === 'batch') {
       const { timeline, last, records, syncedAtMs: untilMs } = step;

@@ -3,7 +3,7 @@ import { copyFile, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { test, type TestContext } from 'node:test';
 import { makeZxid as z, type Zxid } from '../../common/zxid.ts';
 import { loadCatalog } from '../archive/catalog.ts';
-import { FORMAT_KEY, segmentKey, timelineKey } from '../archive/layout.ts';
+import { FORMAT_KEY, timelineKey } from '../archive/layout.ts';
 import { contentsOf } from '../archive/ranges.ts';
 import { LATEST, type Target } from '../timeline/target.ts';
 import { readChanges } from '../look-back/follow-changes.ts';
@@ -47,7 +47,7 @@ async function sample(t: TestContext) {
     objects,
     base,
     open,
-    segment: (number: number) => `${objects.location}${segmentKey('initial', number)}`,
+    segment: (number: number) => `${objects.location}${builder.segments[number]}`,
     /** The zxid of the tree that a replay to the target gives. */
     restored: async (target: Target, timeline?: string): Promise<Zxid> => {
       const archive = await open();
@@ -80,20 +80,6 @@ test('a time selects the transactions before the first later one, also while not
   });
 });
 
-test('a clock that goes back, or that was far ahead before the base, does not end a replay early', async () => {
-  const objects = new MemoryObjects();
-  const builder = new ArchiveBuilder(objects);
-  await builder.beginRange(1000);
-  for (const timeMs of [2000, 9_000_000, 1500, 3000, 5000, 6000]) {
-    builder.commit(timeMs);
-    await builder.sync(7000);
-    if (timeMs === 3000) await builder.base(4000);
-  }
-  const archive = await ArchiveHistory.open(objects);
-  assert.equal((await archive.resolve(at(3500))).zxid, z(1, 1));
-  assert.equal((await archive.resolve(at(5500))).zxid, z(1, 5));
-});
-
 test('a target that the archive lacks gets the cause and the nearest valid targets', async (t) => {
   const { restored } = await sample(t);
   const cases = [
@@ -109,7 +95,6 @@ test('a target that the archive lacks gets the cause and the nearest valid targe
 });
 
 const DAMAGES: Readonly<Record<string, (file: string, other: string) => Promise<void>>> = {
-  'is missing': (file) => rm(file),
   'is truncated': async (file) => await writeFile(file, (await readFile(file)).subarray(0, -1)),
   'is truncated or altered': async (file) => {
     const bytes = await readFile(file);
@@ -122,9 +107,7 @@ for (const [damage, apply] of Object.entries(DAMAGES)) {
   test(`a segment that ${damage} fails only the restores that need it`, async (t) => {
     const { restored, segment, open } = await sample(t);
     await apply(segment(2), segment(1));
-    const message = new RegExp(
-      `0000000002.zst ${damage}.*; the nearest valid targets are 0x100000001 and 0x100000003 `,
-    );
+    const message = new RegExp(`${segment(2)} ${damage}.*; the nearest valid targets are 0x100000001 and 0x100000003 `);
     await assert.rejects(restored(zxid(z(1, 2))), { code: 'ZK_ARCHIVE_CORRUPT', message });
     await assert.rejects(restored(at(3200)), { code: 'ZK_ARCHIVE_CORRUPT', message });
     for (const valid of [z(1, 1), z(1, 3), z(2, 1)]) assert.equal(await restored(zxid(valid)), valid);
@@ -132,12 +115,46 @@ for (const [damage, apply] of Object.entries(DAMAGES)) {
   });
 }
 
+test('a missing segment ends its range, and the next range begins at the next base', async (t) => {
+  const { restored, segment, open } = await sample(t);
+  await rm(segment(2));
+  const archive = await open();
+  const { ranges, gaps, damage } = contentsOf(archive.timelines);
+  assert.deepEqual(
+    ranges.map(({ fromZxid, toZxid }) => `${fromZxid} ${toZxid}`),
+    ['0x0 0x100000001', '0x100000003 0x200000001', '0x200000002 0x200000003'],
+  );
+  assert.deepEqual([gaps.length, (await archive.ranges()).length], [2, 3]);
+  assert.match(
+    damage?.join() ?? '',
+    /^a segment is missing in \S+, with the transactions after 0x100000001 up to 0x100000002$/,
+  );
+  assert.deepEqual((await verifyArchive(archive)).problems, damage);
+  const message = /^a segment is missing .*; the nearest valid targets are 0x100000001 .* and 0x100000003 /;
+  for (const target of [zxid(z(1, 2)), at(3200)])
+    await assert.rejects(restored(target), { code: 'ZK_ARCHIVE_CORRUPT', message });
+  for (const valid of [z(1, 1), z(1, 3), z(2, 1)]) assert.equal(await restored(zxid(valid)), valid);
+});
+
+test('an object of another timeline, or with an unknown name, changes no range', async (t) => {
+  const { objects, open, restored } = await sample(t);
+  const before = contentsOf((await open()).timelines);
+  const elsewhere = new MemoryObjects();
+  const stranger = new ArchiveBuilder(elsewhere, 'other', 9);
+  stranger.commit(1000);
+  await stranger.beginRange(1000);
+  const [key = ''] = stranger.segments;
+  await objects.create(key.replace('other', 'initial'), (await elsewhere.read(key)) ?? assert.fail());
+  await objects.create('timelines/initial/segment-notes.txt', new Uint8Array(1));
+  assert.deepEqual([contentsOf((await open()).timelines), await restored(LATEST)], [before, z(2, 3)]);
+});
+
 test('latest does not stop early at a damaged last segment, or at a lost one that a mark reveals', async (t) => {
   const { restored, segment } = await sample(t);
   await writeFile(segment(6), '');
   await assert.rejects(restored(LATEST), {
     code: 'ZK_ARCHIVE_CORRUPT',
-    message: /6\.zst is trunc.* naming 0x200000002/,
+    message: new RegExp(`${segment(6)} is trunc.* naming 0x200000002`),
   });
 
   const objects = new MemoryObjects();
@@ -146,9 +163,11 @@ test('latest does not stop early at a damaged last segment, or at a lost one tha
   builder.commit(2000);
   await builder.sync(2500);
   await builder.sync(3000);
-  await objects.remove(segmentKey('initial', 1));
-  await assert.rejects((await ArchiveHistory.open(objects)).resolve(LATEST), { message: /1\.zst is missing/ });
-  await objects.remove(segmentKey('initial', 0));
+  await objects.remove(builder.segments[1] ?? '');
+  await assert.rejects((await ArchiveHistory.open(objects)).resolve(LATEST), {
+    message: /^a segment is missing .* after 0x0; put it back/,
+  });
+  await objects.remove(builder.segments[0] ?? '');
   await assert.rejects((await ArchiveHistory.open(objects)).ranges(), { code: 'ZK_ARCHIVE_CORRUPT' });
 });
 
@@ -157,7 +176,10 @@ test('verify finds a damaged segment just before a gap, which only shortens its 
   await rm(segment(4));
   const archive = await open();
   assert.equal(archive.restorable[0]?.to.zxid, z(1, 3));
-  assert.match((await verifyArchive(archive)).problems.join(), /4\.zst is missing$/);
+  assert.match(
+    (await verifyArchive(archive)).problems.join(),
+    /^a segment is missing .* after 0x100000003 up to 0x200000002$/,
+  );
 });
 
 test('verify finds a description of a timeline that is damaged or missing', async (t) => {
@@ -233,8 +255,8 @@ test('a location without an archive has no ranges, and a later format is rejecte
   const empty = await ArchiveHistory.open(new DirectoryObjects(`${objects.location}nothing/`));
   assert.deepEqual(await empty.ranges(), []);
   await assert.rejects(empty.resolve(LATEST), { code: 'ZK_TARGET_UNAVAILABLE', message: /there is no archive/ });
-  await writeFile(`${objects.location}${FORMAT_KEY}`, '{"format":2}');
-  await assert.rejects(open(), { code: 'ZK_ARCHIVE_UNSUPPORTED', message: /has format 2/ });
+  await writeFile(`${objects.location}${FORMAT_KEY}`, '{"format":3}');
+  await assert.rejects(open(), { code: 'ZK_ARCHIVE_UNSUPPORTED', message: /has format 3/ });
 });
 
 test('opening an archive and finding a time take few requests, however many segments it has', async () => {

@@ -1,9 +1,8 @@
 import type { SessionOrigin } from '../../common/change-stream.ts';
 import { CodedError } from '../../common/errors.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
-import { loadCatalog, type StoredBase, type TimelineCatalog } from '../archive/catalog.ts';
-import type { TimelineObject } from '../archive/json-objects.ts';
-import { baseKey, holdKey, parseRestoreName, restoreKey, RESTORES_DIRECTORY, timelineKey } from '../archive/layout.ts';
+import { followed, loadCatalog, tailOf, type TimelineCatalog } from '../archive/catalog.ts';
+import { holdKey, parseRestoreName, restoreKey, RESTORES_DIRECTORY, timelineKey } from '../archive/layout.ts';
 import { rangesOf, type RestorableRange } from '../archive/ranges.ts';
 import {
   baseBefore,
@@ -14,8 +13,9 @@ import {
   lastPoint,
   withNearestTargets,
 } from '../archive/resolve.ts';
+import { rivalsOf } from '../archive/rivals.ts';
 import { SegmentChain } from '../archive/segment-chain.ts';
-import { parseFields } from '../archive/segment.ts';
+import type { StoredBase } from '../archive/stored-objects.ts';
 import {
   formatPoint,
   targetUnavailable,
@@ -53,7 +53,8 @@ export class ArchiveHistory implements HistorySource {
   readonly restorable: readonly RestorableRange[];
   readonly #store: ArchiveStore;
   readonly #options: ArchiveOptions;
-  readonly #chains = new Map<string, SegmentChain>();
+  readonly #chains = new Map<RestorableRange, SegmentChain>();
+  readonly #unreadableBases = new Set<string>();
 
   /** @throws CodedError ZK_ARCHIVE_FAILED, ZK_ARCHIVE_UNSUPPORTED */
   static async open(objects: ObjectStore, options: ArchiveOptions = {}): Promise<ArchiveHistory> {
@@ -61,7 +62,7 @@ export class ArchiveHistory implements HistorySource {
     return new ArchiveHistory(store, await loadCatalog(store), options);
   }
 
-  private constructor(store: ArchiveStore, timelines: readonly TimelineCatalog[], options: ArchiveOptions) {
+  constructor(store: ArchiveStore, timelines: readonly TimelineCatalog[], options: ArchiveOptions) {
     this.location = store.location;
     this.timelines = timelines;
     this.restorable = timelines.flatMap(rangesOf);
@@ -70,13 +71,16 @@ export class ArchiveHistory implements HistorySource {
   }
 
   async lastEpoch(): Promise<number> {
-    const zxids = this.timelines.flatMap(({ end, bases }) => [end.tail?.last.zxid ?? 0, bases.at(-1)?.zxid ?? 0]);
+    const zxids = this.timelines.flatMap(({ stretches, bases }) => [
+      stretches.at(-1)?.last ?? 0,
+      bases.at(-1)?.zxid ?? 0,
+    ]);
     return epochOf(Math.max(0, ...zxids));
   }
 
   /** @throws CodedError ZK_ARCHIVE_CORRUPT if damage leaves no range, so that the archive is not taken for an empty one. */
   async ranges(): Promise<readonly HistoryRange[]> {
-    const damage = this.timelines.findLast(({ damagedEnd }) => damagedEnd !== undefined)?.damagedEnd;
+    const damage = this.timelines.flatMap((timeline) => timeline.damage).at(-1);
     if (this.restorable.length > 0 || damage === undefined)
       return this.restorable.map(({ from, to }) => ({ from, to }));
     throw new CodedError('ZK_ARCHIVE_CORRUPT', `${damage}, and nothing can be restored without it; put it back`);
@@ -86,7 +90,10 @@ export class ArchiveHistory implements HistorySource {
     const ranges = this.restorable.filter((range) => range.timeline === (timeline ?? range.timeline));
     const newest = ranges.at(-1);
     if (newest === undefined) throw await this.#nothingIn(target, timeline);
-    if (target.type === 'latest') return this.#latest(newest, timeline);
+    if (target.type === 'latest') {
+      this.#checkRivals(newest, ranges, target);
+      return this.#latest(newest, timeline);
+    }
     const other = ranges.some((range) => hasTarget(range, target))
       ? undefined
       : this.restorable.findLast((range) => hasTarget(range, target));
@@ -95,7 +102,12 @@ export class ArchiveHistory implements HistorySource {
       const reason = `that point is in timeline ${other.timeline}, and ${own}`;
       throw targetUnavailable(this.location, `${formatTarget(target)} in timeline ${timeline}`, reason);
     }
-    const range = findRange(this.location, ranges, target);
+    const range = findRange(this, ranges, target);
+    this.#checkRivals(
+      range,
+      ranges.filter((each) => hasTarget(each, target)),
+      target,
+    );
     return await findPoint(this.location, this.#chainOf(range), range, target);
   }
 
@@ -105,7 +117,8 @@ export class ArchiveHistory implements HistorySource {
   }
 
   baseSnapshot(range: RestorableRange, base: StoredBase): BaseSnapshot {
-    const stored = this.#store.objects.snapshot(baseKey(range.timeline, base));
+    const stored = this.#store.objects.snapshot(base.key);
+    const unreadable = this.#unreadableBases;
     const name = stored.location;
     const verified = (): AsyncIterable<Uint8Array> =>
       verifyInTransit(abortable(stored.read(), this.#options.signal), name, ({ summary }) => {
@@ -117,7 +130,9 @@ export class ArchiveHistory implements HistorySource {
       try {
         yield* verified();
       } catch (error) {
-        if (!(error instanceof CodedError) || error.code !== 'ZK_SNAPSHOT_CORRUPT') throw error;
+        if (!(error instanceof CodedError)) throw error;
+        if (error.code === 'ZK_SNAPSHOT_CORRUPT' || error.code === 'ZK_ARCHIVE_CORRUPT') unreadable.add(base.key);
+        if (error.code !== 'ZK_SNAPSHOT_CORRUPT') throw error;
         throw new CodedError(error.code, `${error.message}; ${choiceWithoutBase(range, base)}`, { cause: error });
       }
     }
@@ -131,16 +146,13 @@ export class ArchiveHistory implements HistorySource {
       const what = `the transactions from ${formatZxid(after)} to ${formatZxid(point.zxid)}`;
       throw targetUnavailable(this.location, what, `the range with their end begins at ${formatPoint(range.from)}`);
     }
-    const chain = this.#chainOf(range);
-    const first = await chain.search(range.segments, ({ last }) => last.zxid > after);
     let reached = after;
     try {
-      for await (const { records } of chain.follow({ first, last: range.segments.last }, after)) {
+      for await (const { records } of this.#chainOf(range).follow(after, point.zxid)) {
         this.#options.signal?.throwIfAborted();
         for (const part of records) {
           let batch: LogEntry[] = [];
           for (const record = new RecordWalker(part); record.next() && record.zxid <= point.zxid;) {
-            if (record.zxid <= reached) continue;
             reached = record.zxid;
             if (batch.push(record.entry) < BATCH_ENTRIES) continue;
             yield batch;
@@ -148,35 +160,27 @@ export class ArchiveHistory implements HistorySource {
           }
           yield batch;
         }
-        if (reached === point.zxid) return;
       }
     } catch (error) {
       throw withNearestTargets(error, range);
     }
+    if (reached === point.zxid) return;
     const reason = `the nearest valid target is ${formatZxid(reached)}`;
     throw new CodedError('ZK_ARCHIVE_CORRUPT', `${this.location} lacks ${formatZxid(point.zxid)}; ${reason}`);
   }
 
-  /** The damage that shows without reading everything: at the ends of ranges, and segments that are missing within them. */
-  async findMissingSegments(): Promise<string[]> {
-    const found = this.timelines.flatMap(({ damagedTails }) => damagedTails);
-    for (const range of this.restorable) {
-      found.push(...(await this.#chainOf(range).findMissing(range.segments, range.from.zxid)));
-    }
-    return found;
+  /** The keys of the objects that a read has found truncated, altered or foreign. */
+  get unreadable(): string[] {
+    return [...this.#unreadableBases, ...this.#chains.values().flatMap(({ unreadable }) => unreadable)];
   }
 
   /** The timelines whose description is lost. One without base snapshots may be half removed. */
-  async findDamagedDescriptions(): Promise<string[]> {
-    const found: string[] = [];
-    for (const { id } of this.timelines.filter(({ bases }) => bases.length > 0)) {
-      const bytes = await this.#store.read(timelineKey(id));
-      const fields = bytes && parseFields<TimelineObject>(bytes);
-      if (fields?.id === id && typeof fields.ensembleTimeline === 'string') continue;
-      const damage = bytes === undefined ? 'is missing' : 'is truncated or altered';
-      found.push(`${this.location}${timelineKey(id)} ${damage}; a restore does not need it`);
-    }
-    return found;
+  get damagedDescriptions(): string[] {
+    return this.timelines.flatMap(({ id, bases, description }) => {
+      if (bases.length === 0 || (description?.id === id && typeof description.ensembleTimeline === 'string')) return [];
+      const damage = description === undefined ? 'is missing' : 'is truncated or altered';
+      return `${this.location}${timelineKey(id)} ${damage}; a restore does not need it`;
+    });
   }
 
   async hold(point: HistoryPoint): Promise<void> {
@@ -198,18 +202,38 @@ export class ArchiveHistory implements HistorySource {
     return await readOrigins(this.#store, this.#rangeOf(point).timeline, transactions);
   }
 
+  /** @param candidates The ranges that have the target. */
+  #checkRivals(chosen: RestorableRange, candidates: readonly RestorableRange[], target: Target): void {
+    const timelines = this.timelines.filter(({ id }) => candidates.some(({ timeline }) => timeline === id));
+    const own = timelines.find(({ id }) => id === chosen.timeline);
+    const rivals = own === undefined ? [] : rivalsOf(own, timelines).map(({ id }) => id);
+    if (rivals.length === 0) return;
+    const choices = [...rivals, chosen.timeline].map((id) => {
+      const { from, to } = candidates.findLast(({ timeline }) => timeline === id) ?? chosen;
+      return `${id}, from ${formatPoint(from)} to ${formatPoint(to)}`;
+    });
+    throw new CodedError(
+      'ZK_ARCHIVE_CONFLICT',
+      `several ensembles have written to ${this.location} at the same time, so ${formatTarget(target)} is ambiguous; ` +
+        `name one of these timelines (--timeline, or archive.timeline in a manifest): ${choices.join('; or ')}`,
+    );
+  }
+
   #latest(range: RestorableRange, timeline: string | undefined): HistoryPoint {
     const point = lastPoint(range);
     const later = this.timelines.filter(({ id }) => id === (timeline ?? id));
-    // A timeline whose segments are all damaged has no time, and may be the newest.
-    const damage = later.find(
-      ({ id, damagedEnd, tails }) => damagedEnd && (id === range.timeline || tails.length === 0),
-    );
+    const own = later.find(({ id }) => id === range.timeline);
+    // A timeline of which nothing can be restored may have no time, and be the newest.
+    const isLost = ({ id }: TimelineCatalog): boolean =>
+      !this.restorable.some((each) => each.timeline === id) && own !== undefined && !followed(own).has(id);
+    const damage =
+      own?.losses.find(({ after }) => after >= point.zxid)?.text ??
+      later.filter(isLost).flatMap((each) => each.damage)[0];
     if (damage !== undefined) {
       const choice = `accept the loss of what follows by naming ${formatPoint(point)}`;
-      throw new CodedError('ZK_ARCHIVE_CORRUPT', `${damage.damagedEnd}; put it back, or ${choice}`);
+      throw new CodedError('ZK_ARCHIVE_CORRUPT', `${damage}; put it back, or ${choice}`);
     }
-    const tail = later.at(-1)?.end.tail;
+    const tail = later.map(tailOf).at(-1);
     if (tail !== undefined && tail !== range.tail) {
       this.#options.onWarning?.(
         `${this.location} has transactions up to ${formatZxid(tail.last.zxid)} of timeline ${tail.timeline}, but no base snapshot ` +
@@ -231,12 +255,12 @@ export class ArchiveHistory implements HistorySource {
 
   #rangeOf({ timeline, zxid }: HistoryPoint): RestorableRange {
     const ranges = this.restorable.filter((range) => range.timeline === (timeline ?? range.timeline));
-    return findRange(this.location, ranges, { type: 'zxid', zxid });
+    return findRange(this, ranges, { type: 'zxid', zxid });
   }
 
-  #chainOf({ timeline }: RestorableRange): SegmentChain {
-    const chain = this.#chains.get(timeline) ?? new SegmentChain(this.#store, timeline);
-    this.#chains.set(timeline, chain);
+  #chainOf(range: RestorableRange): SegmentChain {
+    const chain = this.#chains.get(range) ?? new SegmentChain(this.#store, range.timeline, range.segments);
+    this.#chains.set(range, chain);
     return chain;
   }
 }

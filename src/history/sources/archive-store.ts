@@ -1,6 +1,7 @@
 import { constants, createZstdCompress, zstdDecompressSync } from 'node:zlib';
-import type { ArchiveObjects, ListedObject } from '../archive/segment-chain.ts';
+import type { ArchiveObjects, ListedObject } from '../archive/objects.ts';
 import { byteLengthOf } from '../archive/segment.ts';
+import type { StoredObject } from '../archive/stored-objects.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 
 /** The archiver may share its processor with a member. The frame's checksum covers the whole content. */
@@ -8,6 +9,8 @@ const COMPRESSION = { [constants.ZSTD_c_compressionLevel]: 1, [constants.ZSTD_c_
 
 /** Node hands each chunk from its thread pool to the event loop, and allocates a whole one even for a small object. */
 const CHUNK_BYTES_MAX = 1024 * 1024;
+
+const CONCURRENT_REMOVALS = 8;
 
 /** The objects of an archive. */
 export class ArchiveStore implements ArchiveObjects {
@@ -28,10 +31,10 @@ export class ArchiveStore implements ArchiveObjects {
   }
 
   /** The objects in a directory whose names can be parsed. */
-  async listParsed<T>(directory: string, parse: (name: string) => T | undefined): Promise<(T & { key: string })[]> {
-    return (await this.list(directory)).flatMap(({ name }) => {
+  async listParsed<T>(directory: string, parse: (name: string) => T | undefined): Promise<(T & StoredObject)[]> {
+    return (await this.list(directory)).flatMap(({ name, bytes }) => {
       const parsed = parse(name);
-      return parsed === undefined ? [] : [{ ...parsed, key: `${directory}${name}` }];
+      return parsed === undefined ? [] : [{ ...parsed, key: `${directory}${name}`, bytes }];
     });
   }
 
@@ -43,6 +46,13 @@ export class ArchiveStore implements ArchiveObjects {
   /** For an object whose name says everything. It is not empty, because some S3 servers treat such an object as a directory. */
   async createNamed(key: string): Promise<void> {
     await this.objects.create(key, Buffer.from('\n'));
+  }
+
+  async removeAll(keys: readonly string[], signal: AbortSignal): Promise<void> {
+    for (let at = 0; at < keys.length; at += CONCURRENT_REMOVALS) {
+      signal.throwIfAborted();
+      await Promise.all(keys.slice(at, at + CONCURRENT_REMOVALS).map((key) => this.objects.remove(key)));
+    }
   }
 
   /** As a stream, which saves a copy of the content. */

@@ -7,7 +7,7 @@ import { parseFields } from '../archive/segment.ts';
 import type { TxnHeader } from '../../protocol/transactions.ts';
 import type { ArchiveStore } from './archive-store.ts';
 
-/** Origins are filed under the archiver's time, and looked up by the leader's. */
+/** Origins are filed under the archive's time, and looked up by the leader's. */
 export const CLOCK_SKEW_MS_MAX = 600_000;
 
 /** The recorded origins of transactions, by zxid. A damaged object only leaves them unknown. */
@@ -26,7 +26,10 @@ export async function readOrigins(
     for (const { key, first, last } of await store.listParsed(`${directory}${hour}`, parseOriginsName)) {
       const covered = wanted.slice(indexFrom(wanted, first), indexFrom(wanted, last + 1));
       if (covered.every(({ zxid }) => found.has(zxid))) continue;
-      const bySession = Map.groupBy(await readObject(store, key), ({ sessionId }) => sessionId);
+      const bySession = Map.groupBy(
+        (await readOriginsObject(store, key)).map(decodeOrigin),
+        ({ sessionId }) => sessionId,
+      );
       for (const { zxid, sessionId } of covered) {
         const origin = bySession
           .get(sessionId)
@@ -39,11 +42,12 @@ export async function readOrigins(
   return found;
 }
 
-async function readObject(store: ArchiveStore, key: string): Promise<SessionOrigin[]> {
+/** Nothing if the object is missing or damaged. */
+export async function readOriginsObject(store: ArchiveStore, key: string): Promise<readonly OriginFields[]> {
   const stored = await store.read(key);
   const content = stored && store.decompress(stored);
   const origins = content && parseFields<OriginsObject>(content).origins;
-  return Array.isArray(origins) ? (origins as OriginFields[]).map(decodeOrigin) : [];
+  return Array.isArray(origins) ? (origins as OriginFields[]) : [];
 }
 
 /** The index of the first transaction with this zxid or a later one. */

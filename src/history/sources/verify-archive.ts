@@ -19,30 +19,53 @@ export interface Verification {
   readonly problems: string[];
 }
 
+type IntactBase = BaseSnapshot & { readonly summary: SnapshotSummary };
+
 /** Errors of the archive's content. Any other error says nothing about it, and ends the verification. */
 const DAMAGE: ReadonlySet<string> = new Set(['ZK_ARCHIVE_CORRUPT', 'ZK_SNAPSHOT_CORRUPT', 'ZK_FRAME_MALFORMED']);
 
+export interface VerifyOptions {
+  /** Called after each batch of transactions. */
+  readonly onProgress?: (zxid: Zxid, transactions: number) => void;
+  /** Whether there is memory for the tree of a snapshot. If not, its transactions are read and checked, but not applied. */
+  readonly canReplay?: (summary: SnapshotSummary) => boolean;
+}
+
 /**
- * Replays from each base snapshot to the next one, or to the end of its range, and compares the digests of the two trees.
- *
- * @param onProgress Called after each batch of transactions.
+ * Reports what is lost, and verifies the ranges that are left.
  * @throws CodedError ZK_ARCHIVE_FAILED, ZK_BACKUP_FAILED
  */
-export async function verifyArchive(
-  archive: ArchiveHistory,
-  onProgress?: (zxid: Zxid, transactions: number) => void,
-): Promise<Verification> {
-  const problems = archive.timelines.flatMap(({ damagedTails }) => damagedTails);
-  problems.push(...(await archive.findDamagedDescriptions()));
-  const result: Verification = { bases: 0, transactions: 0, comparisons: 0, problems };
+export async function verifyArchive(archive: ArchiveHistory, options: VerifyOptions = {}): Promise<Verification> {
+  const result = await verifyRanges(archive, options);
+  const known = [...archive.timelines.flatMap(({ damage }) => damage), ...archive.damagedDescriptions];
+  return { ...result, problems: [...known, ...result.problems] };
+}
 
-  async function verifyFrom(range: RestorableRange, base: BaseSnapshot, next: BaseSnapshot | undefined): Promise<void> {
+/**
+ * Replays from each base snapshot to the next one, or to the end of its range, and compares the digests of the two trees.
+ * @throws CodedError ZK_ARCHIVE_FAILED, ZK_BACKUP_FAILED
+ */
+export async function verifyRanges(
+  archive: ArchiveHistory,
+  { onProgress, canReplay = () => true }: VerifyOptions,
+): Promise<Verification> {
+  const problems: string[] = [];
+  const result: Verification = { bases: 0, transactions: 0, comparisons: 0, problems };
+  const noteDamage = (error: unknown): undefined => {
+    if (!(error instanceof CodedError) || !DAMAGE.has(error.code)) throw error;
+    if (!problems.includes(error.message)) problems.push(error.message);
+  };
+
+  async function verifyFrom(range: RestorableRange, base: IntactBase, next: IntactBase | undefined): Promise<void> {
+    const end = { ...range.to, zxid: next?.zxid ?? range.to.zxid };
+    if (!canReplay(base.summary) || !canReplay((next ?? base).summary)) {
+      for await (const batch of archive.transactions(base.zxid, end)) result.transactions += batch.length;
+      return;
+    }
     const replay = new Replay();
     await decodeSnapshot(base.read(), base.name, (bytes) => replay.snapshotChunk(bytes));
     replay.snapshotEnd(base.zxid, undefined);
-    result.bases++;
     const before = result.transactions;
-    const end = { ...range.to, zxid: next?.zxid ?? range.to.zxid };
     const tree = await continueReplay(replay, archive, end, {
       onProgress(zxid, transactions) {
         result.transactions = before + transactions;
@@ -50,24 +73,23 @@ export async function verifyArchive(
       },
     });
     if (next === undefined) return;
-    const stored = await inspectSnapshot(next.read(), next.name);
     const replayed = await inspectSnapshot(ReadableStream.from(streamSnapshotFile(tree.snapshot())), 'the replay');
     result.comparisons++;
-    if (fingerprintOf(stored.summary) === fingerprintOf(replayed.summary)) return;
+    if (fingerprintOf(next.summary) === fingerprintOf(replayed.summary)) return;
     problems.push(
       `the replay from ${formatZxid(base.zxid)} gives ${fingerprintOf(replayed.summary)}, ` +
-        `but ${next.name} has ${fingerprintOf(stored.summary)}`,
+        `but ${next.name} has ${fingerprintOf(next.summary)}`,
     );
   }
 
   for (const range of archive.restorable) {
-    const bases = range.bases.map((base) => archive.baseSnapshot(range, base));
-    for (const [index, base] of bases.entries()) {
-      await verifyFrom(range, base, bases[index + 1]).catch((error: unknown) => {
-        if (!(error instanceof CodedError) || !DAMAGE.has(error.code)) throw error;
-        if (!problems.includes(error.message)) problems.push(error.message);
-      });
+    const bases: IntactBase[] = [];
+    for (const base of range.bases.map((each) => archive.baseSnapshot(range, each))) {
+      const inspected = await inspectSnapshot(base.read(), base.name).catch(noteDamage);
+      if (inspected !== undefined) bases.push({ ...base, summary: inspected.summary });
     }
+    result.bases += bases.length;
+    for (const [index, base] of bases.entries()) await verifyFrom(range, base, bases[index + 1]).catch(noteDamage);
   }
   return result;
 }

@@ -3,7 +3,7 @@ import { statSync, type Stats } from 'node:fs';
 import { readdir, readFile, rm, rmdir, writeFile } from 'node:fs/promises';
 import { dirname, join, posix } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
-import type { ListedObject } from '../archive/segment-chain.ts';
+import type { ListedObject } from '../archive/objects.ts';
 import { diskErrorRemedy, errorCodeOf } from '../streams/disk-errors.ts';
 import { makeDirectoryDurably } from '../../state/storage/node/durable-files.ts';
 import { FileStore, PARTIAL_INFIX, publish } from './file-store.ts';

@@ -1,4 +1,4 @@
-import type { ListedObject } from '../archive/segment-chain.ts';
+import type { ListedObject } from '../archive/objects.ts';
 import type { SnapshotStore } from './snapshot-store.ts';
 
 /**
@@ -12,7 +12,10 @@ export interface ObjectStore {
   list(directory: string): Promise<readonly ListedObject[]>;
   /** Undefined if the object does not exist. */
   read(key: string): Promise<Uint8Array | undefined>;
-  /** Stores an object durably and atomically. Returns false if the key is taken, possibly by an earlier attempt of this call. */
+  /**
+   * Stores an object durably and atomically. Returns false if the key is taken, possibly by an earlier attempt of this call. Some S3
+   * servers replace the object instead, so callers must not rely on this to keep another writer's object.
+   */
   create(key: string, bytes: Uint8Array): Promise<boolean>;
   /** Succeeds if there is nothing to remove. */
   remove(key: string): Promise<void>;

@@ -8,7 +8,7 @@ import {
   type S3Client,
 } from '@aws-sdk/client-s3';
 import { CodedError } from '../../common/errors.ts';
-import type { ListedObject } from '../archive/segment-chain.ts';
+import type { ListedObject } from '../archive/objects.ts';
 import { byName, type ObjectStore } from './object-store.ts';
 import { createS3Client } from './s3-client.ts';
 import { explainS3Error, isNotImplemented, NOT_AN_S3_SERVER, statusOf } from './s3-errors.ts';

@@ -49,8 +49,9 @@ export async function* verifyInTransit(
   chunks: AsyncIterable<Uint8Array>,
   name: string,
   accept: (inspected: InspectedFile) => void,
+  visitor?: SnapshotVisitor,
 ): AsyncGenerator<Uint8Array> {
-  const inspector = new SnapshotInspector(name);
+  const inspector = new SnapshotInspector(name, visitor);
   for await (const chunk of chunks) {
     await inspector.push(chunk);
     yield chunk;

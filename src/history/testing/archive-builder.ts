@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { gzipSync } from 'node:zlib';
 import type { ChangeBatch } from '../../common/change-stream.ts';
 import { makeZxid, type Zxid } from '../../common/zxid.ts';
 import { Archiver } from '../archive/archiver.ts';
+import { ArchiveClock } from '../archive/clock.ts';
+import type { TimelineObject } from '../archive/json-objects.ts';
 import { ARCHIVE_FORMAT, baseKey, FORMAT_KEY, markKey, segmentKey, timelineKey } from '../archive/layout.ts';
-import { encodeSegment } from '../archive/segment.ts';
+import { encodeSegment, nameOf } from '../archive/segment.ts';
 import { streamSnapshotFile } from '../../state/snapshots/snapshot-stream.ts';
 import { createDatabase } from '../../state/database/database.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
@@ -23,6 +26,10 @@ export function createTxn(path: string, data: Uint8Array | null = null): Txn {
 /** Writes one timeline of an archive as an archiver does, with made-up transactions and times instead of an ensemble. */
 export class ArchiveBuilder {
   readonly database = createDatabase({ watchSink: () => undefined });
+  /** The keys of its segments, in the order in which they were stored. */
+  readonly segments: string[] = [];
+  readonly #writer = randomBytes(4).toString('hex');
+  readonly #description: TimelineObject;
   readonly #store: ArchiveStore;
   readonly #timeline: string;
   readonly #archiver: Archiver;
@@ -30,12 +37,13 @@ export class ArchiveBuilder {
   #entries: LogEntry[] = [];
   #storedZxid: Zxid = 0;
 
-  constructor(objects: ObjectStore, timeline = 'initial', epoch = 1) {
+  constructor(objects: ObjectStore, timeline = 'initial', epoch = 1, description: Partial<TimelineObject> = {}) {
     this.#store = new ArchiveStore(objects);
     this.#timeline = timeline;
     this.#nextZxid = makeZxid(epoch, 1);
-    const end = { nextSegment: 0, tail: undefined, bytes: 0 };
-    this.#archiver = new Archiver(end, { timeline, ensembleTimeline: timeline, members: 1 });
+    this.#description = { id: timeline, ensembleTimeline: timeline, ...description };
+    const options = { timeline, ensembleTimeline: timeline, members: 1, clock: new ArchiveClock() };
+    this.#archiver = new Archiver(undefined, options);
   }
 
   /** Commits a transaction, by default the creation of a znode. The next segment has it. */
@@ -53,31 +61,35 @@ export class ArchiveBuilder {
   /** Begins a range at the current state: the transactions since the last segment are lost. */
   async beginRange(timeMs: number): Promise<void> {
     await this.#store.createJson(FORMAT_KEY, { format: ARCHIVE_FORMAT });
-    await this.#store.createJson(timelineKey(this.#timeline), { id: this.#timeline, ensembleTimeline: this.#timeline });
+    await this.#store.createJson(timelineKey(this.#timeline), this.#description);
     this.#entries = [];
     this.#storedZxid = this.database.lastZxid;
     await this.sync(timeMs);
     await this.base(timeMs);
   }
 
-  /** Stores a segment, or a mark if nothing was committed. */
-  async sync(timeMs: number): Promise<void> {
-    const batch: ChangeBatch = { ...batchOf(this.#storedZxid, this.#entries.splice(0)), syncedAtMs: timeMs };
+  /**
+   * Stores a segment, or a mark if nothing was committed.
+   * @param clocks What those of the member and the archiver show, if not the true time.
+   */
+  async sync(timeMs: number, { memberMs = timeMs, wallMs = timeMs } = {}): Promise<void> {
+    const batch: ChangeBatch = { ...batchOf(this.#storedZxid, this.#entries.splice(0)), syncedAtMs: memberMs };
     this.#storedZxid = batch.last.zxid;
-    const { request } = this.#archiver.nextRead() ?? assert.fail('the buffer is full');
-    this.#archiver.handleAnswer(request, batch, timeMs);
-    const [segment, mark] = [this.#archiver.nextSegment(), this.#archiver.takeMark()];
-    if (mark !== undefined) await this.#store.createNamed(markKey(this.#timeline, mark));
-    if (segment === undefined) return;
-    const bytes = await this.#store.compress(encodeSegment(segment));
-    assert.ok(await this.#store.objects.create(segmentKey(this.#timeline, segment.header.number), bytes));
-    this.#archiver.handleStored(bytes.length);
+    this.#archiver.handleAnswer(batch, { wallMs, monotonicMs: timeMs });
+    const [segment, { mark }] = [this.#archiver.nextSegment(), this.#archiver];
+    if (segment === undefined) {
+      if (mark !== undefined) await this.#store.createNamed(markKey(this.#timeline, mark));
+      return;
+    }
+    const key = segmentKey(this.#timeline, nameOf(segment.header, this.#writer));
+    assert.ok(await this.#store.objects.create(key, await this.#store.compress(encodeSegment(segment))));
+    this.segments.push(key);
+    this.#archiver.handleStored();
   }
 
   /** Returns its key. */
   async base(timeMs: number): Promise<string> {
-    const range = this.#archiver.end.tail?.range ?? 0;
-    const key = baseKey(this.#timeline, { range, zxid: this.database.lastZxid, timeMs });
+    const key = baseKey(this.#timeline, { zxid: this.database.lastZxid, timeMs });
     const file = Buffer.concat(Array.from(streamSnapshotFile(this.database.snapshot()), (chunk) => Buffer.from(chunk)));
     await this.#store.objects.create(key, gzipSync(file));
     return key;

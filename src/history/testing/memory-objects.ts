@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { ListedObject } from '../archive/segment-chain.ts';
+import type { ListedObject } from '../archive/objects.ts';
 import { byName, type ObjectStore } from '../stores/object-store.ts';
 
 /** A bucket in memory that counts its requests. It cannot stream snapshots. */

@@ -9,7 +9,7 @@ import { batchOf } from '../testing/batches.ts';
 /** What the follower concludes from one answer of each member. */
 function round(follower: ChangeFollower, nowMs: number, ...types: readonly (ChangeRejection['type'] | undefined)[]) {
   const answers = types.map((type) => type && { type, timeline: 'initial', committedZxid: 9 });
-  return answers.map((answer) => follower.handle(follower.request, answer, nowMs).type).at(-1);
+  return answers.map((answer) => follower.handle(answer, nowMs).type).at(-1);
 }
 
 const follow = (): ChangeFollower => new ChangeFollower(3, { after: { zxid: 1 } }, 1000);
@@ -17,7 +17,7 @@ const follow = (): ChangeFollower => new ChangeFollower(3, { after: { zxid: 1 } 
 test('it asks one member after the other, and stays with the one that answers', () => {
   const follower = follow();
   assert.equal(round(follower, 0, undefined, 'tooOld'), 'retry');
-  assert.equal(follower.handle(follower.request, batchOf(1, [entry(2)]), 0).type, 'batch');
+  assert.equal(follower.handle(batchOf(1, [entry(2)]), 0).type, 'batch');
   assert.deepEqual([follower.member, follower.request.timeline, follower.request.after?.zxid], [2, 'initial', 2]);
 });
 

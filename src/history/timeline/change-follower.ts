@@ -45,7 +45,7 @@ export class ChangeFollower {
     return this.#member;
   }
 
-  /** What to ask. It is another object whenever the cursor has moved. */
+  /** What to ask. */
   get request(): ChangeRequest {
     return this.#request;
   }
@@ -56,12 +56,10 @@ export class ChangeFollower {
   }
 
   /**
-   * @param request What was asked. The answer is dropped if the cursor has moved meanwhile.
-   * @param answer Undefined if the member failed, or does not serve.
+   * @param answer To {@link request}. Undefined if the member failed, or does not serve.
    * @param nowMs By a monotonic clock.
    */
-  handle(request: ChangeRequest, answer: ChangeAnswer | undefined, nowMs: number): FollowerStep {
-    if (request !== this.#request) return { type: 'retry' };
+  handle(answer: ChangeAnswer | undefined, nowMs: number): FollowerStep {
     if (answer?.type === 'batch') {
       this.#moveTo({ timeline: answer.timeline, after: answer.last });
       return answer;

@@ -245,6 +245,11 @@ export class Cluster {
     this.machine(id).disk.failCreates();
   }
 
+  /** How far the wall clock of a machine is ahead of virtual time. */
+  clockSkewMsOf(id: ServerId): number {
+    return this.machine(id).clockSkewMs;
+  }
+
   /** Moves the wall clock of a machine forward or back. The clock stays wrong over restarts. */
   setClock(id: ServerId, byMs: number): void {
     const machine = this.machine(id);

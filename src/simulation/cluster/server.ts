@@ -34,7 +34,7 @@ interface SnapshotChunk {
 const SNAPSHOT_CHUNK_BYTES = 4096;
 
 /** The wall-clock time at which virtual time starts. */
-const START_TIME_MS = 1_700_000_000_000;
+export const START_TIME_MS = 1_700_000_000_000;
 
 /**
  * One server process, from start to crash: the real member, driven as `src/server/net` drives it, but with simulated

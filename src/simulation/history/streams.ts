@@ -10,18 +10,37 @@ export interface StreamPart {
   readonly startsRange: boolean;
 }
 
-/** The archive's claim that no transaction after `zxid` was committed before a moment of virtual time. */
+/** A stretch of the archive, as a restore reads it. */
+export interface RestoredPart extends StreamPart {
+  readonly hasBase: boolean;
+  /** Whether the archive reports that transactions before it are lost. */
+  readonly followsLoss: boolean;
+}
+
+/** The transactions with `after < zxid <= last`. */
+export type Span = Pick<StreamPart, 'after' | 'last'>;
+
+/** The archive's claim that no transaction after `zxid` was committed before a time. All times are virtual. */
 export interface Confirmation {
   readonly zxid: Zxid;
+  /** When the server began the answer on which the claim rests. */
   readonly atMs: number;
+  /** The time in the archive. */
+  readonly claimedMs: number;
 }
 
 /** What the readers of the stream of committed transactions observed. */
 export interface Streams {
   /** What the subscriber received, over all its restarts. */
   readonly received: StreamPart[];
-  /** The stored segments, by their number. */
-  readonly archived: StreamPart[];
+  /** The segments of each archiver process, after an empty part where it began. */
+  readonly written: StreamPart[][];
+  /** What each restore read that did not fail. */
+  readonly restores: RestoredPart[][];
+  readonly recordedGaps: Span[];
+  readonly lostSegments: Span[];
+  /** The times that the archive gives to transactions which an archiver read while it knew the time. */
+  readonly datings: { readonly zxid: Zxid; readonly timeMs: number; readonly storedAtMs: number }[];
   readonly confirmations: Confirmation[];
   /** The last committed zxid at the moments when a server began to answer a reader. */
   readonly committedAt: Map<number, Zxid>;
@@ -32,5 +51,16 @@ export interface Streams {
 }
 
 export function emptyStreams(): Streams {
-  return { received: [], archived: [], confirmations: [], committedAt: new Map(), lostCursors: new Set(), errors: [] };
+  return {
+    received: [],
+    written: [],
+    restores: [],
+    recordedGaps: [],
+    lostSegments: [],
+    datings: [],
+    confirmations: [],
+    committedAt: new Map(),
+    lostCursors: new Set(),
+    errors: [],
+  };
 }

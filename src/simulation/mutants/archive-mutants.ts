@@ -3,8 +3,8 @@ import type { Mutant } from './mutant.ts';
 
 const LOG_READER = 'state/storage/committed-log.ts';
 
-function inArchiver(from: string, to: string): Mutant['replacements'] {
-  return [{ file: 'history/archive/archiver.ts', from, to }];
+function inArchive(file: string, from: string, to: string): Mutant['replacements'] {
+  return [{ file: `history/archive/${file}.ts`, from, to }];
 }
 
 function inFollower(from: string, to: string): Mutant['replacements'] {
@@ -45,11 +45,6 @@ export const ARCHIVE_MUTANTS: readonly Mutant[] = [
     replacements: inFollower('after: answer.last', 'after: { zxid: answer.after }'),
   },
   {
-    name: 'a follower of the stream takes an answer for a cursor that has moved',
-    killedBy: 'archives',
-    replacements: inFollower("if (request !== this.#request) return { type: 'retry' };", ''),
-  },
-  {
     name: 'a follower of the stream stays with a member that fails',
     killedBy: {
       file: 'history/timeline/change-follower.test.ts',
@@ -82,31 +77,100 @@ export const ARCHIVE_MUTANTS: readonly Mutant[] = [
   {
     name: 'an archiver confirms a batch that is not the last',
     killedBy: 'archives',
-    replacements: inArchiver('isCaughtUp(batch) ? batch.syncedAtMs : 0', 'batch.syncedAtMs'),
+    replacements: inArchive('dating', 'if (isAgreed && isCaughtUp)', 'if (isAgreed)'),
   },
   {
     name: 'an archiver confirms a segment while later transactions are not stored',
     killedBy: 'archives',
-    replacements: inArchiver('previous.completeUntilMs = completeUntilMs;', 'this.#idleUntilMs = completeUntilMs;'),
+    replacements: inArchive(
+      'archiver',
+      'Object.assign(previous, { times, caughtUpAtMs });',
+      'this.#mark = { zxid: this.#tail?.last.zxid ?? 0, timeMs: times.completeUntilMs };',
+    ),
   },
   {
     name: 'an archiver does not record a gap',
     killedBy: 'archives',
-    replacements: inArchiver('tail?.last.zxid === first.after ? tail : undefined', 'tail'),
+    replacements: inArchive('archiver', 'storedZxid === first.after.zxid ?', 'storedZxid !== undefined ?'),
   },
   {
     name: 'an archiver puts both sides of a gap into one segment',
     killedBy: { file: 'history/archive/archiver.test.ts', name: 'a gap begins a segment and a range' },
-    replacements: inArchiver('item.after !== last.zxid || ', ''),
+    replacements: inArchive('archiver', 'item.after.zxid !== end.last.zxid || ', ''),
   },
   {
-    name: 'an archiver repeats the transactions of another one',
+    name: 'a restore repeats the transactions that two archivers have stored',
     killedBy: 'archives',
-    replacements: inArchiver('recordsAfter(part, header.last.zxid)', 'part'),
+    replacements: inArchive('joiner', 'recordsAfter(part, reached)', 'part'),
   },
   {
     name: 'an archiver drops transactions that arrive during an upload',
     killedBy: 'archives',
-    replacements: inArchiver('this.#buffer.splice(0, this.#pending.items);', 'this.#buffer = [];'),
+    replacements: inArchive('archiver', 'this.#buffer.splice(0, this.#pending.items);', 'this.#buffer.splice(0);'),
+  },
+  {
+    name: 'a range continues over a lost segment',
+    killedBy: 'archives',
+    replacements: inArchive('stretches', 'current === undefined || after > current.last', 'current === undefined'),
+  },
+  {
+    name: 'a lost segment counts as a recorded gap',
+    killedBy: 'archives',
+    replacements: inArchive('stretches', 'isRecorded && !hasTrace ?', '!hasTrace ?'),
+  },
+  {
+    name: 'an archiver takes no base snapshot after a loss',
+    killedBy: 'archives',
+    replacements: inArchive('base-schedule', 'zxid >= end.after && ', ''),
+  },
+  {
+    name: 'a restore accepts a segment of another ensemble',
+    killedBy: 'archives',
+    replacements: inArchive(
+      'joiner',
+      "if (furthest !== undefined && !haveOneHistory(furthest, segment)) return 'fork';",
+      '',
+    ),
+  },
+  {
+    name: 'a merge forgets the gap before its segments',
+    killedBy: 'archives',
+    replacements: inArchive('merge', 'earliestGap === Infinity ? undefined : earliestGap', 'undefined'),
+  },
+  {
+    name: 'the archive trusts the clock of a member',
+    killedBy: 'archives',
+    replacements: inArchive(
+      'clock',
+      'const bothMs = Math.min(memberMs, wallMs);',
+      'return reading(memberMs, true); const bothMs = 0;',
+    ),
+  },
+  {
+    name: 'the archive trusts the clock of its archiver',
+    killedBy: 'archives',
+    replacements: inArchive(
+      'clock',
+      'if (continuedMs === undefined) return reading(memberMs, false);',
+      'return reading(wallMs, true);',
+    ),
+  },
+  {
+    name: 'the archive keeps the time of a transaction from the future',
+    killedBy: 'archives',
+    replacements: inArchive('dating', ' || timeMs > latestMs) {', ') {'),
+  },
+  {
+    name: 'the archive keeps the time of a transaction from the past',
+    killedBy: 'archives',
+    replacements: inArchive('dating', 'timeMs < completeUntilMs - CLOCK_TOLERANCE_MS || ', ''),
+  },
+  {
+    name: 'retention deletes a timeline whose data no other one has',
+    killedBy: {
+      file: 'history/archiver/prune.test.ts',
+      name: 'the last state of a timeline stays if the next ensemble began empty, also when that one is recovered',
+    },
+    replacements: inArchive('retention', ' && isDispensable', ''),
   },
 ];

@@ -4231,7 +4231,7 @@
                         minLength: 1
                         maxLength: 2048
                       resources:
-                        description: CPU and memory of the archiver. Reading the past in its pod needs memory for the tree.
+                        description: CPU and memory of the archiver. Its proof of the archive, and reading the past in its pod, need memory for the tree.
                         type: object
                         properties:
                           requests:
@@ -5135,6 +5135,13 @@
                       lagSeconds:
                         type: integer
                         description: How far the archive was behind the ensemble. Updated about once a minute.
+                      verifiedAt:
+                        description: When the archiver last proved that the ranges of the current timeline restore.
+                        type: string
+                        format: date-time
+                      outageToleranceSeconds:
+                        description: An estimate of how long the archiver or the store may be away without a gap, at the rate of writes of the last hour. At most 30 days.
+                        type: integer
                     required:
                       - location
                       - ranges

@@ -3,6 +3,7 @@ import { COORDINATION_CLUSTER } from '../../../api/coordination-cluster.ts';
 import { isFormerCondition } from '../../../api/former-names.ts';
 import { formatError } from '../../command-line/format-error.ts';
 import type { AdminStatus } from '../../../common/admin-api.ts';
+import { formatRoughDuration } from '../../../common/text.ts';
 import { clientServiceName, isFenced, namespaceOf } from '../../../operator/resources/names.ts';
 import { listPods, membersOf, nameOf, type Target } from '../clusters.ts';
 import { listEvents } from '../events.ts';
@@ -150,9 +151,18 @@ export function formatArchive(archive: Overview['archive']): string[] {
   const ranges = archive.ranges.map(
     (one) => `${one.fromTime} to ${one.toTime}, ${one.fromZxid} to ${one.toZxid}, timeline ${one.timeline}`,
   );
+  const { verifiedAt, outageToleranceSeconds: seconds } = archive;
+  const notes = [
+    ...(verifiedAt === undefined ? [] : [`last proved to restore at ${verifiedAt}`]),
+    ...(seconds === undefined
+      ? []
+      : [`the archiver may be away for about ${formatRoughDuration(seconds * 1000)} without a gap`]),
+  ];
   return [
     `Archive:  ${archive.location}, lag ${archive.lagSeconds} s`,
-    ...(ranges.length === 0 ? ['nothing can be restored yet'] : ranges).map((line) => `          ${line}`),
+    ...[...(ranges.length === 0 ? ['nothing can be restored yet'] : ranges), ...notes].map(
+      (line) => `          ${line}`,
+    ),
   ];
 }
 

@@ -81,7 +81,7 @@ ${examples(
 
 function addStatusCommand(archive: Command): void {
   const description =
-    'Print the ranges that an archive can restore, its gaps, and segments that are missing. It needs no running archiver.';
+    'Print the ranges that an archive can restore, its gaps, and what it has lost. It needs no running archiver.';
   storeCommand(archive, 'status [location]', 'print what an archive can restore', description)
     .addHelpText(
       'after',
@@ -93,10 +93,7 @@ function addStatusCommand(archive: Command): void {
     .action(async (location: string | undefined, options: OutputArguments & S3Arguments) => {
       const history = await openExisting(location, options);
       const contents = contentsOf(history.timelines);
-      const damage = await history.findMissingSegments();
-      await print(
-        options.output === 'json' ? render({ ...contents, damage }, 'json') : describeContents(contents, damage),
-      );
+      await print(options.output === 'json' ? render({ ...contents }, 'json') : describeContents(contents));
     });
 }
 
@@ -108,11 +105,12 @@ function addVerifyCommand(archive: Command): void {
     .action(async (location: string | undefined, options: OutputArguments & S3Arguments) => {
       const history = await openExisting(location, options);
       let shownAtMs = performance.now();
-      const { problems, ...counts } = await verifyArchive(history, (_, transactions) => {
+      const onProgress = (_: number, transactions: number): void => {
         if (!process.stderr.isTTY || performance.now() - shownAtMs < PROGRESS_INTERVAL_MS) return;
         shownAtMs = performance.now();
         printProgress(`replayed ${transactions} transactions`);
-      });
+      };
+      const { problems, ...counts } = await verifyArchive(history, { onProgress });
       const fields = { location: history.location, ranges: history.restorable.length, ...counts };
       await print(
         render({ ...fields, problems: options.output === 'json' ? problems : problems.length }, options.output),
@@ -133,7 +131,7 @@ async function openExisting(named: string | undefined, options: S3Arguments): Pr
   throw new CodedError('ZK_TARGET_UNAVAILABLE', `${history.location} contains no archive; ${remedy}`);
 }
 
-function describeContents({ ranges, gaps, ...summary }: ArchiveContents, damage: readonly string[]): string {
+function describeContents({ ranges, gaps, damage = [], ...summary }: ArchiveContents): string {
   const describe = (kind: string, { timeline, fromTime, fromZxid, toTime, toZxid }: ArchiveRange): string =>
     `${kind} = ${fromTime} (${fromZxid}) to ${toTime} (${toZxid}), timeline ${timeline}`;
   const lines = ranges.flatMap((range) => [

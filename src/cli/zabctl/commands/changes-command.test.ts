@@ -7,7 +7,6 @@ import { ArchiveBuilder } from '../../../history/testing/archive-builder.ts';
 import { DirectoryObjects } from '../../../history/stores/directory-objects.ts';
 import { temporaryDirectory } from '../../../common/testing/temporary-directory.ts';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
-import { segmentKey } from '../../../history/archive/layout.ts';
 import { freePorts } from '../../../common/testing/free-ports.ts';
 import { SUPER_USER } from '../../../server/net/testing/secured-server.ts';
 import { startServer } from '../../../server/net/testing/start-server.ts';
@@ -81,7 +80,7 @@ test('archive status prints ranges and gaps, and verify fails on a missing segme
   }
   builder.commit(4000);
   await builder.beginRange(5000);
-  await rm(join(directory, segmentKey('initial', 1)));
+  await rm(join(directory, builder.segments[1] ?? ''));
   const [status, verify, empty] = await Promise.all([
     zabctl('archive', 'status', directory),
     zabctl('archive', 'verify', directory, '-o', 'json'),
@@ -89,9 +88,9 @@ test('archive status prints ranges and gaps, and verify fails on a missing segme
   ]);
   assert.match(
     status.stdout,
-    /\nrange = .*\ngap = \S+:03\.000Z \(0x100000002\) to \S+ \(0x100000003\), timeline initial\nrange = /,
+    /\nrange = .*\ngap = \S+:01\.000Z \(0x0\) to \S+ \(0x100000003\), timeline initial\nrange = /,
   );
-  assert.match(verify.stdout, /"problems":\["the segment .*1\.zst is missing/);
+  assert.match(verify.stdout, /"problems":\["a segment is missing .* after 0x0 up to 0x100000001"/);
   assert.match(verify.stderr, /^ZK_ARCHIVE_CORRUPT: /);
   assert.match(empty.stderr, /^ZK_TARGET_UNAVAILABLE: .* contains no archive/);
 });
@@ -105,10 +104,10 @@ test('archive status names segments that are missing in the middle of a range', 
     await builder.sync(timeMs);
   }
   assert.match((await zabctl('archive', 'status', directory, '-o', 'json')).stdout, /"damage":\[\]/);
-  await Promise.all([2, 3].map((number) => rm(join(directory, segmentKey('initial', number)))));
+  await Promise.all([2, 3].map((number) => rm(join(directory, builder.segments[number] ?? ''))));
   assert.match(
     (await zabctl('archive', 'status', directory)).stdout,
-    /\ndamage = the segment \S+2\.zst is missing, with the transactions after 0x100000001 up to 0x100000003\n$/,
+    /\nrange = .* \(0x100000001\), timeline initial\ndamage = a segment is missing in \S+, with the transactions after 0x100000001 up to 0x100000003\n$/,
   );
 });
 

@@ -14,14 +14,19 @@ import { ANSWER_TIMEOUT_MS, hostOf } from './member-reader.ts';
 import type { Fields } from './schema-fields.ts';
 
 const time = z.iso.datetime();
+const failure = z.object({ code: z.string(), message: z.string(), since: z.string() });
 
 /** Validates only what the plan uses, so that it reads archivers of other releases. */
 const archiverReport: z.ZodType<ArchiverReport> = z.object({
+  timeline: z.string().optional(),
   ranges: z.array(
     z.object({ timeline: z.string(), fromTime: time, toTime: time, fromZxid: z.string(), toZxid: z.string() }),
   ),
   lagMs: z.number(),
-  failure: z.object({ code: z.string(), message: z.string(), since: z.string() }).optional(),
+  failure: failure.optional(),
+  warnings: z.array(failure).optional(),
+  verifiedAt: time.optional(),
+  outageToleranceMs: z.number().optional(),
 } satisfies Fields<ArchiverReport>);
 
 /** The archiver of a cluster and its objects. A cluster that has none and wants none costs no request. */

@@ -76,6 +76,31 @@ test('the lag from a time without members is a fault only if it lasts', () => {
   assert.deepEqual([...reasons], ['ArchiverStarting', 'ArchiveFailing']);
 });
 
+test('damage, a second ensemble and a wrong clock raise the condition, although the archive is current', () => {
+  const cluster = archivedCluster();
+  for (const [code, reason] of [
+    ['ZK_ARCHIVE_CORRUPT', 'ArchiveDamaged'],
+    ['ZK_ARCHIVE_CONFLICT', 'ArchiveShared'],
+    ['ZK_CLOCKS_DIFFER', 'ArchiveClocksDiffer'],
+  ] as const) {
+    report(cluster, { ranges: [RANGE], lagMs: 900, warnings: [{ code, message: 'the cause', since: RANGE.toTime }] });
+    assert.partialDeepStrictEqual(cluster.condition('ArchiveHealthy'), { status: 'False', reason });
+  }
+  report(cluster, { timeline: 'first', ranges: [], lagMs: 900, verifiedAt: RANGE.toTime, outageToleranceMs: 900_000 });
+  const { ranges, verifiedAt, outageToleranceSeconds } = cluster.status.archive ?? assert.fail();
+  assert.deepEqual([ranges, verifiedAt, outageToleranceSeconds], [[], RANGE.toTime, 900]);
+});
+
+test('a base snapshot that keeps failing raises the condition, although the archive is current', () => {
+  const cluster = archivedCluster();
+  const failure = { code: 'ZK_BACKUP_FAILED', message: 'no member returns one', since: '2020-01-01T00:00:00.000Z' };
+  report(cluster, { ranges: [RANGE], lagMs: 900, failure });
+  assert.match(
+    cluster.condition('ArchiveHealthy').message,
+    /^A task of the archiver fails since 2020.*no member returns one/,
+  );
+});
+
 test('an archive that grows does not rewrite the status in every reconcile', () => {
   const cluster = archivedCluster();
   const before = cluster.status;

@@ -1,6 +1,7 @@
 import { STATUS_RANGES_MAX } from '../../../api/archive.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { ARCHIVER_PORT } from '../../../api/ports.ts';
+import type { ARCHIVE_WARNINGS } from '../../../common/archive-status.ts';
 import { archiveAccess, ARCHIVER_CONTAINER } from '../../resources/backup/archiver.ts';
 import { hasDestination } from '../../resources/backup/snapshot-access.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
@@ -15,7 +16,18 @@ import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 /** From this lag on, in milliseconds, the archive needs attention. An election or a short fault of the bucket passes earlier. */
 const LAG_MAX_MS = 30_000;
 
-/** Reports an archiver that does not run, fails or falls behind. Its objects are in `steps/archiver-objects.ts`. */
+/** A task that leaves the archive current, such as a base snapshot or retention, may fail for this long, in milliseconds. */
+const FAILURE_MAX_MS = 600_000;
+
+const WARNING_REASONS: ReadonlyMap<string, Report['reason']> = new Map(
+  Object.entries({
+    ZK_ARCHIVE_CORRUPT: 'ArchiveDamaged',
+    ZK_ARCHIVE_CONFLICT: 'ArchiveShared',
+    ZK_CLOCKS_DIFFER: 'ArchiveClocksDiffer',
+  } as const satisfies Record<(typeof ARCHIVE_WARNINGS)[number], Report['reason']>),
+);
+
+/** Reports an archiver that does not run, fails, falls behind or warns. Its objects are in `steps/archiver-objects.ts`. */
 export function checkArchive(state: ClusterState): DutyResult {
   const { cluster, isHibernated, members } = state;
   // Without a member that serves there is nothing to archive, and another duty says why.
@@ -31,10 +43,19 @@ export function archiveSummary({ cluster, observed }: ClusterState): StatusField
   if (archive === undefined) return {};
   if (!hasDestination(archive.destination)) return { archive: cluster.status?.archive };
   const location = archiveAccess(cluster, archive).url;
-  const { ranges = [], lagMs = 0 } = observed.archiver?.report ?? {};
-  const previous = cluster.status?.archive;
-  if (ranges.length === 0 && previous?.location === location) return { archive: previous };
-  return { archive: { location, ranges: ranges.slice(-STATUS_RANGES_MAX), lagSeconds: Math.round(lagMs / 1000) } };
+  const { timeline, ranges = [], lagMs = 0, verifiedAt, outageToleranceMs } = observed.archiver?.report ?? {};
+  const previous = cluster.status?.archive?.location === location ? cluster.status.archive : undefined;
+  // An archiver that names a timeline has listed the archive, and an empty list is then true.
+  if (ranges.length === 0 && timeline === undefined && previous !== undefined) return { archive: previous };
+  return {
+    archive: {
+      location,
+      ranges: ranges.slice(-STATUS_RANGES_MAX),
+      lagSeconds: Math.round(lagMs / 1000),
+      ...(verifiedAt !== undefined && { verifiedAt }),
+      ...(outageToleranceMs !== undefined && { outageToleranceSeconds: Math.round(outageToleranceMs / 1000) }),
+    },
+  };
 }
 
 function archiverProblem({ cluster, observed, now }: ClusterState): Report | undefined {
@@ -57,13 +78,22 @@ function archiverProblem({ cluster, observed, now }: ClusterState): Report | und
         )
       : starting;
   }
-  const { failure, lagMs, ranges } = report;
+  const { failure, lagMs, ranges, warnings: [warning] = [] } = report;
   if (lagMs >= LAG_MAX_MS && isCatchingUp(cluster, live, now)) {
     return { reason: 'ArchiverStarting', message: `Waiting for ${name} to catch up with the members` };
   }
   if (failure !== undefined && (lagMs >= LAG_MAX_MS || ranges.length === 0)) {
     return failing(
       `Nothing is archived since ${failure.since}: ${failure.code}: ${failure.message}. The archiver keeps trying, and clients are not affected`,
+    );
+  }
+  if (warning !== undefined) {
+    const message = `The archiver warns since ${warning.since}: ${warning.code}: ${warning.message}. Clients are not affected`;
+    return { reason: WARNING_REASONS.get(warning.code) ?? 'ArchiveFailing', message };
+  }
+  if (failure !== undefined && elapsedMs(failure.since, now) >= FAILURE_MAX_MS) {
+    return failing(
+      `A task of the archiver fails since ${failure.since}: ${failure.code}: ${failure.message}. Transactions are still archived`,
     );
   }
   if (ranges.length === 0) return starting;

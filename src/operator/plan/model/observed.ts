@@ -51,7 +51,10 @@ export interface ObservedSource {
 }
 
 /** The fields of the archiver's `GET /status` that the plan uses. */
-export type ArchiverReport = Pick<ArchiveStatus, 'ranges' | 'lagMs' | 'failure'>;
+export type ArchiverReport = Pick<
+  ArchiveStatus,
+  'timeline' | 'ranges' | 'lagMs' | 'failure' | 'warnings' | 'verifiedAt' | 'outageToleranceMs'
+>;
 
 /** What was observed of the Deployment of `spec.archive`. */
 export interface ObservedArchiver {

@@ -72,7 +72,7 @@ export function archiver(ensemble: Ensemble, archive: ArchiveSpec, image: string
       replicas,
       revisionHistoryLimit: 0,
       selector: { matchLabels: archiverLabels(cluster) },
-      // Two archivers may overlap in a bucket, which leaves no pause. A volume may attach to only one node.
+      // Two archivers never write the same key, so they may overlap, which leaves no pause. A volume may attach to only one node.
       strategy: {
         type: 'RollingUpdate',
         rollingUpdate:

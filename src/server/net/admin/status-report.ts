@@ -46,5 +46,14 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     outstandingRequests: status.outstandingRequests,
     streamingSnapshot: view.snapshotRequests.streaming,
     uptimeMs: Date.now() - view.startedAtMs,
+    logRetention: logRetentionOf(view.config),
   };
+}
+
+/** A snapshot is taken after half of a limit at the earliest, and the log after the oldest one stays. */
+function logRetentionOf(config: ServerView['config']): AdminStatus['logRetention'] {
+  if (!config.purge) return undefined;
+  const share = (config.snapshotsRetained - 1) / 2;
+  const bytes = config.snapshotEveryBytes === Infinity ? undefined : Math.floor(share * config.snapshotEveryBytes);
+  return { transactions: Math.floor(share * config.snapshotEveryTransactions), bytes };
 }

@@ -1,0 +1,71 @@
+import { listNumbered } from './format-1.ts';
+import {
+  DAMAGED_SUFFIX,
+  DESCRIPTION_NAME,
+  parseBaseName,
+  parseMarkName,
+  parseSegmentName,
+  timelineDirectory,
+} from './layout.ts';
+import { subdirectories, type ArchiveObjects } from './objects.ts';
+import {
+  markedDamaged,
+  type ListedDamage,
+  type ListedSegment,
+  type StoredBase,
+  type StoredMark,
+} from './stored-objects.ts';
+
+/** The objects of one timeline, as far as their names describe them. */
+export interface Listing {
+  /** Sorted with {@link bySpan}. */
+  readonly segments: readonly ListedSegment[];
+  /** Sorted by zxid and time. */
+  readonly bases: readonly StoredBase[];
+  readonly marks: readonly StoredMark[];
+  /** They are in none of the other lists. */
+  readonly damaged: readonly ListedDamage[];
+  readonly hasDescription: boolean;
+  readonly hasHolds: boolean;
+}
+
+/** In format 2, this is one request for each thousand objects. */
+export async function listTimeline(objects: ArchiveObjects, timeline: string): Promise<Listing> {
+  const directory = timelineDirectory(timeline);
+  const listIn = async (path: string) =>
+    (await objects.list(path)).map(({ name, bytes }) => ({ name, bytes, key: path + name }));
+  const own = await listIn(directory);
+  const directories = subdirectories(own);
+  const listed = directories.includes('bases') ? [...own, ...(await listIn(`${directory}bases/`))] : own;
+  const keys = new Set(listed.map(({ key }) => key));
+  let segments: ListedSegment[] = [];
+  const [bases, marks, damaged]: [StoredBase[], StoredMark[], ListedDamage[]] = [[], [], []];
+  for (const { name, key, bytes } of listed) {
+    const [segment, base, mark] = [parseSegmentName(name), parseBaseName(name), parseMarkName(name)];
+    const zxid = segment?.last ?? base?.zxid;
+    if (zxid !== undefined && keys.has(`${key}${DAMAGED_SUFFIX}`)) {
+      damaged.push({ ...markedDamaged(key), zxid, isBase: base !== undefined });
+    } else if (segment !== undefined) segments.push({ ...segment, key, bytes });
+    else if (base !== undefined) bases.push({ ...base, key, bytes });
+    else if (mark !== undefined) marks.push({ ...mark, key });
+  }
+  if (directories.includes('segments') || directories.includes('marks')) {
+    const numbered = await listNumbered(objects, timeline, segments.length === 0);
+    segments = numbered.segments.concat(segments);
+    marks.push(...numbered.marks);
+    damaged.push(...numbered.damaged);
+  }
+  return {
+    segments: segments.sort(bySpan),
+    bases: bases.sort((a, b) => a.zxid - b.zxid || a.timeMs - b.timeMs),
+    marks,
+    damaged,
+    hasDescription: keys.has(`${directory}${DESCRIPTION_NAME}`),
+    hasHolds: directories.includes('holds'),
+  };
+}
+
+/** The order in which segments are read. */
+export function bySpan(a: ListedSegment, b: ListedSegment): number {
+  return a.after - b.after || a.last - b.last;
+}
