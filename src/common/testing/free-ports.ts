@@ -1,3 +1,4 @@
+import { randomInt } from 'node:crypto';
 import { createServer, type AddressInfo, type Server } from 'node:net';
 
 // Outside Linux's ephemeral port range, so that no outgoing connection takes a port before the server binds it. With PARALLEL=1, ZooKeeper's
@@ -18,7 +19,8 @@ function isFree(port: number): Promise<boolean> {
 export async function freePorts(count: number): Promise<number[]> {
   const ports: number[] = [];
   while (ports.length < count) {
-    const port = LOWEST_PORT + Math.floor(Math.random() * (HIGHEST_PORT - LOWEST_PORT + 1));
+    // Not Math.random, which a test beside this one may have mocked.
+    const port = randomInt(LOWEST_PORT, HIGHEST_PORT + 1);
     if (allocated.has(port) || !(await isFree(port))) continue;
     allocated.add(port);
     ports.push(port);
