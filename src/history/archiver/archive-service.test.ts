@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { truncate } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { describe, it } from 'node:test';
+import { AdminRejection } from '../../client/admin-client.ts';
 import { counterOf } from '../../common/zxid.ts';
 import { parseSegmentName } from '../archive/layout.ts';
 import { LATEST } from '../timeline/target.ts';
@@ -148,7 +149,14 @@ void describe('an archiver', { concurrency: true }, () => {
     let znodes = 0;
     await until('the log is purged', async () => {
       await world.create(`/${znodes++}`);
-      return (await world.admin(AUTH).changes({ after: { zxid: Number(lastZxid) } })).type === 'tooOld';
+      const answer = await world
+        .admin(AUTH)
+        .changes({ after: { zxid: Number(lastZxid) } })
+        .catch((error: unknown) => {
+          // The purge has removed the file during this request.
+          if (!(error instanceof AdminRejection) || error.statusCode !== 503) throw error;
+        });
+      return answer?.type === 'tooOld';
     });
     const { gaps } = await world.startArchiver().untilStatus('there is a gap', (status) => status.gaps.length === 1);
     assert.equal(gaps[0]?.fromZxid, lastZxid);
