@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help linux install local up down clean test test-long test-changed package-test interop-core e2e-core-together e2e-core-alone \
-  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-archive bench-console screenshot build \
+  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-faults bench-archive bench-console screenshot build \
   e2e-long interop-full generate docs docs-dev format engine cluster image load deploy audit release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
@@ -139,6 +139,13 @@ bench-curves: install build ## measure how the cost grows with voters, sessions,
 bench-quick: export NODE_COMPILE_CACHE =
 bench-quick: install build ## compare the working tree with a commit [BASE=commit] [ONLY=text|text] [ROUNDS=n] [MEASURE_MS=n] [WARM_UP_MS=n]
 	@node e2e/bench/quick.ts $(if $(BASE),--base='$(BASE)') $(bench_options)
+
+bench-faults: export NODE_COMPILE_CACHE =
+bench-faults: install build ## measure what clients experience while a member is sick; needs root [ONLY=text|text] [SERVERS=zabkeeper,apache,etcd]
+	@e2e/interop/install.sh core
+	@e2e/support/lab/install.sh
+	@e2e/bench/install.sh
+	@BUNDLE=1 node e2e/bench/faults.ts $(addprefix --servers=,$(SERVERS)) $(bench_options)
 
 bench-archive: export NODE_COMPILE_CACHE =
 bench-archive: install build ## measure what an archiver costs writers, and the replay of an archive

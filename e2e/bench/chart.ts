@@ -26,7 +26,7 @@ const PANELS_PER_ROW = 2;
 export function drawCharts(axis: Axis, panels: readonly Panel[]): string {
   const [width, height] = [WIDTH * PANELS_PER_ROW, HEIGHT * Math.ceil(panels.length / PANELS_PER_ROW)];
   return [
-    `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="12" fill="${INK}">`,
+    openSvg(width, height),
     ...panels.flatMap((panel, index) => [
       `<g transform="translate(${WIDTH * (index % PANELS_PER_ROW)} ${HEIGHT * Math.floor(index / PANELS_PER_ROW)})">`,
       ...drawPanel(axis, panel),
@@ -34,6 +34,40 @@ export function drawCharts(axis: Axis, panels: readonly Panel[]): string {
     ]),
     '</svg>\n',
   ].join('\n');
+}
+
+const BARS = ['#2f81f7', '#d9730d', INK];
+
+/** Draws a group of horizontal bars for each label, with one share from 0 to 1 for each name. The texts must not contain markup. */
+export function drawBars(
+  title: string,
+  names: readonly string[],
+  groups: readonly { readonly label: string; readonly shares: readonly number[] }[],
+): string {
+  const [width, left, length, top, barHeight] = [2 * WIDTH, 310, 320, 52, 12];
+  const groupHeight = (names.length + 1) * barHeight;
+  const height = top + groups.length * groupHeight;
+  const bar = (x: number, y: number, barLength: number, series: number, label: string): string =>
+    `<rect x="${x}" y="${y}" width="${barLength}" height="${barHeight - 2}" fill="${BARS[series]}"/><text x="${x + barLength + 5}" y="${y + 9}" font-size="11">${label}</text>`;
+  return [
+    openSvg(width, height),
+    `<text x="8" y="18" font-weight="bold">${title}</text>`,
+    ...names.map((name, series) => bar(8 + 170 * series, 28, 16, series, name)),
+    ...groups.flatMap(({ label, shares }, group) => {
+      const y = top + group * groupHeight;
+      return [
+        `<text x="${left - 10}" y="${y + groupHeight / 2 - 3}" text-anchor="end">${label}</text>`,
+        ...shares.map((share, series) =>
+          bar(left, y + series * barHeight, Math.round(share * length), series, `${Math.floor(100 * share)} %`),
+        ),
+      ];
+    }),
+    '</svg>\n',
+  ].join('\n');
+}
+
+function openSvg(width: number, height: number): string {
+  return `<svg xmlns="http://www.w3.org/2000/svg" width="${width}" height="${height}" viewBox="0 0 ${width} ${height}" font-family="sans-serif" font-size="12" fill="${INK}">`;
 }
 
 function drawPanel(axis: Axis, { title, series }: Panel): string[] {

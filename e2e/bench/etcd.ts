@@ -2,6 +2,7 @@ import { spawn } from 'node:child_process';
 import { join } from 'node:path';
 import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { killOnExit } from '../support/kill-on-exit.ts';
+import type { Machine } from '../support/lab/lab.ts';
 import { benchPrograms } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import type { LoadTarget } from './load.ts';
@@ -11,28 +12,47 @@ const MEMBERS = 3;
 /** The guide on maintenance advises a periodic compaction. With the default quota of 2 GiB, a long run would end in an alarm. */
 const FLAGS = ['--log-level=error', '--auto-compaction-retention=1h', `--quota-backend-bytes=${8 * 1024 ** 3}`];
 
+export interface RunningMembers {
+  readonly pids: readonly number[];
+  readonly ports: readonly number[];
+  /** An index into both. */
+  readonly leader: number;
+}
+
 /** Starts three members of etcd that last as long as the run. The leader's port is the last. */
-export async function startEtcd(
+export async function startEtcd(run: ScenarioRun, peerTlsFlags?: readonly string[]): Promise<LoadTarget> {
+  const { pids, ports, leader } = await startEtcdMembers(run, peerTlsFlags);
+  return { client: 'etcd', pids, ports: [...ports.toSpliced(leader, 1), ...ports.slice(leader, leader + 1)] };
+}
+
+/** Starts one member on each machine of a lab, or three on the loopback interface. */
+export async function startEtcdMembers(
   { options, cleanUp }: ScenarioRun,
   peerTlsFlags: readonly string[] = [],
-): Promise<LoadTarget> {
-  const [clientPorts, peerPorts] = [await freePorts(MEMBERS), await freePorts(MEMBERS)];
-  const peerUrls = peerPorts.map((port) => `${peerTlsFlags.length > 0 ? 'https' : 'http'}://127.0.0.1:${port}`);
+  machines?: readonly Machine[],
+): Promise<RunningMembers> {
+  const size = machines?.length ?? MEMBERS;
+  const [ports, peerPorts] = [await freePorts(size), await freePorts(size)];
+  const addressOf = (index: number): string => machines?.[index]?.host.address ?? '127.0.0.1';
+  const scheme = peerTlsFlags.length > 0 ? 'https' : 'http';
+  const peerUrls = peerPorts.map((port, index) => `${scheme}://${addressOf(index)}:${port}`);
   let output = '';
-  const pids = peerUrls.map((peerUrl, index) => {
-    const clientUrl = `http://127.0.0.1:${clientPorts[index]}`;
-    const args = [
+  const pids = ports.map((port, index) => {
+    const machine = machines?.[index];
+    machine?.host.publish(port);
+    const clientUrl = `http://${addressOf(index)}:${port}`;
+    const [program = '', ...args] = [
+      ...(machine?.host.launcher ?? []),
+      join(benchPrograms, 'etcd'),
       `--name=member-${index}`,
-      `--data-dir=${join(options.directory, `member-${index}`)}`,
+      `--data-dir=${join(machine?.disk.mountPoint ?? options.directory, `member-${index}`)}`,
       `--listen-client-urls=${clientUrl}`,
       `--advertise-client-urls=${clientUrl}`,
-      `--listen-peer-urls=${peerUrl}`,
-      `--initial-advertise-peer-urls=${peerUrl}`,
+      `--listen-peer-urls=${peerUrls[index]}`,
+      `--initial-advertise-peer-urls=${peerUrls[index]}`,
       `--initial-cluster=${peerUrls.map((url, other) => `member-${other}=${url}`).join(',')}`,
     ];
-    const child = spawn(join(benchPrograms, 'etcd'), [...args, ...FLAGS, ...peerTlsFlags], {
-      stdio: ['ignore', 'ignore', 'pipe'],
-    });
+    const child = spawn(program, [...args, ...FLAGS, ...peerTlsFlags], { stdio: ['ignore', 'ignore', 'pipe'] });
     killOnExit(child);
     child.on('error', (error) => (output += `${error.message}; run e2e/bench/install.sh\n`));
     child.stderr.on('data', (chunk: Buffer) => (output = (output + chunk.toString()).slice(-4000)));
@@ -45,10 +65,10 @@ export async function startEtcd(
   });
   const leaderPort = await waitFor(
     'all members of etcd serve, and one leads',
-    async () => clientPorts[(await Promise.all(clientPorts.map(isLeader))).indexOf(true)],
+    async () => ports[(await Promise.all(ports.map(isLeader))).indexOf(true)],
     { explain: () => output },
   );
-  return { client: 'etcd', pids, ports: [...clientPorts.filter((port) => port !== leaderPort), leaderPort] };
+  return { pids, ports, leader: ports.indexOf(leaderPort) };
 }
 
 async function isLeader(port: number): Promise<boolean> {

@@ -13,5 +13,5 @@ export CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false"
 go build -o "$cache/bench/etcd" go.etcd.io/etcd/server/v3
 # Here and not in `make check`, which must not need etcd.
 go vet ./...
-go build -o "$cache/bench/" ./load ./loopback
+go build -o "$cache/bench/" ./load ./loopback ./steady
 echo "bench: ready in $cache/bench"

@@ -6,7 +6,7 @@ import type { LoadTarget } from './load.ts';
 import type { ScenarioRun } from './scenario.ts';
 
 /** The heap of `zkServer.sh`. At the level INFO, Apache ZooKeeper would spend time on its log. */
-const JVM_FLAGS = ['-Xmx1g', '-DLOG_LEVEL=ERROR'];
+export const JVM_FLAGS = ['-Xmx1g', '-DLOG_LEVEL=ERROR'];
 export const serverSettings = { tickTime: 2000, snapCount: 100_000 };
 
 type Shape = Pick<EnsembleOptions, 'size' | 'settings'>;

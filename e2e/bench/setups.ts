@@ -14,8 +14,8 @@ export interface Setup {
 }
 
 /** What the operator writes by default and what matters for speed, above all mutual TLS between the members. Clients use plaintext. */
-export function operatorSetup({ kind, directory }: ScenarioOptions): Setup {
-  const { keyStore, trustStore, stores } = issueCertificates(directory);
+export function operatorSetup({ kind, directory }: ScenarioOptions, addresses: readonly string[] = []): Setup {
+  const { keyStore, trustStore, stores } = issueCertificates(directory, addresses);
   const secretFile = join(directory, 'session-secret');
   writeFileSync(secretFile, randomBytes(32).toString('base64'));
   return {
@@ -69,9 +69,9 @@ interface Certificates {
   readonly tls: LoadTarget['tls'];
 }
 
-function issueCertificates(directory: string): Certificates {
+function issueCertificates(directory: string, addresses: readonly string[] = []): Certificates {
   const authority = new CertificateAuthority('benchmark');
-  const { certificate, key } = authority.serverCertificate('localhost', '127.0.0.1');
+  const { certificate, key } = authority.serverCertificate('localhost', '127.0.0.1', ...addresses);
   const [keyStore, trustStore] = [join(directory, 'key-store.pem'), join(directory, 'trust-store.pem')];
   writeFileSync(keyStore, key + certificate);
   writeFileSync(trustStore, authority.certificate);

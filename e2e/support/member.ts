@@ -33,6 +33,8 @@ export interface MemberSpec {
   readonly classPath?: string;
   /** Selects another build of zabkeeper: the path of its `server.mjs`. */
   readonly bundle?: string | undefined;
+  /** The start of the command line, such as that of `nsenter`. It must keep the process id. */
+  readonly launcher?: readonly string[];
 }
 
 export interface Exit {
@@ -79,14 +81,15 @@ export class Member {
   async start(variables: Readonly<Record<string, string>> = {}): Promise<void> {
     if (this.#process !== undefined) throw new Error(`member ${this.spec.id} is already running`);
     await this.#writeFiles();
-    const { kind, jvm, classPath, bundle } = this.spec;
+    const { kind, jvm, classPath, bundle, launcher = [] } = this.spec;
     const { program, args } =
       bundle === undefined
         ? serverCommand(kind, this.zooCfg, jvm, classPath)
         : { program: process.execPath, args: [bundle, this.zooCfg] };
     const log = openSync(this.logFile, 'a');
     const env = { ...process.env, ...variables };
-    const child = spawn(program, args, { stdio: ['ignore', log, log], cwd: this.spec.directory, env });
+    const [first = program, ...rest] = [...launcher, program, ...args];
+    const child = spawn(first, rest, { stdio: ['ignore', log, log], cwd: this.spec.directory, env });
     closeSync(log);
     killOnExit(child);
     this.#process = child;
