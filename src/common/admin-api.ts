@@ -49,6 +49,14 @@ export const CHANGES_REJECTION_HEADER = 'rejection';
 /** What a member does. It is `looking` while it has no leader, even if it serves read-only clients meanwhile. */
 export const MEMBER_STATES = ['leader', 'follower', 'observer', 'standalone', 'looking'] as const;
 
+/** Why a member sheds its clients and is not ready, although it runs. */
+export interface Sickness {
+  /** `slowDisk`: its disk lags behind those of a quorum. `slowReplies`: its CPU or its network stalls, while a quorum is punctual. */
+  readonly cause: 'slowDisk' | 'slowReplies';
+  /** What was measured, as a sentence about the member. */
+  readonly evidence: string;
+}
+
 /** The response of `GET /status`. */
 export interface AdminStatus {
   readonly serverId: number;
@@ -59,6 +67,8 @@ export interface AdminStatus {
   readonly serving: boolean;
   /** It has no quorum, and answers clients that accept a read-only server. */
   readonly readOnly: boolean;
+  /** Absent while it is healthy. With `slowReplies` it may still be `serving`: it replicates and counts in quorums. */
+  readonly sickness?: Sickness | undefined;
   /** That of its leader; 0 while it has none. */
   readonly epoch: number;
   /** The epoch of the last leader that it has synchronized with, which it keeps without a leader. */
@@ -134,6 +144,8 @@ export interface SyncedLearner {
   readonly role: 'follower' | 'observer' | 'joining';
   /** Number of committed transactions that the learner does not have yet. */
   readonly lag: number;
+  /** Present while the learner must shed its clients, because it replies late. */
+  readonly sick?: true | undefined;
 }
 
 /** The JSON of every command, in the form of ZooKeeper's AdminServer. */

@@ -138,3 +138,12 @@ test('corrupt election messages yield messages or ZK_FRAME_MALFORMED', () => {
     { numRuns: 1000 },
   );
 });
+
+test('a stranded sender adds one byte, which is too short for every field that earlier servers read', () => {
+  for (const fields of [{}, { nextConfig: 'version=1' }, { senderEpoch: 7 }, { senderEpoch: 7, timeline: 'a' }]) {
+    const plain = { ...NOTIFICATION, ...fields };
+    const bytes = encodeNotification({ ...plain, isStranded: true }).subarray(4);
+    assert.deepEqual(decodeNotification(bytes), { ...plain, isStranded: true });
+    assert.equal(hex(bytes.subarray(0, -1)), hex(encodeNotification(plain).subarray(4)));
+  }
+});

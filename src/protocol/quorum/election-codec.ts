@@ -65,6 +65,8 @@ export function encodeNotification(notification: Notification): Uint8Array {
   if (nextConfig !== '' || senderEpoch !== undefined) scratch.writeBuffer(encodeUtf8(nextConfig));
   if (senderEpoch !== undefined) scratch.writeInt(senderEpoch);
   if (senderEpoch !== undefined && timeline !== undefined) scratch.writeString(timeline);
+  // A single byte is too short for any of the optional fields, so every reader that does not know it ignores it.
+  if (notification.isStranded === true) scratch.writeBoolean(true);
   scratch.endLength(mark);
   return scratch.copy();
 }
@@ -85,9 +87,12 @@ export function decodeNotification(message: Uint8Array): Notification {
   const config = version < MESSAGE_VERSION || reader.remaining === 0 ? '' : reader.readString();
   const nextConfig = reader.remaining < 4 ? '' : reader.readString();
   const notification = { state, leader, zxid, electionEpoch, peerEpoch, config, nextConfig };
-  if (reader.remaining < 4) return notification;
-  const senderEpoch = reader.readInt();
-  return { ...notification, senderEpoch, ...(reader.remaining >= 4 && { timeline: reader.readString() }) };
+  return {
+    ...notification,
+    ...(reader.remaining >= 4 && { senderEpoch: reader.readInt() }),
+    ...(reader.remaining >= 4 && { timeline: reader.readString() }),
+    ...(reader.remaining === 1 && reader.readBoolean() && { isStranded: true }),
+  };
 }
 
 /** Splits the byte stream of an election connection, after its handshake, into messages. */

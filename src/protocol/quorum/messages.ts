@@ -23,6 +23,22 @@ export const PacketType = {
   leaderInfo: 17,
   ackEpoch: 18,
   informAndActivate: 19,
+  /** An extension of zabkeeper, only in answer to {@link Verdict.probePeers}: a quorum without the leader replies in time. */
+  peersPunctual: 100,
+} as const;
+
+/**
+ * The only byte in the data of a heartbeat, which is a PING to a learner that has offered heartbeats in ACKEPOCH. An extension of
+ * zabkeeper: other pings of a leader have no data.
+ */
+export const Verdict = {
+  /** The leader sends no more heartbeats. */
+  none: 0,
+  healthy: 1,
+  /** The learner replies late while a quorum is punctual. */
+  lagging: 2,
+  /** No quorum replies to the leader in time. The follower must find out whether the other voters reply to it in time. */
+  probePeers: 3,
 } as const;
 
 /** A packet between a leader and a learner. Null fields are encoded as length -1. */
@@ -84,6 +100,8 @@ export interface Notification {
   readonly senderEpoch?: number;
   /** As in {@link LearnerInfo}. It is sent only together with `senderEpoch`. */
   readonly timeline?: string;
+  /** Present if the sender reaches no quorum directly. An extension of zabkeeper. */
+  readonly isStranded?: true;
 }
 
 /** A message from the start of a stream, and its length in bytes. */

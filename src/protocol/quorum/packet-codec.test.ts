@@ -65,7 +65,15 @@ testCodecs([
   ),
   bytesCodec(
     'ACKEPOCH data',
-    fc.record({ currentEpoch: int, snapshotZxid: zxid, acceptsCumulativeCommits: fc.boolean() }),
+    fc.record(
+      {
+        currentEpoch: int,
+        snapshotZxid: zxid,
+        acceptsCumulativeCommits: fc.boolean(),
+        acceptsHeartbeats: fc.constant(true as const),
+      },
+      { requiredKeys: ['currentEpoch', 'snapshotZxid', 'acceptsCumulativeCommits'] },
+    ),
     quorum.encodeEpochAck,
     quorum.decodeEpochAck,
   ),

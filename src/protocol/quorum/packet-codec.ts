@@ -84,13 +84,17 @@ export interface EpochAck {
   readonly snapshotZxid: Zxid;
   /** Whether one COMMIT may stand for all proposals up to its zxid. An extension of zabkeeper too. */
   readonly acceptsCumulativeCommits: boolean;
+  /** Present if the learner understands heartbeats, see `Verdict`. An extension of zabkeeper too. */
+  readonly acceptsHeartbeats?: true;
 }
 
-export function encodeEpochAck({ currentEpoch, snapshotZxid, acceptsCumulativeCommits }: EpochAck): Uint8Array {
+export function encodeEpochAck(ack: EpochAck): Uint8Array {
+  const { currentEpoch, snapshotZxid, acceptsCumulativeCommits, acceptsHeartbeats = false } = ack;
   return encode(() => {
     scratch.writeInt(currentEpoch);
     scratch.writeExactLong(snapshotZxid);
-    if (acceptsCumulativeCommits) scratch.writeBoolean(true);
+    if (acceptsCumulativeCommits || acceptsHeartbeats) scratch.writeBoolean(acceptsCumulativeCommits);
+    if (acceptsHeartbeats) scratch.writeBoolean(true);
   });
 }
 
@@ -100,6 +104,7 @@ export function decodeEpochAck(data: Uint8Array): EpochAck {
     currentEpoch: reader.readInt(),
     snapshotZxid: reader.remaining >= 8 ? reader.readExactLong() : 0,
     acceptsCumulativeCommits: reader.remaining > 0 && reader.readBoolean(),
+    ...(reader.remaining > 0 && reader.readBoolean() && { acceptsHeartbeats: true }),
   };
 }
 

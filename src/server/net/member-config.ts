@@ -41,6 +41,7 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
       committedLogEntries: standalone ? 1 : config.committedLogEntries,
       hasObserverMasters: config.observerMasterPort !== undefined,
       offersCumulativePackets: true,
+      detectsSickMembers: !standalone,
       readMembership: reconfigEnabled && !standalone ? readMembership : undefined,
     },
     changeMembership: reconfigEnabled ? change : undefined,

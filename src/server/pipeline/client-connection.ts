@@ -4,7 +4,7 @@ import type { KerberosFailure } from '../../security/sasl/mechanism.ts';
 export type ClientId = number;
 
 /**
- * Why a member closes a client connection. The first six are ordinary ends. With all others, the client sees only a lost
+ * Why a member closes a client connection. The first seven are ordinary ends. With all others, the client sees only a lost
  * connection, so the driver must log them, except for `tooManyConnect`, which the member logs.
  */
 export type CloseCode =
@@ -14,6 +14,7 @@ export type CloseCode =
   | 'disconnectRequested'
   | 'quorumLost'
   | 'readOnlyEnded'
+  | 'sick'
   | 'notServing'
   | 'notReadOnlyClient'
   | 'malformedRequest'

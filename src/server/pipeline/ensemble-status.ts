@@ -27,7 +27,7 @@ export function ensembleStatus(
 }
 
 function syncedLearner(
-  { serverId, replicatedZxid }: LearnerStatus,
+  { serverId, replicatedZxid, isLagging }: LearnerStatus,
   membership: Membership,
   committed: Zxid,
 ): SyncedLearner {
@@ -36,7 +36,12 @@ function syncedLearner(
   // own epoch.
   const isSameEpoch = epochOf(replicatedZxid) === epochOf(committed);
   const lag = isSameEpoch ? Math.max(0, committed - replicatedZxid) : counterOf(committed);
-  return { id: serverId, role: member === undefined ? 'joining' : ROLES[member.role], lag };
+  return {
+    id: serverId,
+    role: member === undefined ? 'joining' : ROLES[member.role],
+    lag,
+    ...(isLagging && { sick: true }),
+  };
 }
 
 function byId(a: SyncedLearner, b: SyncedLearner): number {

@@ -6,13 +6,14 @@ import type { Inspection, MemberStatus } from './member-status.ts';
 
 /** The state and the counts of a member, for `/status` and metrics. */
 export function memberStatus(
-  { config, step, database, replies, clients, readOnlyMode, role }: MemberParts,
+  { config, step, database, replies, clients, readOnlyMode, gate, role }: MemberParts,
   currentEpoch: number,
 ): MemberStatus {
   const { current } = role;
   return {
     role: current,
     isReadOnly: readOnlyMode.isActive,
+    sickness: gate.sickness,
     lastZxid: database.lastZxid,
     epoch: current.state === 'looking' ? 0 : current.epoch,
     currentEpoch,

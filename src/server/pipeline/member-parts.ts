@@ -2,6 +2,7 @@ import type { Random } from '../../common/types.ts';
 import { createDatabase } from '../../state/database/database.ts';
 import type { Database } from '../../state/database/types.ts';
 import { createAccess } from './auth/access.ts';
+import { ClientGate } from './client-gate.ts';
 import { Clients } from './clients/clients.ts';
 import { ReplyBuffer } from './clients/reply-buffer.ts';
 import { WriteResponder } from './clients/write-responder.ts';
@@ -27,6 +28,7 @@ export interface MemberParts {
   readonly clients: Clients;
   readonly role: MemberRole;
   readonly readOnlyMode: ReadOnlyMode;
+  readonly gate: ClientGate;
   readonly snapshots: SnapshotSchedule;
   readonly digests: DigestLog | undefined;
 }
@@ -86,5 +88,6 @@ export function createMemberParts(config: MemberConfig, random: Random, callback
     digests,
     ...callbacks,
   });
-  return { config, step, database, replies, clients, role, readOnlyMode, snapshots, digests };
+  const gate = new ClientGate(clients, readOnlyMode, step);
+  return { config, step, database, replies, clients, role, readOnlyMode, gate, snapshots, digests };
 }

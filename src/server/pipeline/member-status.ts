@@ -1,4 +1,4 @@
-import type { SyncedLearner } from '../../common/admin-api.ts';
+import type { Sickness, SyncedLearner } from '../../common/admin-api.ts';
 import type { SessionOrigin } from '../../common/change-stream.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
@@ -13,6 +13,8 @@ export interface MemberStatus {
   readonly role: ZabRole;
   /** Whether the member has no leader and serves clients that accept a read-only server. */
   readonly isReadOnly: boolean;
+  /** Set while the member sheds its clients. */
+  readonly sickness?: Sickness | undefined;
   readonly lastZxid: Zxid;
   /** 0 without a leader. */
   readonly epoch: number;
@@ -93,6 +95,8 @@ export interface MemberCounts {
   largeRequestsRejected: number;
   /** Writes that this member rejected as the leader because of the limit for all data. */
   dataSizeRejections: number;
+  /** How often this member has become sick. */
+  readonly sicknesses: Record<Sickness['cause'], number>;
   /** Writes that this member rejected as the leader because of a quota, by the first name of the quota's path. */
   readonly quotaRejections: Map<string, number>;
 }

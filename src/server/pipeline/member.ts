@@ -6,6 +6,7 @@ import { createZabPeer } from '../zab/peer.ts';
 import type { LearnerStatus, PersistOperation, Ticket, ZabInput, ZabOutput, ZabPeer } from '../zab/types.ts';
 import { checkAdminAccess, type AdminAccess } from './auth/admin-access.ts';
 import type { Origin } from './auth/authenticate.ts';
+import type { ClientGate } from './client-gate.ts';
 import type { Clients } from './clients/clients.ts';
 import type { ReplyBuffer } from './clients/reply-buffer.ts';
 import { ensembleStatus } from './ensemble-status.ts';
@@ -48,6 +49,7 @@ class ZabMember implements Member {
   readonly #database: Database;
   readonly #replies: ReplyBuffer;
   readonly #clients: Clients;
+  readonly #gate: ClientGate;
   readonly #role: MemberRole;
   readonly #readOnlyMode: ReadOnlyMode;
   readonly #snapshots: SnapshotSchedule;
@@ -77,6 +79,7 @@ class ZabMember implements Member {
     this.#database = parts.database;
     this.#replies = parts.replies;
     this.#clients = parts.clients;
+    this.#gate = parts.gate;
     this.#role = parts.role;
     this.#readOnlyMode = parts.readOnlyMode;
     this.#snapshots = parts.snapshots;
@@ -92,7 +95,8 @@ class ZabMember implements Member {
   step(inputs: readonly MemberInput[], now: Now): readonly MemberOutput[] {
     this.#step.begin(now);
     if (!this.#hasStopped) {
-      for (const input of inputs) this.#handleInput(input);
+      if (this.#gate.isHolding(this.#leaseUntilMs)) this.#handleWithoutLease(inputs);
+      else for (const input of inputs) this.#handleInput(input);
       this.#finishStep();
     }
     return this.#step.outputs;
@@ -103,7 +107,7 @@ class ZabMember implements Member {
     return Math.min(
       this.#zab?.nextDeadlineMs() ?? Infinity,
       this.#clients.nextDeadlineMs(),
-      this.#role.leader?.nextDeadlineMs() ?? Infinity,
+      this.#role.leader?.nextDeadlineMs(this.#leaseUntilMs) ?? Infinity,
       this.#readOnlyMode.deadlineMs,
       this.#shutdown.deadlineMs,
       this.#database.needsCompaction ? this.#step.nowMs + COMPACTION_INTERVAL_MS : Infinity,
@@ -144,6 +148,17 @@ class ZabMember implements Member {
     return checkAdminAccess(authorization, origin, this.#config, administrators);
   }
 
+  get #leaseUntilMs(): number {
+    return this.#zab?.leaseUntilMs() ?? Infinity;
+  }
+
+  #handleWithoutLease(inputs: readonly MemberInput[]): void {
+    for (const input of inputs) if (!this.#gate.hold(input)) this.#handleInput(input);
+    for (let next = this.#gate.release(this.#leaseUntilMs); next; next = this.#gate.release(this.#leaseUntilMs)) {
+      this.#handleInput(next);
+    }
+  }
+
   #handleInput(input: MemberInput): void {
     switch (input.type) {
       case 'start':
@@ -151,6 +166,7 @@ class ZabMember implements Member {
         break;
       case 'clientConnected':
         this.#clients.handleConnect(input.client, input.address, input.security);
+        this.#gate.admit(input.client);
         break;
       case 'clientFrame':
         this.#clients.handleFrame(input.client, input.frame);
@@ -241,6 +257,9 @@ class ZabMember implements Member {
         this.#readOnlyMode.changeRole(output.role);
         this.#role.change(output.role);
         break;
+      case 'sickness':
+        this.#gate.changeSickness(output.sickness);
+        break;
       case 'configuration':
         this.#role.changeMembership(output.membership);
         break;
@@ -315,7 +334,7 @@ class ZabMember implements Member {
     do {
       this.#clients.admitWaiting();
       for (const input of this.#deferredZabInputs.splice(0)) this.#stepZab(input);
-      this.#role.leader?.finishStep((input) => this.#stepZab(input));
+      this.#role.leader?.finishStep((input) => this.#stepZab(input), this.#leaseUntilMs);
     } while (
       this.#deferredZabInputs.length > 0 ||
       this.#role.leader?.hasUnfinishedWork === true ||

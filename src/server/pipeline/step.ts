@@ -33,6 +33,7 @@ export class Step {
     requestsDropped: 0,
     largeRequestsRejected: 0,
     dataSizeRejections: 0,
+    sicknesses: { slowDisk: 0, slowReplies: 0 },
     quotaRejections: new NamespaceMap(QUOTA_NAMESPACES_MAX),
   };
   #lastAppend: AppendOutput | undefined;

@@ -4,6 +4,7 @@ import type { ServerId } from '../../common/types.ts';
 import { PeerState, type Notification, type QuorumPacket } from '../../protocol/quorum/messages.ts';
 import type { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
+import { Health } from './health/health.ts';
 import { History } from './history.ts';
 import { throwViolation } from './protocol-violation.ts';
 import { hasReconfigEntry, parseReconfigEntry } from './reconfig-entry.ts';
@@ -25,10 +26,10 @@ import type {
 /** The next role of a peer. A role requests it during a step; the peer changes roles at the end of that step. */
 export type RoleChange =
   | { readonly type: 'startElection'; readonly reason: string }
-  /** The election is over: lead, follow or observe according to this vote. */
-  | { readonly type: 'endElection'; readonly vote: Vote };
+  /** The election is over: lead, follow or observe according to this vote. For `isUnelected`, see `StrandedVoters`. */
+  | { readonly type: 'endElection'; readonly vote: Vote; readonly isUnelected?: boolean };
 
-/** What a peer is doing: an election, leading, or learning. One class implements each. */
+/** What a peer is doing: an election, leading, learning, or abstaining. One class implements each. */
 export interface Role {
   /** The {@link PeerState} that election messages report. */
   readonly state: number;
@@ -55,6 +56,7 @@ export interface LearnerMaster {
 export class PeerContext {
   readonly config: ZabConfig;
   readonly history: History;
+  readonly health: Health;
   readonly fence = new TimelineFence({
     hasData: () => this.history.lastLoggedZxid > 0,
     warn: (message, fields) => this.log('warn', message, fields),
@@ -111,6 +113,7 @@ export class PeerContext {
   constructor(config: ZabConfig, recovered: RecoveredState) {
     const { acceptedEpoch, currentEpoch, lastZxid, snapshotZxid } = recovered;
     this.config = config;
+    this.health = new Health(this);
     this.membership = config.membership;
     this.mayVote = config.mayVote;
     this.fence.raise(recovered.timelineEpoch);
@@ -293,11 +296,13 @@ export class PeerContext {
   reportRole(role: ZabRole): void {
     const isServing = role.state !== 'looking' && role.serving;
     this.notServingSinceMs = isServing ? Number.POSITIVE_INFINITY : Math.min(this.notServingSinceMs, this.nowMs);
+    if (isServing) this.health.noteServing();
     this.emit({ type: 'role', role });
   }
 
   persist(operations: readonly PersistOperation[]): Ticket {
     const ticket = this.#nextTicket++;
+    this.health.disk.noteRequested(ticket, this.nowMs);
     this.#outputs.push({ type: 'persist', ticket, operations });
     return ticket;
   }
@@ -309,6 +314,7 @@ export class PeerContext {
 
   /** @returns Whether this server may vote from now on and could not before. */
   notePersisted(ticket: Ticket): boolean {
+    this.health.disk.noteCompleted(ticket, this.nowMs);
     if (this.mayVote || ticket < this.#completeHistoryTicket) return false;
     this.mayVote = true;
     return true;
@@ -333,7 +339,7 @@ export class PeerContext {
     this.roleChange ??= { type: 'startElection', reason };
   }
 
-  sendVote(to: ServerId, vote: Vote): void {
+  sendVote(to: ServerId, vote: Vote, isStranded = false): void {
     const { leader, zxid, peerEpoch, electionEpoch, state } = vote;
     const config = this.membership.text;
     const nextConfig = this.nextMembership?.text ?? '';
@@ -343,7 +349,11 @@ export class PeerContext {
     const isBehind = senderEpoch > 0 && senderEpoch < peerEpoch;
     const { timeline } = this.fence;
     const sender = timeline === undefined ? isBehind && { senderEpoch } : { senderEpoch, timeline };
-    this.#outputs.push({ type: 'sendVote', to, notification: { ...notification, ...sender } });
+    this.#outputs.push({
+      type: 'sendVote',
+      to,
+      notification: { ...notification, ...sender, ...(isStranded && { isStranded }) },
+    });
   }
 
   takeOutputs(): readonly ZabOutput[] {

@@ -5,6 +5,7 @@ import type { Membership } from './types.ts';
 import type { PeerContext, Role } from './context.ts';
 import { isPlausibleEpoch } from './epoch-bounds.ts';
 import { QuorumSet } from './quorum-tracker.ts';
+import { StrandedVoters } from './stranded-voters.ts';
 import { isBetterVote, isSameVote, NON_VOTING_ZXID, NO_PROPOSAL, toVote, type Vote } from './vote.ts';
 
 /** How long to wait for a better vote after a quorum has agreed (FastLeaderElection.finalizeWait). */
@@ -32,6 +33,12 @@ const NON_VOTER_RESEND_MAX_MS = 1_000;
 const AVOID_UNRESPONSIVE_MS = 3_000;
 
 /**
+ * How long to wait after a failed synchronization before joining an established leader again. Without this delay, a
+ * server that its leader rejects would reconnect in a tight loop.
+ */
+const REJOIN_DELAY_MS = 200;
+
+/**
  * One leader election: ZooKeeper's FastLeaderElection as a state machine.
  *
  * Each voter sends its vote to all others and adopts every better vote that it receives. The election ends when a
@@ -53,6 +60,9 @@ export class Election implements Role {
   readonly #establishedVotes = new Map<ServerId, Vote>();
   /** The servers whose ignored votes are already logged. */
   readonly #implausibleVoters = new Set<ServerId>();
+  readonly #stranded: StrandedVoters;
+  readonly #hasSyncFailed: boolean;
+  /** The earliest time to join a leader that is already established. */
   readonly #joinAtMs: number;
   #proposal: Vote;
   /** When the proposal is elected if no better vote arrives; Infinity while it has no quorum. */
@@ -65,10 +75,12 @@ export class Election implements Role {
   #resendAtMs = 0;
   #resendMs = RESEND_MIN_MS;
 
-  /** @param joinAtMs The earliest time to join a leader that is already established. */
-  constructor(context: PeerContext, joinAtMs: number) {
+  /** @param hasSyncFailed Whether this server could not synchronize with the leader of the previous election. */
+  constructor(context: PeerContext, hasSyncFailed: boolean) {
     this.#context = context;
-    this.#joinAtMs = joinAtMs;
+    this.#stranded = new StrandedVoters(context, RESEND_MAX_MS + NON_VOTER_RESEND_MAX_MS);
+    this.#hasSyncFailed = hasSyncFailed;
+    this.#joinAtMs = hasSyncFailed ? context.nowMs + REJOIN_DELAY_MS : context.nowMs;
     context.round++;
     this.#lostLeader = context.lostLeader;
     context.lostLeader = undefined;
@@ -116,8 +128,24 @@ export class Election implements Role {
   receive(from: ServerId, notification: Notification): void {
     if (!this.#context.isVoterId(notification.leader)) return;
     const vote = toVote(notification);
-    if (vote.state === PeerState.looking) this.#receiveLookingVote(from, vote);
+    this.#stranded.note(from, notification.isStranded === true);
+    const trustsLeader = vote.state === PeerState.leading && vote.leader === from && this.#stranded.isSelfStranded;
+    if (trustsLeader && this.#context.fence.mayLead(vote.peerEpoch)) this.#elect(vote);
+    else if (this.#mustLeadStranded) this.#elect(this.#voteForSelf(), true);
+    else if (vote.state === PeerState.looking) this.#receiveLookingVote(from, vote);
     else if (vote.state !== PeerState.observing) this.#receiveEstablishedVote(from, vote);
+  }
+
+  /** Only after the winner of the votes has failed to lead: servers that start one by one are stranded for a while too. */
+  get #mustLeadStranded(): boolean {
+    const { fence, currentEpoch, membership, serverId } = this.#context;
+    if (!this.#hasSyncFailed || !this.#canVote || membership.weightOf(serverId) === 0) return false;
+    return fence.mayLead(currentEpoch) && this.#stranded.formQuorumWithSelf;
+  }
+
+  #voteForSelf(): Vote {
+    const { serverId, history } = this.#context;
+    return { ...this.#ownVote(), leader: serverId, zxid: history.lastLoggedZxid };
   }
 
   #receiveLookingVote(from: ServerId, vote: Vote): void {
@@ -125,7 +153,7 @@ export class Election implements Role {
     if (!this.#canVote || vote.zxid === NON_VOTING_ZXID) return;
     if (!this.#isPlausible(from, vote)) return;
     if (vote.electionEpoch < round) {
-      this.#context.sendVote(from, this.#proposal);
+      this.#context.sendVote(from, this.#proposal, this.#stranded.isSelfStranded);
       return;
     }
     if (vote.electionEpoch > round) {
@@ -230,21 +258,30 @@ export class Election implements Role {
     return this.#context.voters.every((id) => ids.has(id) || id === this.#lostLeader);
   }
 
-  #elect(vote: Vote): void {
+  #elect(vote: Vote, isUnelected = false): void {
     const context = this.#context;
+    if (vote.leader === context.serverId) {
+      // Stranded voters see no quorum for this server, and may not ask again for seconds.
+      for (const id of this.#stranded.others) context.sendVote(id, { ...vote, state: PeerState.leading });
+    }
     context.round = vote.electionEpoch;
-    context.roleChange ??= { type: 'endElection', vote };
-    context.log('info', 'elected a leader', {
-      leader: vote.leader,
-      zxid: formatZxid(vote.zxid),
-      peerEpoch: vote.peerEpoch,
-      round: vote.electionEpoch,
-    });
+    context.roleChange ??= { type: 'endElection', vote, isUnelected };
+    context.log(
+      'info',
+      isUnelected ? 'leading the voters that reach no quorum without this server' : 'elected a leader',
+      {
+        leader: vote.leader,
+        zxid: formatZxid(vote.zxid),
+        peerEpoch: vote.peerEpoch,
+        round: vote.electionEpoch,
+      },
+    );
   }
 
   #sendVoteToAll(): void {
+    const { isSelfStranded } = this.#stranded;
     for (const id of this.#context.voters) {
-      if (id !== this.#context.serverId) this.#context.sendVote(id, this.#proposal);
+      if (id !== this.#context.serverId) this.#context.sendVote(id, this.#proposal, isSelfStranded);
     }
   }
 

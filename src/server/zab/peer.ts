@@ -5,6 +5,7 @@ import { PeerState, type Notification, type QuorumPacket } from '../../protocol/
 import { PeerContext, type LearnerMaster } from './context.ts';
 import { Election } from './election.ts';
 import { isPlausibleEpoch } from './epoch-bounds.ts';
+import { Abstention } from './health/abstention.ts';
 import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
 import { MasterRotation } from './learner/master-rotation.ts';
@@ -24,12 +25,6 @@ import { NON_VOTING_ZXID, type Vote } from './vote.ts';
  * slightly earlier than this server, and connects to it as its new leader.
  */
 const EARLY_CONNECTION_MS = 500;
-
-/**
- * How long to wait after a failed synchronization before joining an established leader again. Without this delay, a
- * server that its leader rejects would reconnect in a tight loop.
- */
-const REJOIN_DELAY_MS = 200;
 
 /**
  * How long a vote stays valid that arrives before this server starts its own election. When a leader steps down, its
@@ -60,13 +55,13 @@ type LeaderInput = Extract<ZabInput, { readonly connection: LearnerConnection }>
 /** Events on the connection of a learner, and of the disk on its behalf. */
 type LearnerInput = Extract<ZabInput, { readonly type: `leader${string}` | `snapshot${string}` | 'reloaded' }>;
 
-/** Passes each input to the current role (election, leader or learner) and changes roles. */
+/** Passes each input to the current role (election, leader, learner or abstention) and changes roles. */
 class Peer implements ZabPeer {
   readonly #context: PeerContext;
   readonly #earlyConnections = new Map<LearnerConnection, EarlyConnection>();
   readonly #earlyVotes = new Map<ServerId, EarlyVote>();
   readonly #masters: MasterRotation;
-  #role: Election | Leader | Learner | undefined;
+  #role: Election | Leader | Learner | Abstention | undefined;
   /** Inputs that arrived while the state was reloaded from disk. */
   #deferredInputs: ZabInput[] = [];
 
@@ -109,6 +104,10 @@ class Peer implements ZabPeer {
     return deadlineMs;
   }
 
+  leaseUntilMs(): number {
+    return this.#role instanceof Leader ? this.#role.leaseUntilMs : Number.POSITIVE_INFINITY;
+  }
+
   learners(): readonly LearnerStatus[] {
     return this.#learnerMaster?.learnerStatuses() ?? [];
   }
@@ -128,7 +127,7 @@ class Peer implements ZabPeer {
     for (let next = this.#context.roleChange; next !== undefined; next = this.#context.roleChange) {
       this.#context.roleChange = undefined;
       if (next.type === 'startElection') this.#startElection(next.reason);
-      else this.#endElection(next.vote);
+      else this.#endElection(next.vote, next.isUnelected === true);
     }
   }
 
@@ -267,6 +266,7 @@ class Peer implements ZabPeer {
     if (!fence.admitsVote(from, notification)) return;
     const role = this.#role;
     const isLooking = notification.state === PeerState.looking;
+    if (role instanceof Learner) role.voteReceived(from);
     if (role instanceof Election && this.#adoptNewerConfigs(notification)) return;
     const fromVoter = this.#context.isVoterId(from);
     if (fromVoter && isLooking) {
@@ -321,6 +321,7 @@ class Peer implements ZabPeer {
   /** Answers the vote of a server in an election with this server's state and vote. */
   #answerVote(to: ServerId): void {
     const role = this.#role;
+    if (role instanceof Abstention) return;
     if (role instanceof Election) this.#context.sendVote(to, role.vote);
     else if (role !== undefined) this.#context.sendVote(to, { ...this.#context.vote, state: role.state });
   }
@@ -336,7 +337,12 @@ class Peer implements ZabPeer {
     context.reportRole({ state: 'looking' });
     // A vote covers the whole log, committed or not, so the state must contain all of it before this server can lead.
     context.deliver(context.history.lastLoggedZxid, false);
-    const election = new Election(context, hasSyncFailed ? context.nowMs + REJOIN_DELAY_MS : context.nowMs);
+    if (context.health.decideToAbstain()) {
+      context.transferVote = undefined;
+      this.#role = new Abstention(context);
+      return;
+    }
+    const election = new Election(context, hasSyncFailed);
     this.#role = election;
     election.start();
     for (const [from, { sinceMs, notification }] of this.#earlyVotes) {
@@ -345,7 +351,7 @@ class Peer implements ZabPeer {
     this.#earlyVotes.clear();
   }
 
-  #endElection(vote: Vote): void {
+  #endElection(vote: Vote, isUnelected: boolean): void {
     const context = this.#context;
     context.vote = vote;
     context.transferVote = undefined;
@@ -358,7 +364,7 @@ class Peer implements ZabPeer {
       return;
     }
     this.#earlyConnections.clear();
-    const leader = new Leader(context);
+    const leader = new Leader(context, isUnelected);
     this.#role = leader;
     leader.start();
     for (const [connection, { packets }] of early) {

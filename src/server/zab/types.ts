@@ -1,3 +1,4 @@
+import type { Sickness } from '../../common/admin-api.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
@@ -76,6 +77,11 @@ export interface ZabConfig {
    * and so gets one, like every server that does not offer it.
    */
   readonly offersCumulativePackets?: boolean;
+  /**
+   * Whether the rules of `health/` and `StrandedVoters` apply. False in tests that imitate Apache ZooKeeper or an earlier release. A
+   * leader sends heartbeats only while all its learners offer them.
+   */
+  readonly detectsSickMembers?: boolean;
   /**
    * Whether this server may vote from the start. False if its data may be lost: the disk was empty,
    * `db.autocreate=false`, and there is no `initialize` file. Such a server follows and synchronizes, but its votes and
@@ -248,6 +254,8 @@ export type ZabOutput =
   | { readonly type: 'nextConfiguration'; readonly membership: Membership }
   /** The role of the peer changed. It serves clients only while `serving` is true. */
   | { readonly type: 'role'; readonly role: ZabRole }
+  /** This server has become sick, or with undefined healthy again. A sick server sheds its clients, even if its role is serving. */
+  | { readonly type: 'sickness'; readonly sickness: Sickness | undefined }
   /** On a serving leader: a REQUEST, REVALIDATE, SYNC or PING from a synchronized learner, for the layer above. */
   | {
       readonly type: 'fromLearner';
@@ -301,6 +309,8 @@ export interface LearnerStatus {
    * pings.
    */
   readonly replicatedZxid: Zxid;
+  /** Present while it must shed its clients, because it replies late. */
+  readonly isLagging?: true;
 }
 
 /** The ZAB state machine of one server. */
@@ -313,6 +323,11 @@ export interface ZabPeer {
   step(input: ZabInput, nowMs: number): readonly ZabOutput[];
   /** When the next `tick` is due, on the clock of `nowMs`; Infinity if none is needed. */
   nextDeadlineMs(): number;
+  /**
+   * Until when no follower leaves this leader because of missing heartbeats; Infinity in any other role. A request of a client that
+   * arrives later must wait until the lease covers it. Otherwise the client would rely on a session that a new leader may expire.
+   */
+  leaseUntilMs(): number;
   /** The connected learners of a leader or observer master; empty in any other role. */
   learners(): readonly LearnerStatus[];
   /** Whether this server counts in quorums: it votes in the committed configuration and has not lost its data. */

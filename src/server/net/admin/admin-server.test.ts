@@ -25,3 +25,21 @@ test('a command that fails is answered with status 500 and logged, and the serve
   assert.equal(warnings.length, 1);
   assert.equal((await get('/livez')).status, 200);
 });
+
+test('a sick member is alive but not ready, although it is part of a quorum', async (t) => {
+  const { config } = parseZooCfg('dataDir=/nowhere', 'zoo.cfg', () => '');
+  const status = { role: { state: 'following', serving: true }, sickness: { cause: 'slowReplies', evidence: 'late' } };
+  const view: Partial<ServerView> = {
+    config,
+    logger: SILENT,
+    status: () => status as ReturnType<ServerView['status']>,
+  };
+  const server = createAdminServer(view as ServerView);
+  await listen(server, { host: '127.0.0.1', port: 0 }, 'tests');
+  t.after(() => stopListening(server));
+  const get = (path: string): Promise<Response> =>
+    fetch(`http://127.0.0.1:${portOf(server)}${path}`, { headers: { connection: 'close' } });
+  const readiness = await get('/readyz');
+  assert.deepEqual([readiness.status, await readiness.json()], [503, { ready: false, reason: 'sick: late' }]);
+  assert.equal((await get('/livez')).status, 200);
+});

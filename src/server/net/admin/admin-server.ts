@@ -131,9 +131,10 @@ function answerGet(path: string, view: ServerView, space: DiskSpace): Answer {
 }
 
 function readiness(view: ServerView): Answer {
+  const { role, sickness } = view.status();
+  if (sickness !== undefined) return { status: 503, body: { ready: false, reason: `sick: ${sickness.evidence}` } };
   // A read-only server stays ready: otherwise its clients could not reach it through a Kubernetes Service.
   if (isServingReads(view)) return { status: 200, body: { ready: true, mode: serverState(view) } };
-  const { role } = view.status();
   const reason =
     role.state === 'looking'
       ? 'looking for a leader: no quorum is reachable yet'

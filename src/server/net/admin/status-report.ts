@@ -21,6 +21,7 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     state: status.isReadOnly || state === 'read-only' ? 'looking' : state,
     serving: isServing(view),
     readOnly: status.isReadOnly,
+    sickness: status.sickness,
     epoch: status.epoch,
     currentEpoch: status.currentEpoch,
     lastZxid: formatZxid(status.lastZxid),

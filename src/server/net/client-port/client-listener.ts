@@ -46,6 +46,7 @@ const ORDINARY_ENDS: ReadonlySet<string | undefined> = new Set<CloseCode | undef
   'disconnectRequested',
   'quorumLost',
   'readOnlyEnded',
+  'sick',
   'tooManyConnect',
 ]);
 

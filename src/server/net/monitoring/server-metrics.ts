@@ -42,7 +42,14 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
   list.gauge('zabkeeper_serving', Number(serving), '1 if the server is part of a quorum and answers clients, else 0');
   list.gauge('zabkeeper_leading', Number(leading), '1 if the server is the leader of a quorum, else 0');
   list.gauge('zabkeeper_voter', Number(votes), '1 if the server votes, 0 if it is an observer');
-  const { sizeBytes, sizeBytesMax = 0, counts } = view.status();
+  const { sizeBytes, sizeBytesMax = 0, counts, sickness } = view.status();
+  const sicknesses = Object.entries(counts.sicknesses);
+  list.gauges(
+    'zabkeeper_sick',
+    sicknesses.map(([cause]) => [cause, Number(cause === sickness?.cause)]),
+    '1 while the server sheds its clients because it is sick, else 0; by cause: slowDisk or slowReplies',
+  );
+  list.counters('zabkeeper_sicknesses_total', sicknesses, 'Times that the server has become sick, by cause');
   list.gauge('zabkeeper_data_size_bytes', sizeBytes, 'Estimated memory of all znodes with their paths, data and ACLs');
   list.gauge('zabkeeper_data_size_limit_bytes', sizeBytesMax, 'Limit for the memory of all znodes, or 0 without one');
   list.counter(

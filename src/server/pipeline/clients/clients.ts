@@ -181,7 +181,7 @@ export class Clients {
     if (client !== undefined) this.#backpressure.handleBehind(client);
   }
 
-  /** A paused client has received a further part of what was sent to it. */
+  /** A paused client has received a further part of what was sent to it, or a client whose frames wait has sent another one. */
   handleProgress(id: ClientId): void {
     const client = this.#clients.get(id);
     if (client !== undefined) this.#timeouts.keepAlive(client, this.#router.service);

@@ -267,10 +267,11 @@ export class LeaderService implements RequestService {
    * Ends a step: proposes the prepared requests in one batch when it is due, and expires sessions and container znodes.
    *
    * @param stepZab Passes an input to the ZAB peer.
+   * @param leaseUntilMs No session expires after this time yet: later heartbeats are held back, or have not arrived from the followers.
    */
-  finishStep(stepZab: (input: ZabInput) => void): void {
+  finishStep(stepZab: (input: ZabInput) => void, leaseUntilMs: number): void {
     if (!this.#isTransferringLeadership) {
-      this.#expireSessions();
+      this.#expireSessions(leaseUntilMs);
       this.#deleteExpiredNodes();
     }
     while (this.hasUnfinishedWork) {
@@ -284,10 +285,12 @@ export class LeaderService implements RequestService {
     }
   }
 
-  nextDeadlineMs(): number {
+  /** A renewal of the lease is a step too, so an expiry after `leaseUntilMs` needs no timer. */
+  nextDeadlineMs(leaseUntilMs: number): number {
     if (this.#isTransferringLeadership) return Infinity;
+    const expiryMs = this.#sessions.nextDeadlineMs();
     return Math.min(
-      Math.max(this.#sessions.nextDeadlineMs(), this.#expiryPausedUntilMs),
+      expiryMs > leaseUntilMs ? Infinity : Math.max(expiryMs, this.#expiryPausedUntilMs),
       this.#containerReaper.nextCheckMs,
       this.#batch.length > 0 ? this.#pacer.deadlineMs : Infinity,
     );
@@ -350,15 +353,16 @@ export class LeaderService implements RequestService {
     return ++this.#lastProposedZxid;
   }
 
-  #expireSessions(): void {
+  #expireSessions(leaseUntilMs: number): void {
     const { nowMs } = this.#step;
     const wasSuspended = nowMs - this.#lastStepMs > this.#tickTimeMs;
     this.#lastStepMs = nowMs;
     // Heartbeats wait in the sockets of this process, and at learners, which report them in reply to the next PING.
     if (wasSuspended) this.#expiryPausedUntilMs = nowMs + this.#tickTimeMs;
-    if (nowMs < this.#expiryPausedUntilMs || this.#sessions.nextDeadlineMs() > nowMs) return;
+    const heardUntilMs = Math.min(nowMs, leaseUntilMs);
+    if (nowMs < this.#expiryPausedUntilMs || this.#sessions.nextDeadlineMs() > heardUntilMs) return;
     this.#clients.touchPausedSessions();
-    const expired = this.#sessions.takeExpired(nowMs, EXPIRED_SESSIONS_PER_STEP_MAX);
+    const expired = this.#sessions.takeExpired(heardUntilMs, EXPIRED_SESSIONS_PER_STEP_MAX);
     if (expired.length === 0) return;
     this.#step.counts.sessionsExpired += expired.length;
     const sessions = expired.slice(0, LOGGED_SESSIONS_MAX).map(({ id }) => formatSessionId(id));

@@ -5,6 +5,9 @@ import { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf, startSingleMember } from '../testing/single-member.ts';
 
+/** A leader and its quorum stay together during a pause of several seconds. */
+const UNTIL_SYNC_LIMIT = { detectsSickMembers: false };
+
 test('a new session gets a unique id and a timeout within the limits', () => {
   const ensemble = Ensemble.startServing(1);
   const short = ensemble.connectClient(1, { timeoutMs: 1 });
@@ -112,7 +115,7 @@ test('heartbeats to the leader or a follower keep a session alive; without them 
 });
 
 test('a leader that was suspended waits for heartbeats, including those at followers, before it expires sessions', () => {
-  const ensemble = Ensemble.startServing(3);
+  const ensemble = Ensemble.startServing(3, UNTIL_SYNC_LIMIT);
   const [follower] = ensemble.followers;
   assert.ok(follower !== undefined);
   const alive = ensemble.connectClient(follower, { timeoutMs: 4000 });
@@ -149,7 +152,7 @@ test('a leader that was suspended waits for heartbeats, including those at follo
 
 test('sessions do not expire while their server has paused reading from all clients', () => {
   for (const at of ['leader', 'follower'] as const) {
-    const ensemble = Ensemble.startServing(5, { outstandingRequestsMax: 4 });
+    const ensemble = Ensemble.startServing(5, { ...UNTIL_SYNC_LIMIT, outstandingRequestsMax: 4 });
     const [follower = 0, ...others] = ensemble.followers;
     const server = at === 'leader' ? ensemble.leader : follower;
     const idle = ensemble.connectClient(server, { timeoutMs: 4000 });
@@ -172,7 +175,7 @@ test('sessions do not expire while their server has paused reading from all clie
 
 test('a session does not expire while its client is paused because its reads wait behind a write', () => {
   for (const at of ['leader', 'follower'] as const) {
-    const ensemble = Ensemble.startServing(5);
+    const ensemble = Ensemble.startServing(5, UNTIL_SYNC_LIMIT);
     const [follower = 0, ...others] = ensemble.followers;
     const client = ensemble.connectClient(at === 'leader' ? ensemble.leader : follower, { timeoutMs: 4000 });
     for (const other of others) ensemble.pause(other);

@@ -10,6 +10,8 @@ export interface EnsembleConfig extends Omit<Partial<MemberConfig>, 'zab'> {
   /** This many of the last members are observers. */
   readonly observers?: number;
   readonly hasObserverMasters?: boolean;
+  /** False for the rules beside Apache ZooKeeper, under which a silent member keeps its role until `syncLimit`. */
+  readonly detectsSickMembers?: boolean;
 }
 
 function membershipOf(config: EnsembleConfig, size: number, configuration: string | undefined): Membership {
@@ -50,6 +52,7 @@ export function memberConfig(
       syncLimitTicks: 5,
       committedLogEntries: 500,
       offersCumulativePackets: true,
+      detectsSickMembers: config.detectsSickMembers ?? true,
       hasObserverMasters: config.hasObserverMasters ?? false,
     },
   };

@@ -6,8 +6,9 @@ import { PacketType, type QuorumPacket } from '../../../protocol/quorum/messages
 import type { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../../protocol/transactions.ts';
 import type { PeerContext } from '../context.ts';
+import { LeaderHealth } from '../health/leader-health.ts';
 import { entryPacket, packet } from '../packets.ts';
-import { AckTracker } from '../quorum-tracker.ts';
+import { AckTracker, QuorumSet } from '../quorum-tracker.ts';
 import type { Membership, Ticket } from '../types.ts';
 import { throwViolation } from '../protocol-violation.ts';
 import { LeadershipCheck } from './leadership-check.ts';
@@ -23,6 +24,7 @@ interface PendingAppend {
 
 /** The broadcast phase of an established leader: proposals, acknowledgements, commits and pings. */
 export class Broadcast {
+  readonly health: LeaderHealth;
   readonly #context: PeerContext;
   readonly #learners: LearnerTable;
   readonly #acks: AckTracker;
@@ -32,6 +34,9 @@ export class Broadcast {
   constructor(context: PeerContext, learners: LearnerTable) {
     this.#context = context;
     this.#learners = learners;
+    this.health = new LeaderHealth(context, learners, (handler, verdict) =>
+      this.#ping([handler], Uint8Array.of(verdict)),
+    );
     this.#acks = new AckTracker((zxid) => {
       const { membership, nextMembership } = context;
       // Proposals before a reconfiguration do not need a quorum of the new configuration.
@@ -89,6 +94,7 @@ export class Broadcast {
   /** Processes a packet from a learner that has acknowledged NEWLEADER. */
   receive(handler: LearnerHandler, packet: QuorumPacket): void {
     if (packet.type === PacketType.ack) {
+      this.health.received(handler, packet.type);
       this.#receiveAck(handler, packet.zxid);
       return;
     }
@@ -98,6 +104,8 @@ export class Broadcast {
       handler.notePingAnswered();
       this.#emitConfirmed(this.#leadershipCheck.notePingAnswered(handler, this.#learners.servingVoters));
     }
+    this.health.received(handler, packet.type);
+    if (packet.type === PacketType.peersPunctual) return;
     this.#context.emit({ type: 'fromLearner', connection, server: serverId, packet });
   }
 
@@ -113,18 +121,33 @@ export class Broadcast {
   /**
    * Steps down if this server's disk does not complete writes, and disconnects followers whose disks do not. Pings
    * cannot detect this, because a server with a blocked disk still answers them.
+   *
+   * With heartbeats, a server whose disk lags behind the commits has left earlier by itself. What remains here are proposals without
+   * a quorum, and servers are spared whose departure would not help, as when all disks stall together.
    */
   checkDisks(): void {
     const { nowMs, syncLimitMs, history } = this.#context;
-    const oldest = this.#pendingAppends[0];
-    if (oldest !== undefined && nowMs - oldest.sinceMs >= syncLimitMs) {
+    const { isActive } = this.health;
+    const oldest = this.#pendingAppends.find(({ zxid }) => !isActive || zxid > history.lastDeliveredZxid);
+    const isOverdue = oldest !== undefined && nowMs - oldest.sinceMs >= syncLimitMs;
+    if (isOverdue && (!isActive || this.#couldOthersCommit(oldest.zxid))) {
       this.#context.startElection('the disk of this server has not completed a write within syncLimit');
       return;
     }
+    const dueZxid = isActive ? history.lastDeliveredZxid : history.lastLoggedZxid;
     for (const handler of this.#learners.inStage('serving')) {
-      if (!handler.isAckOverdue(history.lastLoggedZxid, nowMs, syncLimitMs)) continue;
+      if (!handler.isAckOverdue(dueZxid, nowMs, syncLimitMs)) continue;
       this.#learners.close(handler, 'it did not acknowledge a proposal within syncLimit; its disk may be blocked');
     }
+  }
+
+  /** Whether a quorum remains without this server and the followers that have not written this proposal either. */
+  #couldOthersCommit(zxid: Zxid): boolean {
+    const { voters, serverId, quorumMemberships } = this.#context;
+    const stalled = this.#learners.servingVoters.filter(({ replicatedZxid }) => replicatedZxid < zxid);
+    const others = new QuorumSet(quorumMemberships);
+    for (const id of voters) if (id !== serverId && stalled.every((each) => each.serverId !== id)) others.add(id);
+    return others.isQuorum();
   }
 
   get #lastProposedZxid(): Zxid {
@@ -203,14 +226,14 @@ export class Broadcast {
     return best?.serverId ?? this.#context.serverId;
   }
 
-  #ping(handlers: readonly LearnerHandler[]): void {
+  #ping(handlers: readonly LearnerHandler[], data: Uint8Array | null = null): void {
     if (handlers.length === 0) return;
     for (const handler of handlers) handler.notePingSent(this.#context.history.lastDeliveredZxid);
     const connections = handlers.map((handler) => handler.connection);
     this.#context.emit({
       type: 'sendToLearners',
       connections,
-      packet: packet(PacketType.ping, this.#lastProposedZxid),
+      packet: packet(PacketType.ping, this.#lastProposedZxid, data),
     });
   }
 

@@ -39,6 +39,7 @@ export class Leader implements Role, LearnerMaster {
   readonly #transfer: LeadershipTransfer;
   readonly #broadcast: Broadcast;
   readonly #startedAtMs: number;
+  readonly #isUnelected: boolean;
   #phase: Phase = 'discovery';
   #phaseDeadlineMs = 0;
   /** When to step down if too few voters are connected. Set when a voter has started another election. */
@@ -59,8 +60,10 @@ export class Leader implements Role, LearnerMaster {
   #epochTicket: Ticket = 0;
   #isHistoryDurable = false;
 
-  constructor(context: PeerContext) {
+  /** @param isUnelected Whether it leads stranded voters without having won the votes; see `StrandedVoters`. */
+  constructor(context: PeerContext, isUnelected: boolean) {
     this.#context = context;
+    this.#isUnelected = isUnelected;
     this.#startedAtMs = context.nowMs;
     this.#previousEpoch = context.currentEpoch;
     this.#maxAcceptedEpoch = context.acceptedEpoch;
@@ -76,7 +79,18 @@ export class Leader implements Role, LearnerMaster {
   }
 
   get deadlineMs(): number {
-    return Math.min(this.#nextPingMs, this.#phaseDeadlineMs, this.#stepDownDeadlineMs, this.#learners.deadlineMs);
+    const ownMs = Math.min(this.#nextPingMs, this.#phaseDeadlineMs, this.#stepDownDeadlineMs, this.#yieldAtMs);
+    return Math.min(ownMs, this.#learners.deadlineMs, this.#broadcast.health.deadlineMs);
+  }
+
+  get leaseUntilMs(): number {
+    return this.#broadcast.health.leaseUntilMs;
+  }
+
+  /** A single voter has no server to yield to. */
+  get #yieldAtMs(): number {
+    if (this.#phase === 'broadcast' || this.#context.voters.length === 1) return Number.POSITIVE_INFINITY;
+    return this.#context.health.yieldAtMs;
   }
 
   start(): void {
@@ -92,7 +106,9 @@ export class Leader implements Role, LearnerMaster {
   tick(): void {
     const { nowMs } = this.#context;
     this.#learners.closeTimedOut();
+    this.#broadcast.health.tick();
     if (nowMs >= this.#phaseDeadlineMs) this.#context.startElection(`no quorum within initLimit (${this.#phase})`);
+    else if (nowMs >= this.#yieldAtMs) this.#context.health.yieldLeadership();
     else if (nowMs >= this.#stepDownDeadlineMs) this.#stepDownWithoutQuorum();
     else if (nowMs >= this.#nextPingMs) this.#halfTick();
   }
@@ -285,6 +301,8 @@ export class Leader implements Role, LearnerMaster {
     if (this.#isAheadOfLeader(currentEpoch, zxid)) {
       const history = `epoch ${currentEpoch}, last zxid ${formatZxid(zxid)}`;
       if (!handler.isVoter) throwViolation(`server ${serverId} does not vote and has a newer history: ${history}`);
+      // That voter would win the next election in vain. If a quorum is not ahead, the voter's additional entries are not committed.
+      if (this.#isUnelected) throwViolation(`it has a newer history, and may join once a quorum has: ${history}`);
       this.#context.startElection(`server ${serverId} has a newer history than this leader: ${history}`);
       return;
     }
@@ -339,6 +357,7 @@ export class Leader implements Role, LearnerMaster {
     });
     context.vote = { ...context.vote, peerEpoch: this.#epoch };
     context.clearPeerConfig();
+    context.health.recover();
     this.#phase = 'broadcast';
     this.#phaseDeadlineMs = Number.POSITIVE_INFINITY;
     // A reconfiguration from an earlier leader is committed now, because quorums of both configurations have logged it.
@@ -354,6 +373,7 @@ export class Leader implements Role, LearnerMaster {
     this.#learners.advance(handler, 'serving');
     const acceptsCumulativeAcks = this.#context.config.offersCumulativePackets === true;
     this.#learners.send(handler, upToDatePacket({ acceptsKeeperWrites: true, acceptsCumulativeAcks }));
+    this.#broadcast.health.negotiate();
     this.#transfer.tryComplete();
   }
 
@@ -371,6 +391,7 @@ export class Leader implements Role, LearnerMaster {
       this.#context.startElection('too few followers are connected for a quorum');
       return;
     }
+    this.#broadcast.health.negotiate();
     this.#broadcast.checkDisks();
     this.#sync.resume(true);
     this.#broadcast.pingAll();

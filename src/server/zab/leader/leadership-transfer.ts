@@ -34,13 +34,13 @@ export class LeadershipTransfer {
    * changed.
    *
    * Of several such followers, chooses the preferred one, or else the one with the greatest id. With equal logs that one
-   * wins the election in any case, so all servers agree at once. If no other voter is connected, an election starts as
+   * wins the election in any case, so all servers agree at once. If no healthy voter is connected, an election starts as
    * well: the layer above holds back new requests during a transfer, and they must not wait forever.
    */
   tryComplete(): void {
     if (!this.#isRequested) return;
     const { history, nowMs } = this.#context;
-    const voters = this.#learners.servingVoters;
+    const voters = this.#learners.servingVoters.filter(({ link }) => link?.isLagging !== true);
     if (voters.length === 0) this.#context.startElection('no follower is connected to transfer the leadership to');
     if (history.lastDeliveredZxid !== history.lastLoggedZxid) return;
     const preferred = voters.find(({ serverId }) => serverId === this.#preferred);

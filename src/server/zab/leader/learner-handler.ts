@@ -1,5 +1,6 @@
 import type { ServerId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
+import type { LearnerLink } from '../health/learner-link.ts';
 import type { LearnerConnection } from '../types.ts';
 
 /** The progress of a learner, as its leader sees it. */
@@ -30,6 +31,9 @@ export class LearnerHandler {
   hasDurableHistory = true;
   /** Whether one COMMIT stands for all proposals up to its zxid. */
   isCommitCumulative = false;
+  acceptsHeartbeats = false;
+  /** Set while it serves and gets heartbeats. */
+  link: LearnerLink | undefined;
   stage: LearnerStage = 'connected';
   /** The version of its own committed configuration. */
   configVersion: Zxid = 0;
@@ -87,11 +91,12 @@ export class LearnerHandler {
   /**
    * Whether a proposal has been unacknowledged for longer than `limitMs`, which means that the learner's disk is
    * blocked. Call this periodically: it checks one proposal at a time.
+   * @param dueZxid The newest proposal that the learner should acknowledge.
    */
-  isAckOverdue(lastProposedZxid: Zxid, nowMs: number, limitMs: number): boolean {
+  isAckOverdue(dueZxid: Zxid, nowMs: number, limitMs: number): boolean {
     if (this.isObserver) return false;
     if (this.replicatedZxid < this.#ackDueZxid) return nowMs >= this.#ackDueAtMs;
-    this.#ackDueZxid = lastProposedZxid;
+    this.#ackDueZxid = dueZxid;
     this.#ackDueAtMs = nowMs + limitMs;
     return false;
   }

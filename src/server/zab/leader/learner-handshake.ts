@@ -55,12 +55,13 @@ export function readEpochAck(
   context: PeerContext,
 ): number {
   if (type !== PacketType.ackEpoch || data === null) throwViolation(`received packet type ${type} instead of ACKEPOCH`);
-  const { currentEpoch, snapshotZxid, acceptsCumulativeCommits } = decodeEpochAck(data);
+  const { currentEpoch, snapshotZxid, acceptsCumulativeCommits, acceptsHeartbeats } = decodeEpochAck(data);
   context.fence.checkLearner(handler.serverId, dataEpoch(currentEpoch, zxid));
   handler.lastZxid = zxid;
   handler.snapshotZxid = snapshotZxid;
   handler.hasDurableHistory = zxid !== NON_VOTING_ZXID;
   handler.isCommitCumulative = acceptsCumulativeCommits && context.config.offersCumulativePackets === true;
+  handler.acceptsHeartbeats = acceptsHeartbeats === true;
   return currentEpoch;
 }
 

@@ -103,9 +103,10 @@ export class LearnerTable {
   /**
    * Whether a quorum is connected, in any stage. Silent connections do not distort this for long, because they time
    * out.
+   * @param matches Which voters count besides this server.
    */
-  hasQuorum(): boolean {
-    return this.#votersWhere(() => true).isQuorum();
+  hasQuorum(matches: (handler: LearnerHandler) => boolean = () => true): boolean {
+    return this.#votersWhere(matches).isQuorum();
   }
 
   /** Whether the connected voters can establish an epoch. Voters that may have lost their data do not count. */
@@ -183,9 +184,10 @@ export class LearnerTable {
 
   statuses(): readonly LearnerStatus[] {
     const statuses: LearnerStatus[] = [];
-    for (const { connection, serverId, isObserver, isVoter, stage, replicatedZxid } of this.#handlers.values()) {
+    for (const { connection, serverId, isObserver, isVoter, stage, replicatedZxid, link } of this.#handlers.values()) {
       if (serverId === undefined) continue;
-      statuses.push({ connection, serverId, isObserver, isVoter, serving: stage === 'serving', replicatedZxid });
+      const status = { connection, serverId, isObserver, isVoter, serving: stage === 'serving', replicatedZxid };
+      statuses.push(link?.isLagging === true ? { ...status, isLagging: true } : status);
     }
     return statuses;
   }

@@ -3,6 +3,7 @@ import { makeZxid } from '../../../common/zxid.ts';
 import { PacketType, PeerState, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import type { PeerContext, Role } from '../context.ts';
+import { LearnerHealth } from '../health/learner-health.ts';
 import { votersOf } from '../membership.ts';
 import { entryPacket, leaderFeaturesOf } from '../packets.ts';
 import type { Ticket } from '../types.ts';
@@ -45,6 +46,8 @@ export class Learner implements Role {
   #lastReceivedAtMs: number;
   readonly #log: LearnerLog;
   readonly #synchronization: Synchronization;
+  /** Only while it serves. */
+  #health: LearnerHealth | undefined;
   #leaderAcceptsKeeperWrites = false;
   /** Only on an observer of an ensemble with observer masters. */
   readonly #masters: MasterRotation | undefined;
@@ -67,20 +70,18 @@ export class Learner implements Role {
   }
 
   get deadlineMs(): number {
-    return Math.min(this.#phaseDeadlineMs, this.observerMaster?.deadlineMs ?? Infinity);
+    return Math.min(
+      this.#phaseDeadlineMs,
+      this.#health?.deadlineMs ?? Infinity,
+      this.observerMaster?.deadlineMs ?? Infinity,
+    );
   }
 
   get #phaseDeadlineMs(): number {
     // Writing a large snapshot may take long.
     if (this.#synchronization.waitsForDisk) return Number.POSITIVE_INFINITY;
-    switch (this.#phase) {
-      case 'waitingToRedial':
-        return this.#lastReceivedAtMs + DIAL_RETRY_MS;
-      case 'serving':
-        return this.#lastReceivedAtMs + this.#context.syncLimitMs;
-      default:
-        return this.#lastReceivedAtMs + this.#context.initLimitMs;
-    }
+    if (this.#phase === 'waitingToRedial') return this.#lastReceivedAtMs + DIAL_RETRY_MS;
+    return this.#lastReceivedAtMs + (this.#health?.silenceLimitMs ?? this.#context.initLimitMs);
   }
 
   get #detailedPhase(): Phase | SynchronizationPhase {
@@ -100,16 +101,26 @@ export class Learner implements Role {
 
   tick(): void {
     this.observerMaster?.tick();
+    this.#health?.tick();
     if (this.#context.nowMs < this.#phaseDeadlineMs) return;
     if (this.#phase === 'waitingToRedial') {
       this.#dial();
       return;
     }
     this.#context.unresponsiveLeader = this.#upstream;
-    this.#context.startElection(`${this.#upstreamName} timed out (${this.#detailedPhase})`);
+    if (this.#health?.hasHeartbeats === true) {
+      const silentMs = Math.round(this.#context.nowMs - this.#lastReceivedAtMs);
+      this.#context.lostLeader = this.#upstream;
+      this.#context.health.giveUpOnSilence(`${this.#upstreamName} has sent no heartbeat for ${silentMs} ms`);
+    } else this.#context.startElection(`${this.#upstreamName} timed out (${this.#detailedPhase})`);
+  }
+
+  voteReceived(from: ServerId): void {
+    this.#health?.receiveVote(from);
   }
 
   end(): void {
+    this.#health?.end();
     this.observerMaster?.end();
     if (this.#isConnectionOpen) this.#context.emit({ type: 'disconnectLeader' });
   }
@@ -143,6 +154,8 @@ export class Learner implements Role {
   }
 
   received(message: QuorumPacket | ProposalBatch): void {
+    if (this.#health?.hasHeartbeats === true)
+      this.#context.health.noteGap(this.#context.nowMs - this.#lastReceivedAtMs);
     this.#lastReceivedAtMs = this.#context.nowMs;
     try {
       if (message instanceof ProposalBatch) this.#receiveBatch(message);
@@ -223,6 +236,7 @@ export class Learner implements Role {
     }
     this.#context.vote = { ...vote, peerEpoch: currentEpoch };
     this.#phase = 'serving';
+    this.#health = new LearnerHealth(this.#context, this.#leader);
     this.#leaderAcceptsKeeperWrites = acceptsKeeperWrites;
     this.#context.clearPeerConfig();
     this.#synchronization.sendEpochAck();
@@ -258,6 +272,7 @@ export class Learner implements Role {
       case PacketType.revalidate:
       case PacketType.sync:
         if (this.#phase === 'serving') this.#context.emit({ type: 'fromLeader', packet });
+        if (packet.type === PacketType.ping) this.#health?.receivePing(packet);
         return;
       default:
         this.#context.log('debug', 'ignored a packet from the leader', { packetType: packet.type });

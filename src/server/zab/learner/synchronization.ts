@@ -163,7 +163,8 @@ export class Synchronization {
     const lastZxid = this.#isLogUsable ? history.lastLoggedZxid : NON_VOTING_ZXID;
     // An observer of Apache ZooKeeper needs the answer to a sync between the commits around it, also through its master.
     const acceptsCumulativeCommits = config.offersCumulativePackets === true && config.hasObserverMasters !== true;
-    this.#send(ackEpochPacket(lastZxid, { currentEpoch: this.#epochToReport, snapshotZxid, acceptsCumulativeCommits }));
+    const ack = { currentEpoch: this.#epochToReport, snapshotZxid, acceptsCumulativeCommits };
+    this.#send(ackEpochPacket(lastZxid, this.#context.health.isEnabled ? { ...ack, acceptsHeartbeats: true } : ack));
   }
 
   get #isLogUsable(): boolean {

@@ -27,6 +27,7 @@ export interface PeerHarnessOptions extends Partial<RecoveredState> {
   readonly mayVote?: boolean;
   readonly hasObserverMasters?: boolean;
   readonly offersCumulativePackets?: boolean;
+  readonly detectsSickMembers?: boolean;
 }
 
 /** A log entry with this text in place of a transaction. */
@@ -49,13 +50,14 @@ export class PeerHarness {
   constructor(options: PeerHarnessOptions) {
     const { membership, serverId, mayVote = true, hasObserverMasters = false } = options;
     const { acceptedEpoch = 0, currentEpoch = 0, lastZxid = 0, recentEntries = [], snapshotZxid = 0 } = options;
-    const { configuration, timeline, offersCumulativePackets = false } = options;
+    const { configuration, timeline, offersCumulativePackets = false, detectsSickMembers = false } = options;
     const config: ZabConfig = {
       membership,
       serverId,
       mayVote,
       hasObserverMasters,
       offersCumulativePackets,
+      detectsSickMembers,
       tickTimeMs: 2000,
       initLimitTicks: 10,
       syncLimitTicks: 5,
@@ -69,6 +71,10 @@ export class PeerHarness {
 
   get nextDeadlineMs(): number {
     return this.#peer.nextDeadlineMs();
+  }
+
+  get leaseUntilMs(): number {
+    return this.#peer.leaseUntilMs();
   }
 
   get learners(): readonly LearnerStatus[] {

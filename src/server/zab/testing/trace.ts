@@ -119,6 +119,8 @@ export function showOutput(output: ZabOutput): string | undefined {
       return `truncates its log to ${showZxid(output.zxid)}`;
     case 'role':
       return `is ${showRole(output.role)}`;
+    case 'sickness':
+      return output.sickness === undefined ? 'is healthy' : `is sick: ${output.sickness.cause}`;
     case 'fromLearner':
       return `passes on from server ${output.server}: ${showPacket(output.packet)}`;
     case 'fromLeader':

@@ -1,0 +1,106 @@
+import type { Sickness } from '../../common/admin-api.ts';
+import { Fifo } from '../../common/fifo.ts';
+import type { ClientId, CloseReason } from './client-connection.ts';
+import type { Clients } from './clients/clients.ts';
+import type { ReadOnlyMode } from './read-only-mode.ts';
+import type { Step } from './step.ts';
+import type { MemberInput } from './types.ts';
+
+/** Beyond this many held bytes, a client that sends more is disconnected. */
+const HELD_BYTES_MAX = 64 * 2 ** 20;
+
+/** Memory that a held input needs in addition to its frame. */
+const INPUT_OVERHEAD_BYTES = 128;
+
+const REACTIONS: Readonly<Record<Sickness['cause'], string>> = {
+  slowDisk: 'it sheds its clients and leaves the ensemble until its disk has caught up; check the volume',
+  slowReplies: 'it sheds its clients until its replies are punctual again; check its CPU and its network',
+};
+
+const SICK: CloseReason = { code: 'sick', text: 'this server is sick; another member can serve the client' };
+const NO_LEASE: CloseReason = {
+  code: 'quorumLost',
+  text: 'too many requests wait until a quorum confirms this leader',
+};
+
+type ClientInput = Extract<MemberInput, { readonly client: ClientId }>;
+
+/** Keeps clients from a member that should not answer them: one that is sick, and a leader that may have been replaced. */
+export class ClientGate {
+  readonly #clients: Clients;
+  readonly #readOnlyMode: ReadOnlyMode;
+  readonly #step: Step;
+  #sickness: Sickness | undefined;
+  readonly #held = new Fifo<{ readonly input: ClientInput; readonly arrivedAtMs: number }>();
+  #heldBytes = 0;
+
+  constructor(clients: Clients, readOnlyMode: ReadOnlyMode, step: Step) {
+    this.#clients = clients;
+    this.#readOnlyMode = readOnlyMode;
+    this.#step = step;
+  }
+
+  /** Late replies are how a partition begins. They must not keep the member from serving read-only clients during that partition. */
+  get sickness(): Sickness | undefined {
+    return this.#sickness?.cause === 'slowReplies' && this.#readOnlyMode.isActive ? undefined : this.#sickness;
+  }
+
+  changeSickness(sickness: Sickness | undefined): void {
+    const previous = this.#sickness;
+    this.#sickness = sickness;
+    if (sickness === undefined) {
+      this.#step.log('info', 'this server is no longer sick', { cause: previous?.cause });
+      return;
+    }
+    const { cause, evidence } = sickness;
+    this.#step.counts.sicknesses[cause]++;
+    this.#step.log('warn', `this server is sick: ${REACTIONS[cause]}`, {
+      cause,
+      evidence,
+      clients: this.#clients.count,
+    });
+    this.#clients.closeAll(SICK);
+  }
+
+  /** Closes a new connection if this member is sick, so that the client tries another member at once. */
+  admit(id: ClientId): void {
+    const client = this.sickness && this.#clients.get(id);
+    if (client !== undefined) this.#clients.close(client, SICK);
+  }
+
+  /** Whether the inputs of this step must go through {@link hold}. */
+  isHolding(leaseUntilMs: number): boolean {
+    return this.#step.nowMs > leaseUntilMs || this.#held.length > 0;
+  }
+
+  /** Keeps the input of an existing client for {@link release}. Returns false for any other input. */
+  hold(input: MemberInput): boolean {
+    if (!('client' in input) || input.type === 'clientConnected') return false;
+    if (input.type === 'clientFrame' && this.#heldBytes > HELD_BYTES_MAX) {
+      const client = this.#clients.get(input.client);
+      if (client !== undefined) this.#clients.close(client, NO_LEASE);
+      return true;
+    }
+    // Its frames show that the client is alive.
+    if (input.type === 'clientFrame') this.#clients.handleProgress(input.client);
+    this.#held.push({ input, arrivedAtMs: this.#step.nowMs });
+    this.#heldBytes += bytesOf(input);
+    return true;
+  }
+
+  /**
+   * Returns the next input that arrived within the lease. If heartbeats take longer than a lease lasts, clients therefore get late
+   * answers instead of none.
+   */
+  release(leaseUntilMs: number): MemberInput | undefined {
+    const next = this.#held.peek();
+    if (next === undefined || next.arrivedAtMs > leaseUntilMs) return undefined;
+    this.#held.shift();
+    this.#heldBytes -= bytesOf(next.input);
+    return next.input;
+  }
+}
+
+function bytesOf(input: ClientInput): number {
+  return INPUT_OVERHEAD_BYTES + (input.type === 'clientFrame' ? input.frame.length : 0);
+}

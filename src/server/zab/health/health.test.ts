@@ -1,0 +1,220 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { makeZxid } from '../../../common/zxid.ts';
+import { PacketType, PeerState, Verdict } from '../../../protocol/quorum/messages.ts';
+import { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
+import { ackEpochPacket, packet } from '../packets.ts';
+import { fiveVoters, threeVotersAndAnObserver } from '../testing/memberships.ts';
+import { entry, hasLine, packets, PeerHarness } from '../testing/peer-harness.ts';
+import type { Membership } from '../types.ts';
+
+const EPOCH = makeZxid(1, 0);
+const HEARTBEAT_MS = 200;
+const ELECTION = 'starting a leader election';
+
+const heartbeat = (verdict: number) => packet(PacketType.ping, EPOCH, Uint8Array.of(verdict));
+
+/** Synchronizes a follower. Its connection has the number of its server id. */
+function join(peer: PeerHarness, serverId: number, epoch = 1, isOld = false): void {
+  const ack = { currentEpoch: 0, snapshotZxid: 0, acceptsCumulativeCommits: false };
+  peer.connectLearner(serverId, serverId, 0);
+  peer.completeDiskWrites();
+  peer.receiveFromLearner(serverId, ackEpochPacket(0, isOld ? ack : { ...ack, acceptsHeartbeats: true }));
+  peer.completeDiskWrites();
+  peer.receiveFromLearner(serverId, packets.ack(makeZxid(epoch, 0)));
+}
+
+/** Server 3 as the leader of servers 1 and 2. The trace starts after the election. */
+function servingLeader(isServer1Old = false): PeerHarness {
+  const peer = new PeerHarness({ membership: threeVotersAndAnObserver, serverId: 3, detectsSickMembers: true });
+  peer.receiveVote(2, PeerState.looking, 3, 0, 0, 1);
+  peer.advance(200);
+  join(peer, 2);
+  peer.advance(1);
+  join(peer, 1, 1, isServer1Old);
+  peer.trace.length = 0;
+  return peer;
+}
+
+/** Server 1 as a follower of server 3. The trace starts after the election. */
+function servingFollower(): PeerHarness {
+  const peer = new PeerHarness({ membership: threeVotersAndAnObserver, serverId: 1, detectsSickMembers: true });
+  peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+  peer.receiveVote(3, PeerState.leading, 3, 0, 1, 4);
+  peer.step('connected', { type: 'leaderConnected' });
+  peer.receiveFromLeader(packets.leaderInfo(EPOCH));
+  peer.completeDiskWrites();
+  peer.receiveFromLeader(packets.diff(0), packets.newLeader(EPOCH));
+  peer.completeDiskWrites();
+  peer.receiveFromLeader(packets.upToDate());
+  peer.trace.length = 0;
+  return peer;
+}
+
+/** Advances the clock while these followers reply after every `intervalMs`. */
+function reply(peer: PeerHarness, followers: readonly number[], durationMs: number, intervalMs = HEARTBEAT_MS): void {
+  for (let elapsedMs = 0; elapsedMs < durationMs; elapsedMs += intervalMs) {
+    peer.advance(intervalMs);
+    for (const id of followers) peer.receiveFromLearner(id, packets.ping(EPOCH));
+  }
+}
+
+test('a follower leaves a silent leader after a second, but only while that leader sends heartbeats', () => {
+  for (const [pings, limitMs] of [
+    [[heartbeat(Verdict.healthy)], 1_000],
+    [[packets.ping(EPOCH)], 10_000],
+    [[heartbeat(Verdict.healthy), heartbeat(Verdict.none)], 10_000],
+  ] as const) {
+    const peer = servingFollower();
+    peer.receiveFromLeader(...pings);
+    peer.advance(limitMs - 1);
+    assert.ok(!hasLine(peer.trace, ELECTION));
+    peer.advance(1);
+    assert.ok(hasLine(peer.trace, ELECTION));
+  }
+});
+
+test('a follower that was paused does not blame its leader, and syncLimit stays the upper bound', () => {
+  const peer = servingFollower();
+  peer.receiveFromLeader(heartbeat(Verdict.healthy));
+  peer.nowMs += 5_000;
+  peer.advance(4_999);
+  assert.ok(!hasLine(peer.trace, ELECTION));
+  peer.advance(1);
+  assert.ok(hasLine(peer.trace, ELECTION));
+});
+
+test('one learner without heartbeats ends them for all, until it has left', () => {
+  const peer = servingLeader(true);
+  assert.equal(peer.leaseUntilMs, Infinity);
+  peer.advance(5_000);
+  assert.ok(!hasLine(peer.trace, ELECTION));
+  peer.step('server 1 disconnects', { type: 'learnerClosed', connection: 1 });
+  peer.advance(2_500);
+  assert.ok(hasLine(peer.trace, 'no quorum of followers has replied within 1000 ms'));
+});
+
+test('the lease begins when a heartbeat is sent, so an old reply does not renew it', () => {
+  const peer = servingLeader();
+  const sentAtMs = peer.nowMs - 1;
+  peer.nowMs += 5_000;
+  for (const id of [1, 2]) peer.receiveFromLearner(id, packets.ping(EPOCH));
+  assert.ok(peer.leaseUntilMs <= sentAtMs + 1_001);
+  peer.advance(0);
+  for (let pings = 0; pings < 2; pings++) peer.receiveFromLearner(2, packets.ping(EPOCH));
+  assert.equal(peer.leaseUntilMs, peer.nowMs + 1_000);
+});
+
+test('a leader keeps a silent follower until syncLimit, and tells it to shed its clients', () => {
+  const peer = servingLeader();
+  reply(peer, [2], 9_000);
+  assert.deepEqual(
+    peer.learners.map(({ serverId, isLagging }) => [serverId, isLagging]),
+    [
+      [2, undefined],
+      [1, true],
+    ],
+  );
+  assert.ok(!hasLine(peer.trace, ELECTION));
+});
+
+test('a transfer passes over a sick follower, even if that one is named', () => {
+  const peer = servingLeader();
+  reply(peer, [1], 3_000);
+  peer.step('transfers', { type: 'transferLeadership', to: 2 });
+  assert.ok(hasLine(peer.trace, 'transferring the leadership to server 1'));
+});
+
+test('a sick follower gives the others a second to elect a leader without it', () => {
+  const peer = servingFollower();
+  peer.receiveFromLeader(heartbeat(Verdict.lagging));
+  peer.step('the leader crashes', { type: 'leaderClosed', reason: 'reset' });
+  peer.advance(999);
+  assert.ok(!hasLine(peer.trace, 'vote to'));
+  peer.advance(1);
+  assert.ok(hasLine(peer.trace, 'vote to'));
+});
+
+test('a slow leader resigns only after the report of a follower, and not again soon', () => {
+  const peer = servingLeader();
+  const report = (): readonly string[] =>
+    peer.traceOf(() => peer.receiveFromLearner(2, packet(PacketType.peersPunctual, 0)));
+  assert.ok(!hasLine(report(), ELECTION));
+  reply(peer, [1, 2], 6_000, 600);
+  assert.ok(!hasLine(peer.trace, ELECTION));
+  assert.ok(hasLine(report(), 'is sick: slowReplies'));
+
+  const abstention = peer.traceOf(() => {
+    peer.receiveVote(2, PeerState.looking, 2, 0, 1, 2);
+    peer.advance(2_999);
+  });
+  assert.ok(!hasLine(abstention, 'vote to'));
+  peer.advance(1);
+  peer.receiveVote(2, PeerState.looking, 3, 0, 1, 2);
+  peer.advance(200);
+  for (const id of [1, 2]) join(peer, id, 2);
+  assert.ok(hasLine(peer.trace, 'is healthy'));
+  reply(peer, [1, 2], 6_000, 600);
+  assert.ok(!hasLine(report(), ELECTION));
+  reply(peer, [1, 2], 24_000, 600);
+  assert.ok(hasLine(report(), ELECTION));
+});
+
+test('a follower reports that the others are punctual only if their answers to its probes are', () => {
+  for (const [answersEvery, isReported] of [
+    [1, true],
+    [3, false],
+  ] as const) {
+    const peer = servingFollower();
+    for (let beat = 0; beat < 30; beat++) {
+      peer.receiveFromLeader(heartbeat(Verdict.probePeers));
+      peer.advance(HEARTBEAT_MS);
+      if (beat % answersEvery === 0) peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+    }
+    assert.equal(hasLine(peer.trace, 'to leader: PEERSPUNCTUAL'), isReported);
+  }
+});
+
+test('a leader whose disk hangs steps down without a quorum of disks only if the other voters could form one', () => {
+  for (const [writers, stepsDown] of [
+    [[], false],
+    [[2], true],
+  ] as const) {
+    const peer = servingLeader();
+    peer.step('server 1 disconnects', { type: 'learnerClosed', connection: 1 });
+    peer.step('proposes', { type: 'propose', batch: ProposalBatch.of([entry(EPOCH + 1, 'a')]) });
+    for (const id of writers) peer.receiveFromLearner(id, packets.ack(EPOCH + 1));
+    reply(peer, [2], 12_000);
+    assert.equal(hasLine(peer.trace, 'is sick: slowDisk'), stepsDown);
+    assert.equal(hasLine(peer.trace, ELECTION), stepsDown);
+  }
+});
+
+test('an elected server whose disk hangs yields once, and then gets the time that it needs', () => {
+  const peer = new PeerHarness({ membership: threeVotersAndAnObserver, serverId: 3, detectsSickMembers: true });
+  const win = (round: number): readonly string[] =>
+    peer.traceOf(() => {
+      peer.receiveVote(2, PeerState.looking, 3, 0, 0, round);
+      peer.advance(200);
+      peer.connectLearner(round, 2, 0);
+      peer.advance(10_000);
+    });
+  assert.ok(hasLine(win(1), 'is sick: slowDisk'));
+  assert.equal(peer.nextDeadlineMs, Infinity);
+  peer.completeDiskWrites();
+  assert.ok(hasLine(peer.trace, 'is healthy'));
+  const second = win(2);
+  assert.ok(hasLine(second, 'persists') && !hasLine(second, ELECTION));
+});
+
+test('only a stranded voter with its data follows a leader on its word', () => {
+  const joins = (membership: Membership, mayVote: boolean, lookingMs: number): boolean => {
+    const peer = new PeerHarness({ membership, serverId: 1, mayVote, detectsSickMembers: true });
+    peer.advance(lookingMs);
+    peer.receiveVote(3, PeerState.leading, 3, 0, 1, 4);
+    return hasLine(peer.trace, 'connects to leader 3');
+  };
+  assert.equal(joins(fiveVoters, true, 1_000), true);
+  assert.equal(joins(fiveVoters, true, 100), false);
+  assert.equal(joins(fiveVoters, false, 1_000), false);
+});

@@ -1,0 +1,200 @@
+import type { Sickness } from '../../../common/admin-api.ts';
+import type { History } from '../history.ts';
+import type { ZabConfig, ZabOutput } from '../types.ts';
+import { DiskWatch } from './disk-watch.ts';
+
+/** A short `syncLimit` makes no network and no garbage collector faster. */
+const HEARTBEAT_MIN_MS = 200;
+
+/** A server waits this many times as long as the longest recent delay before it gives up on another one. */
+const PATIENCE_FACTOR = 4;
+const PATIENCE_HALF_LIFE_MS = 30_000;
+
+/** The pause between two resignations of one server. It doubles each time, in case another leader does not help. */
+const RESIGNATION_PAUSE_MIN_MS = 30_000;
+const RESIGNATION_PAUSE_MAX_MS = 16 * 60_000;
+
+/** All times are fractions of `syncLimit`, so an administrator who raises it raises them all. The comments give the defaults. */
+export interface HealthLimits {
+  /** 200 ms. */
+  readonly heartbeatMs: number;
+  /** A longer gap between two replies is a stall. 350 ms, so that one retransmission of TCP counts. */
+  readonly stallMs: number;
+  /** The shortest silence after which a learner leaves its leader, and therefore the length of the leader's lease. 1 s. */
+  readonly silenceMinMs: number;
+  /** The score of stalls from which a server is not punctual, 500 ms, and from which it is sick, 2 s. */
+  readonly suspectMs: number;
+  readonly sickMs: number;
+  /** Limits how long a server needs to recover. 3 s. */
+  readonly scoreMaxMs: number;
+  /** How long a disk may lag behind the commits. 5 s, because the quorum hides it from clients meanwhile. */
+  readonly diskLagMs: number;
+}
+
+function limitsOf({ tickTimeMs, syncLimitTicks }: ZabConfig): HealthLimits {
+  const syncLimitMs = syncLimitTicks * tickTimeMs;
+  const heartbeatMs = Math.max(HEARTBEAT_MIN_MS, syncLimitMs / 50);
+  const sickMs = 10 * heartbeatMs;
+  return {
+    heartbeatMs,
+    stallMs: 1.75 * heartbeatMs,
+    silenceMinMs: 5 * heartbeatMs,
+    suspectMs: 2.5 * heartbeatMs,
+    sickMs,
+    scoreMaxMs: 15 * heartbeatMs,
+    diskLagMs: Math.max(sickMs, syncLimitMs / 2),
+  };
+}
+
+/** What {@link Health} needs of its peer. */
+export interface HealthHost {
+  readonly config: ZabConfig;
+  readonly history: History;
+  readonly nowMs: number;
+  readonly syncLimitMs: number;
+  emit(output: ZabOutput): void;
+  startElection(reason: string): void;
+}
+
+/** What a server knows of its own health, in all roles. */
+export class Health {
+  readonly isEnabled: boolean;
+  readonly limits: HealthLimits;
+  readonly disk = new DiskWatch();
+  readonly #host: HealthHost;
+  #sickness: Sickness | undefined;
+  #delayMs = 0;
+  #delayAtMs = 0;
+  #resignedAtMs = Number.NEGATIVE_INFINITY;
+  #abstainUntilMs = Number.NEGATIVE_INFINITY;
+  #resignationPauseMs = 0;
+  /** Whether this server has given up an election that it had won, since it last served. */
+  #hasYielded = false;
+
+  constructor(host: HealthHost) {
+    this.#host = host;
+    this.isEnabled = host.config.detectsSickMembers === true;
+    this.limits = limitsOf(host.config);
+  }
+
+  get sickness(): Sickness | undefined {
+    return this.#sickness;
+  }
+
+  /** The layer above sheds the clients. */
+  fallSick(sickness: Sickness): void {
+    if (this.#sickness?.cause === sickness.cause) return;
+    this.#sickness = sickness;
+    this.#host.emit({ type: 'sickness', sickness });
+  }
+
+  recover(): void {
+    if (this.#sickness === undefined) return;
+    this.#sickness = undefined;
+    this.#host.emit({ type: 'sickness', sickness: undefined });
+  }
+
+  noteServing(): void {
+    this.#hasYielded = false;
+  }
+
+  /* silence */
+
+  /** How long another server may be silent. It grows with recent delays, so that an overloaded host causes no election. */
+  get silenceLimitMs(): number {
+    const limitMs = Math.max(this.limits.silenceMinMs, PATIENCE_FACTOR * this.#recentDelayMs);
+    return Math.min(limitMs, this.#host.syncLimitMs);
+  }
+
+  /** Notes the time between two messages of another server. */
+  noteGap(gapMs: number): void {
+    if (gapMs <= this.limits.stallMs || gapMs <= this.#recentDelayMs) return;
+    this.#delayMs = gapMs;
+    this.#delayAtMs = this.#host.nowMs;
+  }
+
+  /** A timer that is late shows that this process was paused. The silence of that time is not the fault of the others. */
+  noteTimer(dueMs: number): void {
+    this.noteGap(this.#host.nowMs - dueMs + this.limits.heartbeatMs);
+  }
+
+  /** Ends the current role. The limit doubles for a while, so that a wrong suspicion is not repeated again and again. */
+  giveUpOnSilence(reason: string): void {
+    this.noteGap((2 * this.silenceLimitMs) / PATIENCE_FACTOR);
+    this.#host.startElection(reason);
+  }
+
+  get #recentDelayMs(): number {
+    return this.#delayMs * 2 ** ((this.#delayAtMs - this.#host.nowMs) / PATIENCE_HALF_LIFE_MS);
+  }
+
+  /* the disk */
+
+  /** Leaves the ensemble if a quorum has committed an entry `limitMs` ago that this server's disk has not written yet. */
+  checkDiskLag(limitMs: number): void {
+    const { history, nowMs } = this.#host;
+    const { lastLoggedZxid, lastDeliveredZxid } = history;
+    const lagMs = this.disk.sampleLagMs(lastLoggedZxid, lastDeliveredZxid, nowMs, this.limits.silenceMinMs);
+    if (lagMs < limitMs) return;
+    const evidence = `its disk has not written a transaction that the ensemble committed ${Math.round(lagMs)} ms ago`;
+    this.fallSick({ cause: 'slowDisk', evidence });
+    this.#host.startElection(evidence);
+  }
+
+  /**
+   * When an elected server gives up because its disk does not write the new epoch. It does so only once until it serves again: if all
+   * disks are that slow, one of them must get the time that it needs.
+   */
+  get yieldAtMs(): number {
+    if (!this.isEnabled || this.#hasYielded || this.disk.isIdle) return Number.POSITIVE_INFINITY;
+    return this.disk.progressAtMs + this.limits.sickMs;
+  }
+
+  yieldLeadership(): void {
+    this.#hasYielded = true;
+    this.#host.startElection('the disk of this server does not write the new epoch');
+  }
+
+  /* abstention */
+
+  /** Whether this server may resign because it is slow. */
+  get mayResign(): boolean {
+    return this.#host.nowMs >= this.#resignedAtMs + this.#resignationPauseMs;
+  }
+
+  resign(evidence: string): void {
+    const { nowMs } = this.#host;
+    const isRepeated = nowMs - this.#resignedAtMs < 2 * RESIGNATION_PAUSE_MAX_MS;
+    const doubledMs = Math.min(2 * this.#resignationPauseMs, RESIGNATION_PAUSE_MAX_MS);
+    this.#resignationPauseMs = isRepeated ? doubledMs : RESIGNATION_PAUSE_MIN_MS;
+    this.#resignedAtMs = nowMs;
+    this.abstainFor(3 * this.limits.silenceMinMs);
+    this.fallSick({ cause: 'slowReplies', evidence });
+    this.#host.startElection(evidence);
+  }
+
+  /** Gives the other servers this time to elect one of them. This server might win, because votes compare only logs and ids. */
+  abstainFor(durationMs: number): void {
+    this.#abstainUntilMs = this.#host.nowMs + durationMs;
+  }
+
+  get abstainUntilMs(): number {
+    return this.#abstainUntilMs;
+  }
+
+  /** Examines the disk before an election, and returns whether this server stays out of it. */
+  decideToAbstain(): boolean {
+    if (!this.isEnabled) return false;
+    const { nowMs } = this.#host;
+    const { isIdle, progressAtMs } = this.disk;
+    if (!isIdle && nowMs >= progressAtMs + this.limits.sickMs) {
+      const evidence = `its disk has completed no write for ${Math.round(nowMs - progressAtMs)} ms`;
+      this.fallSick({ cause: 'slowDisk', evidence });
+    }
+    if (this.#sickness?.cause === 'slowDisk') {
+      if (!isIdle) return true;
+      this.recover();
+    }
+    return nowMs < this.abstainUntilMs;
+  }
+}

@@ -1,0 +1,140 @@
+import { PacketType, Verdict } from '../../../protocol/quorum/messages.ts';
+import type { PeerContext } from '../context.ts';
+import type { LearnerHandler } from '../leader/learner-handler.ts';
+import type { LearnerTable } from '../leader/learner-table.ts';
+import { LearnerLink } from './learner-link.ts';
+
+/** Sends a ping with a {@link Verdict} to a learner. */
+export type SendHeartbeat = (handler: LearnerHandler, verdict: number) => void;
+
+/** The heartbeats of an established leader, and what it concludes from the replies. */
+export class LeaderHealth {
+  /** See `ZabPeer.leaseUntilMs`. */
+  leaseUntilMs = Number.POSITIVE_INFINITY;
+  /** When the next heartbeat is due; Infinity while the leader sends none. */
+  deadlineMs = Number.POSITIVE_INFINITY;
+  readonly #context: PeerContext;
+  readonly #learners: LearnerTable;
+  readonly #send: SendHeartbeat;
+
+  constructor(context: PeerContext, learners: LearnerTable, send: SendHeartbeat) {
+    this.#context = context;
+    this.#learners = learners;
+    this.#send = send;
+  }
+
+  /** Whether all serving learners have offered heartbeats. Otherwise only `syncLimit` applies, to all of them. */
+  get isActive(): boolean {
+    return this.deadlineMs !== Number.POSITIVE_INFINITY;
+  }
+
+  /** Starts or ends the heartbeats. Call this when a learner starts to serve, and periodically, because learners leave. */
+  negotiate(): void {
+    const { health, nowMs } = this.#context;
+    const serving = this.#learners.inStage('serving');
+    if (!health.isEnabled || serving.length === 0) return;
+    if (serving.every(({ acceptsHeartbeats }) => acceptsHeartbeats)) {
+      for (const handler of serving) handler.link ??= new LearnerLink(health.limits, nowMs);
+      if (!this.isActive) this.deadlineMs = nowMs;
+      return;
+    }
+    this.deadlineMs = Number.POSITIVE_INFINITY;
+    this.leaseUntilMs = Number.POSITIVE_INFINITY;
+    for (const handler of serving) {
+      if (handler.link !== undefined) this.#send(handler, Verdict.none);
+      handler.link = undefined;
+    }
+  }
+
+  tick(): void {
+    const { health, nowMs } = this.#context;
+    if (nowMs < this.deadlineMs) return;
+    health.noteTimer(this.deadlineMs);
+    this.deadlineMs = nowMs + health.limits.heartbeatMs;
+    if (!this.#learners.hasQuorum()) {
+      this.#context.startElection('too few followers are connected for a quorum');
+      return;
+    }
+    const { silenceLimitMs } = health;
+    // A single silent learner stays connected until syncLimit, because a new synchronization may cost it a snapshot.
+    const hasQuorum = this.#learners.hasQuorum(({ link, lastReceivedAtMs }) => {
+      return link === undefined || nowMs - lastReceivedAtMs < silenceLimitMs;
+    });
+    if (!hasQuorum) {
+      health.abstainFor(health.limits.silenceMinMs);
+      health.giveUpOnSilence(`no quorum of followers has replied within ${Math.round(silenceLimitMs)} ms`);
+      return;
+    }
+    health.checkDiskLag(health.limits.diskLagMs);
+    this.#sendHeartbeats();
+    this.#renewLease();
+  }
+
+  /** Notes a packet of a serving learner. A forwarded request is no reply: it does not show that the learner receives anything. */
+  received(handler: LearnerHandler, type: number): void {
+    const { link } = handler;
+    if (link === undefined) return;
+    if (type === PacketType.peersPunctual) this.#resignIfSlow(handler);
+    if (type !== PacketType.ack && type !== PacketType.ping) return;
+    const { health, nowMs } = this.#context;
+    const gapMs = link.stalls.noteReply(nowMs);
+    if (handler.isVoter) health.noteGap(gapMs);
+    if (type !== PacketType.ping) return;
+    link.noteAnswer(handler.pingsAnswered);
+    // Each sync causes pings. While the replies are fast, the renewal at each heartbeat is enough.
+    if (this.leaseUntilMs - nowMs < 2 * health.limits.heartbeatMs) this.#renewLease();
+  }
+
+  #sendHeartbeats(): void {
+    const { health, nowMs } = this.#context;
+    const { suspectMs, sickMs } = health.limits;
+    const isQuorumPunctual = this.#hasQuorumBelow(suspectMs);
+    const isQuorumSick = !isQuorumPunctual && !this.#hasQuorumBelow(sickMs);
+    const needsProbes = !isQuorumPunctual && health.mayResign;
+    for (const handler of this.#learners.inStage('serving')) {
+      const { link, serverId, isVoter } = handler;
+      if (link === undefined) continue;
+      const scoreMs = link.stalls.scoreMs(nowMs);
+      const isLagging = link.isLagging ? scoreMs > 0 && !isQuorumSick : scoreMs >= sickMs && isQuorumPunctual;
+      if (isLagging && !link.isLagging) {
+        const fields = { learner: serverId, stalledMs: Math.round(scoreMs) };
+        this.#context.log(
+          'warn',
+          'a learner replies late while a quorum is punctual; it must shed its clients',
+          fields,
+        );
+      }
+      link.isLagging = isLagging;
+      if (isLagging) this.#send(handler, Verdict.lagging);
+      else this.#send(handler, needsProbes && isVoter ? Verdict.probePeers : Verdict.healthy);
+      link.noteHeartbeat(handler.pingsSent, nowMs);
+    }
+  }
+
+  #hasQuorumBelow(scoreMs: number): boolean {
+    const { nowMs } = this.#context;
+    return this.#learners.hasQuorum(({ link }) => link !== undefined && link.stalls.scoreMs(nowMs) < scoreMs);
+  }
+
+  /** Late replies alone do not show which end is slow. A follower that gets punctual replies from a quorum does. */
+  #resignIfSlow({ serverId, isVoter }: LearnerHandler): void {
+    const { health } = this.#context;
+    const { sickMs } = health.limits;
+    if (!isVoter || !health.mayResign || this.#hasQuorumBelow(sickMs)) return;
+    health.resign(
+      `as the leader, it has waited ${sickMs} ms or more for late replies of its followers, ` +
+        `while server ${serverId} gets punctual replies from a quorum`,
+    );
+  }
+
+  /**
+   * A follower leaves a silent leader no earlier than `silenceMinMs` after the last heartbeat that it has answered. A voter that still
+   * synchronizes does not leave early at all.
+   */
+  #renewLease(): void {
+    const confirmedAtMs = ({ link }: LearnerHandler): number => link?.confirmedAtMs ?? Number.POSITIVE_INFINITY;
+    const candidatesMs = [Number.POSITIVE_INFINITY, ...this.#learners.servingVoters.map(confirmedAtMs)];
+    const confirmedMs = candidatesMs.filter((atMs) => this.#learners.hasQuorum((each) => confirmedAtMs(each) >= atMs));
+    this.leaseUntilMs = Math.max(...confirmedMs) + this.#context.health.limits.silenceMinMs;
+  }
+}

@@ -1,0 +1,35 @@
+import type { HealthLimits } from './health.ts';
+
+/**
+ * Measures how much of the recent time another server has stalled, which means that its next reply was overdue. The score is a leaky
+ * bucket: stalls fill it, and punctual time drains it. A constant delay is no stall, so a distant server has a score of 0.
+ */
+export class StallMeter {
+  readonly #limits: HealthLimits;
+  readonly #drainRate: number;
+  #scoreMs: number;
+  #repliedAtMs: number;
+
+  /** @param drainRate How much a punctual millisecond takes from the score. */
+  constructor(limits: HealthLimits, drainRate: number, scoreMs: number, nowMs: number) {
+    this.#limits = limits;
+    this.#drainRate = drainRate;
+    this.#scoreMs = scoreMs;
+    this.#repliedAtMs = nowMs;
+  }
+
+  /** Returns the time since the previous reply. A stall that is over adds at most half of a sick score: one pause is no sickness. */
+  noteReply(nowMs: number): number {
+    const gapMs = nowMs - this.#repliedAtMs;
+    this.#scoreMs = Math.min(this.scoreMs(nowMs), this.#scoreMs + this.#limits.sickMs / 2);
+    this.#repliedAtMs = nowMs;
+    return gapMs;
+  }
+
+  /** Includes a stall that still lasts. */
+  scoreMs(nowMs: number): number {
+    const gapMs = nowMs - this.#repliedAtMs;
+    if (gapMs > this.#limits.stallMs) return Math.min(this.#scoreMs + gapMs, this.#limits.scoreMaxMs);
+    return Math.max(0, this.#scoreMs - gapMs * this.#drainRate);
+  }
+}
