@@ -2,12 +2,14 @@ import { SeededRandom } from '../common/testing/seeded-random.ts';
 import { checkRun } from './checkers/check-run.ts';
 import { Cluster } from './cluster/cluster.ts';
 import type { ServerLog } from './cluster/environment.ts';
-import { REAP_INTERVAL_MS, TICK_TIME_MS } from './cluster/member-config.ts';
+import { DEFAULT_TICK_TIME_MS, REAP_INTERVAL_MS, TICK_TIME_MS } from './cluster/member-config.ts';
 import { HEALTHY, Network } from './cluster/network.ts';
 import { Scheduler } from './cluster/scheduler.ts';
 import { Nemesis } from './faults/nemesis.ts';
 import { emptyHistory } from './history/history.ts';
 import type { FinalState } from './history/history.ts';
+import type { LastingFault } from './lasting/lasting-faults.ts';
+import { runLastingFault } from './lasting/lasting-run.ts';
 import { createClient, createClients, endFaults, type RunContext } from './run-context.ts';
 import { scenarioOf } from './scenarios.ts';
 import { runTimelines } from './timelines/timeline-run.ts';
@@ -36,6 +38,9 @@ const LONG_SESSION_TIMEOUT_MS = 8_000;
  * before that of the next, and the two states would differ.
  */
 const QUIET_PHASE_MS = Math.max(2.5 * REAP_INTERVAL_MS, LONG_SESSION_TIMEOUT_MS + 3 * TICK_TIME_MS);
+
+/** How long a server and a client wait for a connection under a lasting fault: `cnxTimeout`, and the timeout of go-zookeeper. */
+const CONNECT_TIMEOUTS_MS = { quorum: 5_000, client: 1_000 };
 
 export interface RunResult {
   readonly seed: number;
@@ -76,8 +81,9 @@ export function runSeed(seed: number, hasServerLogs = false): RunResult {
   const log = (event: string): void => {
     trace.push(`${String(Math.round(scheduler.nowMs)).padStart(7)} ms  ${event}`);
   };
+  const lastingFault = scenario.lastingFaults && random.pick(scenario.lastingFaults);
   const options = {
-    voters: random.pick(scenario.voters),
+    voters: random.pick(lastingFault?.voters ?? scenario.voters),
     observers: random.pick(scenario.observers),
     spares: random.pick(scenario.spares),
     diskLatencyMs: random.pick(scenario.diskLatenciesMs),
@@ -87,6 +93,7 @@ export function runSeed(seed: number, hasServerLogs = false): RunResult {
     hasVoterGroups: scenario.hasVoterGroups,
     hasLocalSessions: scenario.hasLocalSessions,
     hasObserverMasters: scenario.hasObserverMasters,
+    hasDefaultLimits: lastingFault !== undefined,
   };
   const onServerLog: ServerLog = (id, message, fields) => {
     const details = Object.entries(fields).map(
@@ -119,7 +126,7 @@ export function runSeed(seed: number, hasServerLogs = false): RunResult {
       ...cluster.unexpectedFailures,
     ]);
   }
-  const phases = runPhases(context);
+  const phases = runPhases(context, lastingFault);
   const violations = [...phases.violations, ...cluster.unexpectedFailures];
   const quietUntilMs = scheduler.nowMs;
   const finalStates = violations.length === 0 ? readFinalStates(context) : [];
@@ -144,7 +151,7 @@ export function runSeed(seed: number, hasServerLogs = false): RunResult {
   return resultOf(violations);
 }
 
-function runPhases(context: RunContext): Phases {
+function runPhases(context: RunContext, lastingFault: LastingFault | undefined): Phases {
   const { cluster, scheduler, history, log } = context;
   const hasFailed = (): boolean => cluster.unexpectedFailures.length > 0;
   if (!setUp(context)) {
@@ -153,8 +160,8 @@ function runPhases(context: RunContext): Phases {
   }
   log(`the ensemble serves clients: ${cluster.describe()}`);
 
-  const { workload, stopFaults } = startWorkloadAndFaults(context);
-  scheduler.run(scheduler.nowMs + FAULT_PHASE_MS, hasFailed);
+  const faults = lastingFault ? runWithLastingFault(context, lastingFault) : runWithRandomFaults(context);
+  const { workload, stopFaults } = faults;
   if (hasFailed()) return { violations: [], faultsEndedMs: Infinity, quietSinceMs: Infinity };
 
   log('the faults end');
@@ -175,7 +182,10 @@ function runPhases(context: RunContext): Phases {
   waitUntilQuiet();
   if (hasFailed()) return { violations: [], faultsEndedMs, quietSinceMs };
   log(`at the end: ${cluster.describe()}`);
-  const violations: string[] = [];
+  const violations = [...faults.violations];
+  if (lastingFault !== undefined && lastingFault.expiresSessions !== true) {
+    for (const { client } of history.expirations) violations.push(`${lastingFault.name}: ${client} lost its session`);
+  }
   if (!isQuiet()) {
     violations.push(`not recovered ${RECOVERY_TIMEOUT_MS} ms after the last fault: ${cluster.describe()}`);
   }
@@ -196,16 +206,36 @@ function setUp(context: RunContext): boolean {
   return isDone;
 }
 
-function startWorkloadAndFaults(context: RunContext): {
+/** The fault phase is over, but its clients and faults continue. */
+interface FaultPhase {
   readonly workload: readonly WorkloadClient[];
   readonly stopFaults: () => void;
-} {
-  const { scenario, cluster, scheduler, random, history, log } = context;
-  const clients = createClients(context);
+  readonly violations: readonly string[];
+}
+
+function startWorkload(context: RunContext, clients: readonly SimulatedClient[]): readonly WorkloadClient[] {
+  const { scenario, scheduler, random, history } = context;
   const workload = clients.map(
     (client) => new WorkloadClient(client, scenario, { scheduler, random: random.fork(), history }),
   );
   for (const client of workload) client.start();
+  return workload;
+}
+
+function runWithLastingFault(context: RunContext, fault: LastingFault): FaultPhase {
+  const { network, scenario } = context;
+  for (const [port, timeoutMs] of Object.entries(CONNECT_TIMEOUTS_MS)) network.connectTimeoutsMs.set(port, timeoutMs);
+  const sessionTimeoutsMs = fault.expiresSessions === true ? [2 * DEFAULT_TICK_TIME_MS] : scenario.sessionTimeoutsMs;
+  const clients = createClients({ ...context, scenario: { ...scenario, sessionTimeoutsMs } });
+  for (const client of clients) client.triesServersInTurn = true;
+  const workload = startWorkload(context, clients);
+  return { workload, stopFaults: () => endFaults(context), violations: runLastingFault(fault, context, clients) };
+}
+
+function runWithRandomFaults(context: RunContext): FaultPhase {
+  const { scenario, cluster, scheduler, random, history, log } = context;
+  const clients = createClients(context);
+  const workload = startWorkload(context, clients);
   const readOnlyClient = new ReadOnlyWorkloadClient(createClient('read-only', LONG_SESSION_TIMEOUT_MS, context, true), {
     scheduler,
     random: random.fork(),
@@ -231,7 +261,8 @@ function startWorkloadAndFaults(context: RunContext): {
     readOnlyClient.stop();
     endFaults(context);
   };
-  return { workload, stopFaults };
+  scheduler.run(scheduler.nowMs + FAULT_PHASE_MS, () => cluster.unexpectedFailures.length > 0);
+  return { workload, stopFaults, violations: [] };
 }
 
 function readFinalStates(context: RunContext): readonly FinalState[] {

@@ -1,4 +1,5 @@
 import type { FaultSchedule } from './faults/nemesis.ts';
+import { CUT_LINKS, SHARED_TROUBLE, SICK_DISKS, SLOW_MEMBERS, type LastingFault } from './lasting/lasting-faults.ts';
 
 /**
  * The kind of a simulation run: which faults it has, and how its ensemble and its clients differ from one run to another. Every
@@ -37,6 +38,8 @@ export interface Scenario extends FaultSchedule {
   readonly quotaProbability: number;
   /** Whether a subscriber and archivers follow the stream of committed transactions. */
   readonly hasArchive: boolean;
+  /** If set, a run has one of these faults and no other, with the default timeouts; see `lasting/`. */
+  readonly lastingFaults?: readonly LastingFault[];
 }
 
 const MIXED: Scenario = {
@@ -90,6 +93,17 @@ const MIXED: Scenario = {
 
 /** Three voters that are never reconfigured. */
 const SMALL: Scenario = { ...MIXED, voters: [3], observers: [0, 1], spares: [0], reconfigurationProbability: 0 };
+
+const LASTING: Scenario = {
+  ...SMALL,
+  faults: {},
+  voters: [3, 3, 5],
+  observers: [1],
+  diskLatenciesMs: [4],
+  zxidsPerEpoch: [1_000_000],
+  startsFromBackup: [false],
+  sessionTimeoutsMs: [10_000],
+};
 
 /**
  * Half of all runs mix all faults. Each other scenario injects a few related faults often enough that its first runs detect the
@@ -281,6 +295,10 @@ export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
     startsFromBackup: [false],
     hasTimelines: true,
   },
+  { ...LASTING, name: 'lasting: sick disks', lastingFaults: SICK_DISKS },
+  { ...LASTING, name: 'lasting: cut links', lastingFaults: CUT_LINKS },
+  { ...LASTING, name: 'lasting: slow members', lastingFaults: SLOW_MEMBERS },
+  { ...LASTING, name: 'lasting: shared trouble', lastingFaults: SHARED_TROUBLE },
 ];
 
 /** The scenario of a seed. Odd seeds have mixed faults, and the even ones take turns with all other scenarios. */

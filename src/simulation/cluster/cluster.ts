@@ -8,7 +8,7 @@ import type { SimulatedFeed } from './change-feed.ts';
 import { serverLine, voterGroupLines } from './configuration.ts';
 import { ElectionLinks } from './election-links.ts';
 import type { Environment, ServerLog } from './environment.ts';
-import { memberConfig } from './member-config.ts';
+import { memberConfig, withDefaultLimits } from './member-config.ts';
 import type { SimulatedMemberConfig } from './member-config.ts';
 import { hostOf } from './network.ts';
 import type { Network } from './network.ts';
@@ -36,6 +36,8 @@ export interface ClusterOptions {
   readonly hasLocalSessions: boolean;
   /** Whether observers replicate from followers. */
   readonly hasObserverMasters: boolean;
+  /** Whether the servers have the timeouts of a real ensemble, and no throttles. */
+  readonly hasDefaultLimits: boolean;
 }
 
 /** A machine with its disk and clock, and the server process on it while one runs. */
@@ -95,7 +97,8 @@ export class Cluster {
       .map((id) => serverLine(id, id <= voters ? 'participant' : 'observer'));
     for (const id of this.ids) {
       const localSessions = options.hasLocalSessions ? { canUpgrade: true } : undefined;
-      const { zab, ...settings } = memberConfig(id, options.zxidsPerEpoch, random);
+      const base = memberConfig(id, options.zxidsPerEpoch, random);
+      const { zab, ...settings } = options.hasDefaultLimits ? withDefaultLimits(base) : base;
       const config = { ...settings, zab: { ...zab, hasObserverMasters: options.hasObserverMasters }, localSessions };
       // A spare starts with a configuration that adds itself, as a ZooKeeper server does before `reconfig -add`.
       const spareLines =
@@ -194,6 +197,16 @@ export class Cluster {
   /** Undefined while the server is down. */
   statusOf(id: ServerId): SimulatedServer['status'] | undefined {
     return this.machine(id).server?.status;
+  }
+
+  /** Undefined unless the server serves. */
+  committedSessionsOf(id: ServerId): SimulatedServer['committedSessions'] {
+    return this.machine(id).server?.committedSessions;
+  }
+
+  /** How many writes wait for the disk of a server. */
+  pendingWritesOf(id: ServerId): number {
+    return this.machine(id).storage?.pendingWrites ?? 0;
   }
 
   /**

@@ -5,6 +5,7 @@ import { DEFAULT_CONTAINER_SETTINGS } from '../../server/pipeline/services/conta
 import type { MemberConfig } from '../../server/pipeline/member-config.ts';
 
 export const TICK_TIME_MS = 500;
+export const DEFAULT_TICK_TIME_MS = 2_000;
 
 /** How often a leader removes expired container and TTL znodes. A real leader does so once a minute. */
 export const REAP_INTERVAL_MS = 1_000;
@@ -47,6 +48,17 @@ function throttles(random: SeededRandom): Pick<MemberConfig, 'connectionThrottle
   };
 }
 
+/** Replaces the short timeouts and the throttles, which would hide how long the outage of a real ensemble is. */
+export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMemberConfig {
+  const { connectionThrottle: _connections, requestThrottle: _requests, ...settings } = config;
+  return {
+    ...settings,
+    zab: { ...config.zab, tickTimeMs: DEFAULT_TICK_TIME_MS, syncLimitTicks: 5, detectsSickMembers: true },
+    snapshotEveryTransactions: 100_000,
+    readOnlyAfterMs: undefined,
+  };
+}
+
 /** Limits are much smaller than in production, so that every run reaches them. */
 export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: SeededRandom): SimulatedMemberConfig {
   return {
@@ -58,6 +70,7 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
       committedLogEntries: random.pick([1, 3, 20, 500]),
       // The others stand for Apache ZooKeeper and for earlier releases.
       offersCumulativePackets: random.chance(0.75),
+      detectsSickMembers: random.chance(0.9),
       readMembership,
     },
     changeMembership: (current, request, version) => changeMembership(current, request, version, RECONFIG_LIMITS),

@@ -33,6 +33,14 @@ export interface NetworkConditions {
 /** A network without faults. */
 export const HEALTHY: NetworkConditions = { delayMinMs: 0, delayMaxMs: 3, breakProbability: 0, slowProbability: 0 };
 
+/** TCP's shortest retransmission timeout, which doubles with each further loss. */
+const RETRANSMIT_MIN_MS = 200;
+/** Without a limit, every bound on an outage would fail for some seed. */
+const RETRANSMISSIONS_MAX = 3;
+
+/** TCP repeats an unanswered SYN after a second. */
+const SYN_RETRY_MS = 1_000;
+
 /** The last message of a stream. */
 const END = Symbol('end of stream');
 
@@ -46,6 +54,8 @@ interface Direction {
 /** Connections between hosts, with delays, breaks and partitions, which may block one direction only. */
 export class Network {
   conditions: NetworkConditions;
+  /** By port: how long an attempt to connect waits in a partition, as in TCP. Attempts at other ports fail at once. */
+  readonly connectTimeoutsMs = new Map<string, number>();
   private readonly scheduler: Scheduler;
   private readonly random: SeededRandom;
   private readonly acceptors = new Map<string, (from: Host, stream: Stream) => StreamHandler>();
@@ -54,6 +64,8 @@ export class Network {
   private readonly blocked = new Set<string>();
   /** The longest additional delay of slow directions, by `from>to`. */
   private readonly extraDelaysMs = new Map<string, number>();
+  /** How likely a packet from or to a host is lost. */
+  private readonly losses = new Map<Host, number>();
 
   constructor(scheduler: Scheduler, random: SeededRandom, conditions: NetworkConditions) {
     this.scheduler = scheduler;
@@ -79,16 +91,18 @@ export class Network {
 
   /** Connects to a port. Later calls either `connected` or `failed`, once. */
   dial(from: Host, to: Host, port: string, connected: (stream: Stream) => StreamHandler, failed: () => void): void {
-    this.scheduler.after(this.delayMs(from, to), () => {
+    const attempt = (remainingMs: number): void => {
       const accept = this.acceptors.get(`${to}:${port}`);
-      if (accept === undefined || this.isBlocked(from, to) || this.isBlocked(to, from)) {
-        failed();
-        return;
+      const isBlocked = this.isBlocked(from, to) || this.isBlocked(to, from);
+      if (isBlocked && remainingMs > 0) this.scheduler.after(SYN_RETRY_MS, () => attempt(remainingMs - SYN_RETRY_MS));
+      else if (isBlocked || accept === undefined) failed();
+      else {
+        const connection = new Connection(this, from, to);
+        this.connections.add(connection);
+        connection.open(connected, accept);
       }
-      const connection = new Connection(this, from, to);
-      this.connections.add(connection);
-      connection.open(connected, accept);
-    });
+    };
+    this.scheduler.after(this.delayMs(from, to), () => attempt(this.connectTimeoutsMs.get(port) ?? 0));
   }
 
   /** Blocks or unblocks one direction between two hosts. Messages that were blocked are then delivered. */
@@ -104,9 +118,15 @@ export class Network {
     else this.extraDelaysMs.set(`${from}>${to}`, delayMaxMs);
   }
 
-  /** Ends all partitions and additional delays. */
+  /** Loses packets from and to a host. They are sent again, and delay all later messages of their connection. */
+  setLoss(host: Host, probability: number): void {
+    this.losses.set(host, probability);
+  }
+
+  /** Ends all partitions, additional delays and losses. */
   reset(): void {
     this.heal();
+    this.losses.clear();
     this.extraDelaysMs.clear();
   }
 
@@ -125,7 +145,8 @@ export class Network {
   /** A random delay for a message that is sent now. */
   delayMs(from: Host, to: Host): number {
     const { delayMinMs, delayMaxMs, slowProbability } = this.conditions;
-    const delayMs = this.random.between(delayMinMs, delayMaxMs) + this.extraDelayMs(from, to);
+    const delayMs =
+      this.random.between(delayMinMs, delayMaxMs) + this.extraDelayMs(from, to) + this.lossDelayMs(from, to);
     return this.random.chance(slowProbability) ? delayMs * this.random.between(2, 100) : delayMs;
   }
 
@@ -149,6 +170,14 @@ export class Network {
   /** @internal For connections. */
   removeConnection(connection: Connection): void {
     this.connections.delete(connection);
+  }
+
+  private lossDelayMs(from: Host, to: Host): number {
+    const probability = this.losses.size === 0 ? undefined : (this.losses.get(from) ?? this.losses.get(to));
+    if (probability === undefined) return 0;
+    let losses = 0;
+    while (losses < RETRANSMISSIONS_MAX && this.random.chance(probability)) losses++;
+    return RETRANSMIT_MIN_MS * (2 ** losses - 1);
   }
 
   private extraDelayMs(from: Host, to: Host): number {

@@ -1,4 +1,4 @@
-import type { ServerId } from '../../common/types.ts';
+import type { ServerId, SessionId } from '../../common/types.ts';
 import { createMember } from '../../server/pipeline/member.ts';
 import type { MemberConfig } from '../../server/pipeline/member-config.ts';
 import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../../server/pipeline/types.ts';
@@ -88,6 +88,12 @@ export class SimulatedServer {
 
   get status(): ReturnType<Member['status']> {
     return this.member.status();
+  }
+
+  /** Undefined unless the server serves: only then is all of its state committed. */
+  get committedSessions(): ReadonlyMap<SessionId, number> | undefined {
+    const { role } = this.status;
+    return role.state !== 'looking' && role.serving ? this.member.inspect().sessions : undefined;
   }
 
   start(mayVote: boolean, timelineEpoch: number): void {

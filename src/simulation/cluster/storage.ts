@@ -64,6 +64,8 @@ export class SimulatedDisk {
 export class SimulatedStorage {
   /** The longest time that a batch of queued operations takes. */
   latencyMs: number;
+  /** Calls of {@link persist} that are not reported as durable yet. */
+  pendingWrites = 0;
   /** Called with a CodedError when the disk fails, and with a SimulatedCrash when the machine loses power. */
   onFailure: (reason: unknown) => void = () => {};
   private readonly disk: SimulatedDisk;
@@ -104,8 +106,12 @@ export class SimulatedStorage {
   }
 
   persist(operations: readonly StorageOperation[], done: () => void): void {
+    this.pendingWrites++;
     this.storage.persist(operations, () => {
-      this.unreported.push(done);
+      this.unreported.push(() => {
+        this.pendingWrites--;
+        done();
+      });
       // Entries that arrive meanwhile are not durable at the report, like those that arrive during a real sync.
       this.schedule(() => this.unreported.shift()?.());
     });

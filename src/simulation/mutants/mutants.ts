@@ -2,6 +2,7 @@ import { ARCHIVE_MUTANTS } from './archive-mutants.ts';
 import { BATCH_MUTANTS } from './batch-mutants.ts';
 import { DISK_MUTANTS } from './disk-mutants.ts';
 import { EXPIRY_MUTANTS } from './expiry-mutants.ts';
+import { HEALTH_MUTANTS } from './health-mutants.ts';
 import { HISTORY_MUTANTS } from './history-mutants.ts';
 import { LOCAL_SESSION_MUTANTS } from './local-session-mutants.ts';
 import { MEMBERSHIP_MUTANTS } from './membership-mutants.ts';
@@ -32,4 +33,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...PEER_SECURITY_MUTANTS,
   ...TIMELINE_MUTANTS,
   ...ARCHIVE_MUTANTS,
+  ...HEALTH_MUTANTS,
 ];

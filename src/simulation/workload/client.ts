@@ -29,6 +29,7 @@ export interface Call {
 
 interface Connection {
   readonly stream: Stream;
+  readonly server: ServerId;
   /** Whether the server has accepted the session. */
   isEstablished: boolean;
   /** Whether `closeSession` was sent. */
@@ -48,6 +49,9 @@ export class SimulatedClient {
   isReadOnly = false;
   /** Called after every connect and reconnect. */
   onReady: () => void = () => {};
+  /** Whether it tries the servers in turn, as real clients do, and so finds a healthy one in a bounded time. */
+  triesServersInTurn = false;
+  private lastServer: ServerId | undefined;
   private password = new Uint8Array(16);
   private lastZxid: Zxid = 0;
   private connection: Connection | undefined;
@@ -88,14 +92,35 @@ export class SimulatedClient {
     return this.connection?.isEstablished === true && !this.connection.isClosing;
   }
 
+  /** The server on which its session is open. */
+  get server(): ServerId | undefined {
+    return this.isReady ? this.connection?.server : undefined;
+  }
+
+  /** Whether an application would act as the owner of its locks: ZooKeeper's client gives up after two thirds of the timeout. */
+  get reliesOnSession(): boolean {
+    return this.isReady && !this.isReadOnly && !this.isServerSilent;
+  }
+
+  private get isServerSilent(): boolean {
+    return this.scheduler.nowMs - this.lastReceivedMs > (this.timeoutMs * 2) / 3;
+  }
+
+  private nextServer(): ServerId {
+    const { servers, lastServer } = this;
+    if (!this.triesServersInTurn || lastServer === undefined) return this.random.pick(servers);
+    return servers[(servers.indexOf(lastServer) + 1) % servers.length] ?? lastServer;
+  }
+
   connect(): void {
-    const server = this.random.pick(this.servers);
+    const server = this.nextServer();
+    this.lastServer = server;
     this.network.dial(
       this.host,
       hostOf(server),
       'client',
       (stream) => {
-        const connection: Connection = { stream, isEstablished: false, isClosing: false };
+        const connection: Connection = { stream, server, isEstablished: false, isClosing: false };
         this.connection = connection;
         this.lastReceivedMs = this.scheduler.nowMs;
         stream.send(this.connectFrame());
@@ -280,7 +305,7 @@ export class SimulatedClient {
     this.timer?.cancel();
     this.timer = this.scheduler.after(this.timeoutMs / 3, () => {
       if (connection !== this.connection) return;
-      if (this.scheduler.nowMs - this.lastReceivedMs > (this.timeoutMs * 2) / 3) {
+      if (this.isServerSilent) {
         this.disconnect();
         return;
       }

@@ -31,6 +31,9 @@ const PROFILES = [
   { thinkMaxMs: 300, burstMax: 1, outstandingMax: 50, writes: false },
 ] as const;
 
+/** Under a lasting fault, every client writes about ten times a second, so that each outage shows. */
+const STEADY_PROFILE = { thinkMaxMs: 200, burstMax: 1, outstandingMax: 1, writes: true } as const;
+
 /* How often an operation is of a certain kind, whatever the scenario. */
 
 const PERSISTENT_WATCH_PROBABILITY = 0.004;
@@ -43,7 +46,7 @@ export class WorkloadClient {
   private readonly scheduler: Scheduler;
   private readonly random: SeededRandom;
   private readonly history: History;
-  private readonly profile: (typeof PROFILES)[number];
+  private readonly profile: (typeof PROFILES)[number] | typeof STEADY_PROFILE;
   private readonly expiringNodes: ExpiringNodes;
   private isActive = true;
   private outstanding = 0;
@@ -63,7 +66,7 @@ export class WorkloadClient {
     this.scheduler = scheduler;
     this.random = random;
     this.history = history;
-    this.profile = random.pick(PROFILES);
+    this.profile = scenario.lastingFaults === undefined ? random.pick(PROFILES) : STEADY_PROFILE;
     this.expiringNodes = new ExpiringNodes(random.fork());
   }
 
@@ -97,6 +100,7 @@ export class WorkloadClient {
   private chooseOperation(): Operation {
     const path = this.random.pick(REGISTERS);
     const value = `${this.client.host}-${++this.sent}`;
+    if (this.profile === STEADY_PROFILE) return { type: 'set', path, value, version: -1 };
     const watch = this.random.chance(0.3);
     if (this.random.chance(PERSISTENT_WATCH_PROBABILITY)) return this.choosePersistentWatch();
     if (this.random.chance(EXPIRING_NODE_READ_PROBABILITY)) return this.chooseExpiringNodeRead();

@@ -1,0 +1,117 @@
+import { replace } from './mutant.ts';
+import type { Mutant, TestName } from './mutant.ts';
+
+const HEALTH = 'server/zab/health/health.ts';
+const LEADER = 'server/zab/health/leader-health.ts';
+const LEARNER = 'server/zab/health/learner-health.ts';
+
+const healthTest = (name: string): TestName => ({ file: 'server/zab/health/health.test.ts', name });
+
+/** Defects of the rules for sick members: the ensemble does not heal itself, or the cure does harm. */
+export const HEALTH_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'health: a leader whose disk lags stays',
+    killedBy: 'lasting: sick disks',
+    replacements: [replace(LEADER, 'health.checkDiskLag(health.limits.diskLagMs);', '')],
+  },
+  {
+    name: 'health: a learner whose disk lags stays',
+    killedBy: 'lasting: sick disks',
+    replacements: [replace(LEARNER, 'health.checkDiskLag(', 'void (')],
+  },
+  {
+    name: 'health: a server whose disk hangs takes part in elections',
+    killedBy: 'lasting: sick disks',
+    replacements: [replace(HEALTH, 'if (!isIdle) return true;', '')],
+  },
+  {
+    name: 'health: an elected server waits for its hanging disk',
+    killedBy: 'lasting: sick disks',
+    replacements: [replace(HEALTH, 'this.#hasYielded || ', 'true || ')],
+  },
+  {
+    name: 'health: a disk counts as lagging although no other disk has written the entry',
+    killedBy: 'lasting: shared trouble',
+    replacements: [replace('server/zab/health/disk-watch.ts', 'committedZxid >= this.#sampleZxid', 'true')],
+  },
+  {
+    name: 'health: a leader steps down when all disks hang',
+    killedBy: 'lasting: shared trouble',
+    replacements: [replace('server/zab/leader/broadcast.ts', 'return others.isQuorum();', 'return true;')],
+  },
+  {
+    name: 'health: a follower waits for a silent leader until syncLimit',
+    killedBy: 'lasting: cut links',
+    replacements: [replace(LEARNER, 'if (!this.hasHeartbeats) return syncLimitMs;', 'return syncLimitMs;')],
+  },
+  {
+    name: 'health: a leader without a lease answers clients',
+    killedBy: 'lasting: cut links',
+    replacements: [replace('server/pipeline/client-gate.ts', 'this.#step.nowMs > leaseUntilMs || ', '')],
+  },
+  {
+    name: 'health: a leader without a lease expires sessions',
+    killedBy: { file: 'server/pipeline/client-gate.test.ts', name: 'no session expires while the leader has no lease' },
+    replacements: [replace('server/pipeline/services/leader-service.ts', 'Math.min(nowMs, leaseUntilMs)', 'nowMs')],
+  },
+  {
+    name: 'health: a late reply renews the lease',
+    killedBy: healthTest('the lease begins when a heartbeat is sent, so an old reply does not renew it'),
+    replacements: [replace(LEADER, 'link.noteAnswer(handler.pingsAnswered);', 'link.confirmedAtMs = nowMs;')],
+  },
+  {
+    name: 'health: the limit for silence does not grow with delays',
+    killedBy: 'lasting: shared trouble',
+    replacements: [replace(HEALTH, 'PATIENCE_FACTOR * this.#recentDelayMs', '0')],
+  },
+  {
+    name: 'health: a server that was paused blames the others',
+    killedBy: healthTest('a follower that was paused does not blame its leader, and syncLimit stays the upper bound'),
+    replacements: [replace(LEARNER, 'health.noteTimer(this.deadlineMs);', '')],
+  },
+  {
+    name: 'health: a leader sends heartbeats beside an earlier release',
+    killedBy: healthTest('one learner without heartbeats ends them for all, until it has left'),
+    replacements: [replace(LEADER, 'serving.every(', 'serving.some(')],
+  },
+  {
+    name: 'health: a slow leader stays',
+    killedBy: 'lasting: slow members',
+    replacements: [replace(LEADER, 'this.#resignIfSlow(handler);', 'return;')],
+  },
+  {
+    name: 'health: a slow leader resigns although the others are slow too',
+    killedBy: 'lasting: shared trouble',
+    replacements: [replace(LEARNER, 'if (stalls.scoreMs(nowMs) === 0) punctual.add(id);', 'punctual.add(id);')],
+  },
+  {
+    name: 'health: a slow leader resigns again and again',
+    killedBy: healthTest('a slow leader resigns only after the report of a follower, and not again soon'),
+    replacements: [replace(LEADER, '!isVoter || !health.mayResign ||', '!isVoter ||')],
+  },
+  {
+    name: 'health: a sick follower is elected',
+    killedBy: healthTest('a sick follower gives the others a second to elect a leader without it'),
+    replacements: [replace('server/zab/learner/learner.ts', 'this.#health?.end();', '')],
+  },
+  {
+    name: 'health: one pause makes a leader sick',
+    killedBy: 'lasting: shared trouble',
+    replacements: [replace('server/zab/health/stall-meter.ts', 'this.#scoreMs + this.#limits.sickMs / 2', 'Infinity')],
+  },
+  {
+    name: 'health: a sick member accepts clients',
+    killedBy: 'lasting: slow members',
+    replacements: [replace('server/pipeline/member.ts', 'this.#gate.admit(input.client);', '')],
+  },
+  {
+    name: 'health: a server that reaches all voters does not lead the stranded ones',
+    killedBy: 'lasting: cut links',
+    replacements: [replace('server/zab/election.ts', 'else if (this.#mustLeadStranded)', 'else if (false)')],
+  },
+  {
+    name: 'health: a server that has lost its disk follows a leader on its word',
+    killedBy: healthTest('only a stranded voter with its data follows a leader on its word'),
+    replacements: [replace('server/zab/stranded-voters.ts', '|| !mayVote ', '')],
+  },
+];
