@@ -48,6 +48,13 @@ function vanish(target: Target, server: ServerId): readonly ServerId[] {
   return [server];
 }
 
+/** Cuts every link between two voters, except those of one voter. */
+function connectOnlyThrough(target: Target, hub: ServerId): readonly ServerId[] {
+  const others = [target.leader, ...target.followers].filter((id) => id !== hub);
+  for (const a of others) for (const b of others) if (a < b) cut(target, hostOf(a), hostOf(b));
+  return [];
+}
+
 /** Blocks one direction between a server and all others. */
 function blockOneWay({ cluster, random }: Target, server: ServerId): readonly ServerId[] {
   const isOutgoing = random.chance(0.5);
@@ -168,12 +175,26 @@ export const CUT_LINKS: readonly LastingFault[] = [
   {
     name: 'only one of five voters reaches all others',
     voters: [5],
+    inject: (target) => connectOnlyThrough(target, target.followers[0]),
+    outageMaxMs: 8_000,
+    electionsMax: 1,
+  },
+  {
+    name: 'only one of five voters reaches all others, and it loses the votes',
+    voters: [5],
     inject: (target) => {
-      const others = [target.leader, ...target.followers.slice(1)];
-      for (const a of others) for (const b of others) if (a < b) cut(target, hostOf(a), hostOf(b));
+      const { cluster, clients, followers, later } = target;
+      // Without writes all logs become equal, so the greatest id wins.
+      const blockClients = (isBlocked: boolean): void => {
+        for (const client of clients)
+          for (const id of cluster.ids) cluster.network.setBlocked(client, hostOf(id), isBlocked);
+      };
+      blockClients(true);
+      later(300, () => connectOnlyThrough(target, Math.min(...followers)));
+      later(2_000, () => blockClients(false));
       return [];
     },
-    outageMaxMs: 7_000,
+    outageMaxMs: 10_000,
     electionsMax: 1,
   },
   {

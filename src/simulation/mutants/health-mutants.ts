@@ -101,13 +101,27 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'health: a sick member accepts clients',
-    killedBy: 'lasting: slow members',
+    killedBy: {
+      file: 'server/pipeline/client-gate.test.ts',
+      name: 'a follower that stalls sheds its clients, says why, and returns by itself',
+    },
     replacements: [replace('server/pipeline/member.ts', 'this.#gate.admit(input.client);', '')],
   },
   {
     name: 'health: a server that reaches all voters does not lead the stranded ones',
     killedBy: 'lasting: cut links',
     replacements: [replace('server/zab/election.ts', 'else if (this.#mustLeadStranded)', 'else if (false)')],
+  },
+  {
+    name: 'health: a leader of stranded voters counts one with a newer history',
+    killedBy: healthTest('a leader of stranded voters needs a quorum of voters whose histories are not newer'),
+    replacements: [
+      replace(
+        'server/zab/leader/leader.ts',
+        'if (this.#isAheadOfLeader(',
+        'if (!this.#isUnelected && this.#isAheadOfLeader(',
+      ),
+    ],
   },
   {
     name: 'health: a server that has lost its disk follows a leader on its word',

@@ -218,3 +218,27 @@ test('only a stranded voter with its data follows a leader on its word', () => {
   assert.equal(joins(fiveVoters, true, 100), false);
   assert.equal(joins(fiveVoters, false, 1_000), false);
 });
+
+test('a leader of stranded voters needs a quorum of voters whose histories are not newer', () => {
+  const peer = new PeerHarness({ membership: fiveVoters, serverId: 1, detectsSickMembers: true });
+  const receiveStrandedVotes = (electionEpoch: number): void => {
+    const vote = { state: PeerState.looking, leader: 5, zxid: 0, peerEpoch: 0, electionEpoch };
+    const notification = { ...vote, config: '', nextConfig: '', isStranded: true } as const;
+    for (const from of [4, 5]) peer.step(`server ${from} votes`, { type: 'vote', from, notification });
+  };
+  receiveStrandedVotes(1);
+  peer.advance(200);
+  assert.ok(hasLine(peer.trace, 'connects to leader 5'), 'the winner of the votes gets the first attempt');
+  peer.advance(1_000);
+  peer.step('server 5 does not lead', { type: 'leaderClosed', reason: 'rejected' });
+  receiveStrandedVotes(2);
+
+  for (const id of [3, 4, 5]) peer.connectLearner(id, id, 0);
+  peer.completeDiskWrites();
+  const acknowledge = (id: number, lastZxid: number): readonly string[] =>
+    peer.traceOf(() => peer.receiveFromLearner(id, packets.ackEpoch(lastZxid, 0)));
+  acknowledge(4, 0);
+  const newer = acknowledge(5, 1);
+  assert.ok(hasLine(newer, 'closes learner #5') && !hasLine(newer, 'persists') && !hasLine(newer, ELECTION));
+  assert.ok(hasLine(acknowledge(3, 0), 'persists'));
+});
