@@ -81,6 +81,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'explain/zab',
     'explain/timelines',
     'explain/archive-format',
+    'explain/fair-shares',
     'explain/simulator',
     'explain/operator',
     'explain/threat-model',

@@ -1,14 +1,19 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { after, before, describe, it } from 'node:test';
+import type { AdminStatus } from '../../src/common/admin-api.ts';
+import { digestIdentity } from '../../src/common/digest-hashes.ts';
+import type { GreedCause } from '../../src/common/greed.ts';
 import { Ensemble } from '../support/ensemble.ts';
+import type { Member } from '../support/member.ts';
 import { serverUnderTest } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { withBackgroundClients } from './support/background-clients.ts';
+import { withFlood } from './support/flood.ts';
 import { Random } from './differential/random.ts';
 import { RawConnection, RawSocket } from './raw/connection.ts';
 import { JuteWriter } from './raw/jute.ts';
-import { OpCode } from './raw/operations.ts';
+import { OpCode, type Operation } from './raw/operations.ts';
 import { worldAll } from './raw/records.ts';
 
 const subject = serverUnderTest();
@@ -215,6 +220,125 @@ describe(`misbehaving clients do not affect other clients (${subject})`, () => {
     });
   });
 });
+
+/** A flood of requests for the znode `/flooded`. */
+interface Flood {
+  readonly operation: Operation;
+  readonly outstanding: number;
+  /** Other sessions that get an event for each write. */
+  readonly watchers?: number;
+  /** The writes of the flood that a write of another client may find ahead of it. */
+  readonly aheadMax: number;
+}
+
+const floodedPath = '/flooded';
+/** Of a case, and of its sessions, which send no pings. */
+const floodTimeoutMs = 120_000;
+const writeOf = (bytes: number): Operation => ({
+  op: 'setData',
+  path: floodedPath,
+  data: Buffer.alloc(bytes),
+  version: -1,
+});
+
+const floods: [string, GreedCause, Flood][] = [
+  ['100 writes of 500 kB', 'writeBytes', { operation: writeOf(500_000), outstanding: 100, aheadMax: 5 }],
+  ['5,000 small writes', 'requests', { operation: writeOf(100), outstanding: 5000, aheadMax: 1000 }],
+  [
+    'writes with 100 watchers',
+    'watchEvents',
+    { operation: writeOf(1), outstanding: 900, watchers: 100, aheadMax: 330 },
+  ],
+  [
+    '50,000 reads',
+    'reads',
+    { operation: { op: 'exists', path: floodedPath, watch: false }, outstanding: 50_000, aheadMax: 0 },
+  ],
+];
+
+/** Counts the writes to the flooded znode that the member has in progress at the moment when a write of this connection arrives. */
+async function writesAhead(connection: RawConnection): Promise<number> {
+  // In one packet, so that the member processes both requests in the same step.
+  connection.socket.socket.cork();
+  const replies = [connection.do({ op: 'exists', path: floodedPath, watch: false }), connection.do(writeOf(0))];
+  connection.socket.socket.uncork();
+  const [seen, written] = await Promise.all(replies);
+  assert.ok(seen?.stat !== undefined && written?.stat !== undefined);
+  return written.stat.version - seen.stat.version - 1;
+}
+
+async function get(port: number, path: string): Promise<string> {
+  return (await fetch(`http://127.0.0.1:${port}${path}`, { headers: { authorization: 'digest owner:secret' } })).text();
+}
+
+async function assertNamed(member: Member, greedy: RawConnection, cause: GreedCause): Promise<void> {
+  const { admin, metrics } = member.spec.ports;
+  const causes = async (): Promise<unknown[]> =>
+    ((JSON.parse(await get(admin, '/status')) as AdminStatus).greedyClients ?? []).map((client) => client.cause);
+  await waitFor(`the status names a client for ${cause}`, async () => (await causes()).includes(cause), {
+    timeoutMs: 60_000,
+  });
+  assert.deepEqual(await causes(), [cause]);
+  assert.match(await get(metrics, '/metrics'), new RegExp(`^zabkeeper_greedy_clients\\{key="${cause}"\\} 1`, 'm'));
+  const { connections } = JSON.parse(await get(admin, '/commands/connections')) as {
+    connections: { remote_socket_address: string; greed?: unknown }[];
+  };
+  assert.deepEqual(
+    connections.filter(({ greed }) => greed !== undefined).map((each) => each.remote_socket_address),
+    [`127.0.0.1:${greedy.socket.socket.localPort}`],
+  );
+  const line = new RegExp(`0x${greedy.session.id.toString(16)}.*more than its share`);
+  await waitFor('the log names the session', async () => line.test(await member.logTail(200)));
+}
+
+// Apache ZooKeeper has no fair shares.
+if (subject === 'zabkeeper') {
+  describe('a greedy client slows itself, and is named', () => {
+    let ensemble: Ensemble;
+    before(async () => {
+      ensemble = await Ensemble.start({
+        kind: subject,
+        size: 3,
+        settings: {
+          maxClientCnxns: 0,
+          maxSessionTimeout: floodTimeoutMs,
+          'DigestAuthenticationProvider.superDigest': digestIdentity('owner:secret', 'SHA-1'),
+        },
+      });
+    });
+    after(() => ensemble.stop());
+
+    for (const [name, cause, { operation, outstanding, watchers = 0, aheadMax }] of floods) {
+      it(name, { timeout: floodTimeoutMs }, async (t) => {
+        const [member] = await ensemble.followers();
+        assert.ok(member !== undefined);
+        const open = (): Promise<RawConnection> =>
+          RawConnection.open({ port: member.clientPort, timeoutMs: floodTimeoutMs });
+        const [greedy, other, ...watching] = await Promise.all([
+          open(),
+          open(),
+          ...Array.from({ length: watchers }, open),
+        ]);
+        t.after(() => Promise.all([other.close(), ...[greedy, ...watching].map((connection) => connection.drop())]));
+        await other.do({ op: 'create', path: floodedPath, data: null, acl: worldAll, flags: 1 });
+        for (const watcher of watching) {
+          await watcher.do({ op: 'addWatch', path: floodedPath, mode: 0 });
+          watcher.socket.onFrame = () => undefined;
+        }
+        const ports = ensemble.members.map(({ clientPort }) => clientPort);
+        await withBackgroundClients(ports, () =>
+          withFlood(greedy, operation, outstanding, async () => {
+            await assertNamed(member, greedy, cause);
+            for (let i = 0; i < 10; i++) {
+              const ahead = await writesAhead(other);
+              assert.ok(ahead <= aheadMax, `a write waited behind ${ahead} writes of the greedy client`);
+            }
+          }),
+        );
+      });
+    }
+  });
+}
 
 async function closeAndWait(socket: RawSocket): Promise<void> {
   const closed = once(socket.socket, 'close');

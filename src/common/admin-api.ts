@@ -1,3 +1,4 @@
+import type { Greed } from './greed.ts';
 import type { TimelineJson } from './timeline.ts';
 import type { TlsStatus } from './tls-status.ts';
 
@@ -104,11 +105,18 @@ export interface AdminStatus {
   /** Open client connections. */
   readonly clients: number;
   readonly outstandingRequests: number;
+  /** The clients that it slows because they take more than their share. */
+  readonly greedyClients?: readonly GreedyClient[] | undefined;
   /** A client of the command `snapshot` is downloading one. */
   readonly streamingSnapshot: boolean;
   readonly uptimeMs: number;
   /** Absent if it never purges its log. */
   readonly logRetention?: LogRetention | undefined;
+}
+
+/** The command `sessions` also has its session and its users. */
+export interface GreedyClient extends Greed {
+  readonly address: string;
 }
 
 /** A purge leaves at least this many of the newest transactions in the log, or this many bytes, whichever is less. */
@@ -213,6 +221,8 @@ export interface ConnectedSession {
   /** The number of watched paths. */
   readonly watches?: number | undefined;
   readonly watchedPaths?: readonly string[] | undefined;
+  /** Only while the member slows the client because it takes more than its share. */
+  readonly greed?: Greed | undefined;
 }
 
 /**

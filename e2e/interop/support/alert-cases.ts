@@ -57,6 +57,7 @@ function member(name: SeriesName, { leading, zxid }: { readonly leading: number;
     [name('zabkeeper_data_dir_free_bytes')]: always(8e9),
     [name('zabkeeper_data_dir_volume_bytes')]: always(1e10),
     [name('outstanding_requests')]: always(3),
+    [name('zabkeeper_greedy_clients', 'key="writeBytes"')]: always(0),
     [name('updatelatency', 'quantile="0.99"')]: always(20),
     [name('updatelatency_count')]: growing(300_000),
     [name('connection_rejected')]: always(0),
@@ -186,6 +187,11 @@ export const cases: readonly Case[] = [
     when: '200 requests are outstanding',
     series: { [first('outstanding_requests')]: always(200) },
     alerts: ['ZabkeeperOutstandingRequestsHigh'],
+  },
+  {
+    when: 'a client keeps sending large writes beside others',
+    series: { [first('zabkeeper_greedy_clients', 'key="writeBytes"')]: always(1) },
+    alerts: ['ZabkeeperGreedyClient'],
   },
   {
     when: 'updates are slow',

@@ -173,6 +173,8 @@ export interface Session {
   readonly watches?: number | undefined;
   readonly ephemerals?: number | undefined;
   readonly isConsole?: boolean | undefined;
+  /** Only while its member slows it because it takes more than its share. */
+  readonly slowed?: { readonly evidence: string; readonly waitedMs: number } | undefined;
 }
 
 /** One page of a list that is filtered with `q`, and begins at `offset`. */

@@ -104,7 +104,7 @@ export const USED_KEYS = {
   ),
   globalOutstandingLimit: integer(
     1000,
-    'How many client requests may be in progress before the server stops reading more.',
+    'How many client requests may be in progress before the clients with the most have to wait. A client that is alone may have eight times as many.',
     { min: 1 },
   ),
   'jute.maxbuffer': integer(

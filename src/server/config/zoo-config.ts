@@ -54,7 +54,7 @@ export interface ZooConfig {
   readonly snapshotCompression: SnapshotCompression;
   /** How many committed transactions to keep in memory for learners that are behind (commitLogCount). */
   readonly committedLogEntries: number;
-  /** How many client requests may be in progress before the server stops reading more (globalOutstandingLimit). */
+  /** How many client requests may be in progress before the clients with the most have to wait (globalOutstandingLimit). */
   readonly outstandingRequestsMax: number;
   /** The largest request, in bytes (jute.maxbuffer). */
   readonly frameBytesMax: number;

@@ -48,7 +48,6 @@ function createDriver(react: Reaction) {
       clients: {
         send: note('client.send'),
         close: note('client.close'),
-        setAllPaused: note('client.setAllPaused'),
         setClientPaused: note('client.setClientPaused'),
         flush: note('client.flush'),
       },

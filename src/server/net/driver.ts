@@ -13,7 +13,7 @@ import type { MemberMeter } from './monitoring/member-meter.ts';
 
 /** The network connections through which the driver carries out the member's outputs. */
 export interface Transports {
-  readonly clients: Pick<ClientListener, 'send' | 'close' | 'setAllPaused' | 'setClientPaused' | 'flush'>;
+  readonly clients: Pick<ClientListener, 'send' | 'close' | 'setClientPaused' | 'flush'>;
   readonly learners: Pick<LearnerListener, 'send' | 'sendProposals' | 'sendSnapshot' | 'close' | 'flush'>;
   readonly leader: Pick<LeaderLink, 'send' | 'disconnect' | 'flush'>;
   readonly election: Pick<ElectionTransport, 'send'>;
@@ -149,8 +149,6 @@ export class Driver {
         return clients.send(output.client, output.bytes);
       case 'closeClient':
         return clients.close(output.client, output.reason);
-      case 'pauseClients':
-        return clients.setAllPaused(output.paused);
       case 'pauseClient':
         return clients.setClientPaused(output.client, output.paused);
       case 'sendVote':

@@ -16,7 +16,7 @@ export interface MemberConfig {
   readonly maxSessionTimeoutMs: number;
   /** Maximum size of a request frame (`jute.maxbuffer`). */
   readonly maxFrameBytes: number;
-  /** Reading from all clients pauses while more requests than this are outstanding (`globalOutstandingLimit`). */
+  /** While this many requests are outstanding, the clients that have an equal share of them or more wait (`globalOutstandingLimit`). */
   readonly outstandingRequestsMax: number;
   /** When further requests wait although they have been read. Never if undefined. */
   readonly requestThrottle?: RequestThrottleConfig | undefined;
@@ -74,6 +74,8 @@ export interface MemberConfig {
   readonly containers?: ContainerSettings;
   /** For simulation runs: reply bytes that a client may cause in one step. By default 1 MiB. */
   readonly replyBytesPerStep?: number;
+  /** For tests and simulation runs. Default: `HEAVY_BYTES_MAX`. */
+  readonly heavyBytesMax?: number;
   /** Default: `DEFAULT_BATCH_DELAY`. */
   readonly batchDelay?: BatchDelay;
   /** Whether to maintain a digest of the data tree (`digest.enabled`). See {@link Member.digests}. */

@@ -28,6 +28,7 @@ export function memberStatus(
     sessions: database.sessions.size,
     clients: clients.count,
     outstandingRequests: clients.outstandingRequests,
+    greedyClients: clients.listGreedy(),
     connectionDropProbability: clients.connectionDropProbability,
     pendingSyncs: role.leader?.pendingSyncs ?? 0,
     packetsReceived: clients.framesReceived,

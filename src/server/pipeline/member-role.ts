@@ -112,6 +112,7 @@ export class MemberRole {
     const proposal = this.#leader?.takeProposal(entry.zxid);
     const { header, txn } = proposal ?? decodeLogEntry(entry.bytes);
     const ephemerals = this.#endingEphemerals(header, committed);
+    const framesBefore = clients.framesSent;
     const result = database.apply(header, txn);
     if (committed) digests?.record(entry.zxid, database);
     if (!clients.serving || !committed) return;
@@ -120,6 +121,7 @@ export class MemberRole {
     snapshots.countTransaction(entry.bytes.length);
     this.#leader?.handleApplied(header);
     const request = proposal?.request ?? this.#learner?.takeRequestOf(header);
+    clients.noteCommitted(request, clients.framesSent - framesBefore);
     if (request !== undefined) {
       const error = txn.type === OpCode.error ? txn.error : ReplyCode.ok;
       this.origins.record(request, entry.zxid);

@@ -1,5 +1,6 @@
-import type { Sickness, SyncedLearner } from '../../common/admin-api.ts';
+import type { GreedyClient, Sickness, SyncedLearner } from '../../common/admin-api.ts';
 import type { SessionOrigin } from '../../common/change-stream.ts';
+import type { Greed } from '../../common/greed.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
@@ -34,6 +35,7 @@ export interface MemberStatus {
   readonly sessions: number;
   readonly clients: number;
   readonly outstandingRequests: number;
+  readonly greedyClients: readonly GreedyClient[];
   /** How likely a client that connects is rejected at random (`connectionFreezeTime`). */
   readonly connectionDropProbability: number;
   /** On a serving leader: sync requests that wait for their reply. */
@@ -70,6 +72,8 @@ export interface ClientInfo {
   readonly lastZxid: Zxid;
   /** When the connection is closed if the client stays silent, by the monotonic clock. */
   readonly expiresMs: number;
+  /** Undefined unless the member slows the client because it takes more than its share. */
+  readonly greed: Greed | undefined;
 }
 
 /** Counters since the start, for metrics. */
@@ -85,7 +89,7 @@ export interface MemberCounts {
   ensembleNamesSkipped: number;
   /** Clients that were rejected because too many connected at once. */
   connectionsThrottled: number;
-  /** Times that a client had to wait because too many requests were outstanding. */
+  /** Times that a client had to wait because too many requests or heavy writes were outstanding. */
   requestsDelayed: number;
   /** Requests that failed with ThrottledOp. */
   requestsThrottled: number;

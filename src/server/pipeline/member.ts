@@ -344,7 +344,6 @@ class ZabMember implements Member {
       this.#step.emit({ type: 'saveSnapshot', source: this.#database.snapshot() });
     }
     this.#database.compact();
-    this.#clients.limitOutstanding();
     if (this.#shutdown.advance(nowMs, this.#clients, this.#role.leader, () => this.#transferBeforeStop())) this.#stop();
     this.#replies.flush(this.#step.outputs);
     if (this.#hasStopped) this.#step.emit({ type: 'stopped' });

@@ -110,10 +110,8 @@ export type MemberOutput =
   | { readonly type: 'toClient'; readonly client: ClientId; readonly bytes: Uint8Array }
   /** Close the connection after all earlier output is written. No `clientClosed` input follows. */
   | { readonly type: 'closeClient'; readonly client: ClientId; readonly reason: CloseReason }
-  /** Pause or resume reading from all clients, including new ones. */
-  | { readonly type: 'pauseClients'; readonly paused: boolean }
   /**
-   * Pause or resume reading from one client that requests more than it receives. While it is paused, each time
+   * Pause or resume reading from one client that requests more than it receives, or than its share. While it is paused, each time
    * everything sent to it is written, a `clientDrained` input must follow.
    */
   | { readonly type: 'pauseClient'; readonly client: ClientId; readonly paused: boolean }

@@ -50,13 +50,20 @@ function throttles(random: SeededRandom): Pick<MemberConfig, 'connectionThrottle
 
 /** Replaces the short timeouts and the throttles, which would hide how long the outage of a real ensemble is. */
 export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMemberConfig {
-  const { connectionThrottle: _connections, requestThrottle: _requests, ...settings } = config;
+  const { connectionThrottle: _connections, requestThrottle: _requests, heavyBytesMax: _heavy, ...settings } = config;
   return {
     ...settings,
     zab: { ...config.zab, tickTimeMs: DEFAULT_TICK_TIME_MS, syncLimitTicks: 5, detectsSickMembers: true },
+    outstandingRequestsMax: 1_000,
     snapshotEveryTransactions: 100_000,
     readOnlyAfterMs: undefined,
   };
+}
+
+/** On a third of the members nearly every request waits for its share, and on another third every write waits for its turn. */
+function fairShares(serverId: ServerId): Pick<MemberConfig, 'outstandingRequestsMax' | 'heavyBytesMax'> {
+  if (serverId % 3 === 1) return { outstandingRequestsMax: 1_000, heavyBytesMax: 100 };
+  return { outstandingRequestsMax: serverId % 3 === 2 ? 2 : 1_000 };
 }
 
 /** Limits are much smaller than in production, so that every run reaches them. */
@@ -77,7 +84,7 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
     minSessionTimeoutMs: 1_000,
     maxSessionTimeoutMs: 10_000,
     maxFrameBytes: 0xfffff,
-    outstandingRequestsMax: 1_000,
+    ...fairShares(serverId),
     ...throttles(random),
     snapshotEveryTransactions: random.pick([15, 100, 100_000]),
     // The simulated administrator changes the configuration without credentials.

@@ -284,7 +284,6 @@ export class SimulatedServer {
         this.feed.handleSynced(output.token);
         return;
       case 'nextConfiguration':
-      case 'pauseClients':
         return;
       case 'log':
         this.dependencies.onServerLog?.(this.id, output.message, output.fields);

@@ -1,7 +1,13 @@
 import { replace } from './mutant.ts';
-import type { Mutant } from './mutant.ts';
+import type { Mutant, TestName } from './mutant.ts';
 
-/** Defects of the limits for requests and new sessions. */
+const FAIR_SHARES = 'server/pipeline/clients/fair-shares.ts';
+
+function fairSharesTest(name: string): TestName {
+  return { file: 'server/pipeline/clients/fair-shares.test.ts', name };
+}
+
+/** Defects of the limits for requests and new sessions, and of fair shares. */
 export const THROTTLE_MUTANTS: readonly Mutant[] = [
   {
     name: 'a request overtakes an earlier one of the same client that has to wait',
@@ -34,10 +40,55 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/clients/client-backpressure.ts',
-        '(client.pendingRequests.length > 0 || this.#throttle.waiting.has(client))',
+        '(!client.isBehind || client.pendingRequests.length > 0)',
         'client.pendingRequests.length > 0',
       ),
     ],
+  },
+  {
+    name: 'fair shares: a short request overtakes a write of the same client that waits for its turn',
+    killedBy: 'throttling',
+    replacements: [
+      replace(
+        'server/pipeline/clients/client-backpressure.ts',
+        'if (!client.isPaused) {',
+        'if (!client.isPaused || (this.#shares.waiting.has(client) && frame.length < 40)) {',
+      ),
+    ],
+  },
+  {
+    name: 'fair shares: the weight of a completed write is never released',
+    killedBy: fairSharesTest('clients with large writes take turns'),
+    replacements: [replace('server/pipeline/clients/clients.ts', 'this.#order.heavyWrites.remove(request);', '')],
+  },
+  {
+    name: 'fair shares: at the limit, all clients with outstanding requests wait',
+    killedBy: fairSharesTest('at the limit of outstanding requests, a second client still gets an equal share'),
+    replacements: [replace(FAIR_SHARES, ' && own * busyClients >= limit', '')],
+  },
+  {
+    name: 'fair shares: a heavy write overtakes those that wait for their turn',
+    killedBy: fairSharesTest('a large write does not overtake one that waits, even if there is room when it arrives'),
+    replacements: [replace(FAIR_SHARES, 'this.#waiting.size === 0 && ', '')],
+  },
+  {
+    name: 'fair shares: the writers of other members do not count as other clients',
+    killedBy: fairSharesTest(
+      'a client that is alone has eight times as many large writes in progress, until any member has another writer',
+    ),
+    replacements: [replace(FAIR_SHARES, 'this.#otherRequestMs = this.#step.nowMs;', '')],
+  },
+  {
+    name: 'fair shares: watch events do not weigh on the client that causes them',
+    killedBy: fairSharesTest('small writes that cause many watch events count as heavy'),
+    replacements: [replace('server/pipeline/clients/heavy-writes.ts', ' + events * EVENT_BYTES', '')],
+  },
+  {
+    name: 'fair shares: a client gets any number of short reads in a step',
+    killedBy: fairSharesTest(
+      'a client gets a thousand short reads in a step, and is named if it keeps asking for more',
+    ),
+    replacements: [replace('server/pipeline/clients/request-order.ts', 'client.readsInStep++;', '')],
   },
   {
     name: 'any number of clients connects at once',

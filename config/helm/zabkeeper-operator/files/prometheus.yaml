@@ -171,6 +171,15 @@
               summary: "Member {{ $labels.namespace }}/{{ $labels.pod }} is overloaded: {{ $value | humanize }} requests are waiting on average."
               description: Check its CPU limit and its disk (fsynctime), and whether a client sends more requests than usual.
               runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperoutstandingrequestshigh
+          - alert: ZabkeeperGreedyClient
+            expr: zabkeeper_greedy_clients{job="zabkeeper"} > 0
+            for: 5m
+            labels:
+              severity: warning
+            annotations:
+              summary: Member {{ $labels.namespace }}/{{ $labels.pod }} slows {{ $value }} of its clients, which take more than their share ({{ $labels.key }}).
+              description: The other clients go first. The member's log and the console name the client. Check whether its load is intended.
+              runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeepergreedyclient
           - alert: ZabkeeperUpdateLatencyHigh
             expr: |
               updatelatency{job="zabkeeper",quantile="0.99"} > 500

@@ -1,4 +1,5 @@
 import type { ConnectedSession } from '../../../common/admin-api.ts';
+import { describeGreed } from '../../../common/greed.ts';
 import type { Session, SessionList, SessionView } from '../api.ts';
 import { Cached, CachedByKey } from '../cache.ts';
 import type { Deployment } from '../deployment.ts';
@@ -17,7 +18,7 @@ const SLOW_REFRESH_MS = 4000;
 const RATE_WINDOW_MS_MAX = 120_000;
 
 interface Inventory {
-  /** The busiest first. */
+  /** Those that are slowed first, and then the busiest. */
   readonly sessions: ReadonlyMap<string, Session>;
   readonly ephemerals: PathsBySession;
   readonly notes: readonly string[];
@@ -92,7 +93,7 @@ export class Sessions {
     const { ephemerals } = owned;
     const samples = new Map<string, Sample>();
     const connected = answers.flatMap(({ member, answer, atMs }) =>
-      answer.map(({ id, address, port, users, received, connectedAtMs, timeoutMs, watches }): Session => {
+      answer.map(({ id, address, port, users, received, connectedAtMs, timeoutMs, watches, greed }): Session => {
         const sample = { atMs, received, connectedAtMs };
         samples.set(id, sample);
         const host = address.replace(/^::ffff:(?=\d+\.)/, '');
@@ -108,11 +109,17 @@ export class Sessions {
           requestsPerSecond: rateOf(sample, this.#samples.get(id)),
           ephemerals: ephemerals.get(id)?.length ?? 0,
           isConsole: id === member.sessionId,
+          slowed: greed && { evidence: describeGreed(greed), waitedMs: greed.waitedMs },
         };
       }),
     );
     this.#samples = samples;
-    connected.sort((a, b) => (b.requestsPerSecond ?? 0) - (a.requestsPerSecond ?? 0) || a.id.localeCompare(b.id));
+    connected.sort(
+      (a, b) =>
+        Number(b.slowed !== undefined) - Number(a.slowed !== undefined) ||
+        (b.requestsPerSecond ?? 0) - (a.requestsPerSecond ?? 0) ||
+        a.id.localeCompare(b.id),
+    );
     const sessions = new Map(connected.map((session) => [session.id, session]));
     for (const [id, paths] of ephemerals) sessions.getOrInsert(id, { id, ephemerals: paths.length });
     const columnNotes = [];

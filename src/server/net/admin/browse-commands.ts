@@ -32,7 +32,7 @@ export function sessionsFields(view: ServerView, query: URLSearchParams): Comman
   const sessions = openConnections(view)
     .filter(([{ sessionId }]) => sessionId !== 0n && (id === null || id === formatSessionId(sessionId)))
     .filter(([{ client }]) => path === null || isWatching(path, client))
-    .map(([{ client, sessionId, address, identities, received, timeoutMs }, connection]): ConnectedSession => ({
+    .map(([{ client, sessionId, address, identities, received, timeoutMs, greed }, connection]): ConnectedSession => ({
       id: formatSessionId(sessionId),
       address,
       port: connection.port,
@@ -40,6 +40,7 @@ export function sessionsFields(view: ServerView, query: URLSearchParams): Comman
       received,
       connectedAtMs: connection.establishedAtMs,
       timeoutMs,
+      greed,
       watches: watchedPathCountOf(client),
       watchedPaths: id === null ? undefined : firstPage(watchedPaths(client), (each) => each.length),
     }));

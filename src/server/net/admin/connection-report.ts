@@ -71,6 +71,7 @@ function sessionFields(client: ClientInfo, connection: ConnectionInfo): Record<s
     min_latency: Math.round(latency.minMs),
     avg_latency: Math.round(latency.averageMs),
     max_latency: Math.round(latency.maxMs),
+    ...(client.greed && { greed: client.greed }),
   };
 }
 

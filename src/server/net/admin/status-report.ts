@@ -45,6 +45,7 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     tls: view.tls.status(),
     clients: view.connections.count,
     outstandingRequests: status.outstandingRequests,
+    greedyClients: status.greedyClients,
     streamingSnapshot: view.snapshotRequests.streaming,
     uptimeMs: Date.now() - view.startedAtMs,
     logRetention: logRetentionOf(view.config),

@@ -52,7 +52,7 @@ const REQUESTS = new BytePool();
 /**
  * The socket of one client. Splits what arrives into requests, and collects responses until {@link flush} sends them in one write.
  *
- * The member decides when reading pauses: while the server has too many requests in progress, or while enough requests of this client wait.
+ * The member decides when reading pauses: while enough requests of this client wait.
  */
 export class ClientConnection {
   readonly id: number;
@@ -67,18 +67,15 @@ export class ClientConnection {
   readonly #queue: SendQueue;
   readonly #events: ConnectionEvents;
   #unsent: Uint8Array[] = [];
-  #allPaused: boolean;
   #clientPaused = false;
   #isBehind = false;
   #closed = false;
 
-  /** @param allPaused See {@link setAllPaused}. */
   constructor(
     id: number,
     socket: Socket,
     security: ConnectionSecurity,
     frameBytesMax: number,
-    allPaused: boolean,
     events: ConnectionEvents,
   ) {
     this.id = id;
@@ -89,7 +86,6 @@ export class ClientConnection {
     this.#socket = socket;
     this.#queue = new SendQueue(socket);
     this.#events = events;
-    this.#allPaused = allPaused;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_AFTER_MS);
     const splitter = new FrameSplitter(
@@ -108,7 +104,6 @@ export class ClientConnection {
     socket.on('error', (error) => this.#end({ code: undefined, text: error.message }));
     socket.on('close', () => this.#end({ code: undefined, text: 'the client closed the connection' }));
     socket.on('drain', () => this.#onDrain());
-    if (allPaused) socket.pause();
   }
 
   /** Sends the answer to a four-letter word. See {@link sendText}. */
@@ -141,16 +136,12 @@ export class ClientConnection {
     }
   }
 
-  /** Pauses or resumes reading because the server as a whole has too many requests in progress. */
-  setAllPaused(paused: boolean): void {
-    this.#allPaused = paused;
-    this.#updateReading();
-  }
-
-  /** Pauses or resumes reading because this client requested more than it has read yet. */
+  /** Pauses or resumes reading because this client requested more than it has read yet, or more than its share. */
   setClientPaused(paused: boolean): void {
     this.#clientPaused = paused;
-    this.#updateReading();
+    if (this.#closed) return;
+    if (paused) this.#socket.pause();
+    else this.#socket.resume();
   }
 
   /** Closes the connection after everything sent has left. */
@@ -192,12 +183,6 @@ export class ClientConnection {
       this.#isBehind = false;
       this.#events.drained(this);
     }
-  }
-
-  #updateReading(): void {
-    if (this.#closed) return;
-    if (this.#allPaused || this.#clientPaused) this.#socket.pause();
-    else this.#socket.resume();
   }
 
   #end(reason: ConnectionEnd): void {

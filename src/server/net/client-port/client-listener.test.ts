@@ -240,15 +240,3 @@ test('the end of a paused client is noticed, so that its throttled requests can 
   socket.end();
   await until('the connection is closed', () => events.includes('closed 1'));
 });
-
-test('while all clients are paused no request is read, not even from new clients', async () => {
-  const { listener, events, port, socket: early } = await startWithClient();
-  listener.setAllPaused(true);
-  early.write(frames('two'));
-  const late = await connectTo(port);
-  late.write(frames('three'));
-  await until('the new client', () => listener.count === 2);
-  assert.equal(events.length, 2);
-  listener.setAllPaused(false);
-  await until('the requests of both', () => events.includes('frame 1 two') && events.includes('frame 2 three'));
-});

@@ -67,7 +67,6 @@ export class ClientListener implements ConnectionsView {
   #sessionlessTimer: NodeJS.Timeout | undefined;
   readonly #unflushed = new Set<ClientConnection>();
   #nextId = 1;
-  #allPaused = false;
   readonly #counts = { rejected: 0, requested: 0, dropped: 0, sessionlessExpired: 0, bytesReceived: 0, bytesSent: 0 };
 
   constructor(limits: ClientLimits, events: ClientEvents, logger: Logger, rejections: RejectionLog) {
@@ -127,12 +126,6 @@ export class ClientListener implements ConnectionsView {
     this.#forget(connection);
   }
 
-  /** Pauses or resumes reading from all clients, including future ones. */
-  setAllPaused(paused: boolean): void {
-    this.#allPaused = paused;
-    for (const connection of this.#connections.values()) connection.setAllPaused(paused);
-  }
-
   /** Pauses or resumes reading from one client. While it is paused, `drained` reports each time that it has caught up. */
   setClientPaused(client: ClientId, paused: boolean): void {
     this.#connections.get(client)?.setClientPaused(paused);
@@ -157,7 +150,7 @@ export class ClientListener implements ConnectionsView {
       socket.destroy();
       return;
     }
-    const connection = new ClientConnection(this.#nextId++, socket, security, frameBytesMax, this.#allPaused, {
+    const connection = new ClientConnection(this.#nextId++, socket, security, frameBytesMax, {
       received: (bytes) => void (this.#counts.bytesReceived += bytes),
       frame: (from, frame) => this.#frame(from, frame),
       fourLetterWord: (from, word, argument) => void this.#fourLetterWord(from, word, argument),

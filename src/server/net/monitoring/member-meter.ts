@@ -70,7 +70,6 @@ export class MemberMeter {
   entriesQueued = 0;
 
   /* clients */
-  pauses = 0;
   /** Client connections closed because this server was not part of a quorum. */
   closedWhileNotServing = 0;
 
@@ -152,9 +151,6 @@ export class MemberMeter {
         if (entries > 0) this.#queued(output.ticket, entries, newestCreatedMs(output.operations), nowMs);
         break;
       }
-      case 'pauseClients':
-        if (output.paused) this.pauses++;
-        break;
       case 'role':
         this.#changeRole(output.role, nowMs);
         break;

@@ -1,3 +1,4 @@
+import { GREED_CAUSES } from '../../../common/greed.ts';
 import { FULL_VERSION } from '../../version.ts';
 import { votersOf } from '../../config/ensemble.ts';
 import type { Quota, QuotaAmount } from '../../../state/database/types.ts';
@@ -42,7 +43,7 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
   list.gauge('zabkeeper_serving', Number(serving), '1 if the server is part of a quorum and answers clients, else 0');
   list.gauge('zabkeeper_leading', Number(leading), '1 if the server is the leader of a quorum, else 0');
   list.gauge('zabkeeper_voter', Number(votes), '1 if the server votes, 0 if it is an observer');
-  const { sizeBytes, sizeBytesMax = 0, counts, sickness } = view.status();
+  const { sizeBytes, sizeBytesMax = 0, counts, sickness, greedyClients } = view.status();
   const sicknesses = Object.entries(counts.sicknesses);
   list.gauges(
     'zabkeeper_sick',
@@ -56,6 +57,11 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
     'zabkeeper_data_size_rejections_total',
     counts.dataSizeRejections,
     'Writes that this server rejected as the leader, because the znodes had reached their limit',
+  );
+  list.gauges(
+    'zabkeeper_greedy_clients',
+    GREED_CAUSES.map((cause) => [cause, greedyClients.filter((client) => client.cause === cause).length]),
+    'Connections that the server slows because they take more than their share, by cause',
   );
   const byName = connections.latencies.byName();
   list.distributions('zabkeeper_request_latency', byName, 'Latency of sampled requests in ms, by type of request');
@@ -192,7 +198,7 @@ function addQuotas(view: ServerView, list: MetricList): void {
 /** What the keys `connectionMaxTokens`, `requestThrottleLimit` and those after them do. */
 function addThrottles(view: ServerView, list: MetricList): void {
   const { counts, connectionDropProbability } = view.status();
-  const { meter, stateMeter } = view;
+  const { stateMeter } = view;
   list.summary(
     'connection_token_deficit',
     stateMeter.tokenDeficit,
@@ -205,8 +211,8 @@ function addThrottles(view: ServerView, list: MetricList): void {
   );
   list.counter(
     'request_throttle_wait_count',
-    meter.pauses + counts.requestsDelayed,
-    'Times that the server paused reading from all clients, or that a client had to wait',
+    counts.requestsDelayed,
+    'Times that a client had to wait because too many requests or heavy writes were outstanding',
   );
   list.distribution('request_throttle_queue_time_ms', stateMeter.delayMs, 'Time that delayed requests waited, in ms');
   list.counter('throttled_ops', counts.requestsThrottled, 'Requests that failed because they had waited too long');

@@ -1,5 +1,7 @@
 import type { Step } from '../step.ts';
 import type { Client, DeferredFrame } from './client.ts';
+import type { FairShares } from './fair-shares.ts';
+import type { GreedyClients } from './greedy-clients.ts';
 import type { RequestThrottle } from './request-throttle.ts';
 import { QUEUED_READ_COST_MAX } from '../request-types.ts';
 
@@ -26,29 +28,39 @@ export interface FrameHandler {
   processLate(client: Client, frame: DeferredFrame): void;
 }
 
+/** What decides whether a request has to wait for those of other clients, and what reports it. */
+interface Limits {
+  readonly throttle: RequestThrottle;
+  readonly shares: FairShares;
+  readonly greedy: GreedyClients;
+}
+
 /**
- * Pauses clients that request more than they receive, and all that request more while too many requests are
- * outstanding. Their further requests wait here or, unread, in their sockets.
+ * Pauses clients that request more than they receive, or more than their share. Their further requests wait here or, unread, in their
+ * sockets.
  */
 export class ClientBackpressure {
   readonly #bytesPerStep: number;
   readonly #throttle: RequestThrottle;
+  readonly #shares: FairShares;
+  readonly #greedy: GreedyClients;
   readonly #step: Step;
   readonly #handler: FrameHandler;
   readonly #finished: (client: Client) => void;
   readonly #paused = new Set<Client>();
-  #areAllPaused = false;
 
   /** @param finished Called when all frames of a disconnected client are processed. */
   constructor(
     bytesPerStep: number,
-    throttle: RequestThrottle,
+    { throttle, shares, greedy }: Limits,
     step: Step,
     handler: FrameHandler,
     finished: (client: Client) => void,
   ) {
     this.#bytesPerStep = bytesPerStep;
     this.#throttle = throttle;
+    this.#shares = shares;
+    this.#greedy = greedy;
     this.#step = step;
     this.#handler = handler;
     this.#finished = finished;
@@ -58,7 +70,7 @@ export class ClientBackpressure {
   handleFrame(client: Client, frame: Uint8Array): void {
     if (!client.isPaused) {
       const isThrottled = this.#throttle.mustWait(client, frame);
-      if (!isThrottled && !this.#isOverLimit(client)) {
+      if (!isThrottled && this.#mayContinue(client) && this.#shares.admit(client, frame)) {
         this.#handler.process(client, frame);
         return;
       }
@@ -75,28 +87,46 @@ export class ClientBackpressure {
   /** Lets the further frames of a client wait until {@link handleDrain}. */
   handleBehind(client: Client): void {
     client.isBehind = true;
+    // From now on it waits for its own reading, and not for this server.
+    this.#greedy.endWait(client);
     this.#updateSocket(client);
   }
 
   /** Continues with the deferred frames, because the client has received everything that was sent to it. */
   handleDrain(client: Client): void {
     client.isBehind = false;
-    if (client.isPaused && !this.#throttle.waiting.has(client)) this.#continue(client);
+    if (client.isPaused && !this.#waitsForTurn(client)) this.#continue(client);
     this.#updateSocket(client);
+  }
+
+  /** Processes the waiting writes of a paused client that has disconnected, and then calls `finished`. */
+  finishDisconnected(client: Client): void {
+    client.isDisconnected = true;
+    if (!this.#waitsForTurn(client)) this.#continue(client);
+  }
+
+  /** Whether the next request of the client waits until {@link admitWaiting} lets it in. */
+  #waitsForTurn(client: Client): boolean {
+    return this.#throttle.waiting.has(client) || this.#shares.waiting.has(client);
   }
 
   /** True if {@link admitWaiting} can let a request in. */
   get canAdmitWaiting(): boolean {
-    return this.#throttle.waiting.size > 0 && !this.#throttle.isFull;
+    return this.#shares.canAdmitWaiting || (this.#throttle.waiting.size > 0 && !this.#throttle.isFull);
   }
 
-  /** Continues with the requests that waited because too many were outstanding, as far as the limit allows. */
+  /** Continues with the requests that waited for their turn, as far as the limits allow. */
   admitWaiting(): void {
+    if (!this.canAdmitWaiting) return;
+    const proceed = (client: Client): void => {
+      this.#continue(client);
+      this.#updateSocket(client);
+    };
+    this.#shares.admitWaiting(proceed);
     for (const client of this.#throttle.waiting) {
       if (this.#throttle.isFull) return;
       this.#throttle.remove(client);
-      this.#continue(client);
-      this.#updateSocket(client);
+      proceed(client);
     }
   }
 
@@ -105,33 +135,12 @@ export class ClientBackpressure {
     return this.#paused;
   }
 
-  /** True while reading from all clients is paused, because too many requests are outstanding. */
-  get areAllPaused(): boolean {
-    return this.#areAllPaused;
-  }
-
   /**
-   * Pauses reading from all clients above the limit of outstanding requests, and resumes below half of it, so that the
-   * state does not change with every request.
-   */
-  limitOutstanding(outstanding: number, outstandingMax: number): void {
-    const paused = outstanding > (this.#areAllPaused ? outstandingMax / 2 : outstandingMax);
-    if (paused === this.#areAllPaused) return;
-    this.#areAllPaused = paused;
-    this.#step.emit({ type: 'pauseClients', paused });
-  }
-
-  /**
-   * True if the client may be silent because of this server: it has paused reading from all clients, or from this one
-   * until its writes are committed or admitted. A client that is paused because it does not read its replies can still
-   * time out.
+   * True if the client may be silent because of this server, which has paused reading from it. A client that is paused only because it
+   * does not read its replies can still time out.
    */
   isReadPaused(client: Client): boolean {
-    if (client.isDisconnected) return false;
-    return (
-      this.#areAllPaused ||
-      (client.isPaused && (client.pendingRequests.length > 0 || this.#throttle.waiting.has(client)))
-    );
+    return client.isPaused && !client.isDisconnected && (!client.isBehind || client.pendingRequests.length > 0);
   }
 
   /** Removes a client whose connection is closed. */
@@ -139,10 +148,12 @@ export class ClientBackpressure {
     client.deferredFrames.clear();
     this.#paused.delete(client);
     this.#throttle.remove(client);
+    this.#shares.remove(client);
+    this.#greedy.remove(client);
   }
 
   #continue(client: Client): void {
-    while (client.isDisconnected || !this.#isOverLimit(client)) {
+    while (client.isDisconnected || this.#mayContinue(client)) {
       const next = client.deferredFrames.peek();
       if (next === undefined) {
         this.#resume(client);
@@ -152,6 +163,8 @@ export class ClientBackpressure {
         this.#throttle.add(client);
         return;
       }
+      if (!this.#shares.admit(client, next.frame)) return;
+      this.#greedy.endWait(client);
       client.deferredFrames.shift();
       client.deferredBytes -= DEFERRED_FRAME_BYTES + next.frame.length;
       this.#handler.processLate(client, next);
@@ -165,6 +178,7 @@ export class ClientBackpressure {
       this.#finished(client);
       return;
     }
+    this.#greedy.endWait(client);
     client.isPaused = false;
     this.#paused.delete(client);
   }
@@ -176,7 +190,9 @@ export class ClientBackpressure {
     this.#step.emit({ type: 'pauseClient', client: client.id, paused });
   }
 
-  #isOverLimit({ isBehind, replyBytes, queuedReadCost }: Client): boolean {
-    return isBehind || replyBytes >= this.#bytesPerStep || queuedReadCost >= QUEUED_READ_COST_MAX;
+  /** False if the client has to receive replies first. */
+  #mayContinue(client: Client): boolean {
+    if (client.isBehind || client.queuedReadCost >= QUEUED_READ_COST_MAX) return false;
+    return this.#shares.mayReadMore(client, this.#bytesPerStep);
   }
 }

@@ -1,4 +1,4 @@
-import type { ClientId, CloseReason } from '../client-connection.ts';
+import type { CloseReason } from '../client-connection.ts';
 import type { ExpiryQueue } from '../sessions/expiry-queue.ts';
 import type { Step } from '../step.ts';
 import type { ClientBackpressure } from './client-backpressure.ts';
@@ -11,21 +11,13 @@ const SESSIONLESS_TIMEOUT_MS = 10_000;
 /** Closes the connections of silent clients. A client that this server does not read from is not silent. */
 export class ClientTimeouts {
   readonly #expiry: ExpiryQueue<Client>;
-  readonly #clients: ReadonlyMap<ClientId, Client>;
   readonly #backpressure: ClientBackpressure;
   readonly #step: Step;
   readonly #close: CloseClient;
 
   /** @param expiry Shared with the `RequestRouter`, which extends the timeout of a client for each request. */
-  constructor(
-    expiry: ExpiryQueue<Client>,
-    clients: ReadonlyMap<ClientId, Client>,
-    backpressure: ClientBackpressure,
-    step: Step,
-    close: CloseClient,
-  ) {
+  constructor(expiry: ExpiryQueue<Client>, backpressure: ClientBackpressure, step: Step, close: CloseClient) {
     this.#expiry = expiry;
-    this.#clients = clients;
     this.#backpressure = backpressure;
     this.#step = step;
     this.#close = close;
@@ -72,7 +64,7 @@ export class ClientTimeouts {
   touchPausedSessions(service: RequestService): void {
     const backpressure = this.#backpressure;
     // This runs for each PING of the leader, and each sync causes one. So do not visit all clients every time.
-    for (const client of backpressure.areAllPaused ? this.#clients.values() : backpressure.pausedClients) {
+    for (const client of backpressure.pausedClients) {
       if (client.phase === 'open' && backpressure.isReadPaused(client)) service.touch(client);
     }
   }

@@ -1,4 +1,5 @@
 import { Fifo } from '../../../common/fifo.ts';
+import type { Greed } from '../../../common/greed.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import type { ApplyResult } from '../../../state/database/types.ts';
@@ -11,6 +12,7 @@ import type { TrackedSession } from '../sessions/session-tracker.ts';
 import type { ClientId, CloseReason } from '../client-connection.ts';
 import type { ClientInfo } from '../member-status.ts';
 import type { Dialect } from './dialect.ts';
+import type { Waits } from './greedy-clients.ts';
 
 /**
  * The phases of a connection, in order: `new` until the ConnectRequest arrives, `waiting` while too many clients
@@ -69,7 +71,15 @@ export class Client implements Expirable {
    * Bytes of replies and events written in this step. Expensive work with a short reply is added as if it were bytes.
    */
   replyBytes = 0;
-  /** The client requested more than it has received. Its frames wait in {@link deferredFrames}. */
+  /** Reads that were answered in this step without waiting for a write. */
+  readsInStep = 0;
+  /** The weight of its heavy writes in progress. See `HeavyWrites`. */
+  heavyBytes = 0;
+  /** The watch events that one of its recent writes has caused on this member, on average. */
+  eventBytesPerWrite = 0;
+  /** Undefined until it has to wait because it takes more than its share. */
+  waits: Waits | undefined;
+  /** The client requested more than it has received, or more than its share. Its frames wait in {@link deferredFrames}. */
   isPaused = false;
   readonly deferredFrames = new Fifo<DeferredFrame>();
   /** The memory of {@link deferredFrames}. */
@@ -108,7 +118,7 @@ export class Client implements Expirable {
 }
 
 /** The state of a connection for administrators. */
-export function describeClient(client: Client): ClientInfo {
+export function describeClient(client: Client, greed: Greed | undefined): ClientInfo {
   return {
     client: client.id,
     address: client.address,
@@ -121,6 +131,7 @@ export function describeClient(client: Client): ClientInfo {
     lastCxid: client.lastCxid,
     lastZxid: client.lastZxid,
     expiresMs: client.expiresMs,
+    greed,
   };
 }
 
@@ -167,6 +178,8 @@ export class PendingRequest {
   result: ApplyResult | undefined;
   /** The share of a read in {@link Client.queuedReadCost}. */
   readCost = 0;
+  /** The share of a write in {@link Client.heavyBytes}. */
+  heavyBytes = 0;
 
   constructor(client: Client, xid: number, type: number, frame: Uint8Array, offset: number, isReady: boolean) {
     this.client = client;

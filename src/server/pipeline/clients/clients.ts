@@ -1,3 +1,4 @@
+import type { GreedyClient } from '../../../common/admin-api.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { Random, SessionId } from '../../../common/types.ts';
 import type { ApplyResult, Database } from '../../../state/database/types.ts';
@@ -13,6 +14,9 @@ import type { ClientInfo } from '../member-status.ts';
 import { ClientBackpressure, REPLY_BYTES_PER_STEP } from './client-backpressure.ts';
 import { ClientTimeouts } from './client-timeouts.ts';
 import { Client, describeClient, type CloseClient, type PendingRequest } from './client.ts';
+import { FairShares, HEAVY_BYTES_MAX } from './fair-shares.ts';
+import { GreedyClients } from './greedy-clients.ts';
+import { countEvents, HeavyWrites } from './heavy-writes.ts';
 import { LimitLog } from './limit-log.ts';
 import { Logins } from './logins.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';
@@ -40,6 +44,8 @@ export class Clients {
   readonly #order: RequestOrder;
   readonly #logins: Logins;
   readonly #throttle: RequestThrottle;
+  readonly #shares: FairShares;
+  readonly #greedy: GreedyClients;
   readonly #backpressure: ClientBackpressure;
   readonly #opener: SessionOpener;
   readonly #router: RequestRouter;
@@ -64,9 +70,12 @@ export class Clients {
     const close: CloseClient = (client, reason) => this.close(client, reason);
     const limitLog = new LimitLog(step);
     const expiry = new ExpiryQueue<Client>(config.zab.tickTimeMs);
-    this.#order = new RequestOrder(readService, writeResponder, close, config.largeRequests);
+    const heavyWrites = new HeavyWrites(config.heavyBytesMax ?? HEAVY_BYTES_MAX);
+    this.#order = new RequestOrder(readService, writeResponder, close, heavyWrites, config.largeRequests);
     this.#logins = new Logins(config, replies, step.counts, close);
     this.#throttle = new RequestThrottle(config.requestThrottle, this.#order, step, limitLog);
+    this.#greedy = new GreedyClients(step, limitLog);
+    this.#shares = new FairShares(config.outstandingRequestsMax, this.#order, this.#greedy, step);
     const admission = new SessionAdmission(config.connectionThrottle, random, step, limitLog, observer);
     this.#opener = new SessionOpener(config, database, step, replies, sessionIds, admission, {
       close,
@@ -78,6 +87,7 @@ export class Clients {
       logins: this.#logins,
       order: this.#order,
       throttle: this.#throttle,
+      shares: this.#shares,
       expiry,
       replies,
       limitLog,
@@ -87,12 +97,12 @@ export class Clients {
     });
     this.#backpressure = new ClientBackpressure(
       config.replyBytesPerStep ?? REPLY_BYTES_PER_STEP,
-      this.#throttle,
+      { throttle: this.#throttle, shares: this.#shares, greedy: this.#greedy },
       step,
       this.#router,
       (client) => this.#remove(client),
     );
-    this.#timeouts = new ClientTimeouts(expiry, this.#clients, this.#backpressure, step, close);
+    this.#timeouts = new ClientTimeouts(expiry, this.#backpressure, step, close);
   }
 
   get serving(): boolean {
@@ -102,12 +112,14 @@ export class Clients {
   /** The member has a quorum: serves all clients, including those that waited for it. */
   startServing(service: RequestService, epoch: number): void {
     this.#router.service = service;
+    this.#order.heavyWrites.clear();
     this.#opener.start(epoch);
   }
 
   /** The member has no quorum, and serves only clients that accept this. */
   startReadOnly(service: RequestService): void {
     this.#router.service = service;
+    this.#order.heavyWrites.clear();
     this.#opener.start(undefined);
   }
 
@@ -132,6 +144,11 @@ export class Clients {
     return this.#order.outstanding;
   }
 
+  /** Replies and events since the start. */
+  get framesSent(): number {
+    return this.#replies.framesSent;
+  }
+
   get framesReceived(): number {
     return this.#framesReceived;
   }
@@ -141,7 +158,11 @@ export class Clients {
   }
 
   list(): ClientInfo[] {
-    return [...this.#clients.values()].map(describeClient);
+    return [...this.#clients.values()].map((client) => describeClient(client, this.#greedy.greedOf(client)));
+  }
+
+  listGreedy(): GreedyClient[] {
+    return this.#greedy.list();
   }
 
   handleConnect(id: ClientId, address: string, security: ConnectionSecurity | undefined): void {
@@ -156,7 +177,7 @@ export class Clients {
   handleDisconnect(id: ClientId): void {
     const client = this.#clients.get(id);
     if (client === undefined) return;
-    if (this.#throttle.waiting.has(client) && !this.#throttle.config.dropsDisconnected) client.isDisconnected = true;
+    if (client.isPaused && !this.#throttle.config.dropsDisconnected) this.#backpressure.finishDisconnected(client);
     else this.#remove(client);
   }
 
@@ -206,9 +227,21 @@ export class Clients {
   /** Completes a write or sync, and replies to it and to the reads after it. */
   completeRequest(request: PendingRequest, error: number, result: ApplyResult | undefined): void {
     const { client } = request;
+    this.#order.heavyWrites.remove(request);
     if (client.phase === 'closed') return;
     if (request.type === OpCode.createSession) this.completeHandshake(client, error === ReplyCode.ok);
     else this.#order.complete(request, error, result, this.#router.service);
+  }
+
+  /**
+   * Notes the cost of a committed transaction.
+   *
+   * @param request Undefined if it came from no client of this member.
+   * @param events The watch events that it has caused on this member.
+   */
+  noteCommitted(request: PendingRequest | undefined, events: number): void {
+    if (request === undefined) this.#shares.noteForeignWrite();
+    else countEvents(request.client, events);
   }
 
   /** Closes the connection of a closed session, unless the client itself closed the session: it gets a reply first. */
@@ -242,11 +275,6 @@ export class Clients {
   touchPausedSessions(): void {
     const { service } = this.#router;
     if (service !== undefined) this.#timeouts.touchPausedSessions(service);
-  }
-
-  /** Pauses or resumes reading from all clients, according to the number of outstanding requests. */
-  limitOutstanding(): void {
-    this.#backpressure.limitOutstanding(this.#order.outstanding, this.#config.outstandingRequestsMax);
   }
 
   nextDeadlineMs(): number {

@@ -18,7 +18,7 @@ export class LimitLog {
     this.#step = step;
   }
 
-  /** @param key The key of zoo.cfg that sets the limit. */
+  /** @param key The key of zoo.cfg that sets the limit, or the cause for which a client is greedy. */
   report(key: string, message: string, fields: Readonly<Record<string, unknown>>): void {
     const { nowMs } = this.#step;
     const record = this.#records.get(key);

@@ -84,6 +84,7 @@ export class ReplyBuffer {
   flush(outputs: MemberOutput[]): void {
     for (let client = this.#pendingClients.shift(); client !== undefined; client = this.#pendingClients.shift()) {
       client.replyBytes = 0;
+      client.readsInStep = 0;
       this.flushClient(client, outputs);
     }
     this.writer.recycle();

@@ -3,6 +3,7 @@ import { OpCode } from '../../../protocol/opcodes.ts';
 import type { CloseReason } from '../client-connection.ts';
 import { REPLY_BYTES_PER_STEP } from './client-backpressure.ts';
 import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
+import type { HeavyWrites } from './heavy-writes.ts';
 import { QUEUED_READ_COST_MAX, readCost, requestKind } from '../request-types.ts';
 import type { ReadService, RequestService } from './request-service.ts';
 import type { LargeRequestConfig } from './throttle-config.ts';
@@ -35,11 +36,13 @@ const REPLIES_TOO_LARGE: CloseReason = {
  * progress. Corresponds to ZooKeeper's CommitProcessor.
  */
 export class RequestOrder {
+  readonly heavyWrites: HeavyWrites;
   readonly #readService: ReadService;
   readonly #writeResponder: WriteResponder;
   readonly #close: CloseClient;
   readonly #largeRequests: LargeRequestConfig;
   #outstanding = 0;
+  #busyClients = 0;
   #largeBytes = 0;
 
   /** @param largeRequests Undefined for no limit. */
@@ -47,11 +50,13 @@ export class RequestOrder {
     readService: ReadService,
     writeResponder: WriteResponder,
     close: CloseClient,
+    heavyWrites: HeavyWrites,
     largeRequests: LargeRequestConfig = { thresholdBytes: Infinity, totalBytesMax: Infinity },
   ) {
     this.#readService = readService;
     this.#writeResponder = writeResponder;
     this.#close = close;
+    this.heavyWrites = heavyWrites;
     this.#largeRequests = largeRequests;
   }
 
@@ -60,8 +65,14 @@ export class RequestOrder {
     return this.#outstanding;
   }
 
+  /** The clients with outstanding requests. */
+  get busyClients(): number {
+    return this.#busyClients;
+  }
+
   handleRead(client: Client, xid: number, type: number, frame: Uint8Array): void {
     if (client.pendingRequests.length === 0) {
+      client.readsInStep++;
       this.#readService.respond(client, xid, type, frame, REQUEST_HEADER_BYTES, client.identities);
     } else {
       const bytes = Math.max(
@@ -79,7 +90,9 @@ export class RequestOrder {
     if (type === OpCode.closeSession) client.isClosingSession = true;
     if (client.pendingRequests.length === 0 || frame.length > client.longestWriteBytes)
       client.longestWriteBytes = frame.length;
-    this.#submit(this.#enqueue(client, xid, type, frame, false), service);
+    const request = this.#enqueue(client, xid, type, frame, false);
+    this.heavyWrites.add(request);
+    this.#submit(request, service);
   }
 
   /** Replies with an error instead of processing the request, in the order of requests. */
@@ -112,6 +125,7 @@ export class RequestOrder {
     for (let next = pendingRequests.peek(); next?.isReady === true; next = pendingRequests.peek()) {
       pendingRequests.shift();
       this.#outstanding--;
+      if (pendingRequests.length === 0) this.#busyClients--;
       this.#releaseLarge(next);
       if (next.type === OpCode.sync) client.pendingSyncs--;
       this.#respond(client, next);
@@ -124,17 +138,20 @@ export class RequestOrder {
   removeClient(client: Client): void {
     const { pendingRequests } = client;
     this.#outstanding -= pendingRequests.length;
+    if (pendingRequests.length > 0) this.#busyClients--;
     if (this.#largeBytes > 0) {
       for (let next = pendingRequests.shift(); next !== undefined; next = pendingRequests.shift()) {
         this.#releaseLarge(next);
       }
     }
     pendingRequests.clear();
+    for (const unsubmitted of client.requestsBehindSync.toArray()) this.heavyWrites.remove(unsubmitted);
     client.requestsBehindSync.clear();
   }
 
   #enqueue(client: Client, xid: number, type: number, frame: Uint8Array, isReady: boolean): PendingRequest {
     const request = new PendingRequest(client, xid, type, frame, REQUEST_HEADER_BYTES, isReady);
+    if (client.pendingRequests.length === 0) this.#busyClients++;
     client.pendingRequests.push(request);
     this.#outstanding++;
     if (frame.length > this.#largeRequests.thresholdBytes) this.#largeBytes += frame.length;

@@ -13,6 +13,7 @@ import {
   type DeferredFrame,
 } from './client.ts';
 import { typeInDialect } from './dialect.ts';
+import type { FairShares } from './fair-shares.ts';
 import type { LimitLog } from './limit-log.ts';
 import type { Logins } from './logins.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';
@@ -28,6 +29,7 @@ export interface RequestRouterDependencies {
   readonly logins: Logins;
   readonly order: RequestOrder;
   readonly throttle: RequestThrottle;
+  readonly shares: FairShares;
   readonly expiry: ExpiryQueue<Client>;
   readonly replies: ReplyBuffer;
   readonly limitLog: LimitLog;
@@ -47,6 +49,7 @@ export class RequestRouter implements FrameHandler {
   readonly #logins: Logins;
   readonly #order: RequestOrder;
   readonly #throttle: RequestThrottle;
+  readonly #shares: FairShares;
   readonly #expiry: ExpiryQueue<Client>;
   readonly #replies: ReplyBuffer;
   readonly #limitLog: LimitLog;
@@ -59,6 +62,7 @@ export class RequestRouter implements FrameHandler {
     this.#logins = dependencies.logins;
     this.#order = dependencies.order;
     this.#throttle = dependencies.throttle;
+    this.#shares = dependencies.shares;
     this.#expiry = dependencies.expiry;
     this.#replies = dependencies.replies;
     this.#limitLog = dependencies.limitLog;
@@ -128,6 +132,7 @@ export class RequestRouter implements FrameHandler {
       this.#rejectLarge(client, frame);
       return;
     }
+    if (type !== OpCode.ping) this.#shares.noteRequest(client);
     const acceptedType = typeInDialect(type, client.dialect);
     switch (requestKind(acceptedType)) {
       case 'read':

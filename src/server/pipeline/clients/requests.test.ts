@@ -64,11 +64,3 @@ test('replies have the order of the requests, for any mix of reads, writes and s
   );
   assert.ok(client.replies.every(({ error }) => error === ReplyCode.ok));
 });
-
-test('reading from clients pauses above the limit of outstanding requests, and resumes below it', () => {
-  const { ensemble, client } = startSingleMember({ outstandingRequestsMax: 4 });
-  for (let i = 0; i < 6; i++) send.create(client, `/n${i}`);
-  ensemble.run();
-  assert.deepEqual(ensemble.readPauses(1), [true, false]);
-  assert.equal(ensemble.member(1).status().outstandingRequests, 0);
-});

@@ -150,26 +150,26 @@ test('a leader that was suspended waits for heartbeats, including those at follo
   );
 });
 
-test('sessions do not expire while their server has paused reading from all clients', () => {
+test('a session does not expire while its client waits because it has its share of the outstanding requests', () => {
   for (const at of ['leader', 'follower'] as const) {
     const ensemble = Ensemble.startServing(5, { ...UNTIL_SYNC_LIMIT, outstandingRequestsMax: 4 });
     const [follower = 0, ...others] = ensemble.followers;
     const server = at === 'leader' ? ensemble.leader : follower;
     const idle = ensemble.connectClient(server, { timeoutMs: 4000 });
-    const busy = ensemble.connectClient(server, { timeoutMs: 40_000 });
+    const busy = ensemble.connectClient(server, { timeoutMs: 4000 });
     // Without these followers nothing can be committed.
     for (const other of others) ensemble.pause(other);
-    for (let i = 0; i < 5; i++) send.create(busy, `/n${i}`);
+    const xids = Array.from({ length: 50 }, (_, i) => send.create(busy, `/n${i}`));
     ensemble.run();
-    assert.deepEqual(ensemble.readPauses(server), [true]);
+    assert.deepEqual([ensemble.isReadPaused(server, busy), ensemble.isReadPaused(server, idle)], [true, false]);
     // The server does not read the client's heartbeats during this time.
     ensemble.advance(9000);
+    assert.match(idle.closeReason ?? '', /expired|sent nothing/, 'a silent client that is read from is closed');
     for (const other of others) ensemble.resume(other);
-    ensemble.run();
-    assert.deepEqual(ensemble.readPauses(server), [true, false]);
-    assert.equal(errorOf(ensemble, idle, send.exists(idle, '/n4')), ReplyCode.ok, at);
+    assert.equal(errorOf(ensemble, busy, xids.at(-1) ?? 0), ReplyCode.ok, at);
+    assert.equal(ensemble.isReadPaused(server, busy), false);
     ensemble.advance(8000);
-    assert.match(idle.closeReason ?? '', /expired|sent nothing/, 'without heartbeats it expires again');
+    assert.match(busy.closeReason ?? '', /expired|sent nothing/, 'without heartbeats it expires again');
   }
 });
 

@@ -38,7 +38,6 @@ interface Node {
   link: Link | undefined;
   readonly clients: Map<ClientId, TestClient>;
   readonly pausedClients: Set<ClientId>;
-  readonly readPauses: boolean[];
   persists: number;
   /** The last active configuration; undefined until the first reconfiguration. */
   configuration: string | undefined;
@@ -73,7 +72,6 @@ export class Ensemble {
         link: undefined,
         clients: new Map(),
         pausedClients: new Set(),
-        readPauses: [],
         persists: 0,
         configuration: undefined,
       };
@@ -131,9 +129,9 @@ export class Ensemble {
     return this.#node(id).savedSnapshots;
   }
 
-  /** The `pauseClients` outputs so far. */
-  readPauses(id: ServerId): readonly boolean[] {
-    return this.#node(id).readPauses;
+  /** Whether a server has stopped reading from a client. */
+  isReadPaused(id: ServerId, client: TestClient): boolean {
+    return this.#node(id).pausedClients.has(client.id);
   }
 
   /** Returns the number of `persist` outputs of a server while `act` runs. */
@@ -278,9 +276,6 @@ export class Ensemble {
         node.clients.delete(output.client);
         break;
       }
-      case 'pauseClients':
-        node.readPauses.push(output.paused);
-        break;
       case 'sendVote':
         this.#node(output.to).inbox.push({ type: 'vote', from: node.id, notification: output.notification });
         break;

@@ -52,7 +52,7 @@ function SessionTable({ q, offset }: { q: string | undefined; offset: string | u
       </Heading>
       <Loaded read={read}>
         {(list) => {
-          const busiest = Math.max(1, list.sessions[0]?.requestsPerSecond ?? 0);
+          const busiest = Math.max(1, ...list.sessions.map(({ requestsPerSecond = 0 }) => requestsPerSecond));
           return (
             <>
               <Notes notes={list.notes} />
@@ -72,6 +72,11 @@ function SessionTable({ q, offset }: { q: string | undefined; offset: string | u
                         {session.pod && <strong>{podOf(session)} </strong>}
                         {session.address ?? <span className="muted">no known connection</span>}{' '}
                         {session.isConsole && <Badge>this console</Badge>}
+                        {session.slowed && (
+                          <>
+                            <Badge tone="warn">slowed</Badge> <span className="muted">{session.slowed.evidence}</span>
+                          </>
+                        )}
                       </td>
                       <td>{identityOf(session)}</td>
                       <td className="muted">{session.member ?? UNKNOWN}</td>
@@ -133,6 +138,10 @@ function OneSession({ id }: { id: string }): ReactNode {
                     'Connected for': formatAge(session.connectedAtMs),
                     Timeout: formatDuration(session.timeoutMs),
                     'Requests/s': formatRate(session),
+                    ...(session.slowed && {
+                      'Slowed for': session.slowed.evidence,
+                      'Held back': formatDuration(session.slowed.waitedMs),
+                    }),
                   }}
                 />
               </div>

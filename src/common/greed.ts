@@ -1,0 +1,28 @@
+/** Of what a greedy client takes more than its share. */
+export const GREED_CAUSES = ['requests', 'writeBytes', 'watchEvents', 'reads', 'replyBytes'] as const;
+
+export type GreedCause = (typeof GREED_CAUSES)[number];
+
+/** Why a member slows a client, and by how much. */
+export interface Greed {
+  readonly cause: GreedCause;
+  /** What the client had when it last had to wait: a number for `requests` and `reads`, and otherwise bytes. */
+  readonly used: number;
+  /** In the same unit. */
+  readonly limit: number;
+  /** How long the member has held the requests of this connection back, in total. */
+  readonly waitedMs: number;
+}
+
+const EVIDENCE: Readonly<Record<GreedCause, string>> = {
+  requests: 'outstanding requests',
+  writeBytes: 'bytes of outstanding writes',
+  watchEvents: 'bytes of watch events from outstanding writes',
+  reads: 'reads at once',
+  replyBytes: 'bytes of replies at once',
+};
+
+/** As `1000 outstanding requests (limit 1000)`. A newer member may report a cause that this release does not know. */
+export function describeGreed({ cause, used, limit }: Greed): string {
+  return `${used} ${cause in EVIDENCE ? EVIDENCE[cause] : cause} (limit ${limit})`;
+}

@@ -1,0 +1,155 @@
+import { requestKind } from '../request-types.ts';
+import type { Step } from '../step.ts';
+import { readRequestType, type Client } from './client.ts';
+import type { GreedyClients } from './greedy-clients.ts';
+import type { HeavyWrites } from './heavy-writes.ts';
+
+/**
+ * The heavy writes that a member has in progress. Every write of the ensemble waits behind them: a disk or link of 100 MB/s needs 20 ms for
+ * so much. With a commit in 5 ms, they can still move 400 MB/s.
+ */
+export const HEAVY_BYTES_MAX = 2 * 1024 * 1024;
+
+/** The reads of a client in one step. A limit in bytes alone would let short reads delay the others for tens of milliseconds. */
+const READS_PER_STEP = 1000;
+
+/** The limits are this many times higher for a client that is alone, which then also fills a slow disk or a long link. */
+const ALONE_FACTOR = 8;
+
+/** A client is alone once the others have sent no request for this long. */
+const ALONE_AFTER_MS = 5000;
+
+/** What the clients of a member have in progress. */
+interface Load {
+  readonly outstanding: number;
+  /** The clients with outstanding requests. */
+  readonly busyClients: number;
+  readonly heavyWrites: HeavyWrites;
+}
+
+/**
+ * Shares the pipeline of writes among connections. That pipeline is one queue, from a follower through the leader to the logs, and nothing
+ * overtakes in it. So it is kept short, and requests wait before it, each behind those of its own connection. There are two rules:
+ *
+ * - While `globalOutstandingLimit` is reached, a client waits if it has an equal share of the limit or more.
+ * - While the heavy writes are at their limit, further ones wait, and the clients take turns.
+ *
+ * So a read or a light write of a client without outstanding requests never waits for the pipeline. Reads share only the time of a step.
+ * `ClientBackpressure` keeps the waiting frames.
+ */
+export class FairShares {
+  readonly #outstandingMax: number;
+  readonly #load: Load;
+  readonly #greedy: GreedyClients;
+  readonly #step: Step;
+  readonly #waiting = new Set<Client>();
+  /** The client that may submit one heavy write ahead of those that wait. */
+  #turn: Client | undefined;
+  #lastClientId = -1;
+  #lastRequestMs = -Infinity;
+  /** The last request that came from another client than the latest one of this member. */
+  #otherRequestMs = -Infinity;
+
+  constructor(outstandingMax: number, load: Load, greedy: GreedyClients, step: Step) {
+    this.#outstandingMax = outstandingMax;
+    this.#load = load;
+    this.#greedy = greedy;
+    this.#step = step;
+  }
+
+  /** A client of this member has sent a request other than a ping. */
+  noteRequest({ id }: Client): void {
+    if (id !== this.#lastClientId) {
+      this.#lastClientId = id;
+      if (this.#lastRequestMs > this.#otherRequestMs) this.#otherRequestMs = this.#lastRequestMs;
+    }
+    this.#lastRequestMs = this.#step.nowMs;
+  }
+
+  /** A transaction that came from no client of this member was committed. */
+  noteForeignWrite(): void {
+    this.#otherRequestMs = this.#step.nowMs;
+  }
+
+  /** The clients whose next request is a heavy write that waits, in the order of their turns. */
+  get waiting(): ReadonlySet<Client> {
+    return this.#waiting;
+  }
+
+  /** True if {@link admitWaiting} can let a write in. */
+  get canAdmitWaiting(): boolean {
+    return this.#waiting.size > 0 && this.#hasRoomForHeavyWrite;
+  }
+
+  /**
+   * Whether the next frame of a client may be processed now. If not, the client either is {@link waiting}, or has an outstanding request,
+   * and should ask again after its reply.
+   */
+  admit(client: Client, frame: Uint8Array): boolean {
+    const { outstanding, busyClients, heavyWrites } = this.#load;
+    // A disconnected client gets no reply after which it could ask again.
+    if (outstanding >= this.#outstandingMax && !client.isDisconnected) {
+      const own = client.pendingRequests.length;
+      const limit = this.#outstandingMax * this.#factor;
+      if (own > 0 && outstanding >= limit && own * busyClients >= limit) {
+        this.#step.counts.requestsDelayed++;
+        if (this.#isContended) this.#greedy.beginWait(client, 'requests', own, limit);
+        return false;
+      }
+    }
+    return !heavyWrites.isHeavy(client, frame) || this.#admitHeavy(client, frame);
+  }
+
+  /** Gives the waiting clients a turn each, as long as there is room. A client with a further heavy write then waits behind the others. */
+  admitWaiting(proceed: (client: Client) => void): void {
+    for (const client of this.#waiting) {
+      if (!this.#hasRoomForHeavyWrite) return;
+      this.#waiting.delete(client);
+      this.#turn = client;
+      proceed(client);
+      this.#turn = undefined;
+    }
+  }
+
+  /** False if the client has had its share of reads, or `replyBytesMax` of replies, in this step. */
+  mayReadMore(client: Client, replyBytesMax: number): boolean {
+    const { readsInStep, replyBytes } = client;
+    const hasAllReads = readsInStep >= READS_PER_STEP && readsInStep >= READS_PER_STEP * this.#factor;
+    if (!hasAllReads && replyBytes < replyBytesMax) return true;
+    if (!this.#isContended) return false;
+    if (hasAllReads) this.#greedy.beginWait(client, 'reads', readsInStep, READS_PER_STEP);
+    else this.#greedy.beginWait(client, 'replyBytes', replyBytes, replyBytesMax);
+    return false;
+  }
+
+  remove(client: Client): void {
+    this.#waiting.delete(client);
+  }
+
+  #admitHeavy(client: Client, frame: Uint8Array): boolean {
+    const kind = requestKind(readRequestType(frame));
+    if (client.phase !== 'open' || (kind !== 'write' && kind !== 'sync')) return true;
+    if (client === this.#turn || (this.#waiting.size === 0 && this.#hasRoomForHeavyWrite)) {
+      this.#turn = undefined;
+      return true;
+    }
+    this.#waiting.add(client);
+    this.#step.counts.requestsDelayed++;
+    const cause = client.eventBytesPerWrite > frame.length ? 'watchEvents' : 'writeBytes';
+    if (this.#isContended) this.#greedy.beginWait(client, cause, client.heavyBytes, this.#load.heavyWrites.bytesMax);
+    return false;
+  }
+
+  get #hasRoomForHeavyWrite(): boolean {
+    const { bytes, bytesMax } = this.#load.heavyWrites;
+    return bytes < bytesMax * this.#factor;
+  }
+
+  get #isContended(): boolean {
+    return this.#step.nowMs - this.#otherRequestMs < ALONE_AFTER_MS;
+  }
+
+  get #factor(): number {
+    return this.#isContended ? 1 : ALONE_FACTOR;
+  }
+}
