@@ -18,6 +18,8 @@ import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { zabctl } from '../support/zabctl.ts';
+import { RawConnection } from './raw/connection.ts';
+import { withFlood } from './support/flood.ts';
 
 // `zabctl console` in Chromium, with kazoo and Curator as clients. The bench covers a million znodes.
 
@@ -107,6 +109,24 @@ describe('zabkeeper', () => {
     } finally {
       clearInterval(reading);
     }
+  });
+
+  it('marks a greedy client, with the evidence', async () => {
+    const [member] = ensemble.members;
+    assert.ok(member !== undefined);
+    const open = (): Promise<RawConnection> => RawConnection.open({ port: member.clientPort });
+    const [greedy, other] = await Promise.all([open(), open()]);
+    const read = { op: 'exists', path: '/', watch: false } as const;
+    const id = `0x${greedy.session.id.toString(16)}`;
+    await withFlood(other, read, 1, () =>
+      withFlood(greedy, read, 50_000, async () => {
+        await ui.open('sessions');
+        await ui.shows(new RegExp(`^${id} \\S+ slowed 1000 reads at once \\(limit 1000\\)`), ui.page.locator('tbody'));
+        await ui.open(`sessions?id=${id}`);
+        await ui.shows(/Slowed for 1000 reads at once .*Held back \d/);
+      }),
+    );
+    await Promise.all([greedy.drop(), other.drop()]);
   });
 
   it('is used with the keyboard alone: search, znode, format and back', async () => {
