@@ -1,5 +1,5 @@
 import { Fifo } from '../../../common/fifo.ts';
-import type { Greed } from '../../../common/greed.ts';
+import type { Greed, GreedCause } from '../../../common/greed.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import type { ApplyResult } from '../../../state/database/types.ts';
@@ -12,7 +12,6 @@ import type { TrackedSession } from '../sessions/session-tracker.ts';
 import type { ClientId, CloseReason } from '../client-connection.ts';
 import type { ClientInfo } from '../member-status.ts';
 import type { Dialect } from './dialect.ts';
-import type { Waits } from './greedy-clients.ts';
 
 /**
  * The phases of a connection, in order: `new` until the ConnectRequest arrives, `waiting` while too many clients
@@ -133,6 +132,20 @@ export function describeClient(client: Client, greed: Greed | undefined): Client
     expiresMs: client.expiresMs,
     greed,
   };
+}
+
+/** The recent waits of a client, which `GreedyClients` keeps. */
+export interface Waits {
+  /** The evidence of the last one. */
+  cause: GreedCause;
+  used: number;
+  limit: number;
+  /** Undefined while the client does not wait. */
+  sinceMs: number | undefined;
+  windowStartMs: number;
+  inWindowMs: number;
+  totalMs: number;
+  greedyUntilMs: number;
 }
 
 /** A frame that waits because its client is paused. */

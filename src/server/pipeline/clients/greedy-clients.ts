@@ -3,7 +3,7 @@ import { describeGreed, type Greed, type GreedCause } from '../../../common/gree
 import { formatSessionId } from '../../../common/session-id.ts';
 import { usersOf } from '../sessions/session-origins.ts';
 import type { Step } from '../step.ts';
-import type { Client } from './client.ts';
+import type { Client, Waits } from './client.ts';
 import type { LimitLog } from './limit-log.ts';
 
 /** A client is greedy once it has waited for {@link WAITED_MS_MIN} within this time. A short burst is ordinary. */
@@ -15,20 +15,6 @@ const GREEDY_FOR_MS = 2 * WINDOW_MS;
 
 /** A client that has less of a limit than this waits because of the others. */
 const SHARE_MIN = 0.1;
-
-/** The recent waits of a client. */
-export interface Waits {
-  /** The evidence of the last one. */
-  cause: GreedCause;
-  used: number;
-  limit: number;
-  /** Undefined while the client does not wait. */
-  sinceMs: number | undefined;
-  windowStartMs: number;
-  inWindowMs: number;
-  totalMs: number;
-  greedyUntilMs: number;
-}
 
 /** Names the clients that keep waiting because they take more than their share. It only reports: `FairShares` slows them. */
 export class GreedyClients {
