@@ -84,6 +84,7 @@ const subfolders = {
       prepare: ['auth', 'sessions'],
       services: ['auth', 'clients', 'prepare', 'sessions'],
       snapshots: [],
+      'tree-check': [],
     },
   },
   // The parts of the plan: data flows through them in one direction.

@@ -70,6 +70,23 @@ spec:
             summary: "Member {{ $labels.namespace }}/{{ $labels.pod }} takes {{ $value | humanize }} ms on average to sync its log to disk."
             description: Every write waits until a majority of the voters has synced it. Use a faster StorageClass, or move other workloads off the disk.
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperfsyncslow
+        - alert: ZabkeeperMemberDiverged
+          expr: time() - (zabkeeper_last_divergence_timestamp_seconds{job="zabkeeper"} > 0) < 3600
+          labels:
+            severity: warning
+          annotations:
+            summary: "The tree of member {{ $labels.namespace }}/{{ $labels.pod }} differed from that of a quorum."
+            description: The member has set its files aside and synchronizes from the leader. Its clients may have read wrong data. Check the memory of its node.
+            runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeepermemberdiverged
+        - alert: ZabkeeperTreesDiffer
+          expr: max by (namespace, cluster) (zabkeeper_trees_undecided{job="zabkeeper"}) > 0
+          for: 1m
+          labels:
+            severity: critical
+          annotations:
+            summary: "The members of {{ $labels.namespace }}/{{ $labels.cluster }} have different trees, and no quorum agrees on one."
+            description: All members keep serving, so clients get different answers. Bring absent members back, so that a quorum can decide.
+            runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeepertreesdiffer
         - alert: ZabkeeperDataSizeHigh
           expr: max by (namespace, cluster) (zabkeeper_data_size_bytes{job="zabkeeper"} / (zabkeeper_data_size_limit_bytes{job="zabkeeper"} > 0)) > 0.8
           for: 5m

@@ -80,6 +80,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'explain/architecture',
     'explain/zab',
     'explain/timelines',
+    'explain/tree-check',
     'explain/archive-format',
     'explain/fair-shares',
     'explain/simulator',

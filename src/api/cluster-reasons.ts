@@ -461,6 +461,8 @@ export const EVENT_REASONS = {
   ClusterDomainDiffers:
     "spec.clusterDomain is not the DNS domain of the operator's pod. If the members do not find each other, correct it.",
   LeaderChanged: 'Another member leads the ensemble.',
+  MemberDiverged:
+    'The tree of a member differed from that of a quorum. The member has set its files aside and synchronizes from the leader. Check the memory of its node.',
   MemberFenced:
     'A member is taken out of the client Service, as `kubectl zab fence` asked. As a warning: it receives clients nevertheless, because no other member is ready.',
   MemberJoining: 'A member has synchronized and is added to the configuration.',
@@ -469,6 +471,8 @@ export const EVENT_REASONS = {
   MemberRestarting: 'A member is restarted to match the manifest.',
   MembersOrphaned: 'The cluster was deleted with --cascade=orphan: its members keep running without the operator.',
   NoMemoryLimit: 'spec.resources replaces all defaults, and has no memory limit. Set spec.resources.limits.memory.',
+  TreesDiffer:
+    'The trees of the members differ, and no quorum agrees on one, so all keep serving. See the runbook of the alert ZabkeeperTreesDiffer.',
   VolumeDeleted: 'A volume is deleted, as the manifest asks.',
   VolumesRetained:
     'The cluster is gone and its volumes stay; a new cluster of the same name continues with them. As a warning: they should have been deleted, but may belong to something else.',

@@ -34,6 +34,7 @@ export const NUMERIC_KEYS = {
   snapCount: [2, INT_MAX],
   snapSizeLimitInKb: [0, INT_MAX],
   throttledOpWaitTime: [0, INT_MAX],
+  treeCheckIntervalMs: [0, INT_MAX],
   dataMebibytesMax: [0, 2 ** 20],
   watchMebibytesMax: [1, 2 ** 20],
   'znode.container.checkIntervalMs': [1, INT_MAX],

@@ -1,6 +1,7 @@
 import type { Greed } from './greed.ts';
 import type { TimelineJson } from './timeline.ts';
 import type { TlsStatus } from './tls-status.ts';
+import type { Divergence, TreeComparison } from './tree-comparison.ts';
 
 // The HTTP API at the admin port. The server answers with these types, and src/client/admin-client.ts reads them.
 // During an upgrade, programs read members of other releases: never rename or remove a field, and make a new one optional.
@@ -78,6 +79,10 @@ export interface AdminStatus {
   readonly lastZxid: string;
   /** Absent if its data was never restored or recovered. */
   readonly timeline?: TimelineJson | undefined;
+  /** The newest comparison of its tree with those of the others. Absent before the first one. */
+  readonly treeComparison?: TreeComparison | undefined;
+  /** When a quorum last outvoted its tree, so that it was rebuilt. Absent if that never happened on this volume. */
+  readonly divergence?: Divergence | undefined;
   /** Its own id if it leads; null while it has no leader. */
   readonly leaderId: number | null;
   readonly version: string;

@@ -108,6 +108,12 @@ export const ERROR_CODES = {
       'The data of this member is from before a restore or recovery of its ensemble (`ZABKEEPER_TIMELINE_EPOCH`). The server does not start, and changes no file.',
     remedy: 'Move the files of this member to another place: it then synchronizes from the leader.',
   },
+  ZK_TREE_DIVERGED: {
+    meaning:
+      'The tree of this member differs from the one that a quorum has at the same zxid. The server starts again, moves its files to the directory `diverged`, and synchronizes from the leader.',
+    remedy:
+      'Check the memory of the machine, and use TLS between members. The alert `ZabkeeperMemberDiverged` has a runbook.',
+  },
   ZK_REPLACEMENT_UNFINISHED: {
     meaning:
       '`zabctl restore --replace`, `recover` or `reinstate` was interrupted while it moved files, and the moves cannot be completed. Nothing is lost. The server does not start.',

@@ -59,19 +59,25 @@ function fail(error: unknown): never {
   const exitCode = (isCoded ? EXIT_CODES[error.code] : undefined) ?? SERVER_EXIT_CODES.failed;
   if (exitCode === SERVER_EXIT_CODES.dataCorrupt && running === undefined && rebuildable !== undefined)
     rebuild(rebuildable);
+  if (isCoded && error.code === 'ZK_TREE_DIVERGED' && !stopping) startAgain(process.env);
   process.exit(exitCode);
 }
 
-/** Starts again without the unreadable files, and in this process: Kubernetes would wait up to five minutes before it starts another. */
+/** Starts again without the unreadable files. */
 function rebuild(config: ZooConfig): void {
   const directories = setUnreadableDataAside(config);
   if (directories.length === 0) return;
   process.stderr.write(
     `${REBUILD_VARIABLE}: the files are now in ${directories.join(' and ')}; synchronizing from the leader\n`,
   );
+  startAgain({ ...process.env, [REBUILD_VARIABLE]: '' });
+}
+
+/** In this process: Kubernetes would wait up to five minutes before it starts another, and elsewhere nothing may start one. */
+function startAgain(environment: NodeJS.ProcessEnv): void {
   // The entry point has removed the name of this program from process.argv.
   const { header } = process.report.getReport() as { header: { commandLine: string[] } };
-  process.execve?.(process.execPath, header.commandLine, { ...process.env, [REBUILD_VARIABLE]: '' });
+  process.execve?.(process.execPath, header.commandLine, environment);
 }
 
 /** @param isOperatorPod The operator checks and compares the settings of its members, so flags must not change them. */

@@ -165,6 +165,21 @@ export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
   },
   {
     ...SMALL,
+    name: 'flipped bits',
+    faults: {
+      'flipped bit': 6,
+      'rotating majorities': 2,
+      crash: 1,
+      'crash during write': 1,
+      'leadership transfer': 1,
+      'slow link': 1,
+    },
+    voters: [3, 3, 5],
+    // An outvoted server must not vote even so. This also disables lost disks: with a rebuild, they would be a second loss of data.
+    dbAutocreate: [true],
+  },
+  {
+    ...SMALL,
     name: 'archives',
     faults: {
       'stale leader': 2,

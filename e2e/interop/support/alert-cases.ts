@@ -54,6 +54,8 @@ function member(name: SeriesName, { leading, zxid }: { readonly leading: number;
     [name('zabkeeper_data_size_bytes')]: always(1e6),
     [name('zabkeeper_data_size_limit_bytes')]: always(1e8),
     [name('zabkeeper_data_size_rejections_total')]: always(0),
+    [name('zabkeeper_last_divergence_timestamp_seconds')]: always(0),
+    [name('zabkeeper_trees_undecided')]: always(0),
     [name('zabkeeper_data_dir_free_bytes')]: always(8e9),
     [name('zabkeeper_data_dir_volume_bytes')]: always(1e10),
     [name('outstanding_requests')]: always(3),
@@ -171,6 +173,21 @@ export const cases: readonly Case[] = [
       [first('zabkeeper_data_size_rejections_total')]: growing(10),
     },
     alerts: ['ZabkeeperDataSizeHigh', 'ZabkeeperDataSizeLimitReached'],
+  },
+  {
+    when: 'a member was rebuilt because its tree differed',
+    series: { [first('zabkeeper_last_divergence_timestamp_seconds')]: always((MINUTES - 30) * 60) },
+    alerts: ['ZabkeeperMemberDiverged'],
+  },
+  {
+    when: 'a member was rebuilt hours ago',
+    series: { [first('zabkeeper_last_divergence_timestamp_seconds')]: always(600) },
+    alerts: [],
+  },
+  {
+    when: 'trees differ and no quorum agrees on one',
+    series: { [third('zabkeeper_trees_undecided')]: always(1) },
+    alerts: ['ZabkeeperTreesDiffer'],
   },
   { when: 'the znodes have no limit', series: { [first('zabkeeper_data_size_limit_bytes')]: always(0) }, alerts: [] },
   {

@@ -11,6 +11,7 @@ import { findings } from './status/findings.ts';
 import { statusEvents } from './status/events.ts';
 import { manifestWarnings } from './status/manifest-warnings.ts';
 import { clusterStatus } from './status/status.ts';
+import { treeEvents } from './status/tree-events.ts';
 import { planSteps } from './steps/plan-steps.ts';
 
 /**
@@ -40,7 +41,7 @@ export function planCluster(cluster: CoordinationCluster, observed: Observed, se
 function conclude(state: ClusterState, outcomes: readonly Outcome[], failures: readonly StepFailure[]): Conclusion {
   const decisions = failures.some(({ stopsPlan }) => stopsPlan) ? {} : recordedFields(outcomes);
   const status = clusterStatus(state, findings(outcomes, failures), [decisions, observedFields(state, outcomes)]);
-  return { status, events: statusEvents(state.cluster.status, status) };
+  return { status, events: [...statusEvents(state.cluster.status, status), ...treeEvents(state)] };
 }
 
 /** Watches report most changes; this is for those that no watch reports, such as which members serve. */

@@ -25,6 +25,10 @@ export const PacketType = {
   informAndActivate: 19,
   /** An extension of zabkeeper, only in answer to {@link Verdict.probePeers}: a quorum without the leader replies in time. */
   peersPunctual: 100,
+  /** Extensions of zabkeeper, for the comparison of trees. A learner joins if UPTODATE has offered it; no other learner gets these. */
+  treeCheckJoin: 110,
+  treeHashRequest: 111,
+  treeHashes: 112,
 } as const;
 
 /**

@@ -83,6 +83,10 @@ export const USED_KEYS = {
     false,
     'Keep a digest of the tree. The admin command `/commands/hash` shows it, to compare members. Every write becomes slower. On by default in Apache ZooKeeper.',
   ),
+  treeCheckIntervalMs: integer(
+    60_000,
+    'How often members compare their trees, in milliseconds; a large tree less often. A member that differs from a quorum is rebuilt. The value of the leader applies. With `0`, this member takes no part. Apache ZooKeeper does not have this key.',
+  ),
 
   // Clients.
   clientPort: port(undefined, 'The port for clients. Required, unless the `server.N` line has it.'),

@@ -150,6 +150,7 @@ export function parseZooCfg(
       neverUsedTimeoutMs: settings.integer('znode.container.maxNeverUsedIntervalMs'),
     },
     digestEnabled: settings.boolean('digest.enabled'),
+    treeCheckIntervalMs: settings.integer('treeCheckIntervalMs'),
     auditEnabled: settings.boolean('audit.enable'),
     fourLetterWords: fourLetterWords(settings),
     admin: {

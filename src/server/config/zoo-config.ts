@@ -104,6 +104,8 @@ export interface ZooConfig {
   readonly containers: ContainerConfig;
   /** Keep a digest of the tree (digest.enabled). Off by default, unlike in ZooKeeper: it makes every write slower. */
   readonly digestEnabled: boolean;
+  /** How often members compare their trees; 0 if this member takes no part. */
+  readonly treeCheckIntervalMs: number;
   /** Log the changes of clients (audit.enable). */
   readonly auditEnabled: boolean;
   /** The four-letter words that the server answers (4lw.commands.whitelist). */

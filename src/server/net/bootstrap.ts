@@ -2,7 +2,12 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { BOOTSTRAPPED_VARIABLES } from '../../common/environment-variables.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
-import { INITIALIZE_FILE, MEMBER_FILE, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
+import {
+  DIVERGENCE_FILE,
+  INITIALIZE_FILE,
+  MEMBER_FILE,
+  VERSION_DIRECTORY,
+} from '../../state/storage/formats/file-names.ts';
 import * as bootstrapFiles from '../../state/storage/bootstrap-files.ts';
 import { NodeDisk } from '../../state/storage/node/node-disk.ts';
 
@@ -12,11 +17,16 @@ import { NodeDisk } from '../../state/storage/node/node-disk.ts';
 /**
  * Whether this server may vote from its start: always with db.autocreate=true; otherwise if it has been a member before, or if an
  * `initialize` file permits it to bootstrap an ensemble. A member has a `currentEpoch` file. Snapshots and logs prove nothing: they
- * may be the first part of an unfinished synchronization.
+ * may be the first part of an unfinished synchronization. A server that has set its own files aside knows that it has lost data, so only
+ * `currentEpoch` counts for it.
  */
-export function mayVoteAtStart({ dataDir, mayVoteWithoutData }: ZooConfig): boolean {
-  if (mayVoteWithoutData) return true;
-  return existsSync(join(dataDir, VERSION_DIRECTORY, 'currentEpoch')) || existsSync(join(dataDir, INITIALIZE_FILE));
+export function mayVoteAtStart({
+  dataDir,
+  mayVoteWithoutData,
+}: Pick<ZooConfig, 'dataDir' | 'mayVoteWithoutData'>): boolean {
+  if (existsSync(join(dataDir, VERSION_DIRECTORY, 'currentEpoch'))) return true;
+  if (existsSync(join(dataDir, DIVERGENCE_FILE))) return false;
+  return mayVoteWithoutData || existsSync(join(dataDir, INITIALIZE_FILE));
 }
 
 /**

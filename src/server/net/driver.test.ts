@@ -67,6 +67,7 @@ function createDriver(react: Reaction) {
       configuration: note('configuration'),
       nextConfiguration: note('nextConfiguration'),
       stopped: note('stopped'),
+      outvoted: note('outvoted'),
       failed: (error) => (failure = error),
     },
     new MemberMeter(0),

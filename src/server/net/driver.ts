@@ -1,4 +1,5 @@
 import { unreachable } from '../../common/errors.ts';
+import type { TreeComparison } from '../../common/tree-comparison.ts';
 import type { Logger, ServerId } from '../../common/types.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import type { Zxid } from '../../common/zxid.ts';
@@ -31,6 +32,8 @@ export interface DriverEvents {
   nextConfiguration(text: string): void;
   /** The member has completed a `stop` input. */
   stopped(): void;
+  /** See the output `outvoted`. The driver has ended. */
+  outvoted(comparison: TreeComparison): void;
   /** A fatal error occurred. The process must exit immediately, without sending anything. */
   failed(error: unknown): void;
 }
@@ -191,6 +194,9 @@ export class Driver {
       case 'stopped':
         this.#end();
         return this.#events.stopped();
+      case 'outvoted':
+        this.#end();
+        return this.#events.outvoted(output.comparison);
       default:
         return unreachable(output, 'an output of the member');
     }

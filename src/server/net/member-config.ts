@@ -73,5 +73,6 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
     containers: config.containers,
     ...config.throttles,
     digestEnabled: config.digestEnabled,
+    treeCheck: standalone || config.treeCheckIntervalMs === 0 ? undefined : { intervalMs: config.treeCheckIntervalMs },
   };
 }

@@ -1,4 +1,5 @@
 import { INITIAL_TIMELINE } from '../../common/change-stream.ts';
+import type { Divergence, TreeComparison } from '../../common/tree-comparison.ts';
 import type { Logger, ServerId } from '../../common/types.ts';
 import type { OwnServer } from '../config/own-server.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
@@ -25,8 +26,12 @@ export interface ServerView {
   readonly startedAtMs: number;
   /** The UID of the Kubernetes pod in which the server runs; undefined outside Kubernetes. */
   readonly podUid: string | undefined;
+  /** When a quorum last outvoted the tree in this data directory. */
+  readonly divergence?: Divergence | undefined;
   status(): MemberStatus;
   ensemble(): EnsembleStatus;
+  /** See {@link Member.treeComparison}. */
+  treeComparison(): TreeComparison | undefined;
   clients(): readonly ClientInfo[];
   /** See {@link Member.inspect}. */
   inspect(): Inspection;

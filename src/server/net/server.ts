@@ -27,6 +27,7 @@ import { mayVoteAtStart, recordBootstrapped } from './bootstrap.ts';
 import { ClientListener } from './client-port/client-listener.ts';
 import { ClientPorts } from './client-port/client-ports.ts';
 import { prepareDirectories } from './data-directory.ts';
+import { readDivergence, recordDivergence, setDivergedDataAside } from './divergence.ts';
 import { Driver } from './driver.ts';
 import { writeDynamicConfiguration } from './dynamic-configuration.ts';
 import { ListenAddresses } from './listen-addresses.ts';
@@ -108,10 +109,13 @@ export class ZooServer {
     prepareDirectories(config);
     // Through symbolic links, both settings can name the same directory, which can only be locked once.
     const directories = new Set([config.dataDir, config.dataLogDir].map((directory) => realpathSync(directory)));
-    const server = new ZooServer(
-      options,
-      await Promise.all([...directories].map((directory) => lockDirectory(directory))),
-    );
+    const locks = await Promise.all([...directories].map((directory) => lockDirectory(directory)));
+    if (setDivergedDataAside(config)) {
+      const message =
+        'set the files aside, because the tree differed from that of a quorum; synchronizing from the leader';
+      options.logger.warn(message, { ...readDivergence(config.dataDir) });
+    }
+    const server = new ZooServer(options, locks);
     await server.#recoverAndListen();
     return server;
   }
@@ -220,6 +224,7 @@ export class ZooServer {
           this.#peers.next = readEnsemble(text);
         },
         stopped: () => this.#stopped.resolve(undefined),
+        outvoted: ({ zxid, hashes }) => options.failed(recordDivergence(config, { zxid, hashes, atMs: Date.now() })),
         failed: (error) => options.failed(error),
       },
       this.#meter,
@@ -343,8 +348,10 @@ export class ZooServer {
       },
       startedAtMs: Date.now(),
       podUid,
+      divergence: readDivergence(config.dataDir),
       status: () => this.#baselines.status(this.#member.status()),
       ensemble: () => this.#member.ensemble(),
+      treeComparison: () => this.#member.treeComparison(),
       clients: () => this.#baselines.clients(this.#member.clients()),
       inspect: () => this.#member.inspect(),
       traceMask: DEFAULT_TRACE_MASK,

@@ -9,8 +9,8 @@ import type { SessionPasswords } from './sessions/session-password.ts';
 
 /** The configuration of a member. */
 export interface MemberConfig {
-  /** `mayVote` is part of the `start` input. */
-  readonly zab: Omit<ZabConfig, 'mayVote'>;
+  /** `mayVote` is part of the `start` input, and `comparesTrees` follows from {@link treeCheck}. */
+  readonly zab: Omit<ZabConfig, 'mayVote' | 'comparesTrees'>;
   /** Limits of the session timeout. Timeouts requested by clients are adjusted to this range. */
   readonly minSessionTimeoutMs: number;
   readonly maxSessionTimeoutMs: number;
@@ -80,8 +80,18 @@ export interface MemberConfig {
   readonly batchDelay?: BatchDelay;
   /** Whether to maintain a digest of the data tree (`digest.enabled`). See {@link Member.digests}. */
   readonly digestEnabled?: boolean;
+  /** Undefined if this member takes no part in the comparison of trees. */
+  readonly treeCheck?: TreeCheckSettings | undefined;
   /**
    * Applies a reconfig request to a configuration; undefined if reconfiguration is disabled (`reconfigEnabled=false`).
    */
   readonly changeMembership?: ChangeMembership | undefined;
+}
+
+/** How members compare their trees. */
+export interface TreeCheckSettings {
+  /** As the leader, this member begins a comparison at most this often (`treeCheckIntervalMs`). */
+  readonly intervalMs: number;
+  /** For simulation runs: how much of the tree is hashed in one step. */
+  readonly sliceBytes?: number;
 }

@@ -18,6 +18,7 @@ import { WatchRequests } from './reads/watch-requests.ts';
 import { SessionIds } from './sessions/session-ids.ts';
 import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import { Step } from './step.ts';
+import { TreeCheck, type TreeCheckPeer } from './tree-check/tree-check.ts';
 
 /** The parts of a member that serve clients. */
 export interface MemberParts {
@@ -31,10 +32,12 @@ export interface MemberParts {
   readonly gate: ClientGate;
   readonly snapshots: SnapshotSchedule;
   readonly digests: DigestLog | undefined;
+  readonly treeCheck: TreeCheck;
 }
 
 /** How the parts reach the ZAB peer, the metrics and the audit log. */
-type MemberCallbacks = Pick<MemberRoleDependencies, 'learners' | 'deferZabInput' | 'observer' | 'auditor'>;
+type MemberCallbacks = Pick<MemberRoleDependencies, 'learners' | 'deferZabInput' | 'observer' | 'auditor'> &
+  TreeCheckPeer;
 
 /** Creates the parts of a member and connects them. Some refer to later ones, through functions that run only in a step. */
 export function createMemberParts(config: MemberConfig, random: Random, callbacks: MemberCallbacks): MemberParts {
@@ -78,6 +81,7 @@ export function createMemberParts(config: MemberConfig, random: Random, callback
     random,
   );
   const readOnlyMode = new ReadOnlyMode(config.readOnlyAfterMs ?? Infinity, database, clients, step);
+  const treeCheck = new TreeCheck(config, database, step, callbacks);
   const role: MemberRole = new MemberRole({
     config,
     database,
@@ -86,8 +90,9 @@ export function createMemberParts(config: MemberConfig, random: Random, callback
     step,
     snapshots,
     digests,
+    treeCheck,
     ...callbacks,
   });
   const gate = new ClientGate(clients, readOnlyMode, step);
-  return { config, step, database, replies, clients, role, readOnlyMode, gate, snapshots, digests };
+  return { config, step, database, replies, clients, role, readOnlyMode, gate, snapshots, digests, treeCheck };
 }

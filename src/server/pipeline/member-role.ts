@@ -18,6 +18,7 @@ import { LocalSessions } from './sessions/local-sessions.ts';
 import { SessionOrigins } from './sessions/session-origins.ts';
 import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { Step } from './step.ts';
+import type { TreeCheck } from './tree-check/tree-check.ts';
 import type { MemberConfig } from './member-config.ts';
 import type { MemberObserver, WriteAuditor } from './member-observer.ts';
 
@@ -30,6 +31,7 @@ export interface MemberRoleDependencies {
   readonly step: Step;
   readonly snapshots: SnapshotSchedule;
   readonly digests: DigestLog | undefined;
+  readonly treeCheck: TreeCheck;
   readonly observer: Partial<MemberObserver> | undefined;
   readonly auditor: WriteAuditor | undefined;
   /** Returns the connected learners if this member leads. */
@@ -88,6 +90,7 @@ export class MemberRole {
     this.#current = role;
     this.#stopServing();
     if (role.state !== 'looking' && role.serving) this.#startServing(role);
+    this.#dependencies.treeCheck.changeRole(role);
     this.#dependencies.step.emit({ type: 'role', role });
   }
 
@@ -140,8 +143,9 @@ export class MemberRole {
   }
 
   handleLearnerPacket({ connection, server, packet }: Extract<ZabOutput, { type: 'fromLearner' }>): void {
-    const { step, deferZabInput } = this.#dependencies;
+    const { step, deferZabInput, treeCheck } = this.#dependencies;
     try {
+      if (treeCheck.handleLearnerPacket(connection, server, packet)) return;
       this.#leader?.handleLearnerPacket(connection, server, packet);
       this.#learner?.handleObserverPacket(connection, packet);
     } catch (error) {
@@ -152,9 +156,9 @@ export class MemberRole {
   }
 
   handleLeaderPacket({ packet }: Extract<ZabOutput, { type: 'fromLeader' }>): void {
-    const { step, deferZabInput } = this.#dependencies;
+    const { step, deferZabInput, treeCheck } = this.#dependencies;
     try {
-      this.#learner?.handleLeaderPacket(packet);
+      if (!treeCheck.handleLeaderPacket(packet)) this.#learner?.handleLeaderPacket(packet);
     } catch (error) {
       if (!isMalformed(error)) throw error;
       step.emit({ type: 'disconnectLeader' });

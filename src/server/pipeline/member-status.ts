@@ -82,6 +82,8 @@ export interface MemberCounts {
   sessionsRenewed: number;
   /** Sessions that this member expired as the leader. */
   sessionsExpired: number;
+  /** Comparisons in which a quorum had the same tree as this member. */
+  treesConfirmed: number;
   authFailures: number;
   /** Auth packets of the `ensemble` scheme with a name of this ensemble, with another one, and with nothing to compare. */
   ensembleNamesAccepted: number;

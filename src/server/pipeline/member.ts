@@ -1,4 +1,5 @@
 import { assert } from '../../common/errors.ts';
+import type { TreeComparison } from '../../common/tree-comparison.ts';
 import type { Random, ServerId } from '../../common/types.ts';
 import { readTimeline } from '../../state/database/timeline-znode.ts';
 import type { Database, DatabaseSnapshot } from '../../state/database/types.ts';
@@ -71,6 +72,7 @@ class ZabMember implements Member {
       observer,
       auditor,
       learners: () => this.learners(),
+      isQuorum: (ids) => this.#zab?.isQuorum(ids) === true,
       deferZabInput: (input) => this.#deferredZabInputs.push(input),
     });
     this.#parts = parts;
@@ -98,6 +100,7 @@ class ZabMember implements Member {
       if (this.#gate.isHolding(this.#leaseUntilMs)) this.#handleWithoutLease(inputs);
       else for (const input of inputs) this.#handleInput(input);
       this.#finishStep();
+      this.#checkTree();
     }
     return this.#step.outputs;
   }
@@ -110,12 +113,17 @@ class ZabMember implements Member {
       this.#role.leader?.nextDeadlineMs(this.#leaseUntilMs) ?? Infinity,
       this.#readOnlyMode.deadlineMs,
       this.#shutdown.deadlineMs,
+      this.#parts.treeCheck.deadlineMs,
       this.#database.needsCompaction ? this.#step.nowMs + COMPACTION_INTERVAL_MS : Infinity,
     );
   }
 
   status(): MemberStatus {
     return memberStatus(this.#parts, this.#zab?.currentEpoch() ?? 0);
+  }
+
+  treeComparison(): TreeComparison | undefined {
+    return this.#parts.treeCheck.last;
   }
 
   ensemble(): EnsembleStatus {
@@ -229,7 +237,8 @@ class ZabMember implements Member {
     const timeline = readTimeline(this.#database);
     const recovered = { acceptedEpoch, currentEpoch, timeline, timelineEpoch, ...this.#recovery.takeRecovered() };
     this.#readOnlyMode.recover(currentEpoch);
-    this.#zab = createZabPeer({ ...this.#config.zab, mayVote }, recovered);
+    const comparesTrees = this.#config.treeCheck !== undefined;
+    this.#zab = createZabPeer({ ...this.#config.zab, mayVote, comparesTrees }, recovered);
     this.#clients.stopServing();
     this.#stepZab({ type: 'start' });
   }
@@ -347,6 +356,16 @@ class ZabMember implements Member {
     if (this.#shutdown.advance(nowMs, this.#clients, this.#role.leader, () => this.#transferBeforeStop())) this.#stop();
     this.#replies.flush(this.#step.outputs);
     if (this.#hasStopped) this.#step.emit({ type: 'stopped' });
+  }
+
+  /** An outvoted member ends as in a crash: the other outputs of this step could come from its wrong tree. */
+  #checkTree(): void {
+    if (this.#hasStopped) return;
+    const { treeCheck } = this.#parts;
+    treeCheck.advance();
+    if (treeCheck.last?.outcome !== 'outvoted') return;
+    this.#stop();
+    this.#step.outputs = [{ type: 'outvoted', comparison: treeCheck.last }];
   }
 
   /**

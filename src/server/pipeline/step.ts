@@ -23,6 +23,7 @@ export class Step {
   readonly counts: MemberCounts = {
     sessionsRenewed: 0,
     sessionsExpired: 0,
+    treesConfirmed: 0,
     authFailures: 0,
     ensembleNamesAccepted: 0,
     ensembleNamesRejected: 0,

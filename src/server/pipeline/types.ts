@@ -1,3 +1,4 @@
+import type { TreeComparison } from '../../common/tree-comparison.ts';
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import type { DatabaseSnapshot } from '../../state/database/types.ts';
@@ -149,6 +150,11 @@ export type MemberOutput =
   | { readonly type: 'configuration'; readonly text: string; readonly version: Zxid }
   /** This configuration is proposed but not active yet. Its servers may have to be reachable already. */
   | { readonly type: 'nextConfiguration'; readonly text: string }
+  /**
+   * A quorum agrees on another tree. This is the last output. The member must start again without its snapshots and log, and with
+   * `mayVote` false until it has synchronized: it has forgotten what it had acknowledged.
+   */
+  | { readonly type: 'outvoted'; readonly comparison: TreeComparison }
   /* reporting */
   | { readonly type: 'role'; readonly role: ZabRole }
   /** The member has applied everything that the ensemble had committed at the input `sync` with this token. */
@@ -188,6 +194,8 @@ export interface Member {
   /** When the next step is due at the latest, by the monotonic clock. Infinity if no timeout is running. */
   nextDeadlineMs(): number;
   status(): MemberStatus;
+  /** The newest result of comparing its tree with those of the others. */
+  treeComparison(): TreeComparison | undefined;
   ensemble(): EnsembleStatus;
   clients(): readonly ClientInfo[];
   inspect(): Inspection;

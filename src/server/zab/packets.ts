@@ -49,25 +49,39 @@ export interface LeaderFeatures {
   readonly acceptsKeeperWrites: boolean;
   /** One ACK may stand for all proposals up to its zxid. */
   readonly acceptsCumulativeAcks: boolean;
+  /** The learner may join the comparison of trees. */
+  readonly comparesTrees?: boolean | undefined;
 }
 
 /** Bits in the first byte of the data of UPTODATE. */
 const KEEPER_WRITES = 1;
 const CUMULATIVE_ACKS = 2;
+const TREE_CHECK = 4;
 
 /**
  * UPTODATE: the learner may serve clients. ZooKeeper sends it with zxid -1 and without data, and its learners ignore
  * data. zabkeeper announces its features there.
  */
-export function upToDatePacket({ acceptsKeeperWrites, acceptsCumulativeAcks }: LeaderFeatures): QuorumPacket {
-  const bits = (acceptsKeeperWrites ? KEEPER_WRITES : 0) | (acceptsCumulativeAcks ? CUMULATIVE_ACKS : 0);
+export function upToDatePacket({
+  acceptsKeeperWrites,
+  acceptsCumulativeAcks,
+  comparesTrees,
+}: LeaderFeatures): QuorumPacket {
+  const bits =
+    (acceptsKeeperWrites ? KEEPER_WRITES : 0) |
+    (acceptsCumulativeAcks ? CUMULATIVE_ACKS : 0) |
+    (comparesTrees === true ? TREE_CHECK : 0);
   return packet(PacketType.upToDate, -1, bits === 0 ? null : Uint8Array.of(bits));
 }
 
 /** Reads the announcement of {@link upToDatePacket}. */
 export function leaderFeaturesOf({ data }: QuorumPacket): LeaderFeatures {
   const bits = data?.[0] ?? 0;
-  return { acceptsKeeperWrites: (bits & KEEPER_WRITES) !== 0, acceptsCumulativeAcks: (bits & CUMULATIVE_ACKS) !== 0 };
+  return {
+    acceptsKeeperWrites: (bits & KEEPER_WRITES) !== 0,
+    acceptsCumulativeAcks: (bits & CUMULATIVE_ACKS) !== 0,
+    comparesTrees: (bits & TREE_CHECK) !== 0,
+  };
 }
 
 /** PROPOSAL (to followers) or INFORM (to observers): a log entry, byte for byte. */

@@ -117,6 +117,10 @@ class Peer implements ZabPeer {
     return mayVote && membership.weightOf(serverId) > 0;
   }
 
+  isQuorum(ids: ReadonlySet<ServerId>): boolean {
+    return this.#context.quorumMemberships.every((membership) => membership.isQuorum(ids));
+  }
+
   currentEpoch(): number {
     return this.#context.currentEpoch;
   }

@@ -77,6 +77,8 @@ export interface ZabConfig {
    * and so gets one, like every server that does not offer it.
    */
   readonly offersCumulativePackets?: boolean;
+  /** Whether to offer learners the comparison of trees. Its packets pass through `fromLearner` and `fromLeader`. */
+  readonly comparesTrees?: boolean;
   /**
    * Whether the rules of `health/` and `StrandedVoters` apply. False in tests that imitate Apache ZooKeeper or an earlier release. A
    * leader sends heartbeats only while all its learners offer them.
@@ -291,6 +293,8 @@ export type ZabRole =
       readonly epoch: number;
       /** Whether the leader has announced that it can prepare the writes of ClickHouse Keeper. */
       readonly leaderAcceptsKeeperWrites?: boolean;
+      /** Whether the leader or observer master has offered the comparison of trees. */
+      readonly leaderComparesTrees?: boolean;
     }
   | { readonly state: 'leading'; readonly serving: boolean; readonly epoch: number };
 
@@ -332,6 +336,8 @@ export interface ZabPeer {
   learners(): readonly LearnerStatus[];
   /** Whether this server counts in quorums: it votes in the committed configuration and has not lost its data. */
   isVoting(): boolean;
+  /** Whether these servers form a quorum of the committed configuration, and of a newer one in this server's log. */
+  isQuorum(ids: ReadonlySet<ServerId>): boolean;
   /** The epoch of the last leader that this server has synchronized with. An election compares it first. */
   currentEpoch(): number;
 }

@@ -12,6 +12,7 @@ import { checkQuota } from './quotas.ts';
 import { checkReadOnly } from './read-only.ts';
 import { checkSessions } from './sessions.ts';
 import { checkStreams } from './streams.ts';
+import { checkTreeComparisons } from './tree-comparisons.ts';
 import { checkVersions } from './versions.ts';
 import { checkWatches } from './watches.ts';
 
@@ -37,6 +38,7 @@ export function checkRun(history: History, finalStates: readonly FinalState[], f
   return [
     ...checkAgreement(history, finalStates),
     ...checkErrors(history),
+    ...checkTreeComparisons(history),
     ...checkConfigurations(history, finalStates),
     ...checkExpiry(history, finalState, facts.quietPhase),
     ...checkOrder(history),

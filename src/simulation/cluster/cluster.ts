@@ -50,6 +50,8 @@ interface Machine {
   clockSkewMs: number;
   /** Whether the server may vote with an empty disk: initial voters have ZooKeeper's `initialize` file. */
   canBootstrap: boolean;
+  /** Whether it has set its files aside, so that it never votes with an empty disk. */
+  hasDiverged?: boolean;
   /** The first epoch of the timeline that the member was emptied for, or 0. */
   timelineEpoch: number;
   /** Where its server records what it commits. */
@@ -149,6 +151,7 @@ export class Cluster {
         machine.configuration = text;
       },
       onExit: (reason) => this.handleExit(machine, server, reason),
+      onOutvoted: () => this.rebuild(id),
     });
     machine.server = server;
     machine.storage = storage;
@@ -156,7 +159,24 @@ export class Cluster {
       server.crash(false);
       this.handleExit(machine, server, reason);
     };
-    server.start(this.dbAutocreate || machine.canBootstrap || hasSynchronized(machine), machine.timelineEpoch);
+    const mayVoteWithoutData = (this.dbAutocreate || machine.canBootstrap) && machine.hasDiverged !== true;
+    server.start(mayVoteWithoutData || hasSynchronized(machine), machine.timelineEpoch);
+  }
+
+  /** Starts an outvoted server again without its snapshots and log, as `net/divergence.ts` does. Its configuration stays. */
+  private rebuild(id: ServerId): void {
+    const machine = this.machine(id);
+    this.crash(id, false);
+    machine.disk = new SimulatedDisk(this.random.fork());
+    machine.hasDiverged = true;
+    this.start(id);
+  }
+
+  /** Returns whether the server runs and has the znode. */
+  flipBit(id: ServerId, path: string): boolean {
+    const isFlipped = this.machine(id).server?.flipBit(path) === true;
+    if (isFlipped) this.history.flippedBits++;
+    return isFlipped;
   }
 
   /**

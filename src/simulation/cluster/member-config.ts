@@ -16,6 +16,9 @@ const REPLY_BYTES_PER_STEP = 150;
 /** Most elections are shorter, and most partitions longer. */
 const READ_ONLY_AFTER_MS = 500;
 
+/** A few znodes in each step, so that the tree changes while it is hashed. */
+const TREE_CHECK = { intervalMs: 2_500, sliceBytes: 32_768 };
+
 /** Reconfigurations may leave a single voter. */
 const RECONFIG_LIMITS = { votersMin: 1, allowsMultipleAddresses: false };
 
@@ -96,6 +99,7 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
     zxidsPerEpoch,
     containers: { ...DEFAULT_CONTAINER_SETTINGS, checkIntervalMs: REAP_INTERVAL_MS },
     replyBytesPerStep: REPLY_BYTES_PER_STEP,
+    treeCheck: TREE_CHECK,
     batchDelay: { outstandingMin: random.pick([1, 2, 8]), delayMs: random.pick([1, 20]) },
   };
 }

@@ -21,6 +21,8 @@ export interface ServerDependencies extends Environment {
   readonly clockSkewMs: number;
   /** Called when the server activates a configuration, which must be durable when the callback returns. */
   readonly onConfiguration: (text: string) => void;
+  /** Called when the process ends because a quorum has outvoted its tree. */
+  readonly onOutvoted: () => void;
   /** Called when the process ends by itself: its disk failed, or the code under test threw an error. */
   readonly onExit: (reason: unknown) => void;
 }
@@ -111,6 +113,13 @@ export class SimulatedServer {
     this.enqueue({ type: 'stop' });
   }
 
+  /** Flips a bit in the data of a znode, as bad memory does. Returns false if the server lacks the znode. */
+  flipBit(path: string): boolean {
+    const data = this.member.inspect().znode(path)?.data;
+    data?.set([(data[0] ?? 0) ^ 1]);
+    return data !== undefined;
+  }
+
   transferLeadership(to: ServerId | undefined): void {
     this.enqueue({ type: 'transferLeadership', to });
   }
@@ -185,7 +194,9 @@ export class SimulatedServer {
     this.exitOnError(() => {
       const { nowMs } = this.dependencies.scheduler;
       const now = { monotonicMs: nowMs, wallMs: START_TIME_MS + nowMs + this.clockSkewMs };
-      for (const output of this.member.step(inputs, now)) {
+      const outputs = this.member.step(inputs, now);
+      this.recordTreeComparison();
+      for (const output of outputs) {
         if (!this.isRunning) return;
         this.execute(output);
       }
@@ -277,6 +288,9 @@ export class SimulatedServer {
       case 'stopped':
         this.onStopped();
         return;
+      case 'outvoted':
+        this.dependencies.onOutvoted();
+        return;
       case 'configuration':
         this.dependencies.onConfiguration(output.text);
         return;
@@ -344,6 +358,11 @@ export class SimulatedServer {
       stream.send({ snapshot: bytes, end: false } satisfies SnapshotChunk);
     }
     stream.send({ snapshot: new Uint8Array(0), end: true } satisfies SnapshotChunk);
+  }
+
+  private recordTreeComparison(): void {
+    const comparison = this.member.treeComparison();
+    if (comparison !== undefined) this.dependencies.history.treeComparisons.set(comparison, this.id);
   }
 
   private recordLeader(role: ReturnType<Member['status']>['role']): void {

@@ -5,6 +5,7 @@ import { HEALTHY, hostOf } from '../cluster/network.ts';
 import type { Host, NetworkConditions } from '../cluster/network.ts';
 import type { Scheduler } from '../cluster/scheduler.ts';
 import type { SimulatedClient } from '../workload/client.ts';
+import { FRAGILE_PATH } from '../workload/znodes.ts';
 
 const NETWORK_CONDITIONS: readonly NetworkConditions[] = [
   HEALTHY,
@@ -99,6 +100,11 @@ export class FaultInjector {
     const byMs = this.random.between(-maxMs, maxMs);
     this.log(`the clock of server ${server} jumps by ${byMs} ms`);
     this.cluster.setClock(server, byMs);
+  }
+
+  /** Always the same bit. So trees have at most two forms, and of an odd number of voters, a quorum agrees on one. */
+  protected flipBit(server: ServerId): void {
+    if (this.cluster.flipBit(server, FRAGILE_PATH)) this.log(`a bit flips in the tree of server ${server}`);
   }
 
   /* disks */

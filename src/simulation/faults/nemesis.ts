@@ -24,6 +24,7 @@ export type Fault =
   | 'one-way partition'
   | 'partition'
   | 'rotating majorities'
+  | 'flipped bit'
   | 'lost disk'
   | 'network conditions'
   | 'slow link'
@@ -63,6 +64,7 @@ export class Nemesis extends FaultInjector {
     'one-way partition': () => this.blockOneWay(),
     partition: () => this.partition(),
     'rotating majorities': () => this.rotateMajorities(),
+    'flipped bit': () => this.flipBit(this.pickServer()),
     'lost disk': () => this.loseDisk(this.pickServer()),
     'network conditions': () => this.changeNetworkConditions(),
     'slow link': () => this.slowLink(),

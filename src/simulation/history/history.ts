@@ -1,3 +1,4 @@
+import type { TreeComparison } from '../../common/tree-comparison.ts';
 import type { ServerId, SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import type { Stat } from '../../protocol/records.ts';
@@ -108,6 +109,10 @@ export interface History {
   /** The configurations that `reconfig` returned to the administrator. */
   readonly acknowledgedConfigurations: string[];
   readonly streams: Streams;
+  /** How many bits faults have flipped in the trees of servers. */
+  flippedBits: number;
+  /** The results of comparing trees, each with the server that has drawn it. */
+  readonly treeComparisons: Map<TreeComparison, ServerId>;
 }
 
 /** A session that a server reported as expired. */
@@ -135,6 +140,8 @@ export function emptyHistory(): History {
     activatedConfigurations: [],
     acknowledgedConfigurations: [],
     streams: emptyStreams(),
+    flippedBits: 0,
+    treeComparisons: new Map(),
   };
 }
 

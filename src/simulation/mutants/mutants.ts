@@ -14,6 +14,7 @@ import { READ_ONLY_MUTANTS } from './read-only-mutants.ts';
 import { SESSION_MUTANTS } from './session-mutants.ts';
 import { THROTTLE_MUTANTS } from './throttle-mutants.ts';
 import { TIMELINE_MUTANTS } from './timeline-mutants.ts';
+import { TREE_CHECK_MUTANTS } from './tree-check-mutants.ts';
 import { WATCH_MUTANTS } from './watch-mutants.ts';
 
 /** Defects that break a guarantee of the server. The simulator or a test must detect each of them. */
@@ -31,6 +32,7 @@ export const MUTANTS: readonly Mutant[] = [
   ...THROTTLE_MUTANTS,
   ...OBSERVER_MASTER_MUTANTS,
   ...PEER_SECURITY_MUTANTS,
+  ...TREE_CHECK_MUTANTS,
   ...TIMELINE_MUTANTS,
   ...ARCHIVE_MUTANTS,
   ...HEALTH_MUTANTS,

@@ -5,6 +5,7 @@ import { nextTimelineEpoch } from '../../history/timeline/new-timeline.ts';
 import { readEpoch } from '../../state/storage/epoch-files.ts';
 import { snapshotFiles } from '../../state/storage/formats/file-names.ts';
 import { checkAgreement } from '../checkers/agreement.ts';
+import { checkTreeComparisons } from '../checkers/tree-comparisons.ts';
 import { TICK_TIME_MS } from '../cluster/member-config.ts';
 import { SimulatedDisk } from '../cluster/storage.ts';
 import { Nemesis } from '../faults/nemesis.ts';
@@ -62,7 +63,7 @@ class TimelineRun {
       this.#runFaults();
       this.#runTimeline(`timeline-${number}`);
     }
-    return [...this.#violations, ...checkAgreement(history, [])];
+    return [...this.#violations, ...checkAgreement(history, []), ...checkTreeComparisons(history)];
   }
 
   #runTimeline(id: string): void {

@@ -13,6 +13,7 @@ import { OPEN_ACL, outcomeOf, sendOperation } from './operations.ts';
 import {
   CHILD_NAME,
   EXPIRING_PARENT,
+  FRAGILE_PATH,
   LIMITED_PATH,
   QUEUE_PATH,
   QUOTA_LIMITS,
@@ -183,7 +184,10 @@ export class WorkloadClient {
 /** Connects, and creates the znodes on which all clients operate. Retries after a lost connection, until `done` is called. */
 export function createInitialZnodes(client: SimulatedClient, done: () => void): void {
   const missing = [
-    ...[...REGISTERS, QUEUE_PATH, EXPIRING_PARENT, LIMITED_PATH].map((path) => ({ path, value: 'first' })),
+    ...[...REGISTERS, QUEUE_PATH, EXPIRING_PARENT, LIMITED_PATH, FRAGILE_PATH].map((path) => ({
+      path,
+      value: 'first',
+    })),
     { path: parentOf(QUOTA_LIMITS.path), value: '' },
     QUOTA_LIMITS,
     { path: QUOTA_USAGE_PATH, value: '' },

@@ -2,6 +2,9 @@
 
 export const REGISTERS = ['/r0', '/r1', '/r2', '/r3'] as const;
 
+/** The znode in which faults flip a bit. Only the final states read it: until a server is rebuilt, it rightly serves a wrong value. */
+export const FRAGILE_PATH = '/fragile';
+
 /** The parent of sequential znodes. */
 export const QUEUE_PATH = '/queue';
 

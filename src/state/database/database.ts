@@ -10,8 +10,18 @@ import type { DataTree, TreeOptions } from './tree/data-tree.ts';
 import { NO_NODE, type NodeId, walkSubtree } from './tree/node-records.ts';
 import { PathKey } from './tree/path-key.ts';
 import { ZNODE_BYTES } from './tree/size-estimate.ts';
+import { TreeHasher } from './tree/tree-hasher.ts';
 import { TreeZnode } from './tree/znode.ts';
-import type { ApplyResult, Database, DatabaseSnapshot, Quota, SnapshotLoader, WatchSink, Znode } from './types.ts';
+import type {
+  ApplyResult,
+  Database,
+  DatabaseSnapshot,
+  Quota,
+  SnapshotLoader,
+  StateHasher,
+  WatchSink,
+  Znode,
+} from './types.ts';
 import { ClientWatches } from './watches/client-watches.ts';
 
 const COMPACTED_BYTES_PER_WRITE = 8 * 1024;
@@ -150,6 +160,10 @@ class TreeDatabase implements Database {
 
   snapshot(): DatabaseSnapshot {
     return new SnapshotBodyWriter(this.#state);
+  }
+
+  hasher(): StateHasher {
+    return new TreeHasher(this.#tree, this.#state.sessions);
   }
 
   loader(): SnapshotLoader {

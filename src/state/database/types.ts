@@ -76,6 +76,8 @@ export interface Database {
    * and several snapshots can be open. Close a snapshot that will not be read to its end: it holds memory.
    */
   snapshot(): DatabaseSnapshot;
+  /** Begins to hash the current state, which may change meanwhile. The caller must close the hasher. */
+  hasher(): StateHasher;
   /** Resets to the state of a server that has never applied a transaction. The watches stay. */
   clear(): void;
   /** Creates a loader for a snapshot. The state changes when its `finish` is called, and not before. */
@@ -174,6 +176,13 @@ export interface DatabaseSnapshot {
   next(maxBytes: number, buffer?: Uint8Array): Uint8Array | undefined;
   /** See `Database.digest`. */
   digest(): bigint | undefined;
+  close(): void;
+}
+
+/** Computes a hash that is equal on all members that have applied the same transactions, see `Database.hasher`. */
+export interface StateHasher {
+  /** Does about as much work as hashing this many bytes. @returns the hash, or undefined if work remains. */
+  advance(bytesMax: number): bigint | undefined;
   close(): void;
 }
 

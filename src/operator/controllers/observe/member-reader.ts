@@ -60,6 +60,8 @@ export const memberReport: z.ZodType<MemberReport> = z.object({
     .optional(),
   learners: z.array(z.object({ id: z.int(), lag: z.int() })).optional(),
   tls: z.object({ stores: tlsStores, failures: z.array(tlsFailure) }).optional(),
+  treeComparison: z.object({ outcome: z.string() }).optional(),
+  divergence: z.object({ atMs: z.number(), zxid: z.string(), hashes: z.record(z.string(), z.string()) }).optional(),
 } satisfies Fields<MemberReport>);
 
 /** How to connect to the admin ports. */

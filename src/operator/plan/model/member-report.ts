@@ -17,6 +17,10 @@ export interface MemberReport extends Pick<
   /** Servers of version 0.1 do not report it. */
   readonly dataSize?: AdminStatus['dataSize'] | undefined;
   readonly tls?: ReportedTls | undefined;
+  /** Servers before version 0.4 report neither. Newer ones may have further outcomes. */
+  readonly treeComparison?:
+    { readonly outcome: NonNullable<AdminStatus['treeComparison']>['outcome'] | (string & {}) } | undefined;
+  readonly divergence?: AdminStatus['divergence'];
 }
 
 type TlsStatus = NonNullable<AdminStatus['tls']>;

@@ -26,6 +26,8 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     currentEpoch: status.currentEpoch,
     lastZxid: formatZxid(status.lastZxid),
     timeline: status.timeline && timelineJson(status.timeline),
+    treeComparison: view.treeComparison(),
+    divergence: view.divergence,
     leaderId: role.state === 'looking' ? null : role.state === 'leading' ? own.id : role.leader,
     version: VERSION,
     znodes: status.znodes,

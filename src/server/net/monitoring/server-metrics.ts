@@ -63,6 +63,21 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
     GREED_CAUSES.map((cause) => [cause, greedyClients.filter((client) => client.cause === cause).length]),
     'Connections that the server slows because they take more than their share, by cause',
   );
+  list.counter(
+    'zabkeeper_tree_confirmations_total',
+    counts.treesConfirmed,
+    'Comparisons in which a quorum had the same tree as this server',
+  );
+  list.gauge(
+    'zabkeeper_trees_undecided',
+    Number(view.treeComparison()?.outcome === 'undecided'),
+    '1 if trees differed in the last comparison and no quorum agreed on one, else 0',
+  );
+  list.gauge(
+    'zabkeeper_last_divergence_timestamp_seconds',
+    (view.divergence?.atMs ?? 0) / 1000,
+    'When this server was last rebuilt because its tree differed from that of a quorum, or 0',
+  );
   const byName = connections.latencies.byName();
   list.distributions('zabkeeper_request_latency', byName, 'Latency of sampled requests in ms, by type of request');
   const { durationMs } = meter.syncs;

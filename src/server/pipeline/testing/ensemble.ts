@@ -336,6 +336,7 @@ export class Ensemble {
         this.logs.push(output);
         break;
       case 'stopped':
+      case 'outvoted':
         this.crash(node.id);
         break;
       case 'configuration':

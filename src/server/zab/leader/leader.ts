@@ -372,7 +372,8 @@ export class Leader implements Role, LearnerMaster {
   #sendUpToDate(handler: LearnerHandler): void {
     this.#learners.advance(handler, 'serving');
     const acceptsCumulativeAcks = this.#context.config.offersCumulativePackets === true;
-    this.#learners.send(handler, upToDatePacket({ acceptsKeeperWrites: true, acceptsCumulativeAcks }));
+    const { comparesTrees } = this.#context.config;
+    this.#learners.send(handler, upToDatePacket({ acceptsKeeperWrites: true, acceptsCumulativeAcks, comparesTrees }));
     this.#broadcast.health.negotiate();
     this.#transfer.tryComplete();
   }

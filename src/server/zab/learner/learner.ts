@@ -49,6 +49,7 @@ export class Learner implements Role {
   /** Only while it serves. */
   #health: LearnerHealth | undefined;
   #leaderAcceptsKeeperWrites = false;
+  #leaderComparesTrees = false;
   /** Only on an observer of an ensemble with observer masters. */
   readonly #masters: MasterRotation | undefined;
   /** The server at the other end of the connection: the leader or an observer master. */
@@ -227,7 +228,7 @@ export class Learner implements Role {
     const { config, vote, currentEpoch } = this.#context;
     const { phase, leaderMembership } = this.#synchronization;
     if (phase !== 'awaitingUpToDate') throwViolation('UPTODATE before NEWLEADER was acknowledged');
-    const { acceptsKeeperWrites, acceptsCumulativeAcks } = leaderFeaturesOf(upToDate);
+    const { acceptsKeeperWrites, acceptsCumulativeAcks, comparesTrees } = leaderFeaturesOf(upToDate);
     this.#log.serve(acceptsCumulativeAcks && config.offersCumulativePackets === true);
     this.#context.activateThrough(this.#log.committedZxid);
     // ZooKeeper's leaders may send a configuration that is proposed but not committed. It is then newer than the epoch.
@@ -238,6 +239,7 @@ export class Learner implements Role {
     this.#phase = 'serving';
     this.#health = new LearnerHealth(this.#context, this.#leader);
     this.#leaderAcceptsKeeperWrites = acceptsKeeperWrites;
+    this.#leaderComparesTrees = comparesTrees === true;
     this.#context.clearPeerConfig();
     this.#synchronization.sendEpochAck();
     this.#masters?.noteServing();
@@ -271,6 +273,8 @@ export class Learner implements Role {
       case PacketType.ping:
       case PacketType.revalidate:
       case PacketType.sync:
+      case PacketType.treeHashRequest:
+      case PacketType.treeHashes:
         if (this.#phase === 'serving') this.#context.emit({ type: 'fromLeader', packet });
         if (packet.type === PacketType.ping) this.#health?.receivePing(packet);
         return;
@@ -292,6 +296,7 @@ export class Learner implements Role {
     const epoch = this.#context.currentEpoch;
     const leaderAcceptsKeeperWrites = this.#leaderAcceptsKeeperWrites;
     const via = this.#upstream === this.#leader ? {} : { observerMaster: this.#upstream };
-    this.#context.reportRole({ state, leader: this.#leader, ...via, serving, epoch, leaderAcceptsKeeperWrites });
+    const offers = { leaderAcceptsKeeperWrites, ...(this.#leaderComparesTrees && { leaderComparesTrees: true }) };
+    this.#context.reportRole({ state, leader: this.#leader, ...via, serving, epoch, ...offers });
   }
 }

@@ -28,7 +28,11 @@ export class ObserverMaster implements LearnerMaster {
     this.#context = context;
     this.#observers = new LearnerTable(context, (handler) => this.#ahead.delete(handler));
     this.#sync = new LearnerSync(context, this.#observers);
-    this.#upToDate = upToDatePacket({ acceptsKeeperWrites: leaderAcceptsKeeperWrites, acceptsCumulativeAcks: false });
+    this.#upToDate = upToDatePacket({
+      acceptsKeeperWrites: leaderAcceptsKeeperWrites,
+      acceptsCumulativeAcks: false,
+      comparesTrees: context.config.comparesTrees,
+    });
     this.#nextPingMs = context.nowMs + context.config.tickTimeMs / 2;
   }
 

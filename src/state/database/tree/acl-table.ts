@@ -81,6 +81,11 @@ export class AclTable {
     return listed.toSorted((a, b) => a.id - b.id);
   }
 
+  /** The ACLs at their indexes. */
+  byIndex(): readonly (readonly Acl[] | undefined)[] {
+    return this.#entries.map((entry) => entry?.acl);
+  }
+
   /** Maps each index in use to the ACL's id in snapshots. */
   ids(): ReadonlyMap<AclIndex, number> {
     const ids = new Map<AclIndex, number>();

@@ -56,7 +56,6 @@ export class DataTree {
     moveBlocks: (id) => this.#moveBlocks(id),
     hasPinnedBlocks: () => this.versions.hasOpen,
   });
-  /** The znode `/zookeeper`. */
   #systemRoot: NodeId = NO_NODE;
   #pathAndDataBytes = 0;
 
@@ -76,6 +75,11 @@ export class DataTree {
   /** The length of all paths and all data in bytes. The root's path counts as `/`. */
   get pathAndDataBytes(): number {
     return this.#pathAndDataBytes + 1;
+  }
+
+  /** The znode `/zookeeper`. */
+  get systemRoot(): NodeId {
+    return this.#systemRoot;
   }
 
   get needsCompaction(): boolean {

@@ -12,6 +12,13 @@ export const MEMBER_FILE = '.member';
 /** An empty file in dataDir which records that the log was moved to dataLogDir. */
 export const SEPARATE_LOG_FILE = '.separate-log';
 
+/** A file in dataDir with the evidence that the tree differed from that of a quorum, and its name until the files are set aside. */
+export const DIVERGENCE_FILE = 'divergence.json';
+export const PENDING_DIVERGENCE_FILE = '.divergence-pending';
+
+/** The directory in dataDir and dataLogDir to which these files move. */
+export const DIVERGED_DIRECTORY = 'diverged';
+
 /**
  * An empty file in the data directory: this server may vote although it has no data, to bootstrap an ensemble. Apache ZooKeeper has the
  * same file, for `db.autocreate=false` (ZOOKEEPER-261).

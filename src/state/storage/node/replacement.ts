@@ -3,9 +3,11 @@ import { join } from 'node:path';
 import type { Unchecked } from '../../../common/types.ts';
 import { CodedError } from '../../../common/errors.ts';
 import {
+  DIVERGENCE_FILE,
   dynamicConfigurationFiles,
   INITIALIZE_FILE,
   MEMBER_FILE,
+  PENDING_DIVERGENCE_FILE,
   SEPARATE_LOG_FILE,
   VERSION_DIRECTORY,
 } from '../formats/file-names.ts';
@@ -20,7 +22,14 @@ import { LOG_SET_ASIDE_FILE, subdirectories, type DataDirectories } from './set-
 const JOURNAL_FILE = '.replacement';
 
 /** Besides the dynamic configurations. `myid` and the lock stay. */
-const MEMBER_NAMES: ReadonlySet<string> = new Set([VERSION_DIRECTORY, MEMBER_FILE, INITIALIZE_FILE, SEPARATE_LOG_FILE]);
+const MEMBER_NAMES: ReadonlySet<string> = new Set([
+  VERSION_DIRECTORY,
+  MEMBER_FILE,
+  INITIALIZE_FILE,
+  SEPARATE_LOG_FILE,
+  DIVERGENCE_FILE,
+  PENDING_DIVERGENCE_FILE,
+]);
 
 interface Journal {
   /** `out`: the files in the directories are old ones. `in`: they are new ones. */

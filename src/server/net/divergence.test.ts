@@ -1,0 +1,69 @@
+import assert from 'node:assert/strict';
+import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { test, type TestContext } from 'node:test';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
+import type { DataDirectories } from '../../state/storage/node/set-aside.ts';
+import { mayVoteAtStart } from './bootstrap.ts';
+import { readDivergence, recordDivergence, setDivergedDataAside } from './divergence.ts';
+
+const DIVERGENCE = { atMs: 1, zxid: '0x5', hashes: { 1: 'a', 2: 'b', 3: 'b' } };
+
+function createFile(directory: string, name: string): void {
+  mkdirSync(dirname(join(directory, name)), { recursive: true });
+  writeFileSync(join(directory, name), '');
+}
+
+/** A member with a separate log, which a quorum has just outvoted. */
+async function outvoted(t: TestContext): Promise<DataDirectories> {
+  const directories = { dataDir: await temporaryDirectory(t), dataLogDir: await temporaryDirectory(t) };
+  createFile(directories.dataDir, 'version-2/currentEpoch');
+  createFile(directories.dataLogDir, 'version-2/log.1');
+  assert.equal(recordDivergence(directories, DIVERGENCE).code, 'ZK_TREE_DIVERGED');
+  return directories;
+}
+
+function keptFiles({ dataDir, dataLogDir }: DataDirectories): string[] {
+  return [dataDir, dataLogDir].flatMap((directory) => readdirSync(join(directory, 'diverged/version-2')));
+}
+
+test('the next start sets the files aside, and no later one does', async (t) => {
+  const directories = await outvoted(t);
+  assert.ok(setDivergedDataAside(directories));
+  assert.deepEqual(keptFiles(directories), ['currentEpoch', 'log.1']);
+  assert.deepEqual(readDivergence(directories.dataDir), DIVERGENCE);
+  assert.ok(!setDivergedDataAside(directories));
+});
+
+test('an outvoted member votes only after it has synchronized, whatever permits an empty disk to vote', async (t) => {
+  const directories = await outvoted(t);
+  const config = { ...directories, mayVoteWithoutData: true };
+  setDivergedDataAside(directories);
+  createFile(config.dataDir, 'initialize');
+  assert.ok(!mayVoteAtStart(config));
+  createFile(config.dataDir, 'version-2/currentEpoch');
+  assert.ok(mayVoteAtStart(config));
+});
+
+test('a start completes a move that a crash has interrupted, also with a torn record', async (t) => {
+  const directories = await outvoted(t);
+  const { dataDir, dataLogDir } = directories;
+  createFile(dataDir, '.divergence-pending');
+  mkdirSync(join(dataDir, 'diverged'));
+  renameSync(join(dataDir, 'version-2'), join(dataDir, 'diverged/version-2'));
+  assert.ok(setDivergedDataAside(directories));
+  assert.deepEqual(keptFiles(directories), ['currentEpoch', 'log.1']);
+  assert.ok(!existsSync(join(dataLogDir, 'version-2')));
+  assert.equal(readDivergence(dataDir), undefined);
+});
+
+test('a second divergence replaces the files of the first, also in a single directory', async (t) => {
+  const dataDir = await temporaryDirectory(t);
+  const directories = { dataDir, dataLogDir: dataDir };
+  for (const name of ['log.1', 'log.2']) {
+    createFile(dataDir, `version-2/${name}`);
+    recordDivergence(directories, DIVERGENCE);
+    setDivergedDataAside(directories);
+    assert.deepEqual(readdirSync(join(dataDir, 'diverged/version-2')), [name]);
+  }
+});

@@ -1,0 +1,174 @@
+import { describeHashes, type TreeComparison } from '../../../common/tree-comparison.ts';
+import type { ServerId } from '../../../common/types.ts';
+import { PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { decodeTreeHashes, encodeTreeHashes } from '../../../protocol/quorum/tree-hash-codec.ts';
+import type { Database } from '../../../state/database/types.ts';
+import { packet } from '../../zab/packets.ts';
+import type { LearnerConnection, LearnerStatus, ZabRole } from '../../zab/types.ts';
+import type { MemberConfig, TreeCheckSettings } from '../member-config.ts';
+import type { Step } from '../step.ts';
+import { Round, type IsQuorum } from './round.ts';
+
+/** The pause between two slices, in which the member serves its clients. */
+const SLICE_INTERVAL_MS = 2;
+
+/** Less than a millisecond of work. */
+const SLICE_BYTES = 1024 * 1024;
+
+/** The least interval between two rounds grows with the tree, to more than 50 times the time that hashing takes. */
+const INTERVAL_PER_ZNODE_MS = 0.04;
+const INTERVAL_PER_BYTE_MS = 0.000_04;
+
+/** What the check needs to know from the ZAB peer. */
+export interface TreeCheckPeer {
+  readonly learners: () => readonly LearnerStatus[];
+  /** During a reconfiguration, of both configurations: the others must be able to elect a leader without an outvoted member. */
+  readonly isQuorum: IsQuorum;
+}
+
+/**
+ * Compares the tree of this member with those of the others. The leader asks for hashes between two commits, collects the answers, and
+ * passes them on to all. Each member then decides about itself only, so the leader has no more say than any other voter.
+ */
+export class TreeCheck {
+  /** The newest result. */
+  last: TreeComparison | undefined;
+  readonly #serverId: ServerId;
+  readonly #settings: TreeCheckSettings | undefined;
+  readonly #database: Database;
+  readonly #step: Step;
+  readonly #peer: TreeCheckPeer;
+  #isLeading = false;
+  /** The learners or observers that take part, each with its hash in this round. */
+  readonly #subscribers = new Map<LearnerConnection, bigint | undefined>();
+  #round: Round | undefined;
+  /** It outlasts roles: otherwise an ensemble with frequent elections would never compare. */
+  #nextRoundMs = Infinity;
+  #nextSliceMs = Infinity;
+
+  constructor({ zab, treeCheck }: MemberConfig, database: Database, step: Step, peer: TreeCheckPeer) {
+    this.#serverId = zab.serverId;
+    this.#settings = treeCheck;
+    this.#database = database;
+    this.#step = step;
+    this.#peer = peer;
+  }
+
+  get deadlineMs(): number {
+    return Math.min(this.#nextSliceMs, this.#isLeading ? this.#nextRoundMs : Infinity);
+  }
+
+  /** Only the state of a serving member is committed, so a round ends with the role. */
+  changeRole(role: ZabRole): void {
+    this.#dropRound();
+    this.#subscribers.clear();
+    this.#isLeading = role.state === 'leading' && role.serving;
+    if (this.#settings === undefined || role.state === 'looking' || !role.serving) return;
+    this.#nextRoundMs = Math.min(this.#nextRoundMs, this.#step.nowMs + this.#settings.intervalMs);
+    if ('leader' in role && role.leaderComparesTrees === true) {
+      this.#step.emit({ type: 'sendToLeader', packet: packet(PacketType.treeCheckJoin, 0) });
+    }
+  }
+
+  /**
+   * @returns false for a packet that is no part of the check.
+   * @throws CodedError ZK_FRAME_MALFORMED
+   */
+  handleLearnerPacket(connection: LearnerConnection, server: ServerId, { type, zxid, data }: QuorumPacket): boolean {
+    if (type === PacketType.treeCheckJoin) this.#subscribers.set(connection, undefined);
+    else if (type !== PacketType.treeHashes) return false;
+    else if (this.#isLeading && zxid === this.#round?.zxid) {
+      this.#subscribers.set(connection, decodeTreeHashes(data).get(server));
+      this.#publish(this.#round);
+    }
+    return true;
+  }
+
+  /** Like {@link handleLearnerPacket}. An observer master passes these packets on to its observers. */
+  handleLeaderPacket(received: QuorumPacket): boolean {
+    const { type, zxid, data } = received;
+    if (type !== PacketType.treeHashRequest && type !== PacketType.treeHashes) return false;
+    this.#sendToSubscribers(received);
+    if (type === PacketType.treeHashRequest) {
+      this.#endRound();
+      // The same tree can have another zxid: Apache ZooKeeper labels a snapshot with the start of its epoch.
+      if (zxid === this.#database.lastZxid) this.#beginRound();
+    } else if (zxid === this.#round?.zxid) {
+      this.#round.hashes = decodeTreeHashes(data);
+      this.#report(this.#round.decide(this.#peer.isQuorum));
+    }
+    return true;
+  }
+
+  /** Call it at the end of a step. By then, a leader has sent the commits of all that it has applied. */
+  advance(): void {
+    const { nowMs } = this.#step;
+    if (this.#isLeading && nowMs >= this.#nextRoundMs) this.#requestHashes();
+    const round = this.#round;
+    if (round === undefined || nowMs < this.#nextSliceMs) return;
+    round.advance(this.#settings?.sliceBytes ?? SLICE_BYTES);
+    this.#nextSliceMs = round.ownHash === undefined ? nowMs + SLICE_INTERVAL_MS : Infinity;
+    if (round.ownHash === undefined) return;
+    if (this.#isLeading) return this.#publish(round);
+    const data = encodeTreeHashes(new Map([[this.#serverId, round.ownHash]]));
+    this.#step.emit({ type: 'sendToLeader', packet: packet(PacketType.treeHashes, round.zxid, data) });
+    this.#report(round.decide(this.#peer.isQuorum));
+  }
+
+  #requestHashes(): void {
+    this.#endRound();
+    this.#sendToSubscribers(packet(PacketType.treeHashRequest, this.#database.lastZxid));
+    for (const connection of this.#subscribers.keys()) this.#subscribers.set(connection, undefined);
+    if (this.#subscribers.size > 0) this.#beginRound();
+  }
+
+  #beginRound(): void {
+    this.#round = new Round(this.#serverId, this.#database);
+    this.#nextSliceMs = this.#step.nowMs;
+  }
+
+  #endRound(): void {
+    const intervalMs = this.#settings?.intervalMs ?? Infinity;
+    const { znodeCount, dataBytes } = this.#database;
+    const intervalMinMs = znodeCount * INTERVAL_PER_ZNODE_MS + dataBytes * INTERVAL_PER_BYTE_MS;
+    this.#nextRoundMs = this.#step.nowMs + Math.max(intervalMs, intervalMinMs);
+    this.#report(this.#round?.giveUp());
+    this.#dropRound();
+  }
+
+  #dropRound(): void {
+    this.#round?.close();
+    this.#round = undefined;
+    this.#nextSliceMs = Infinity;
+  }
+
+  /** Only connected members count: an outvoted one relies on them to stay a quorum. */
+  #publish(round: Round): void {
+    const hashes = new Map<ServerId, bigint>();
+    if (round.ownHash !== undefined) hashes.set(this.#serverId, round.ownHash);
+    for (const { connection, serverId } of this.#peer.learners()) {
+      const hash = this.#subscribers.get(connection);
+      if (hash !== undefined) hashes.set(serverId, hash);
+    }
+    round.hashes = hashes;
+    this.#sendToSubscribers(packet(PacketType.treeHashes, round.zxid, encodeTreeHashes(hashes)));
+    this.#report(round.decide(this.#peer.isQuorum));
+  }
+
+  #sendToSubscribers(sent: QuorumPacket): void {
+    const open = new Set(this.#peer.learners().map(({ connection }) => connection));
+    for (const connection of this.#subscribers.keys()) if (!open.has(connection)) this.#subscribers.delete(connection);
+    const connections = [...this.#subscribers.keys()];
+    if (connections.length > 0) this.#step.emit({ type: 'sendToLearners', connections, packet: sent });
+  }
+
+  #report(comparison: TreeComparison | undefined): void {
+    if (comparison === undefined || this.last?.outcome === 'outvoted') return;
+    this.last = comparison;
+    if (comparison.outcome === 'confirmed') this.#step.counts.treesConfirmed++;
+    if (comparison.outcome !== 'undecided') return;
+    this.#step.log('warn', 'the trees of the members differ, and no quorum agrees on one; all members keep serving', {
+      evidence: describeHashes(comparison),
+    });
+  }
+}
