@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { describe, it } from 'node:test';
+import { describe, it, type TestContext } from 'node:test';
 import type { Ensemble } from '../support/ensemble.ts';
 import {
   cutFromAll,
@@ -22,6 +22,12 @@ isolateThisProgram();
 
 const REGISTERS = ['/register-0', '/register-1', '/register-2'];
 const portsOf = ({ members }: Ensemble): number[] => members.map(({ clientPort }) => clientPort);
+
+function cleanUpAfter(t: TestContext): AsyncDisposableStack {
+  const cleanUp = new AsyncDisposableStack();
+  t.after(() => cleanUp.disposeAsync());
+  return cleanUp;
+}
 
 /** Six clients use the registers until `action` ends. Their history must be linearizable. */
 async function whileChecked(ensemble: Ensemble, action: () => Promise<void>): Promise<void> {
@@ -54,8 +60,8 @@ async function losePower({ machines }: Lab, ensemble: Ensemble): Promise<void> {
 describe('while a fault of the leader lasts, writes go on, and the history is linearizable', () => {
   const faults = { hangingDisk, vanishedNode, cutFromAll, packetLoss: packetLoss(0.3), starvedCpu, cutFromOne };
   for (const [name, fault] of Object.entries(faults)) {
-    it(name, { timeout: 240_000 }, async () => {
-      await using cleanUp = new AsyncDisposableStack();
+    it(name, { timeout: 240_000 }, async (t) => {
+      const cleanUp = cleanUpAfter(t);
       const lab = await buildLab(3, cleanUp);
       const ensemble = await startInLab(lab, { kind: 'zabkeeper' }, cleanUp);
       const leader = await ensemble.leader();
@@ -82,8 +88,8 @@ describe('while a fault of the leader lasts, writes go on, and the history is li
 });
 
 describe('all members lose their power at once', () => {
-  it('no acknowledged write is lost, and the history is linearizable', { timeout: 240_000 }, async () => {
-    await using cleanUp = new AsyncDisposableStack();
+  it('no acknowledged write is lost, and the history is linearizable', { timeout: 240_000 }, async (t) => {
+    const cleanUp = cleanUpAfter(t);
     const lab = await buildLab(3, cleanUp);
     // So that the power also fails during snapshots, and soon after a new log file was created.
     const ensemble = await startInLab(lab, { kind: 'zabkeeper', settings: { snapCount: 200 } }, cleanUp);
@@ -99,8 +105,8 @@ describe('all members lose their power at once', () => {
     await assertNothingLost([writer], portsOf(ensemble));
   });
 
-  it('loses writes with forceSync=no, which shows that the fault is real', { timeout: 120_000 }, async () => {
-    await using cleanUp = new AsyncDisposableStack();
+  it('loses writes with forceSync=no, which shows that the fault is real', { timeout: 120_000 }, async (t) => {
+    const cleanUp = cleanUpAfter(t);
     const lab = await buildLab(3, cleanUp);
     const ensemble = await startInLab(lab, { kind: 'zabkeeper', settings: { forceSync: 'no' } }, cleanUp);
     const writer = new Writer(portsOf(ensemble));
