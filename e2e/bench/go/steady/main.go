@@ -82,15 +82,16 @@ func (s *session) locked(action func() bool) bool {
 
 // A write that takes longer than the interval delays the next one, and the writes that were due meanwhile are not made up for.
 func (s *session) keepWriting(key string, interval time.Duration) {
-	for {
+	for due := time.Now(); ; time.Sleep(time.Until(due)) {
 		sent := time.Now()
-		pause := interval
 		if s.write(key) == nil {
 			s.record(sent)
 		} else {
-			pause = max(pause, 10*time.Millisecond)
+			time.Sleep(10 * time.Millisecond)
 		}
-		time.Sleep(time.Until(sent.Add(pause)))
+		if due = due.Add(interval); time.Until(due) < 0 {
+			due = time.Now()
+		}
 	}
 }
 
