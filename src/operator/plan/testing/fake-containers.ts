@@ -41,7 +41,7 @@ export function startContainers(
   if (disk.lastWrite !== undefined && (disk.timelineEpoch ?? 0) < epoch) disk.isCorrupt = true;
 }
 
-/** The volume of a restore may attach to only one node. A pod without a node does not hold it. */
+/** The volume of a restore may attach to only one node. A pod without a node neither holds nor needs it. */
 export function checkSingleReader(pods: Iterable<Pod>, { volumes }: PodTemplate['spec'], podName: string): void {
   if (!volumes.some(({ name }) => name === STORE_VOLUME)) return;
   const isScheduled = ({ status }: Pod): boolean => status?.phase !== 'Pending';

@@ -360,7 +360,7 @@ export class FakeKubernetes {
     const { voters, observers } = initialConfiguration;
     assert.ok([...voters, ...observers].includes(serverId(name)), `the zoo.cfg of ${name} lists the server itself`);
     const image = container?.image ?? '';
-    checkSingleReader(this.pods.values(), template.spec, name);
+    if (this.#hasVolume(claimName)) checkSingleReader(this.pods.values(), template.spec, name);
     const isPending = !this.#hasVolume(claimName) || image.includes('missing');
     const process = isPending ? 'pending' : image.includes('crashing') ? 'crashing' : 'running';
     if (!isPending) startContainers(name, this.disk(claimName), template.spec, this.objects);
