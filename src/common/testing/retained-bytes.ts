@@ -8,7 +8,8 @@ export function retainedBytes(action: () => void): number {
   return reachableBytes() - before;
 }
 
-function reachableBytes(): number {
+/** For an action that is asynchronous. */
+export function reachableBytes(): number {
   setFlagsFromString('--expose-gc');
   // The second collection waits until the array buffers of the first are freed.
   runInNewContext('gc(); gc();');

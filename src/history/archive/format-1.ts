@@ -9,14 +9,59 @@ import {
   type ListedSegment,
   type ObjectDamage,
   type StoredMark,
-  type StoredObject,
 } from './stored-objects.ts';
 
 // Format 1 has numbers where format 2 has zxids: segments/GROUP/NUMBER.zst and marks/NUMBER-TIME. This file finds the zxids.
 
-interface Numbered extends StoredObject {
+interface Numbered {
   readonly number: number;
-  readonly isMarkedDamaged: boolean;
+  readonly bytes: number;
+}
+
+/** What segments with consecutive numbers have in common. */
+interface Run {
+  readonly timeline: string;
+  readonly after: Zxid;
+  readonly last: Zxid;
+  /** The number of the first segment after the last gap. */
+  readonly range: number;
+}
+
+/** A week of steady writes has 600,000 of them, and an archiver keeps two listings. So each stores only what is its own. */
+class NumberedSegment implements ListedSegment {
+  readonly number: number;
+  readonly bytes: number;
+  readonly #run: Run;
+
+  constructor({ number, bytes }: Numbered, run: Run) {
+    this.number = number;
+    this.bytes = bytes;
+    this.#run = run;
+  }
+
+  get key(): string {
+    return numberedKey(this.#run.timeline, this.number);
+  }
+
+  get after(): Zxid {
+    return this.#run.after;
+  }
+
+  get last(): Zxid {
+    return this.#run.last;
+  }
+
+  get gapAfter(): Zxid | undefined {
+    return this.number === this.#run.range ? 0 : undefined;
+  }
+
+  get writer(): string {
+    return '';
+  }
+
+  get isMerged(): boolean {
+    return false;
+  }
 }
 
 const SEGMENTS_PER_DIRECTORY = 1000;
@@ -32,15 +77,16 @@ export async function listNumbered(
   isAlone: boolean,
 ): Promise<{ segments: ListedSegment[]; marks: StoredMark[]; damaged: ListedDamage[] }> {
   const marks = await listMarks(objects, timeline);
-  const all = await listSegments(objects, timeline);
+  const { all, marked } = await listSegments(objects, timeline);
   const runs: ListedSegment[][] = [];
   /** The last zxid of each run, by the number of its last segment. */
   const ends = new Map<number, Zxid>();
   const unreadable = new Map<number, ObjectDamage>();
   const headerOf = async (segment: Numbered | undefined): Promise<SegmentHeader | undefined> => {
     if (segment === undefined) return undefined;
-    const { key, number, isMarkedDamaged } = segment;
-    const read = isMarkedDamaged ? markedDamaged(key) : await readSegment(objects, timeline, segment);
+    const { number } = segment;
+    const key = numberedKey(timeline, number);
+    const read = marked.has(number) ? markedDamaged(key) : await readSegment(objects, timeline, { key, number });
     if (!('damage' in read)) return read.header;
     unreadable.set(number, read);
     return undefined;
@@ -51,7 +97,7 @@ export async function listNumbered(
     if (tail?.numbered === undefined) continue;
     const { number: lastNumber, range } = tail.numbered;
     const isInRun = (at: number): boolean =>
-      all[at]?.number === lastNumber - (end - at) && lastNumber - (end - at) >= range && !all[at].isMarkedDamaged;
+      all[at]?.number === lastNumber - (end - at) && lastNumber - (end - at) >= range && !marked.has(all[at].number);
     let start = end;
     while (isInRun(start - 1)) start--;
     let head = tail;
@@ -59,21 +105,9 @@ export async function listNumbered(
       head = (await headerOf(all[start])) ?? tail;
       if (head !== tail) break;
     }
-    const [after, last] = [head.after.zxid, tail.last.zxid];
-    const run = all.slice(start, end + 1).map(({ key, bytes, number }) => {
-      return {
-        key,
-        bytes,
-        number,
-        after,
-        last,
-        writer: '',
-        isMerged: false,
-        gapAfter: number === range ? 0 : undefined,
-      };
-    });
-    runs.unshift(run);
-    ends.set(lastNumber, last);
+    const run: Run = { timeline, after: head.after.zxid, last: tail.last.zxid, range };
+    runs.unshift(all.slice(start, end + 1).map((segment) => new NumberedSegment(segment, run)));
+    ends.set(lastNumber, run.last);
     if (isAlone && range > (all[0]?.number ?? 0) && all[start]?.number === range) noteIfMissing(range - 1);
     end = start;
   }
@@ -104,26 +138,26 @@ function numberedKey(timeline: string, number: number): string {
   return `${timelineDirectory(timeline)}segments/${group}/${String(number).padStart(10, '0')}.zst`;
 }
 
-async function listSegments(objects: ArchiveObjects, timeline: string): Promise<Numbered[]> {
+/** `marked` has the numbers of those that are marked as damaged. */
+async function listSegments(
+  objects: ArchiveObjects,
+  timeline: string,
+): Promise<{ readonly all: readonly Numbered[]; readonly marked: ReadonlySet<number> }> {
   const directory = `${timelineDirectory(timeline)}segments/`;
   const groups = subdirectories(await objects.list(directory));
   const found: Numbered[][] = [];
+  const marked = new Set<number>();
   const listGroup = async (group: string): Promise<Numbered[]> => {
     const listed = await objects.list(`${directory}${group}/`);
-    const names = new Set(listed.map(({ name }) => name));
+    for (const { name } of listed) if (name.endsWith(`.zst${DAMAGED_SUFFIX}`)) marked.add(Number.parseInt(name, 10));
     return listed
       .filter(({ name }) => /^\d{10}\.zst$/.test(name))
-      .map(({ name, bytes }) => ({
-        key: `${directory}${group}/${name}`,
-        bytes,
-        number: Number.parseInt(name, 10),
-        isMarkedDamaged: names.has(`${name}${DAMAGED_SUFFIX}`),
-      }));
+      .map(({ name, bytes }) => ({ number: Number.parseInt(name, 10), bytes }));
   };
   for (let at = 0; at < groups.length; at += CONCURRENT_LISTINGS) {
     found.push(...(await Promise.all(groups.slice(at, at + CONCURRENT_LISTINGS).map(listGroup))));
   }
-  return found.flat();
+  return { all: found.flat(), marked };
 }
 
 async function listMarks(

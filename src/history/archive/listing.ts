@@ -34,8 +34,13 @@ export async function listTimeline(objects: ArchiveObjects, timeline: string): P
   const directory = timelineDirectory(timeline);
   const listIn = async (path: string) =>
     (await objects.list(path)).map(({ name, bytes }) => ({ name, bytes, key: path + name }));
-  const own = await listIn(directory);
-  const directories = subdirectories(own);
+  const first = await listIn(directory);
+  const directories = subdirectories(first);
+  const isAlone = !first.some(({ name }) => parseSegmentName(name) !== undefined);
+  const hasNumbered = directories.includes('segments') || directories.includes('marks');
+  const numbered = hasNumbered ? await listNumbered(objects, timeline, isAlone) : undefined;
+  // A merge stores its segment before it deletes numbered ones, so this listing has what the previous one has missed.
+  const own = hasNumbered ? await listIn(directory) : first;
   const listed = directories.includes('bases') ? [...own, ...(await listIn(`${directory}bases/`))] : own;
   const keys = new Set(listed.map(({ key }) => key));
   let segments: ListedSegment[] = [];
@@ -49,8 +54,7 @@ export async function listTimeline(objects: ArchiveObjects, timeline: string): P
     else if (base !== undefined) bases.push({ ...base, key, bytes });
     else if (mark !== undefined) marks.push({ ...mark, key });
   }
-  if (directories.includes('segments') || directories.includes('marks')) {
-    const numbered = await listNumbered(objects, timeline, segments.length === 0);
+  if (numbered !== undefined) {
     segments = numbered.segments.concat(segments);
     marks.push(...numbered.marks);
     damaged.push(...numbered.damaged);

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { liveRivalsOf } from '../archive/rivals.ts';
-import { readSegment } from '../archive/stored-objects.ts';
+import { readSegment, type ListedSegment } from '../archive/stored-objects.ts';
 import { askCursor } from './open-timeline.ts';
 import type { ArchiverContext, TimelineRun } from './timeline-run.ts';
 
@@ -22,25 +22,25 @@ export async function keepWatching(
   afterCheck: () => Promise<void>,
 ): Promise<never> {
   const { store, health } = context;
-  const segments = () => run.catalog.stretches.flatMap((stretch) => stretch.segments);
-  const foreign = () =>
-    new Map(segments().flatMap((each) => (each.writer === run.writer ? [] : [[each.writer, each]])));
-  /** The last segment of each other archiver that is known to be of this ensemble. */
-  const accepted = new Set(
-    foreign()
-      .values()
-      .map(({ key }) => key),
-  );
+  /** The last segment of each other archiver. */
+  const foreign = (): ListedSegment[] => {
+    const byWriter = new Map<string, ListedSegment>();
+    for (const { segments } of run.catalog.stretches) for (const each of segments) byWriter.set(each.writer, each);
+    byWriter.delete(run.writer);
+    return [...byWriter.values()];
+  };
+  /** For each other archiver, the key of the last segment that is known to be of this ensemble. */
+  const accepted = new Map(foreign().map(({ writer, key }) => [writer, key]));
 
   const check = async (): Promise<void> => {
     await run.reload();
-    for (const listed of foreign().values()) {
-      if (accepted.has(listed.key)) continue;
+    for (const listed of foreign()) {
+      if (accepted.get(listed.writer) === listed.key) continue;
       const segment = await readSegment(store, run.catalog.id, listed);
       if ('damage' in segment) continue;
       if ((await askCursor(context, run.ensembleTimeline, segment.header.last, signal)) === 'diverged')
         run.end ??= 'shared';
-      accepted.add(listed.key);
+      accepted.set(listed.writer, listed.key);
     }
     const rivals = liveRivalsOf(run.catalog, run.timelines).map(({ id }) => id);
     const conflict =
