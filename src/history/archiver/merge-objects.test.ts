@@ -181,3 +181,41 @@ test('in format 1 too, a segment that is missing in the middle, before a gap or 
     assert.deepEqual(spans, [first, second]);
   }
 });
+
+test('a reader finds no damage while format 1 is merged during each of its listings', async (t) => {
+  const objects = new MemoryObjects();
+  await inFormat1(objects);
+  const before = await spansOf(objects);
+  const groups = planMerges((await ArchiveHistory.open(objects)).timelines[0]?.stretches ?? [], 4);
+  const list = objects.list.bind(objects);
+  t.mock.method(objects, 'list', async (directory: string) => {
+    if (directory.endsWith('/segments/')) await mergerOf(objects).mergeSegments(groups.shift() ?? []);
+    return await list(directory);
+  });
+  assert.deepEqual(await spansOf(objects), before);
+});
+
+test('a merge of origins that is repeated loses none in a store without conditional writes', async (t) => {
+  const objects = new MemoryObjects();
+  const store = new ArchiveStore(objects);
+  const headers = [1, 2, 3, 61].map((zxid) => ({ sessionId: BigInt(zxid), cxid: 0, zxid, timeMs: 0, type: 1 }));
+  for (const { zxid } of headers) {
+    const hex = formatZxid(zxid);
+    const origins = [{ session: hex, firstZxid: hex, lastZxid: hex, users: [], address: 'host' }];
+    const bytes = await store.compress([Buffer.from(JSON.stringify({ origins }))]);
+    // A session that keeps writing gives all objects the same first zxid.
+    await objects.create(originsKey('initial', zxid * 60_000, { first: 1, last: zxid }), bytes);
+  }
+  const [create, remove] = [objects.create.bind(objects), objects.remove.bind(objects)];
+  t.mock.method(objects, 'create', (key: string, bytes: Uint8Array) => remove(key).then(() => create(key, bytes)));
+  let left = 1;
+  const failing = t.mock.method(objects, 'remove', async (key: string) => {
+    if (left-- <= 0) throw new CodedError('ZK_ARCHIVE_FAILED', 'the bucket is away');
+    await remove(key);
+  });
+  const merger = mergerOf(objects);
+  await assert.rejects(merger.mergeOrigins());
+  failing.mock.restore();
+  await merger.mergeOrigins();
+  assert.equal((await readOrigins(store, 'initial', headers)).size, 4);
+});

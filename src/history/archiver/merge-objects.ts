@@ -1,3 +1,4 @@
+import { randomBytes } from 'node:crypto';
 import { CodedError } from '../../common/errors.ts';
 import type { OriginsObject } from '../archive/json-objects.ts';
 import { directoryOf, mergedOriginsName, parseOriginsName, segmentKey } from '../archive/layout.ts';
@@ -58,9 +59,11 @@ export class ObjectMerger {
         last: Math.max(...group.map(({ last }) => last)),
       };
       const content = Buffer.from(JSON.stringify({ origins: all.flat() } satisfies OriginsObject));
+      // The rest of an interrupted merge can have the same span, and must not replace the whole.
+      const name = mergedOriginsName(span, randomBytes(4).toString('hex'));
       await this.#replace(
         group.map(({ key }) => key),
-        directory + mergedOriginsName(span, this.#writer),
+        directory + name,
         [content],
       );
     }
