@@ -2,6 +2,7 @@ import type { SessionOrigin } from '../../common/change-stream.ts';
 import { CodedError } from '../../common/errors.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import { followed, loadCatalog, tailOf, type TimelineCatalog } from '../archive/catalog.ts';
+import { CLOCK_TOLERANCE_MS } from '../archive/clock.ts';
 import { holdKey, parseRestoreName, restoreKey, RESTORES_DIRECTORY, timelineKey } from '../archive/layout.ts';
 import { rangesOf, type RestorableRange } from '../archive/ranges.ts';
 import {
@@ -103,11 +104,9 @@ export class ArchiveHistory implements HistorySource {
       throw targetUnavailable(this.location, `${formatTarget(target)} in timeline ${timeline}`, reason);
     }
     const range = findRange(this, ranges, target);
-    this.#checkRivals(
-      range,
-      ranges.filter((each) => hasTarget(each, target)),
-      target,
-    );
+    const candidates = ranges.filter((each) => hasTarget(each, target));
+    this.#checkRivals(range, candidates, target);
+    if (target.type === 'time') this.#checkOrder(range, candidates, target);
     return await findPoint(this.location, this.#chainOf(range), range, target);
   }
 
@@ -217,6 +216,25 @@ export class ArchiveHistory implements HistorySource {
       `several ensembles have written to ${this.location} at the same time, so ${formatTarget(target)} is ambiguous; ` +
         `name one of these timelines (--timeline, or archive.timeline in a manifest): ${choices.join('; or ')}`,
     );
+  }
+
+  /** A range cannot have a time that an earlier one had passed before the range began. One of the two was dated by a wrong clock. */
+  #checkOrder(
+    chosen: RestorableRange,
+    candidates: readonly RestorableRange[],
+    target: Target & { type: 'time' },
+  ): void {
+    const own = this.timelines.find(({ id }) => id === chosen.timeline);
+    const endBefore = ({ timeline, to }: RestorableRange): number =>
+      timeline === chosen.timeline ? to.timeMs : ((own && followed(own).get(timeline)) ?? 0);
+    const earlier = candidates.find((each) => each !== chosen && endBefore(each) > target.timeMs + CLOCK_TOLERANCE_MS);
+    if (earlier === undefined) return;
+    const [first, second] = [earlier, chosen].map(
+      ({ timeline, from, to }) => `${formatZxid(from.zxid)} to ${formatZxid(to.zxid)} of timeline ${timeline}`,
+    );
+    const choice = earlier.timeline === chosen.timeline ? 'name a zxid' : 'name a zxid or a timeline';
+    const reason = `a clock was wrong in one of two ranges that both have this time, ${first} and ${second}; ${choice}`;
+    throw targetUnavailable(this.location, formatTarget(target), reason);
   }
 
   #latest(range: RestorableRange, timeline: string | undefined): HistoryPoint {

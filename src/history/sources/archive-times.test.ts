@@ -96,6 +96,19 @@ test('a timeline is newer than one that had ended when it began, although the cl
   assert.equal((await (await ArchiveHistory.open(objects)).resolve(LATEST)).timeline, 'a-restored');
 });
 
+test('a range that began while the clocks were behind does not answer for the times of an earlier one', async () => {
+  for (const timeline of ['initial', 'restored']) {
+    const { objects, write, zxidAt, timeOf } = await start();
+    for (const minute of [1, 2]) await write(minute);
+    const later = new ArchiveBuilder(objects, timeline, 2, { follows: { initial: timeOf(2) + 500 } });
+    later.commit(timeOf(3) - MONTH_MS);
+    await later.beginRange(timeOf(3) - MONTH_MS);
+    for (const minute of [20, 40]) await later.sync(timeOf(minute));
+    await assert.rejects(zxidAt(1.5), WRONG_CLOCK);
+    assert.equal(await zxidAt(30), z(2, 1));
+  }
+});
+
 test('of two ensembles in one location, none is chosen until the later one has ended', async () => {
   const { objects, write, timeOf, zxidAt } = await start();
   await write(1);
