@@ -4,9 +4,12 @@ import { cp, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, it, test } from 'node:test';
 import type { ArchiveStatus } from '../../common/archive-status.ts';
 import { until } from '../../common/testing/until.ts';
+import { readFormat } from '../archive/catalog.ts';
 import { contentsOf } from '../archive/ranges.ts';
 import { ArchiveHistory } from '../sources/archive-source.ts';
+import { ArchiveStore } from '../sources/archive-store.ts';
 import { DirectoryObjects } from '../stores/directory-objects.ts';
+import { ArchiveBuilder } from '../testing/archive-builder.ts';
 import { setUp } from '../testing/archived-server.ts';
 import { LATEST } from '../timeline/target.ts';
 import { markIntervalMs } from './segment-writer.ts';
@@ -52,6 +55,30 @@ void describe('an archiver', { concurrency: true }, () => {
     assert.match(archiver.service.status().warnings?.[0]?.message ?? '', /vanished/);
     assert.deepEqual(await world.archivedNames(), ['again']);
     assert.ok(existsSync(`${world.objects.location}archive.json`));
+  });
+
+  void it('pauses between bases if each of them vanishes', async (t) => {
+    const world = await setUp(t);
+    const list = world.objects.list.bind(world.objects);
+    t.mock.method(world.objects, 'list', async (directory: string) =>
+      (await list(directory)).filter(({ name }) => !name.startsWith('base-')),
+    );
+    const { counts } = world.startArchiver().service.context;
+    await until('there were three bases', () => counts.bases >= 3);
+    const { segments } = counts;
+    let znodes = 0;
+    await until('three more segments are stored', async () => {
+      await world.create(`/${znodes++}`);
+      return counts.segments >= segments + 3;
+    });
+    assert.ok(counts.bases <= 4, `${counts.bases} bases`);
+  });
+
+  void it('stores its format again if an archiver of format 1 has replaced it', async (t) => {
+    const world = await setUp(t);
+    await world.startArchiver({ retentionMs: 200 }).untilComplete(0);
+    await writeFile(`${world.objects.location}archive.json`, '{"format":1}');
+    await until('the format is 2', async () => (await readFormat(new ArchiveStore(world.objects))) === 2);
   });
 
   void it('finds altered objects when it proves the archive, and marks them for all readers', async (t) => {
@@ -151,6 +178,28 @@ void describe('an archiver', { concurrency: true }, () => {
       [['production'], ['drill']],
     );
     await second.stop();
+  });
+
+  void it('returns to its own timeline, although the members have purged the zxids of a newer one', async (t) => {
+    const world = await setUp(t);
+    await world.create('/production');
+    const first = world.startArchiver();
+    await first.untilComplete(0);
+    await world.create('/later');
+    await first.stop();
+    const drill = new ArchiveBuilder(world.objects, 'initial-2', 1, { ensembleTimeline: 'initial' });
+    await drill.beginRange(Date.now());
+    const drillZxid = drill.commit(Date.now());
+    await drill.sync(Date.now());
+    const archiver = world.startArchiver();
+    const { members } = archiver.service.context;
+    const ask = members.ask.bind(members);
+    t.mock.method(members, 'ask', async (...[member, request, signal]: Parameters<typeof ask>) =>
+      request.after?.zxid === drillZxid
+        ? { type: 'tooOld', timeline: 'initial', committedZxid: 0 }
+        : await ask(member, request, signal),
+    );
+    assert.equal((await archiver.untilStatus('it runs', ({ verifiedAt }) => verifiedAt)).timeline, 'initial');
   });
 
   void it('leaves a timeline that a copy of its ensemble continues too', async (t) => {

@@ -1,5 +1,6 @@
 import type { ArchiveStatus } from '../../common/archive-status.ts';
 import type { Logger } from '../../common/types.ts';
+import { BasePace } from '../archive/base-schedule.ts';
 import { loadCatalog, type TimelineCatalog } from '../archive/catalog.ts';
 import { ArchiveClock } from '../archive/clock.ts';
 import { contentsOf, rangesOf } from '../archive/ranges.ts';
@@ -51,6 +52,7 @@ export class ArchiveService {
       store: new ArchiveStore(objects),
       members: new MemberStream(settings),
       clock: new ArchiveClock(),
+      basePace: new BasePace(),
       health,
       alarm: new DamageAlarm(health, logger),
       logger,

@@ -19,9 +19,6 @@ const CHECK_INTERVAL_MS = 100;
 /** A member that is rate limited is asked again this soon. */
 const RETRY_MS_MAX = 10_000;
 
-/** After a snapshot could not be stored. Members do not limit the rate of bases, and each costs them work. */
-const FAILED_UPLOAD_PAUSES_MS = [0, 10_000, 60_000, 300_000];
-
 /** Stores a base snapshot whenever {@link needsBase} says so. Segments are stored meanwhile. */
 export async function keepTakingBases(
   context: ArchiverContext,
@@ -30,22 +27,21 @@ export async function keepTakingBases(
   signal: AbortSignal,
 ): Promise<never> {
   const isNeeded = (): boolean => needsBase(run.catalog, run.archiver, intervalMs);
-  for (let failedUploads = 0; ; await delay(CHECK_INTERVAL_MS, undefined, { signal })) {
+  const { basePace } = context;
+  for (; ; await delay(CHECK_INTERVAL_MS, undefined, { signal })) {
     if (!isNeeded()) continue;
     const attempt = async (): Promise<void> => {
-      await delay(FAILED_UPLOAD_PAUSES_MS[failedUploads] ?? FAILED_UPLOAD_PAUSES_MS.at(-1), undefined, { signal });
+      await delay(basePace.waitMs(performance.now(), intervalMs), undefined, { signal });
       // Another archiver may have taken it.
       await run.reload();
       const { tail } = run.archiver;
       if (tail === undefined || !isNeeded()) return;
       await run.prepare();
       const download = await requestSnapshot(context, run, tail, signal);
-      failedUploads++;
-      await storeBase(context, run, download, signal);
+      await storeBase(context, run, download, signal).finally(() => basePace.note(performance.now()));
       await run.reload();
     };
     await context.health.retry('base', signal, attempt, RETRY_MS_MAX);
-    failedUploads = 0;
   }
 }
 

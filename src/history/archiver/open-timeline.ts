@@ -74,17 +74,24 @@ export async function openTimeline(
     .sort((a, b) => generationOf(b) - generationOf(a));
   const [newest] = candidates;
 
-  const isContinued = async (timeline: TimelineCatalog): Promise<boolean> => {
-    if (previous?.end === 'shared') return false;
-    if (timeline.id === previous?.catalog.id && previous.end !== 'otherTimeline') return previous.end === 'lostEnd';
+  /** Whether the ensemble continues a timeline. `maybe`: nothing contradicts that, and no checksum proves it. */
+  const continues = async (timeline: TimelineCatalog): Promise<'yes' | 'maybe' | 'no'> => {
+    if (previous?.end === 'shared') return 'no';
+    if (timeline.id === previous?.catalog.id && previous.end !== 'otherTimeline')
+      return previous.end === 'lostEnd' ? 'yes' : 'no';
     const cursor = tailOf(timeline)?.last;
-    // Without proof, only the newest one is taken for that of this ensemble.
-    if (cursor === undefined || (timeline !== newest && cursor.checksum === undefined)) return timeline === newest;
+    if (cursor === undefined || (timeline !== newest && cursor.checksum === undefined)) return 'maybe';
     const answer = await askCursor(context, ensemble.id, cursor, signal);
-    return answer === 'batch' || answer === 'otherTimeline' || (answer === 'tooOld' && timeline === newest);
+    if (answer === 'diverged') return 'no';
+    return answer === 'tooOld' || cursor.checksum === undefined ? 'maybe' : 'yes';
   };
   let catalog: TimelineCatalog | undefined;
-  for (const candidate of candidates) if (catalog === undefined && (await isContinued(candidate))) catalog = candidate;
+  for (const candidate of candidates) {
+    const verdict = await continues(candidate);
+    // Without proof, only the newest one is taken for that of this ensemble. It may be that of a drill, so the search goes on.
+    if (verdict === 'yes' || (verdict === 'maybe' && candidate === newest)) catalog = candidate;
+    if (verdict === 'yes') break;
+  }
 
   // The other ensemble leaves a shared timeline too, and must not choose the same id again.
   const step = previous?.end === 'shared' ? randomInt(1, 1000) : 1;

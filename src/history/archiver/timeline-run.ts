@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import type { Logger } from '../../common/types.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { Archiver } from '../archive/archiver.ts';
+import type { BasePace } from '../archive/base-schedule.ts';
 import {
   loadCatalog,
   loadTimeline,
@@ -26,6 +27,7 @@ export interface ArchiverContext {
   readonly store: ArchiveStore;
   readonly members: MemberStream;
   readonly clock: ArchiveClock;
+  readonly basePace: BasePace;
   readonly health: Health;
   readonly alarm: DamageAlarm;
   readonly logger: Logger;
@@ -111,6 +113,12 @@ export class TimelineRun {
     this.#isPrepared = true;
   }
 
+  /** The file with the format may be lost, or an archiver of an earlier release may have replaced it while both started. */
+  async prepareAgain(): Promise<void> {
+    this.#isPrepared = false;
+    await this.prepare();
+  }
+
   /** Lists the archive again, which anyone may have changed. */
   reload(): Promise<void> {
     const reloaded = this.#reloaded.then(() => this.#list());
@@ -156,8 +164,9 @@ export class TimelineRun {
   /** Finds the losses that leave no trace in the archive. */
   #compare(before: TimelineCatalog, listed: TimelineCatalog): void {
     const { store, alarm, retentionMs } = this.#context;
+    // Numbered segments can be too many for this. A merge reads them soon.
     const objectsOf = ({ bases, stretches }: TimelineCatalog) =>
-      [bases, ...stretches.map(({ segments }) => segments)].flat();
+      [bases, ...stretches.map(({ segments }) => segments.filter(({ number }) => number === undefined))].flat();
     const sizes = new Map(objectsOf(listed).map(({ key, bytes }) => [key, bytes]));
     this.needsProof ||= objectsOf(before).some(({ key, bytes }) => (sizes.get(key) ?? bytes) !== bytes);
 

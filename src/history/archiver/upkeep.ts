@@ -100,7 +100,7 @@ export class Upkeep {
   async #merge(): Promise<void> {
     const run = this.#run;
     const groups = planMerges(run.catalog.stretches).slice(0, MERGES_PER_ROUND);
-    await run.prepare();
+    await run.prepareAgain();
     for (const group of groups) await this.#markDamaged(await this.#merger.mergeSegments(group));
     if (groups.length > 0) await run.reload();
     for (let hours = 0; hours < MERGES_PER_ROUND && (await this.#merger.mergeOrigins());) hours++;
