@@ -1,6 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { CodedError } from '../../common/errors.ts';
-import type { SnapshotSummary } from '../../state/snapshots/snapshot-verifier.ts';
 import { DAMAGED_SUFFIX, timelineDirectory } from '../archive/layout.ts';
 import { planMerges } from '../archive/merge.ts';
 import { rangesOf } from '../archive/ranges.ts';
@@ -8,6 +7,7 @@ import { ArchiveHistory } from '../sources/archive-source.ts';
 import { verifyRanges } from '../sources/verify-archive.ts';
 import { ObjectMerger } from './merge-objects.ts';
 import { prune } from './prune.ts';
+import { hasMemory } from './spare-memory.ts';
 import type { ArchiverContext, TimelineRun } from './timeline-run.ts';
 
 const TICK_MS = 250;
@@ -17,9 +17,6 @@ const MERGES_PER_ROUND = 32;
 
 /** Proofs take at most a tenth of the time. */
 const PROOF_PAUSE_FACTOR = 10;
-
-/** A tree needs less than twice the size of its snapshot. An archiver that runs out of memory would stop archiving. */
-const MEMORY_FACTOR = 4;
 
 /** No upload of a base snapshot takes this long, so that of another archiver is not disturbed. */
 const ABANDONED_AFTER_MS = 6 * 3_600_000;
@@ -110,14 +107,12 @@ export class Upkeep {
   async #prove(): Promise<void> {
     const { store, alarm, logger } = this.#context;
     const run = this.#run;
-    const canReplay = ({ fileBytes }: SnapshotSummary): boolean =>
-      fileBytes * MEMORY_FACTOR < process.availableMemory();
     const marked = new Set<string>();
     // Another archiver may have deleted what the first attempt wanted to read.
     for (let isFirst = true; ; isFirst = false) {
       await run.reload();
       const archive = new ArchiveHistory(store, [run.catalog], { signal: this.#signal });
-      const { problems, ...counts } = await verifyRanges(archive, { canReplay });
+      const { problems, ...counts } = await verifyRanges(archive, { hasMemory });
       const unreadable = archive.unreadable.filter((key) => !marked.has(key));
       await this.#markDamaged(unreadable);
       for (const key of unreadable) marked.add(key);

@@ -204,6 +204,15 @@ test('verify finds a base that is damaged, or that differs from the replay', asy
   assert.equal((await verifyArchive(await open())).problems.length, 1);
 });
 
+test('verify gives up a replay whose tree outgrows the memory, and still reads all transactions', async (t) => {
+  const { open } = await sample(t);
+  const whole = await verifyArchive(await open());
+  assert.ok(whole.comparisons > 0);
+  // Each base fits, and then nothing is left.
+  const limited = await verifyArchive(await open(), { hasMemory: (bytes) => bytes > 0 });
+  assert.deepEqual(limited, { ...whole, comparisons: 0 });
+});
+
 test('a damaged base is reported with the way around it', async (t) => {
   const { open, restored } = await sample(t);
   const archive = await open();

@@ -1,6 +1,6 @@
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
-import type { RestorableRange } from '../archive/ranges.ts';
+import type { RangeEnd, RestorableRange } from '../archive/ranges.ts';
 import { Replay } from '../../state/replay/replay.ts';
 import type { BaseSnapshot } from '../timeline/source.ts';
 import { streamSnapshotFile } from '../../state/snapshots/snapshot-stream.ts';
@@ -27,9 +27,15 @@ const DAMAGE: ReadonlySet<string> = new Set(['ZK_ARCHIVE_CORRUPT', 'ZK_SNAPSHOT_
 export interface VerifyOptions {
   /** Called after each batch of transactions. */
   readonly onProgress?: (zxid: Zxid, transactions: number) => void;
-  /** Whether there is memory for the tree of a snapshot. If not, its transactions are read and checked, but not applied. */
-  readonly canReplay?: (summary: SnapshotSummary) => boolean;
+  /** Whether this much more memory may be used. If not, transactions are read and checked, but not applied. */
+  readonly hasMemory?: (bytes: number) => boolean;
 }
+
+/** A tree needs less than twice the size of its snapshot. */
+const MEMORY_FACTOR = 4;
+
+/** Ends a replay whose tree has grown too large. */
+class MemoryExhausted extends Error {}
 
 /**
  * Reports what is lost, and verifies the ranges that are left.
@@ -47,7 +53,7 @@ export async function verifyArchive(archive: ArchiveHistory, options: VerifyOpti
  */
 export async function verifyRanges(
   archive: ArchiveHistory,
-  { onProgress, canReplay = () => true }: VerifyOptions,
+  { onProgress, hasMemory = () => true }: VerifyOptions,
 ): Promise<Verification> {
   const problems: string[] = [];
   const result: Verification = { bases: 0, transactions: 0, comparisons: 0, problems };
@@ -58,10 +64,18 @@ export async function verifyRanges(
 
   async function verifyFrom(range: RestorableRange, base: IntactBase, next: IntactBase | undefined): Promise<void> {
     const end = { ...range.to, zxid: next?.zxid ?? range.to.zxid };
-    if (!canReplay(base.summary) || !canReplay((next ?? base).summary)) {
-      for await (const batch of archive.transactions(base.zxid, end)) result.transactions += batch.length;
-      return;
+    const before = result.transactions;
+    try {
+      const fileBytes = Math.max(base.summary.fileBytes, next?.summary.fileBytes ?? 0);
+      if (hasMemory(fileBytes * MEMORY_FACTOR)) return await replayFrom(base, end, next);
+    } catch (error) {
+      if (!(error instanceof MemoryExhausted)) throw error;
     }
+    result.transactions = before;
+    for await (const batch of archive.transactions(base.zxid, end)) result.transactions += batch.length;
+  }
+
+  async function replayFrom(base: IntactBase, end: RangeEnd, next: IntactBase | undefined): Promise<void> {
     const replay = new Replay();
     await decodeSnapshot(base.read(), base.name, (bytes) => replay.snapshotChunk(bytes));
     replay.snapshotEnd(base.zxid, undefined);
@@ -70,6 +84,8 @@ export async function verifyRanges(
       onProgress(zxid, transactions) {
         result.transactions = before + transactions;
         onProgress?.(zxid, result.transactions);
+        // No base shows how large the tree was between two bases, or is after the last one.
+        if (!hasMemory(0)) throw new MemoryExhausted();
       },
     });
     if (next === undefined) return;
