@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
-import { cp, readFile, rm, writeFile } from 'node:fs/promises';
+import { cp, link, readFile, rm, writeFile } from 'node:fs/promises';
 import { describe, it, test } from 'node:test';
 import type { ArchiveStatus } from '../../common/archive-status.ts';
 import { until } from '../../common/testing/until.ts';
 import { readFormat } from '../archive/catalog.ts';
+import { SEGMENTS_PER_MERGE } from '../archive/merge.ts';
 import { contentsOf } from '../archive/ranges.ts';
 import { ArchiveHistory } from '../sources/archive-source.ts';
 import { ArchiveStore } from '../sources/archive-store.ts';
@@ -103,6 +104,22 @@ void describe('an archiver', { concurrency: true }, () => {
     const { damage } = contentsOf((await ArchiveHistory.open(world.objects)).timelines);
     assert.match(damage?.join() ?? '', /segment-\S+ is marked as damaged, .*base-\S+ is marked as damaged$/);
     assert.deepEqual(await world.latestNames(), ['altered', 'kept']);
+  });
+
+  void it('merges the small segments that it finds', async (t) => {
+    const world = await setUp(t);
+    const first = world.startArchiver();
+    await first.untilComplete(0);
+    await world.create('/kept');
+    await first.stop();
+    const [oldest = ''] = await world.files('segment');
+    for (let writer = 0; writer < SEGMENTS_PER_MERGE; writer++) {
+      await link(oldest, oldest.replace(/-[0-9a-f]{8}-gap/, `-${String(writer).padStart(8, '0')}-gap`));
+    }
+    // The proof follows the first merge.
+    await world.startArchiver().untilStatus('the archive is proved', ({ verifiedAt }) => verifiedAt);
+    assert.ok((await world.files('segment')).length < 10);
+    assert.deepEqual(await world.archivedNames(), ['kept']);
   });
 
   void it('replaces no segment of a second archiver in a store without conditional writes', async (t) => {
