@@ -32,6 +32,7 @@ import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
 import { setUnreadableDataAside } from './net/unreadable-data.ts';
+import { commandLine } from './runtime/command-line.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
 import { logMissingInterfacesTo } from './runtime/missing-interfaces.ts';
 import { USAGE } from './usage.ts';
@@ -75,9 +76,7 @@ function rebuild(config: ZooConfig): void {
 
 /** In this process: Kubernetes would wait up to five minutes before it starts another, and elsewhere nothing may start one. */
 function startAgain(environment: NodeJS.ProcessEnv): void {
-  // The entry point has removed the name of this program from process.argv.
-  const { header } = process.report.getReport() as { header: { commandLine: string[] } };
-  process.execve?.(process.execPath, header.commandLine, environment);
+  process.execve?.(process.execPath, commandLine(), environment);
 }
 
 /** @param isOperatorPod The operator checks and compares the settings of its members, so flags must not change them. */
