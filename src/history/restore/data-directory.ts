@@ -2,8 +2,10 @@ import { existsSync, lstatSync, readdirSync, renameSync, rmSync, statSync } from
 import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import {
+  DIVERGENCE_FILE,
   dynamicConfigurationFiles,
   MEMBER_FILE,
+  PENDING_DIVERGENCE_FILE,
   SEPARATE_LOG_FILE,
   VERSION_DIRECTORY,
 } from '../../state/storage/formats/file-names.ts';
@@ -58,7 +60,8 @@ export async function changeDataDirectory<T>(
  * backup lacks the transactions that it has acknowledged since.
  */
 export function hasHadData(directories: DataDirectories): boolean {
-  return existsSync(join(directories.dataDir, MEMBER_FILE)) || firstDataFile(directories) !== undefined;
+  const marks = [MEMBER_FILE, DIVERGENCE_FILE, PENDING_DIVERGENCE_FILE];
+  return marks.some((name) => existsSync(join(directories.dataDir, name))) || firstDataFile(directories) !== undefined;
 }
 
 /** Whether the member is already in the timeline that begins with this epoch, or in a later one. */
