@@ -15,8 +15,8 @@ function createFile(directory: string, name: string): void {
 }
 
 /** A member with a separate log, which a quorum has just outvoted. */
-async function outvoted(t: TestContext): Promise<DataDirectories> {
-  const directories = { dataDir: await temporaryDirectory(t), dataLogDir: await temporaryDirectory(t) };
+async function outvoted(t: TestContext): Promise<DataDirectories & { purge: boolean }> {
+  const directories = { dataDir: await temporaryDirectory(t), dataLogDir: await temporaryDirectory(t), purge: true };
   createFile(directories.dataDir, 'version-2/currentEpoch');
   createFile(directories.dataLogDir, 'version-2/log.1');
   assert.equal(recordDivergence(directories, DIVERGENCE).code, 'ZK_TREE_DIVERGED');
@@ -59,11 +59,24 @@ test('a start completes a move that a crash has interrupted, also with a torn re
 
 test('a second divergence replaces the files of the first, also in a single directory', async (t) => {
   const dataDir = await temporaryDirectory(t);
-  const directories = { dataDir, dataLogDir: dataDir };
+  const directories = { dataDir, dataLogDir: dataDir, purge: true };
   for (const name of ['log.1', 'log.2']) {
     createFile(dataDir, `version-2/${name}`);
     recordDivergence(directories, DIVERGENCE);
     setDivergedDataAside(directories);
     assert.deepEqual(readdirSync(join(dataDir, 'diverged/version-2')), [name]);
+  }
+});
+
+test('only the newest snapshot and its logs are kept, unless purging is off', async (t) => {
+  for (const [purge, expected] of [
+    [true, ['currentEpoch', 'snapshot.7', 'log.5', 'log.9']],
+    [false, ['currentEpoch', 'snapshot.0', 'snapshot.7', 'log.1', 'log.5', 'log.9']],
+  ] as const) {
+    const directories = { ...(await outvoted(t)), purge };
+    for (const name of ['snapshot.0', 'snapshot.7']) createFile(directories.dataDir, `version-2/${name}`);
+    for (const name of ['log.5', 'log.9']) createFile(directories.dataLogDir, `version-2/${name}`);
+    setDivergedDataAside(directories);
+    assert.deepEqual(keptFiles(directories), expected);
   }
 });

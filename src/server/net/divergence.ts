@@ -10,7 +10,10 @@ import {
   VERSION_DIRECTORY,
 } from '../../state/storage/formats/file-names.ts';
 import { createDataFile, createDataSubdirectory, fsyncPath } from '../../state/storage/node/durable-files.ts';
+import { NodeDisk } from '../../state/storage/node/node-disk.ts';
 import type { DataDirectories } from '../../state/storage/node/set-aside.ts';
+import { purge } from '../../state/storage/snapshot-files.ts';
+import type { ZooConfig } from '../config/zoo-cfg.ts';
 
 /*
  * A member whose tree a quorum has outvoted only records that, because its storage is still writing. Its next start moves the files.
@@ -42,7 +45,8 @@ export function recordDivergence({ dataDir, dataLogDir }: DataDirectories, diver
  *
  * @returns whether there was such an order.
  */
-export function setDivergedDataAside({ dataDir, dataLogDir }: DataDirectories): boolean {
+export function setDivergedDataAside(config: Pick<ZooConfig, 'dataDir' | 'dataLogDir' | 'purge'>): boolean {
+  const { dataDir, dataLogDir } = config;
   if (!existsSync(join(dataDir, PENDING_DIVERGENCE_FILE))) return false;
   for (const directory of [dataDir, dataLogDir]) {
     const [files, kept] = [join(directory, VERSION_DIRECTORY), join(directory, DIVERGED_DIRECTORY)];
@@ -53,7 +57,18 @@ export function setDivergedDataAside({ dataDir, dataLogDir }: DataDirectories): 
   }
   renameSync(join(dataDir, PENDING_DIVERGENCE_FILE), join(dataDir, DIVERGENCE_FILE));
   fsyncPath(dataDir);
+  if (config.purge) purgeDiverged(config);
   return true;
+}
+
+/**
+ * A member's snapshots and logs may take half of its volume, so a second set would fill it. The newest snapshot and its logs still have the
+ * whole tree. This comes after the order is completed: a failure ends only this start.
+ */
+function purgeDiverged({ dataDir, dataLogDir }: DataDirectories): void {
+  const diskOf = (directory: string): NodeDisk =>
+    NodeDisk.create(join(directory, DIVERGED_DIRECTORY, VERSION_DIRECTORY));
+  purge({ snapshots: diskOf(dataDir), logs: diskOf(dataLogDir) }, 1);
 }
 
 /** The last divergence of this member. Undefined if it had none, or if a crash has torn the record. */
