@@ -201,14 +201,16 @@ export class MemberRole {
   }
 
   #reconfigContext(): ReconfigContext | undefined {
-    const { config, learners } = this.#dependencies;
+    const { config, learners, treeCheck } = this.#dependencies;
     const { changeMembership } = config;
     if (changeMembership === undefined) return undefined;
     return {
       membership: () => this.#membership,
       isQuorumSynced: (membership) => {
         // An observer that becomes a voter has to reconnect first, as in ZooKeeper, so it does not count yet.
-        const synced = learners().filter(({ isObserver, serving }) => serving && !isObserver);
+        const synced = learners().filter(
+          ({ connection, isObserver, serving }) => serving && !isObserver && !treeCheck.isOutvoted(connection),
+        );
         return membership.isQuorum(new Set([config.zab.serverId, ...synced.map(({ serverId }) => serverId)]));
       },
       changeMembership,

@@ -83,6 +83,11 @@ export const TREE_CHECK_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: 'tree check: a voter decides by the hashes that it got before it had its own',
+    killedBy: checkTest('a voter that hashes slowly is not outvoted by one that has left meanwhile'),
+    replacements: [replace(CHECK, 'this.#isObserving || round.hashes.has(this.#serverId)', 'true')],
+  },
+  {
     name: 'tree check: each election postpones the next comparison',
     killedBy: checkTest('a leader that changes more often than the interval does not prevent the check'),
     replacements: [

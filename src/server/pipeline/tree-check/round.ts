@@ -34,23 +34,34 @@ export class Round {
     this.#hasher.close();
   }
 
-  /** The result, once, as soon as a quorum agrees. One server is never enough: a single voter is no more right than its observer. */
-  decide(isQuorum: IsQuorum): TreeComparison | undefined {
+  /** The hash of a quorum. One server is never enough: a single voter is no more right than its observer. */
+  agreedHash(isQuorum: IsQuorum): bigint | undefined {
     for (const [hash, servers] of this.#serversByHash()) {
       if (servers.size < 2 || !isQuorum(servers)) continue;
-      return this.#conclude(hash === this.ownHash ? 'confirmed' : 'outvoted');
+      return hash;
     }
     return undefined;
   }
 
+  /** The result, once, as soon as a quorum agrees. */
+  decide(isQuorum: IsQuorum): TreeComparison | undefined {
+    const agreed = this.#mayConclude ? this.agreedHash(isQuorum) : undefined;
+    if (agreed === undefined) return undefined;
+    return this.#conclude(agreed === this.ownHash ? 'confirmed' : 'outvoted');
+  }
+
   /** The result of a round that ends without a decision. Undefined if no difference is known. */
   giveUp(): TreeComparison | undefined {
-    return this.#serversByHash().size > 1 ? this.#conclude('undecided') : undefined;
+    return this.#mayConclude && this.#serversByHash().size > 1 ? this.#conclude('undecided') : undefined;
+  }
+
+  get #mayConclude(): boolean {
+    return this.ownHash !== undefined && !this.#isDecided;
   }
 
   /** The own hash replaces the leader's copy of it, so a report that was damaged on its way stops nobody. */
   #knownHashes(): TreeHashes {
-    if (this.ownHash === undefined || this.#isDecided) return new Map();
+    if (this.ownHash === undefined) return this.hashes;
     return new Map(this.hashes).set(this.#serverId, this.ownHash);
   }
 

@@ -12,12 +12,26 @@ import { Ensemble } from '../testing/ensemble.ts';
 import type { EnsembleConfig } from '../testing/ensemble-config.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf } from '../testing/single-member.ts';
+import type { TestClient } from '../testing/test-client.ts';
 import { Round } from './round.ts';
 
 const INTERVAL_MS = 1_000;
 
 /** One znode in each step. */
 const treeCheck = { intervalMs: INTERVAL_MS, sliceBytes: 1 };
+
+const RECONFIGURABLE: EnsembleConfig = {
+  skipAcl: true,
+  changeMembership: (current, request, version) =>
+    changeMembership(current, request, version, { votersMin: 1, allowsMultipleAddresses: false }),
+};
+
+function remove(client: TestClient, id: ServerId): number {
+  return client.request(OpCode.reconfig, (writer) => {
+    for (const servers of [null, Buffer.from(String(id)), null]) writer.writeBuffer(servers);
+    writer.writeLong(-1n);
+  });
+}
 
 function start(size: number, config: EnsembleConfig = {}): Ensemble {
   return withZnode(Ensemble.startServing(size, { treeCheck, ...config }));
@@ -97,25 +111,45 @@ test('a single voter does not outvote its observer', () => {
   assert.deepEqual(outcomes(ensemble), ['undecided', 'undecided']);
 });
 
+test('a voter that hashes slowly is not outvoted by one that has left meanwhile', () => {
+  const ensemble = start(3);
+  const odd = ensemble.member(1);
+  flipBit(ensemble, 1);
+  ensemble.pause(1);
+  ensemble.advance(1.2 * INTERVAL_MS);
+  ensemble.resume(1);
+  ensemble.run();
+  ensemble.crash(2);
+  ensemble.advance(INTERVAL_MS);
+  assert.equal(odd.treeComparison()?.outcome, 'undecided');
+});
+
+test('the leader rejects a configuration that needs an outvoted voter, also before its connection has closed', () => {
+  const ensemble = start(3, RECONFIGURABLE);
+  const client = ensemble.connectClient(3);
+  const [leader, odd] = [ensemble.member(3), ensemble.member(1)];
+  flipBit(ensemble, 1);
+  const step = odd.step.bind(odd);
+  odd.step = (inputs, now) => step(inputs, now).filter(({ type }) => type !== 'outvoted');
+  ensemble.advance(1.1 * INTERVAL_MS);
+  assert.equal(odd.treeComparison()?.outcome, 'outvoted');
+  assert.equal(leader.learners().length, 2);
+  assert.equal(errorOf(ensemble, client, remove(client, 2)), ReplyCode.newConfigNoQuorum);
+  assert.equal(errorOf(ensemble, client, remove(client, 1)), ReplyCode.ok);
+});
+
 test('a voter stays if a configuration in its log has no quorum without it', () => {
-  const rules = { votersMin: 1, allowsMultipleAddresses: false };
-  const ensemble = start(3, {
-    skipAcl: true,
-    changeMembership: (current, request, version) => changeMembership(current, request, version, rules),
-  });
+  const ensemble = start(3, RECONFIGURABLE);
   const client = ensemble.connectClient(3);
   flipBit(ensemble, 1);
   ensemble.pause(3);
-  client.request(OpCode.reconfig, (writer) => {
-    for (const servers of [null, '2', null]) writer.writeBuffer(servers === null ? null : Buffer.from(servers));
-    writer.writeLong(-1n);
-  });
+  remove(client, 2);
   ensemble.resume(3);
   ensemble.turn();
   // The leader does not see the acknowledgements, so the reconfiguration stays uncommitted.
   ensemble.pause(3);
   const { lastZxid } = ensemble.member(1).status();
-  const hashes = encodeTreeHashes(new Map([2, 3].map((id) => [id, 7n])));
+  const hashes = encodeTreeHashes(new Map([1, 2, 3].map((id) => [id, 7n])));
   ensemble.input(1, { type: 'leaderPacket', packet: packet(PacketType.treeHashRequest, lastZxid) });
   ensemble.input(1, { type: 'leaderPacket', packet: packet(PacketType.treeHashes, lastZxid, hashes) });
   ensemble.advance(100);
@@ -126,7 +160,7 @@ test('a voter stays if a configuration in its log has no quorum without it', () 
 test('a member whose state has another zxid abstains', () => {
   const ensemble = start(3);
   const zxid = ensemble.member(1).status().lastZxid - 1;
-  const hashes = encodeTreeHashes(new Map([2, 3].map((id) => [id, 7n])));
+  const hashes = encodeTreeHashes(new Map([1, 2, 3].map((id) => [id, 7n])));
   ensemble.input(1, { type: 'leaderPacket', packet: packet(PacketType.treeHashRequest, zxid) });
   ensemble.input(1, { type: 'leaderPacket', packet: packet(PacketType.treeHashes, zxid, hashes) });
   ensemble.advance(100);

@@ -39,6 +39,7 @@ export class TreeCheck {
   readonly #step: Step;
   readonly #peer: TreeCheckPeer;
   #isLeading = false;
+  #isObserving = false;
   /** The learners or observers that take part, each with its hash in this round. */
   readonly #subscribers = new Map<LearnerConnection, bigint | undefined>();
   #round: Round | undefined;
@@ -63,6 +64,7 @@ export class TreeCheck {
     this.#dropRound();
     this.#subscribers.clear();
     this.#isLeading = role.state === 'leading' && role.serving;
+    this.#isObserving = role.state === 'observing';
     if (this.#settings === undefined || role.state === 'looking' || !role.serving) return;
     this.#nextRoundMs = Math.min(this.#nextRoundMs, this.#step.nowMs + this.#settings.intervalMs);
     if ('leader' in role && role.leaderComparesTrees === true) {
@@ -95,7 +97,7 @@ export class TreeCheck {
       if (zxid === this.#database.lastZxid) this.#beginRound();
     } else if (zxid === this.#round?.zxid) {
       this.#round.hashes = decodeTreeHashes(data);
-      this.#report(this.#round.decide(this.#peer.isQuorum));
+      this.#decideAsLearner(this.#round);
     }
     return true;
   }
@@ -112,7 +114,22 @@ export class TreeCheck {
     if (this.#isLeading) return this.#publish(round);
     const data = encodeTreeHashes(new Map([[this.#serverId, round.ownHash]]));
     this.#step.emit({ type: 'sendToLeader', packet: packet(PacketType.treeHashes, round.zxid, data) });
-    this.#report(round.decide(this.#peer.isQuorum));
+    this.#decideAsLearner(round);
+  }
+
+  /** On the leader: whether this learner is about to drop its data, although it is still connected. */
+  isOutvoted(connection: LearnerConnection): boolean {
+    const hash = this.#subscribers.get(connection);
+    const agreed = this.#round?.agreedHash(this.#peer.isQuorum);
+    return hash !== undefined && agreed !== undefined && hash !== agreed;
+  }
+
+  /**
+   * A voter waits for the leader's answer to its own hash. Earlier lists can name voters that have left since, and the leader must know
+   * that it cannot count on this one. The hash of an observer may end at its observer master.
+   */
+  #decideAsLearner(round: Round): void {
+    if (this.#isObserving || round.hashes.has(this.#serverId)) this.#report(round.decide(this.#peer.isQuorum));
   }
 
   #requestHashes(): void {
