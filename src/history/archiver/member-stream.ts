@@ -1,5 +1,6 @@
 import { AdminClient, AdminRejection } from '../../client/admin-client.ts';
 import type { ClientTls } from '../../client/tls.ts';
+import type { AdminStatus } from '../../common/admin-api.ts';
 import type { ChangeAnswer, ChangeRequest } from '../../common/change-stream.ts';
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid } from '../../common/zxid.ts';
@@ -23,6 +24,9 @@ export interface MemberAccess {
 /** A member that is frozen or cut off must not hold up the stream for long, so its first chance is shorter than the timeout. */
 const FIRST_TIMEOUT_MS = 2000;
 
+/** Members count a gap of this length between two replies as a stall. */
+const LATE_MS = 350;
+
 /**
  * Records of this age are still in the member's page cache, where no disk can have damaged them. Verifying their checksums would be a
  * fifth of the archiver's work.
@@ -42,6 +46,8 @@ export class MemberStream {
   readonly #access: MemberAccess;
   /** By member, since its last answer. */
   readonly #problems = new Map<number, { readonly text: string; readonly isLasting: boolean }>();
+  /** The member whose last answer was late. */
+  #late: number | undefined;
 
   /** @throws CodedError ZK_CLI_ARGUMENTS */
   constructor(access: MemberAccess) {
@@ -76,16 +82,36 @@ export class MemberStream {
   async ask(member: number, request: ChangeRequest, signal: AbortSignal): Promise<ChangeAnswer | undefined> {
     const isLastHope = this.#problems.size === this.addresses.length || this.addresses.length === 1;
     const timeoutMs = isLastHope ? this.timeoutMs : Math.min(this.timeoutMs, FIRST_TIMEOUT_MS);
+    const askedAtMs = performance.now();
     try {
       const answer = await withTimeout(timeoutMs, signal, (limited) => this.client(member, limited).changes(request));
       checkAnswer(request, answer);
       this.#problems.delete(member);
+      this.#late = performance.now() - askedAtMs > LATE_MS ? member : undefined;
       return answer;
     } catch (error) {
       signal.throwIfAborted();
       this.#problems.set(member, describeProblem(error));
       return undefined;
     }
+  }
+
+  /**
+   * Whether the member has answered late, says that it is sick, and a healthy member serves. True at most once for each late answer,
+   * because the sick member may be the only one that has the next transaction.
+   */
+  async shouldLeave(member: number, signal: AbortSignal): Promise<boolean> {
+    if (this.#late !== member) return false;
+    this.#late = undefined;
+    if ((await this.#status(member, signal))?.sickness === undefined) return false;
+    const others = [...this.addresses.keys()].filter((other) => other !== member);
+    const statuses = await Promise.all(others.map((other) => this.#status(other, signal)));
+    return statuses.some((status) => status?.serving === true && status.sickness === undefined);
+  }
+
+  #status(member: number, signal: AbortSignal): Promise<AdminStatus | undefined> {
+    const timeoutMs = Math.min(this.timeoutMs, FIRST_TIMEOUT_MS);
+    return withTimeout(timeoutMs, signal, (limited) => this.client(member, limited).status()).catch(() => undefined);
   }
 }
 

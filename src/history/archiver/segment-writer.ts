@@ -53,8 +53,11 @@ export class SegmentWriter {
         await once(this.#events, 'stored', { signal });
         continue;
       }
+      const isLeaving = await members.shouldLeave(next.member, signal);
       const [askedAt, isLast] = [localTime(), finish.aborted];
-      const step = run.archiver.handleAnswer(await members.ask(next.member, next.request, signal), askedAt);
+      // Without an answer, the archiver continues with the next member.
+      const answer = isLeaving && !isLast ? undefined : await members.ask(next.member, next.request, signal);
+      const step = run.archiver.handleAnswer(answer, askedAt);
       if (step.type === 'otherTimeline' || step.type === 'diverged') run.end = step.type;
       if (step.type === 'tooOld') {
         counts.gaps++;

@@ -38,7 +38,7 @@ export function parseAdminAddresses(servers: string): string[] {
 
 /**
  * Sorts members by how suitable they are as the source of a backup: followers and observers first, because the leader has the most work;
- * among them the one with the newest zxid. Members that are not serving, or did not answer, come last.
+ * among them the one with the newest zxid. Sick members follow the leader. Members that are not serving, or did not answer, come last.
  */
 export async function rankSnapshotSources(
   addresses: readonly string[],
@@ -57,7 +57,8 @@ export async function rankSnapshotSources(
 
 /** The lowest is asked first. */
 function rankOf(status: AdminStatus | undefined): number {
-  if (status === undefined || !status.serving) return 2;
+  if (status === undefined || !status.serving) return 3;
+  if (status.sickness !== undefined) return 2;
   return status.state === 'leader' ? 1 : 0;
 }
 
