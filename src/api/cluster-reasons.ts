@@ -225,6 +225,9 @@ export const CLUSTER_REASONS = {
     'Degraded',
     'A member has not been ready for over a minute. `kubectl describe pod POD` and `kubectl logs POD` show why.',
   ),
+  MemberSick: degraded(
+    'A member runs, but its disk, CPU or network is too slow. It has shed its clients, and returns by itself. If this lasts, see the runbook of the alert ZabkeeperMemberSick.',
+  ),
   MembersNotReady: degraded('A member is absent; usually it restarts and returns by itself.'),
   WakingUp: working(
     'WakingUp',
@@ -460,6 +463,8 @@ export const EVENT_REASONS = {
     'A member does not answer, although Kubernetes counts its pod as ready, for instance because its node is frozen. The client Service forwards only to the others until it answers again; then a second Event says so.',
   ClusterDomainDiffers:
     "spec.clusterDomain is not the DNS domain of the operator's pod. If the members do not find each other, correct it.",
+  GreedyClient:
+    'A member slows clients that take more than their share. See the runbook of the alert ZabkeeperGreedyClient.',
   LeaderChanged: 'Another member leads the ensemble.',
   MemberDiverged:
     'The tree of a member differed from that of a quorum. The member has set its files aside and synchronizes from the leader. Check the memory of its node.',

@@ -22,7 +22,12 @@ const EVIDENCE: Readonly<Record<GreedCause, string>> = {
   replyBytes: 'bytes of replies at once',
 };
 
-/** As `1000 outstanding requests (limit 1000)`. A newer member may report a cause that this release does not know. */
+/** As `outstanding requests`. A newer member may report a cause that this release does not know. */
+export function describeGreedCause(cause: string): string {
+  return Object.hasOwn(EVIDENCE, cause) ? EVIDENCE[cause as GreedCause] : cause;
+}
+
+/** As `1000 outstanding requests (limit 1000)`. */
 export function describeGreed({ cause, used, limit }: Greed): string {
-  return `${used} ${cause in EVIDENCE ? EVIDENCE[cause] : cause} (limit ${limit})`;
+  return `${used} ${describeGreedCause(cause)} (limit ${limit})`;
 }

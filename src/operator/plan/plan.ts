@@ -9,6 +9,7 @@ import { deriveState, isIn, type ClusterState } from './state/cluster-state.ts';
 import { TAKE_OVER_STAGES } from './state/stage.ts';
 import { findings } from './status/findings.ts';
 import { statusEvents } from './status/events.ts';
+import { greedyClientEvents } from './status/greedy-clients.ts';
 import { manifestWarnings } from './status/manifest-warnings.ts';
 import { clusterStatus } from './status/status.ts';
 import { treeEvents } from './status/tree-events.ts';
@@ -41,7 +42,10 @@ export function planCluster(cluster: CoordinationCluster, observed: Observed, se
 function conclude(state: ClusterState, outcomes: readonly Outcome[], failures: readonly StepFailure[]): Conclusion {
   const decisions = failures.some(({ stopsPlan }) => stopsPlan) ? {} : recordedFields(outcomes);
   const status = clusterStatus(state, findings(outcomes, failures), [decisions, observedFields(state, outcomes)]);
-  return { status, events: [...statusEvents(state.cluster.status, status), ...treeEvents(state)] };
+  return {
+    status,
+    events: [...statusEvents(state.cluster.status, status), ...treeEvents(state), ...greedyClientEvents(state)],
+  };
 }
 
 /** Watches report most changes; this is for those that no watch reports, such as which members serve. */

@@ -44,6 +44,12 @@ test('a later release may add fields, roles of learners, and reasons of TLS fail
   assert.deepEqual(memberReport.parse(later), { ...LEADER, tls });
 });
 
+test('the measured numbers of a sickness and of greedy clients do not reach the plan', () => {
+  const [sickness, client] = [{ cause: 'slowDisk' }, { address: '10.0.3.7', cause: 'reads' }];
+  const measured = { sickness: { ...sickness, evidence: '5012 ms' }, greedyClients: [{ ...client, used: 1000 }] };
+  assert.deepEqual(memberReport.parse({ ...LEADER, ...measured }), { ...LEADER, sickness, greedyClients: [client] });
+});
+
 test('a status without the UID of its pod, or with a field of another type, is no report', () => {
   for (const change of [{ podUid: undefined }, { epoch: '3' }, { state: 'read-only' }]) {
     assert.equal(memberReport.safeParse({ ...LEADER, ...change }).success, false, JSON.stringify(change));

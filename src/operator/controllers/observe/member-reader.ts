@@ -58,10 +58,12 @@ export const memberReport: z.ZodType<MemberReport> = z.object({
   dataSize: z
     .object({ bytes: z.number(), bytesMax: z.number().optional() } satisfies Fields<MemberReport['dataSize']>)
     .optional(),
-  learners: z.array(z.object({ id: z.int(), lag: z.int() })).optional(),
+  learners: z.array(z.object({ id: z.int(), lag: z.int(), sick: z.literal(true).optional() })).optional(),
   tls: z.object({ stores: tlsStores, failures: z.array(tlsFailure) }).optional(),
   treeComparison: z.object({ outcome: z.string() }).optional(),
   divergence: z.object({ atMs: z.number(), zxid: z.string(), hashes: z.record(z.string(), z.string()) }).optional(),
+  sickness: z.object({ cause: z.string() }).optional(),
+  greedyClients: z.array(z.object({ address: z.string(), cause: z.string() })).optional(),
 } satisfies Fields<MemberReport>);
 
 /** How to connect to the admin ports. */

@@ -2,7 +2,7 @@ import { CLIENT_TRAFFIC_LABEL, isFenced } from '../../resources/names.ts';
 import type { PlannedEvent } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Member } from '../state/members.ts';
+import { takesClients, type Member } from '../state/members.ts';
 import type { DutyResult } from './duty.ts';
 
 /**
@@ -35,14 +35,14 @@ export function routeClients(state: ClusterState): DutyResult {
 function effectiveFences(members: readonly Member[], { cluster }: ClusterState): readonly Member[] {
   const fenced = members.filter(({ slot }) => isFenced(cluster, slot.podName));
   const isEndpoint = (member: Member): boolean =>
-    member.hasLivePod && member.isPodReady && trafficLabel(member) === 'true';
+    member.hasLivePod && member.isPodReady && !member.isSick && trafficLabel(member) === 'true';
   return members.some((member) => !fenced.includes(member) && isEndpoint(member)) ? fenced : [];
 }
 
 /** Kubernetes counts the pod as ready, but neither the operator nor the leader is in contact with the member. */
 function isFrozen(member: Member, state: ClusterState): boolean {
   const { hasQuorum, leader, members } = state;
-  const canOthersServe = members.some(({ isServing, isPodReady }) => isServing && isPodReady);
+  const canOthersServe = members.some(takesClients);
   const isSilent = member.report === undefined && !isConnected(member, state);
   return member.isPodReady && isSilent && hasQuorum && canOthersServe && leader?.report?.learners !== undefined;
 }

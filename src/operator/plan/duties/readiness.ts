@@ -1,3 +1,4 @@
+import { explainSickness } from '../../../common/sickness.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { explain } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -16,15 +17,25 @@ export function checkReadiness(state: ClusterState): DutyResult {
   const failed = absent.find(({ diagnosis }) => diagnosis !== undefined);
   if (failed?.diagnosis !== undefined) {
     const { podName } = failed.slot;
-    const others = absent.filter((member) => member !== failed);
-    const rest = others.length === 0 ? '' : `. Also not ready: ${listAbsent(others)}`;
-    const message = `${outage}${podName} is not ready: ${explain(failed.diagnosis, `pod/${podName}`)}${rest}`;
+    const message = `${outage}${podName} is not ready: ${explain(failed.diagnosis, `pod/${podName}`)}${listOthers(absent, failed)}`;
     return { report: { reason: failed.diagnosis.problem, message } };
+  }
+  // Also during an update or scaling: the operator has not caused it.
+  const sick = absent.find(({ isSick }) => isSick);
+  if (sick?.report?.sickness !== undefined) {
+    const { symptom, reaction, remedy } = explainSickness(sick.report.sickness.cause);
+    const message = `${outage}${sick.slot.podName} is sick: ${symptom}. ${reaction}. ${remedy}${listOthers(absent, sick)}`;
+    return { report: { reason: 'MemberSick', message } };
   }
   if (unexpectedlyAbsent(state).length === 0) return NOTHING_TO_DO;
   return {
     report: { reason: 'MembersNotReady', message: `${outage}Waiting for members to return: ${listAbsent(absent)}` },
   };
+}
+
+function listOthers(absent: readonly Member[], named: Member): string {
+  const others = absent.filter((member) => member !== named);
+  return others.length === 0 ? '' : `. Also not ready: ${listAbsent(others)}`;
 }
 
 /** A cluster that is deleted during a restore leaves such volumes. Its record is gone, so only a person knows which data is wanted. */

@@ -84,6 +84,9 @@ function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResu
 }
 
 function nextMember({ leader, observed }: ClusterState, outdated: readonly Member[]): Member | undefined {
+  // Every other restart would wait for the sick member, and the update may be its cure, such as a higher CPU limit.
+  const sick = outdated.find(({ isSick }) => isSick);
+  if (sick !== undefined) return sick;
   const next = nextToRestart(outdated, leader);
   const first = next?.isServing === true ? nextWithoutOwnPod(observed, next.slot) : undefined;
   return outdated.find(({ slot }) => slot.podName === first) ?? next;

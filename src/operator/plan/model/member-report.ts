@@ -8,7 +8,7 @@ export interface MemberReport extends Pick<
 > {
   /** Undefined instead of null. */
   readonly leaderId?: NonNullable<AdminStatus['leaderId']> | undefined;
-  readonly learners?: readonly Pick<NonNullable<AdminStatus['learners']>[number], 'id' | 'lag'>[] | undefined;
+  readonly learners?: readonly Pick<NonNullable<AdminStatus['learners']>[number], 'id' | 'lag' | 'sick'>[] | undefined;
   /** Servers before version 0.4 do not report it. */
   readonly currentEpoch?: AdminStatus['currentEpoch'];
   /** Absent if its data was never restored or recovered. */
@@ -21,6 +21,10 @@ export interface MemberReport extends Pick<
   readonly treeComparison?:
     { readonly outcome: NonNullable<AdminStatus['treeComparison']>['outcome'] | (string & {}) } | undefined;
   readonly divergence?: AdminStatus['divergence'];
+  /** Without the measured numbers, with which the status would change in each reconcile. Newer members may have further causes. */
+  readonly sickness?: { readonly cause: string } | undefined;
+  /** Also without numbers. */
+  readonly greedyClients?: readonly { readonly address: string; readonly cause: string }[] | undefined;
 }
 
 type TlsStatus = NonNullable<AdminStatus['tls']>;

@@ -24,13 +24,13 @@ export function foreignVoters({ foreignServers = [] }: MembershipStatus): Foreig
   return foreignServers.filter(({ role }) => role === 'participant');
 }
 
-/** The foreign voters that are known not to serve. @param leader Its report, if it is a member of this cluster. */
+/** The foreign voters that are known not to serve, or to be sick. @param leader Its report, if it is a member of this cluster. */
 export function absentForeignVoters(
   membership: MembershipStatus,
   leader: MemberReport | undefined,
   { unreadyForeignVoters }: Observed,
 ): ForeignServer[] {
-  const following = leader?.learners?.map(({ id }) => id);
+  const following = leader?.learners?.filter(({ sick }) => sick !== true).map(({ id }) => id);
   return foreignVoters(membership).filter(({ id }) =>
     following === undefined ? unreadyForeignVoters?.has(id) : !following.includes(id),
   );

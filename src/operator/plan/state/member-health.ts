@@ -1,3 +1,4 @@
+import { explainSickness } from '../../../common/sickness.ts';
 import { PORTS, SERVER_CONTAINER } from '../../resources/names.ts';
 import { mayBeElection } from '../shared/elections.ts';
 import {
@@ -10,14 +11,14 @@ import {
 } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { foreignVoters } from './foreign-servers.ts';
-import { majorityOf, type Member } from './members.ts';
+import { majorityOf, takesClients, type Member } from './members.ts';
 
 /** How long a running member may be absent before others act on it, in milliseconds: an election or a restart passes in that time. */
 const ABSENCE_GRACE_PERIOD_MS = 10_000;
 
 /** The members that the configuration lists and that do not serve. */
 export function absentMembers(members: readonly Member[]): readonly Member[] {
-  return members.filter(({ isListed, isServing, isPodReady }) => isListed && !(isServing && isPodReady));
+  return members.filter((member) => member.isListed && !takesClients(member));
 }
 
 /** The absent members that the operator did not stop itself. */
@@ -45,6 +46,7 @@ export function notReadyReason({ pod, diagnosis, hasLivePod, isPodReady, isServi
   if (pod === undefined) return 'no pod yet';
   if (!hasLivePod) return 'terminating';
   if (report !== undefined) {
+    if (report.sickness !== undefined) return `sick: ${explainSickness(report.sickness.cause).symptom}`;
     if (!report.serving) return report.state === 'looking' ? 'looking for a leader' : 'synchronizing';
     if (!isPodReady) return 'serving, but not ready yet';
     return isServing ? 'serving, but behind the leader' : 'serving, but its leader has changed or does not answer';

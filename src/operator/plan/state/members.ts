@@ -37,6 +37,8 @@ export interface Member {
   /** Kubernetes counts its pod as ready. */
   readonly isPodReady: boolean;
   readonly report?: MemberReport | undefined;
+  /** It sheds its clients, and returns by itself. It may still replicate, and its pod counts as ready until the probe has failed. */
+  readonly isSick: boolean;
   readonly claim?: PersistentVolumeClaim | undefined;
   /** The claim of its transaction log, once that has a volume of its own. */
   readonly logClaim?: PersistentVolumeClaim | undefined;
@@ -50,7 +52,7 @@ export interface Member {
   readonly isOutdated: boolean;
   /** It serves clients under the current leader, or is the leader. */
   readonly isServing: boolean;
-  /** It serves, its pod is ready, and it is at most {@link IN_SYNC_LAG_MAX} transactions behind the leader. */
+  /** It serves, is not sick, its pod is ready, and it is at most {@link IN_SYNC_LAG_MAX} transactions behind the leader. */
   readonly isInSync: boolean;
   /** How many transactions it is behind the leader; undefined if one of the two does not answer. */
   readonly lag?: number | undefined;
@@ -75,7 +77,7 @@ export interface Members {
   readonly servingVoters: number;
   /** A majority of the voters serves under one leader. */
   readonly hasQuorum: boolean;
-  /** Every listed member serves under one leader, and its pod is ready. */
+  /** Every listed member takes clients under one leader. */
   readonly isComplete: boolean;
 }
 
@@ -84,6 +86,15 @@ export interface Members {
  * two of them.
  */
 const IN_SYNC_LAG_MAX = 10_000;
+
+/** Whether the member serves under the current leader, is not sick, and its pod is ready. */
+export function takesClients({
+  isServing,
+  isPodReady,
+  isSick,
+}: Pick<Member, 'isServing' | 'isPodReady' | 'isSick'>): boolean {
+  return isServing && isPodReady && !isSick;
+}
 
 /** How many voters make a quorum. */
 export function majorityOf(voters: number): number {
@@ -177,7 +188,7 @@ export function summarizeMembers(
     servingForeignVoters,
     servingVoters,
     hasQuorum,
-    isComplete: members.every((member) => !member.isListed || (member.isServing && member.isPodReady)),
+    isComplete: members.every((member) => !member.isListed || takesClients(member)),
   };
 }
 
@@ -198,21 +209,24 @@ function observedMember(
       metadata.name === logClaimName(slot) && (status?.capacity !== undefined || status?.phase === 'Lost'),
   );
   const creationError = observed.podCreationErrors?.get(slot.podName);
+  const ownReport = report !== undefined && isFrom(report, slot, pod) ? report : undefined;
+  const hasLivePod = pod !== undefined && pod.metadata.deletionTimestamp === undefined;
+  const isSick = hasLivePod && ownReport?.sickness !== undefined;
+  const mountError = observed.mountErrors?.get(slot.podName);
   return {
     slot,
     pod,
-    hasLivePod: pod !== undefined && pod.metadata.deletionTimestamp === undefined,
+    hasLivePod,
+    isSick,
     isPodReady: pod !== undefined && isPodReady(pod),
     claim,
     logClaim,
     losesVolumeWithPod: holdsTerminatingClaim(pod, claim) || holdsTerminatingClaim(pod, logClaim),
-    diagnosis: diagnosePod(pod, {
-      container: SERVER_CONTAINER,
-      creationError,
-      mountError: observed.mountErrors?.get(slot.podName),
-      now: observed.now,
-    }),
-    report: report !== undefined && isFrom(report, slot, pod) ? report : undefined,
+    // A sick member says itself why it is not ready. Its pod could only tell of an earlier crash.
+    diagnosis: isSick
+      ? undefined
+      : diagnosePod(pod, { container: SERVER_CONTAINER, creationError, mountError, now: observed.now }),
+    report: ownReport,
     isVolumeNearlyFull: isNearlyFull(report, wasNearlyFull),
     isOutdated: pod !== undefined && isOutdated(pod),
   };
@@ -288,7 +302,7 @@ function relatedTo(member: ObservedMember, membership: Membership, leading: Obse
     isVoter: membership.voters.includes(slot.serverId),
     isListed: isListed(membership, slot),
     isServing,
-    isInSync: isServing && member.isPodReady && lag !== undefined && lag <= IN_SYNC_LAG_MAX,
+    isInSync: takesClients({ ...member, isServing }) && lag !== undefined && lag <= IN_SYNC_LAG_MAX,
     lag,
   };
 }

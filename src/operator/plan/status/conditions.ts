@@ -6,6 +6,7 @@ import { isIn, leaderName, type ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, unexpectedlyAbsent } from '../state/member-health.ts';
 import { diagnoseTls, rejectedConnections } from '../state/tls-failures.ts';
 import { needsPerson, preventsManifest, type Finding } from './findings.ts';
+import { describeGreedyClients } from './greedy-clients.ts';
 import { manifestWarnings } from './manifest-warnings.ts';
 import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
 import {
@@ -87,7 +88,7 @@ export function clusterConditions(
     Progressing: blocker === undefined ? progressing(first) : isFalse(blocker),
     Accepted: obstacle === undefined ? accepted(state) : isFalse(obstacle),
     Bootstrapped: value('Bootstrapped'),
-    MembersHealthy: value('MembersHealthy'),
+    MembersHealthy: withGreedyClients(value('MembersHealthy'), state),
     Updated: value('Updated'),
     AtDesiredScale: value('AtDesiredScale'),
     StorageHealthy: value('StorageHealthy'),
@@ -112,6 +113,12 @@ function dutyCondition(type: DutyCondition, state: ClusterState, findings: reado
   const stopped = needsMembers ? whyStopped(state) : undefined;
   if (stopped !== undefined) return { status: 'Unknown', reason: stopped, message: STOPPED_MESSAGES[stopped] };
   return healthy(reason);
+}
+
+/** The condition stays True: a member that slows a greedy client works as intended. */
+function withGreedyClients(value: ConditionValue, state: ClusterState): ConditionValue {
+  if (value.status !== 'True') return value;
+  return { ...value, message: [value.message, ...describeGreedyClients(state)].join('. ') };
 }
 
 /** Rejected connections are mentioned, but the condition stays True: rejecting them is what TLS is for. */

@@ -81,8 +81,8 @@ function memberStatus(member: Member): MemberStatus {
   };
 }
 
-function isReady({ isPodReady, report }: Member): boolean {
-  return isPodReady && (report === undefined || report.serving);
+function isReady({ isPodReady, isSick, report }: Member): boolean {
+  return isPodReady && !isSick && (report === undefined || report.serving);
 }
 
 /** Whether the status can stay as it is: nothing changed but the zxids of members and archive, and the recorded ones are recent enough. */

@@ -12,6 +12,7 @@ import { unreachable } from '../../../common/errors.ts';
 import type { PersistentVolumeClaim, Pod } from '../../resources/kubernetes.ts';
 import { KUBECTL_RESTART_ANNOTATION, ORPHAN_FINALIZER } from '../../resources/names.ts';
 import { superUser } from '../../resources/operator-secret.ts';
+import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
 import type { PlannedEvent } from '../model/report.ts';
 import type { Plan } from '../model/result.ts';
@@ -19,6 +20,7 @@ import type { Step } from '../model/step.ts';
 import { planCluster } from '../plan.ts';
 import { issueFakes } from './fake-pki.ts';
 import { FakeTls } from './fake-tls.ts';
+import type { FakeServer } from './fake-ensemble.ts';
 import { FaultyCluster } from './faulty-cluster.ts';
 import {
   checkConfigMapDeletion,
@@ -53,6 +55,9 @@ export class FakeCluster extends FaultyCluster {
   readonly tls = new FakeTls(this.kubernetes);
   #resource: CoordinationCluster | undefined;
   #override = (observed: Observed): Observed => observed;
+
+  /** What members report besides or instead of the usual, such as a sickness; by the names of their pods. */
+  readonly reportChanges = new Map<string, Partial<MemberReport>>();
 
   constructor(spec: object = {}) {
     super();
@@ -166,6 +171,10 @@ export class FakeCluster extends FaultyCluster {
     const { kubernetes, ensemble } = this;
     const { secret } = kubernetes;
     const reachable = kubernetes.runningServers.filter(({ name }) => !this.unreachable.has(name));
+    const reportOf = (server: FakeServer): MemberReport => ({
+      ...ensemble.report(server),
+      ...this.reportChanges.get(server.name),
+    });
     return this.#override({
       now: this.now,
       statefulSet: this.statefulSet,
@@ -181,7 +190,7 @@ export class FakeCluster extends FaultyCluster {
       restoreClaim: this.restoreClaim,
       restoreCheck: this.snapshotChecks.observe(),
       unreachableClaims: new Set(kubernetes.unreachableClaims),
-      ...this.tls.observe(new Map(reachable.map((server) => [server.name, ensemble.report(server)]))),
+      ...this.tls.observe(new Map(reachable.map((server) => [server.name, reportOf(server)]))),
     });
   }
 
