@@ -175,6 +175,16 @@ export const cases: readonly Case[] = [
     alerts: ['ZabkeeperDataSizeHigh', 'ZabkeeperDataSizeLimitReached'],
   },
   {
+    when: 'the disk of a member hangs',
+    series: { [first('zabkeeper_sick', 'key="slowDisk"')]: always(1) },
+    alerts: ['ZabkeeperMemberSick'],
+  },
+  {
+    when: 'a member falls sick again and again',
+    series: { [first('zabkeeper_sicknesses_total', 'key="slowReplies"')]: growing(1) },
+    alerts: ['ZabkeeperMemberSick'],
+  },
+  {
     when: 'a member was rebuilt because its tree differed',
     series: { [first('zabkeeper_last_divergence_timestamp_seconds')]: always((MINUTES - 30) * 60) },
     alerts: ['ZabkeeperMemberDiverged'],

@@ -33,6 +33,10 @@ export interface Usage {
 export interface MemberView {
   readonly name: string;
   readonly role: 'leader' | 'follower' | 'observer' | 'standalone' | 'looking' | 'unreachable';
+  /** While it sheds its clients: the evidence and its reaction. */
+  readonly sickness?: string | undefined;
+  /** The last time that a quorum outvoted its tree, so that it was rebuilt. */
+  readonly divergence?: { readonly atMs: number; readonly evidence: string } | undefined;
   /** Why it is unreachable. */
   readonly problem?: string | undefined;
   readonly version?: string | undefined;

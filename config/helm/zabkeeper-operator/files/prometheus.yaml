@@ -126,6 +126,17 @@
               summary: Member {{ $labels.namespace }}/{{ $labels.pod }} takes {{ $value | humanize }} ms on average to sync its log to disk.
               description: Every write waits until a majority of the voters has synced it. Use a faster StorageClass, or move other workloads off the disk.
               runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperfsyncslow
+          - alert: ZabkeeperMemberSick
+            expr: |
+              zabkeeper_sick{job="zabkeeper"} > 0
+              or increase(zabkeeper_sicknesses_total{job="zabkeeper"}[15m]) > 3
+            for: 2m
+            labels:
+              severity: warning
+            annotations:
+              summary: Member {{ $labels.namespace }}/{{ $labels.pod }} stays sick, or falls sick again and again ({{ $labels.key }}).
+              description: While it is sick, the member sheds its clients, and the ensemble has less reserve. For slowDisk check its volume, and for slowReplies its CPU limit and its network.
+              runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeepermembersick
           - alert: ZabkeeperMemberDiverged
             expr: time() - (zabkeeper_last_divergence_timestamp_seconds{job="zabkeeper"} > 0) < 3600
             labels:

@@ -5,6 +5,8 @@ import { SESSIONS, SUBTREE } from '../../../common/admin-api.ts';
 import type { AdminStatus, CommandResponse, ConnectedSession } from '../../../common/admin-api.ts';
 import type { DumpResponse, SessionsResponse, SubtreeResponse } from '../../../common/admin-api.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
+import { explainSickness } from '../../../common/sickness.ts';
+import { describeHashes } from '../../../common/tree-comparison.ts';
 import type { MemberView } from '../api.ts';
 import { Cached } from '../cache.ts';
 import type { MemberEndpoints } from '../deployment.ts';
@@ -171,7 +173,7 @@ export class Member {
 }
 
 function viewOf(status: AdminStatus): Omit<MemberView, 'name'> {
-  const { version, clients, znodes, uptimeMs, memory, volume, tls } = status;
+  const { version, clients, znodes, uptimeMs, memory, volume, tls, sickness, divergence } = status;
   return {
     version,
     clients,
@@ -179,6 +181,8 @@ function viewOf(status: AdminStatus): Omit<MemberView, 'name'> {
     uptimeMs,
     memory,
     role: status.serving ? status.state : 'looking',
+    sickness: sickness && `${sickness.evidence}. ${explainSickness(sickness.cause).reaction}`,
+    divergence: divergence && { atMs: divergence.atMs, evidence: describeHashes(divergence) },
     zxid: status.lastZxid,
     data: status.dataSize,
     disk: volume && { bytes: volume.bytes - volume.freeBytes, bytesMax: volume.bytes },

@@ -12,6 +12,9 @@ export async function promote(target: MemberTarget, { timeoutMs }: WaitOptions):
   if (member.voting === false) throw rejected(`${name} does not vote, so it cannot lead; choose a follower`);
   const before = await readLiveStatus(target, name);
   const leader = membersOf(cluster).find((one) => one.id === before.leaderId);
+  if (before.sickness !== undefined) {
+    throw rejected(`${name} is sick: ${before.sickness.evidence}; choose another member, or wait until it is ready`);
+  }
   if (!before.serving || leader === undefined) {
     throw rejected(`${name} is not synchronized with a leader; wait until kubectl zab status shows it as ready`);
   }

@@ -22,27 +22,30 @@ function overviewWith(more: Partial<Overview>): Overview {
   };
 }
 
+const MEMBER = {
+  name: 'zoo-0',
+  id: 1,
+  answers: true,
+  role: 'leader',
+  ready: true,
+  sickness: undefined,
+  greedyClients: undefined,
+  fenced: false,
+  zxid: '0x1',
+  lag: 0,
+  clients: 2,
+  memory: { bytes: 256 * MIB, bytesMax: 1024 * MIB },
+  dataSize: { bytes: 128 * MIB, bytesMax: 256 * MIB },
+  volume: { bytes: 1024 * MIB, freeBytes: 922 * MIB },
+  volumeNearlyFull: false,
+  certificate: undefined,
+  version: '1.0.0',
+  node: 'a',
+} as const;
+
 test('a member has its memory, data and disk, each as a part of its limit', () => {
-  const member = {
-    name: 'zoo-0',
-    id: 1,
-    answers: true,
-    role: 'leader',
-    ready: true,
-    fenced: false,
-    zxid: '0x1',
-    lag: 0,
-    clients: 2,
-    memory: { bytes: 256 * MIB, bytesMax: 1024 * MIB },
-    dataSize: { bytes: 128 * MIB, bytesMax: 256 * MIB },
-    volume: { bytes: 1024 * MIB, freeBytes: 922 * MIB },
-    volumeNearlyFull: false,
-    certificate: undefined,
-    version: '1.0.0',
-    node: 'a',
-  } as const;
-  const older = { ...member, name: 'zoo-1', memory: undefined, dataSize: { bytes: 3 * MIB } };
-  const text = stripVTControlCharacters(formatOverview(overviewWith({ members: [member, older] }), 0));
+  const older = { ...MEMBER, name: 'zoo-1', memory: undefined, dataSize: { bytes: 3 * MIB } };
+  const text = stripVTControlCharacters(formatOverview(overviewWith({ members: [MEMBER, older] }), 0));
   assert.match(text, /CLIENTS +MEMORY +DATA +DISK/);
   assert.match(text, /zoo-0 .* 25% of 1Gi +50% of 256Mi +10% of 1Gi/);
   assert.match(text, /zoo-1 .* - +3Mi +10% of 1Gi/);
@@ -50,4 +53,17 @@ test('a member has its memory, data and disk, each as a part of its limit', () =
 
 test('control characters in a message are printed as escapes', () => {
   assert.match(formatOverview(overviewWith({ message: 'a\u001b[2J' }), 0), /a\\u001b\[2J/);
+});
+
+test('a sick member and greedy clients are named, with the evidence and the reaction', () => {
+  const sick = { ...MEMBER, ready: false, sickness: { cause: 'slowDisk', evidence: 'no write for 5012 ms' } } as const;
+  const client = { address: '10.0.3.7\n', cause: 'reads', used: 1000, limit: 1000, waitedMs: 1 } as const;
+  const busy = { ...MEMBER, name: 'zoo-1', greedyClients: Array.from({ length: 5 }, () => client) };
+  const text = stripVTControlCharacters(formatOverview(overviewWith({ members: [sick, busy] }), 0));
+  assert.match(text, /zoo-0 .* not ready, sick /);
+  assert.match(text, /^zoo-0 is sick: no write for 5012 ms\. It has shed its clients/m);
+  assert.match(
+    text,
+    /^zoo-1 slows the greedy client 10\.0\.3\.7\S+: 1000 reads at once \(limit 1000\)\nzoo-1 slows 2 more/m,
+  );
 });

@@ -3,6 +3,8 @@ import { COORDINATION_CLUSTER } from '../../../api/coordination-cluster.ts';
 import { isFormerCondition } from '../../../api/former-names.ts';
 import { formatError } from '../../command-line/format-error.ts';
 import type { AdminStatus } from '../../../common/admin-api.ts';
+import { describeGreed } from '../../../common/greed.ts';
+import { explainSickness } from '../../../common/sickness.ts';
 import { formatRoughDuration } from '../../../common/text.ts';
 import { clientServiceName, isFenced, namespaceOf } from '../../../operator/resources/names.ts';
 import { listPods, membersOf, nameOf, type Target } from '../clusters.ts';
@@ -12,6 +14,9 @@ import { readLiveStatus } from '../member-admin.ts';
 
 /** With this many, the status of three members fits on one screen. */
 const EVENTS_MAX = 5;
+
+/** For each member. */
+const GREEDY_CLIENTS_MAX = 3;
 
 /** Six bytes are enough to tell two CAs apart. */
 const FINGERPRINT_LENGTH = 17;
@@ -61,7 +66,9 @@ async function readOverview(target: Target) {
         id,
         answers: live !== undefined,
         role: live?.state ?? role,
-        ready: live?.serving ?? ready,
+        ready: live === undefined ? ready : live.serving && live.sickness === undefined,
+        sickness: live?.sickness,
+        greedyClients: live?.greedyClients,
         fenced: isFenced(cluster, name),
         zxid: live?.lastZxid ?? zxid,
         lag: leader === undefined ? lag : liveLag,
@@ -110,6 +117,10 @@ export function formatOverview(overview: Overview, nowMs: number): string {
       ['MEMBER', 'ROLE', 'STATE', 'ZXID', 'LAG', 'CLIENTS', 'MEMORY', 'DATA', 'DISK', 'VERSION', 'NODE'],
       members.map(memberRow),
     ),
+    members
+      .flatMap(memberNotes)
+      .map((note) => styleText('yellow', note))
+      .join('\n'),
     table(
       ['CONDITION', 'STATUS', 'AGE', 'REASON'],
       conditions
@@ -168,7 +179,7 @@ export function formatArchive(archive: Overview['archive']): string[] {
 
 function memberRow(member: Overview['members'][number]): string[] {
   const { name, role, ready, fenced, answers, zxid, lag, clients, volume, volumeNearlyFull, version, node } = member;
-  const state = `${ready ? 'ready' : 'not ready'}${fenced ? ', fenced' : ''}${answers ? '' : ', no answer'}`;
+  const state = `${ready ? 'ready' : 'not ready'}${member.sickness === undefined ? '' : ', sick'}${fenced ? ', fenced' : ''}${answers ? '' : ', no answer'}`;
   const [memory, data] = [member.memory, member.dataSize].map(
     (usage) => usage && health(formatUsage(usage), usage.bytes < NEARLY_FULL * (usage.bytesMax ?? Infinity)),
   );
@@ -189,6 +200,15 @@ function memberRow(member: Overview['members'][number]): string[] {
     node,
   ];
   return cells.map((cell) => String(cell ?? '-'));
+}
+
+function memberNotes({ name, sickness, greedyClients = [] }: Overview['members'][number]): string[] {
+  const slowed = greedyClients.map((one) => `${name} slows the greedy client ${one.address}: ${describeGreed(one)}`);
+  const omitted = slowed.splice(GREEDY_CLIENTS_MAX).length;
+  if (omitted > 0) slowed.push(`${name} slows ${omitted} more; -o json lists all`);
+  if (sickness === undefined) return slowed;
+  const { reaction, remedy } = explainSickness(sickness.cause);
+  return [`${name} is sick: ${sickness.evidence}. ${reaction}. ${remedy}`, ...slowed];
 }
 
 function formatUsage({ bytes, bytesMax }: AdminStatus['dataSize']): string {

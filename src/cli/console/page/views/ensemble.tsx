@@ -17,7 +17,9 @@ const ROLE_TONES: Record<MemberView['role'], Tone> = {
 export function Ensemble({ ensemble }: { ensemble: EnsembleView }): ReactNode {
   const { members, conditions, backups, ranges, roleChanges, notes } = ensemble;
   const leader = members.find(({ role }) => ROLE_TONES[role] === 'accent');
-  const serving = members.filter(({ role }) => role !== 'looking' && role !== 'unreachable');
+  const serving = members.filter(
+    ({ role, sickness }) => role !== 'looking' && role !== 'unreachable' && sickness === undefined,
+  );
   return (
     <>
       <Heading
@@ -117,6 +119,8 @@ function Member({ member }: { member: MemberView }): ReactNode {
     name,
     role,
     problem,
+    sickness,
+    divergence,
     zxid = UNKNOWN,
     lag,
     clients,
@@ -131,6 +135,17 @@ function Member({ member }: { member: MemberView }): ReactNode {
     <Card title={name} aside={<Badge tone={ROLE_TONES[role]}>{role}</Badge>}>
       {problem === undefined ? (
         <div className="body">
+          {sickness !== undefined && (
+            <p>
+              <Badge tone="bad">sick</Badge> <Text>{sickness}</Text>.
+            </p>
+          )}
+          {divergence && (
+            <p>
+              <Badge tone="warn">diverged</Badge> On {formatTime(divergence.atMs)}, its tree differed from that of a
+              quorum: <Text>{divergence.evidence}</Text>. It set its files aside to synchronize from the leader.
+            </p>
+          )}
           <Facts
             facts={{
               Clients: (
