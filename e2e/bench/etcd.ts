@@ -41,7 +41,7 @@ export async function startEtcdMembers(
     const machine = machines?.[index];
     machine?.host.publish(port);
     const clientUrl = `http://${addressOf(index)}:${port}`;
-    const [program = '', ...args] = [
+    const [program, ...args] = [
       ...(machine?.host.launcher ?? []),
       join(benchPrograms, 'etcd'),
       `--name=member-${index}`,

@@ -149,7 +149,7 @@ const figures = table(
     isMet(row.target, outcomes[0]) ? 'yes' : '**no**',
   ]),
 );
-console.log(figures);
+process.stdout.write(`${figures}\n`);
 if (!options['print-only'] && rows.length === FAULT_ROWS.length && kinds.length === Object.keys(SERVERS).length) {
   const title = 'Share of the usual writes that succeed within 250 ms';
   const groups = results.map(({ row, outcomes }) => ({

@@ -297,6 +297,7 @@ export class TestCluster {
       case 'log':
         this.#noteLog(server, output);
         return;
+      case 'sickness':
       case 'nextConfiguration':
       case 'receiveSnapshot':
       case 'fromLearner':
