@@ -93,6 +93,7 @@ export function runSeed(seed: number, hasServerLogs = false): RunResult {
     hasVoterGroups: scenario.hasVoterGroups,
     hasLocalSessions: scenario.hasLocalSessions,
     hasObserverMasters: scenario.hasObserverMasters,
+    healthRulesProbability: scenario.healthRulesProbability,
     hasDefaultLimits: lastingFault !== undefined,
   };
   const onServerLog: ServerLog = (id, message, fields) => {

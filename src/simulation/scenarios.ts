@@ -32,6 +32,8 @@ export interface Scenario extends FaultSchedule {
   readonly hasLocalSessions: boolean;
   /** Whether observers replicate from followers. */
   readonly hasObserverMasters: boolean;
+  /** How likely a server detects sick members. The others stand for Apache ZooKeeper and for earlier releases. */
+  readonly healthRulesProbability: number;
   /** Whether the ensemble is restored and recovered during the run. Such a run has its own phases and checks; see `timelines/`. */
   readonly hasTimelines: boolean;
   /** How likely the parent of a sequential znode is the one with a quota. */
@@ -86,6 +88,7 @@ const MIXED: Scenario = {
   expiringNodeProbability: 0.08,
   hasLocalSessions: false,
   hasObserverMasters: false,
+  healthRulesProbability: 0.9,
   hasTimelines: false,
   quotaProbability: 0.1,
   hasArchive: false,
@@ -103,6 +106,7 @@ const LASTING: Scenario = {
   zxidsPerEpoch: [1_000_000],
   startsFromBackup: [false],
   sessionTimeoutsMs: [10_000],
+  healthRulesProbability: 1,
 };
 
 /**
@@ -134,6 +138,8 @@ export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
     ...SMALL,
     name: 'stale leaders',
     faults: { 'stale leader': 3, isolation: 1 },
+    // A leader that sends heartbeats answers no client without its lease, which hides most defects of a stale leader.
+    healthRulesProbability: 0.4,
     burstProbability: 0,
     diskLatenciesMs: [4],
     sessionTimeoutsMs: [8_000],

@@ -36,6 +36,8 @@ export interface ClusterOptions {
   readonly hasLocalSessions: boolean;
   /** Whether observers replicate from followers. */
   readonly hasObserverMasters: boolean;
+  /** How likely a server detects sick members. */
+  readonly healthRulesProbability: number;
   /** Whether the servers have the timeouts of a real ensemble, and no throttles. */
   readonly hasDefaultLimits: boolean;
 }
@@ -101,7 +103,9 @@ export class Cluster {
       const localSessions = options.hasLocalSessions ? { canUpgrade: true } : undefined;
       const base = memberConfig(id, options.zxidsPerEpoch, random);
       const { zab, ...settings } = options.hasDefaultLimits ? withDefaultLimits(base) : base;
-      const config = { ...settings, zab: { ...zab, hasObserverMasters: options.hasObserverMasters }, localSessions };
+      const { hasObserverMasters } = options;
+      const detectsSickMembers = random.chance(options.healthRulesProbability);
+      const config = { ...settings, zab: { ...zab, hasObserverMasters, detectsSickMembers }, localSessions };
       // A spare starts with a configuration that adds itself, as a ZooKeeper server does before `reconfig -add`.
       const spareLines =
         id > voters + observers

@@ -56,7 +56,7 @@ export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMembe
   const { connectionThrottle: _connections, requestThrottle: _requests, heavyBytesMax: _heavy, ...settings } = config;
   return {
     ...settings,
-    zab: { ...config.zab, tickTimeMs: DEFAULT_TICK_TIME_MS, syncLimitTicks: 5, detectsSickMembers: true },
+    zab: { ...config.zab, tickTimeMs: DEFAULT_TICK_TIME_MS, syncLimitTicks: 5 },
     outstandingRequestsMax: 1_000,
     snapshotEveryTransactions: 100_000,
     readOnlyAfterMs: undefined,
@@ -80,7 +80,6 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
       committedLogEntries: random.pick([1, 3, 20, 500]),
       // The others stand for Apache ZooKeeper and for earlier releases.
       offersCumulativePackets: random.chance(0.75),
-      detectsSickMembers: random.chance(0.9),
       readMembership,
     },
     changeMembership: (current, request, version) => changeMembership(current, request, version, RECONFIG_LIMITS),
