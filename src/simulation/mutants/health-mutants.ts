@@ -95,6 +95,11 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
     replacements: [replace('server/zab/learner/learner.ts', 'this.#health?.end();', '')],
   },
   {
+    name: 'health: a follower that reconnects looks punctual',
+    killedBy: healthTest('a follower that reconnects keeps the score of its stalls'),
+    replacements: [replace(LEADER, 'this.#voterLinks.get(serverId)', 'undefined')],
+  },
+  {
     name: 'health: one pause makes a leader sick',
     killedBy: 'lasting: shared trouble',
     replacements: [replace('server/zab/health/stall-meter.ts', 'this.#scoreMs + this.#limits.sickMs / 2', 'Infinity')],

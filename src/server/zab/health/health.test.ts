@@ -118,6 +118,15 @@ test('a leader keeps a silent follower until syncLimit, and tells it to shed its
   assert.ok(!hasLine(peer.trace, ELECTION));
 });
 
+test('a follower that reconnects keeps the score of its stalls', () => {
+  const peer = servingLeader();
+  reply(peer, [1, 2], 6_000, 600);
+  peer.step('server 1 disconnects', { type: 'learnerClosed', connection: 1 });
+  join(peer, 1);
+  peer.receiveFromLearner(2, packet(PacketType.peersPunctual, 0));
+  assert.ok(hasLine(peer.trace, 'is sick: slowReplies'));
+});
+
 test('a transfer passes over a sick follower, even if that one is named', () => {
   const peer = servingLeader();
   reply(peer, [1], 3_000);

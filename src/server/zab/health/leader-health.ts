@@ -1,3 +1,4 @@
+import type { ServerId } from '../../../common/types.ts';
 import { PacketType, Verdict } from '../../../protocol/quorum/messages.ts';
 import type { PeerContext } from '../context.ts';
 import type { LearnerHandler } from '../leader/learner-handler.ts';
@@ -16,6 +17,8 @@ export class LeaderHealth {
   readonly #context: PeerContext;
   readonly #learners: LearnerTable;
   readonly #send: SendHeartbeat;
+  /** The newest link of each voter, also after its connection has ended. */
+  readonly #voterLinks = new Map<ServerId | undefined, LearnerLink>();
 
   constructor(context: PeerContext, learners: LearnerTable, send: SendHeartbeat) {
     this.#context = context;
@@ -34,7 +37,7 @@ export class LeaderHealth {
     const serving = this.#learners.inStage('serving');
     if (!health.isEnabled || serving.length === 0) return;
     if (serving.every(({ acceptsHeartbeats }) => acceptsHeartbeats)) {
-      for (const handler of serving) handler.link ??= new LearnerLink(health.limits, nowMs);
+      for (const handler of serving) handler.link ??= this.#newLink(handler);
       if (!this.isActive) this.deadlineMs = nowMs;
       return;
     }
@@ -44,6 +47,14 @@ export class LeaderHealth {
       if (handler.link !== undefined) this.#send(handler, Verdict.none);
       handler.link = undefined;
     }
+    this.#voterLinks.clear();
+  }
+
+  #newLink({ serverId, isVoter }: LearnerHandler): LearnerLink {
+    const { health, nowMs } = this.#context;
+    const link = new LearnerLink(health.limits, this.#voterLinks.get(serverId), nowMs);
+    if (isVoter) this.#voterLinks.set(serverId, link);
+    return link;
   }
 
   tick(): void {

@@ -14,8 +14,10 @@ export class LearnerLink {
   confirmedAtMs: number;
   readonly #heartbeats = new Fifo<{ readonly ping: number; readonly sentAtMs: number }>();
 
-  constructor(limits: HealthLimits, nowMs: number) {
-    this.stalls = new StallMeter(limits, DRAIN_RATE, 0, nowMs);
+  /** @param previous Of the learner's previous connection. A learner that reconnects because of stalls must not look punctual. */
+  constructor(limits: HealthLimits, previous: LearnerLink | undefined, nowMs: number) {
+    this.stalls = previous?.stalls ?? new StallMeter(limits, DRAIN_RATE, 0, nowMs);
+    this.stalls.noteReply(nowMs);
     this.confirmedAtMs = nowMs;
   }
 
