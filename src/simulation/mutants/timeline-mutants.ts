@@ -65,6 +65,8 @@ export const TIMELINE_MUTANTS: readonly Mutant[] = [
     killedBy,
     replacements: [
       replace('server/zab/leader/learner-handshake.ts', 'context.fence.checkLearner(serverId, acceptedEpoch);', ''),
+      // The names would keep the member out too, but earlier versions and Apache ZooKeeper neither send nor check them.
+      replace('server/zab/timeline-fence.ts', 'if (!this.#isForeign(timeline)) return;', 'return;'),
     ],
   },
   {
