@@ -85,7 +85,10 @@ test('a time outside the archive, or without a zone, changes nothing', async () 
     shell(await commandsOf(GUIDE, 'In place')),
     /nothing was changed.*cannot be restored: .*20\d\d-\d\d-\d\dT/,
   );
-  await assert.rejects(shell('kubectl zab restore --to 2026-05-04T14:02:00 --yes'), /must be a time with its zone/);
+  await assert.rejects(
+    shell('kubectl zab restore --to 2026-05-04T14:02:00 --yes'),
+    /has no time zone; write 2026-05-04T14:02:00Z/,
+  );
   await cluster.waitUntilReady();
   assert.deepEqual(
     (await cluster.pods()).map(({ metadata }) => metadata.uid),

@@ -13,17 +13,8 @@ before(async () => {
 });
 after(() => cluster.remove());
 
-/** Each change includes those before it. */
-const CHANGES: Readonly<Record<string, object>> = {
-  'a key of zoo.cfg': { config: { snapCount: 50_000 } },
-  'other resources': { resources: { requests: { cpu: '40m', memory: '200Mi' } } },
-  'a label of the pods': { podLabels: { team: 'books' } },
-  'the image of the previous version': { image: 'zabkeeper:previous' },
-};
-
-for (const [index, what] of Object.keys(CHANGES).entries()) {
-  const spec: object = Object.assign({}, ...Object.values(CHANGES).slice(0, index + 1));
-  test(`${what} restarts one member at a time, the leader last, without losing a write or a session`, async () => {
-    await verifyRollingUpdate(what, cluster, client, () => apply(cluster.manifest(spec)));
-  });
-}
+// Other kinds of changes are in template-changes.test.ts.
+test('a key of zoo.cfg restarts one member at a time, the leader last, without losing a write or a session', async () => {
+  const spec = { config: { snapCount: 50_000 } };
+  await verifyRollingUpdate('a key of zoo.cfg', cluster, client, () => apply(cluster.manifest(spec)));
+});
