@@ -7,7 +7,7 @@ import { recreateNamespace } from './namespaces.ts';
 const NAME = 'operator-under-test';
 const PROXY_PORT = 6443;
 /** Kubernetes ends the pod after this time, in seconds, in case the tests were killed. No suite takes longer. */
-const POD_DEADLINE_S = 1800;
+const POD_DEADLINE_S = 3600;
 
 const readProgram = (name: string): Promise<string> =>
   readFile(new URL(`../in-pod/${name}.ts`, import.meta.url), 'utf8');
