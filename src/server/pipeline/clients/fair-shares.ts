@@ -5,10 +5,10 @@ import type { GreedyClients } from './greedy-clients.ts';
 import type { HeavyWrites } from './heavy-writes.ts';
 
 /**
- * The heavy writes that a member has in progress. Every write of the ensemble waits behind them: a disk or link of 100 MB/s needs 20 ms for
- * so much. With a commit in 5 ms, they can still move 400 MB/s.
+ * The heavy writes that a member has in progress. Every write of the ensemble waits behind them: a disk or link of 100 MB/s needs 10 ms for
+ * so much. With a commit in 5 ms, they can still move 200 MB/s.
  */
-export const HEAVY_BYTES_MAX = 2 * 1024 * 1024;
+export const HEAVY_BYTES_MAX = 1024 * 1024;
 
 /** The reads of a client in one step. A limit in bytes alone would let short reads delay the others for tens of milliseconds. */
 const READS_PER_STEP = 1000;

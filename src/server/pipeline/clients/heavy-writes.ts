@@ -7,7 +7,7 @@ const EVENT_BYTES = 64;
 const AVERAGED_WRITES = 8;
 
 /** A write is heavy if fewer than this many of its kind reach the limit. Light writes are limited by their number. */
-const LIGHT_WRITES_IN_LIMIT = 512;
+const LIGHT_WRITES_IN_LIMIT = 256;
 
 /**
  * The heavy writes of this member's clients that are in progress. The weight of a write is its size, plus that of the watch events which
