@@ -77,7 +77,11 @@ describe('while a fault of the leader lasts, writes go on, and the history is li
         } finally {
           await cure();
         }
-        await ensemble.untilServing();
+        // A sick member rejects clients until it has been punctual for a while.
+        await waitFor('the former leader accepts sessions again', async () => {
+          await (await RawConnection.open({ port: leader.clientPort })).close();
+          return true;
+        });
         await writer.untilAcknowledged(50);
         await writer.stop();
       });
