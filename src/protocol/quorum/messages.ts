@@ -36,7 +36,7 @@ export const PacketType = {
  * zabkeeper: other pings of a leader have no data.
  */
 export const Verdict = {
-  /** The leader sends no more heartbeats. */
+  /** The leader stops its heartbeats. */
   none: 0,
   healthy: 1,
   /** The learner replies late while a quorum is punctual. */

@@ -77,7 +77,7 @@ export const TREE_CHECK_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'tree check: the hash of a voter counts after it has left',
-    killedBy: checkTest('a voter that has left since it sent its hash outvotes nobody'),
+    killedBy: checkTest('a voter that has left since it sent its hash outvotes no member'),
     replacements: [
       replace(CHECK, 'const hashes = new Map<ServerId, bigint>();', 'const hashes = new Map(round.hashes);'),
     ],

@@ -34,7 +34,7 @@ export class Round {
     this.#hasher.close();
   }
 
-  /** The hash of a quorum. One server is never enough: a single voter is no more right than its observer. */
+  /** The hash of a quorum. One server is never enough: a single voter can be wrong, as its observer can. */
   agreedHash(isQuorum: IsQuorum): bigint | undefined {
     for (const [hash, servers] of this.#serversByHash()) {
       if (servers.size < 2 || !isQuorum(servers)) continue;
@@ -59,7 +59,7 @@ export class Round {
     return this.ownHash !== undefined && !this.#isDecided;
   }
 
-  /** The own hash replaces the leader's copy of it, so a report that was damaged on its way stops nobody. */
+  /** The own hash replaces the leader's copy of it, so a report that was damaged on its way stops no member. */
   #knownHashes(): TreeHashes {
     if (this.ownHash === undefined) return this.hashes;
     return new Map(this.hashes).set(this.#serverId, this.ownHash);

@@ -95,7 +95,7 @@ test('a difference is decided when an absent voter returns', () => {
   assert.deepEqual(outcomes(ensemble), ['outvoted', 'confirmed', 'confirmed']);
 });
 
-test('a voter that has left since it sent its hash outvotes nobody', () => {
+test('a voter that has left since it sent its hash outvotes no member', () => {
   const ensemble = start(3);
   flipBit(ensemble, 3);
   ensemble.pause(1);

@@ -28,7 +28,7 @@ export interface TreeCheckPeer {
 
 /**
  * Compares the tree of this member with those of the others. The leader asks for hashes between two commits, collects the answers, and
- * passes them on to all. Each member then decides about itself only, so the leader has no more say than any other voter.
+ * passes them on to all. Each member then decides about itself only, so the leader counts like any other voter.
  */
 export class TreeCheck {
   /** The newest result. */

@@ -31,7 +31,7 @@ export class DiskWatch {
    * For how long an entry has been committed without being durable here. The other disks have then written the entry, so the result stays 0
    * while all disks are slow. Call this periodically.
    *
-   * @param intervalMaxMs No more counts for the time since the last call. After a pause of the process, the disk's report may still be on its way.
+   * @param intervalMaxMs The most that one call adds to the lag. After a pause of the process, the disk's report may still be on its way.
    */
   sampleLagMs(loggedZxid: Zxid, committedZxid: Zxid, nowMs: number, intervalMaxMs: number): number {
     if (this.#completed >= this.#sampleTicket) {

@@ -140,7 +140,7 @@ export class LeaderHealth {
 
   /**
    * A follower leaves a silent leader no earlier than `silenceMinMs` after the last heartbeat that it has answered. A voter that still
-   * synchronizes does not leave early at all.
+   * synchronizes never leaves early.
    */
   #renewLease(): void {
     const confirmedAtMs = ({ link }: LearnerHandler): number => link?.confirmedAtMs ?? Number.POSITIVE_INFINITY;
