@@ -41,12 +41,9 @@ export function startContainers(
   if (disk.lastWrite !== undefined && (disk.timelineEpoch ?? 0) < epoch) disk.isCorrupt = true;
 }
 
-/** The volume of a restore may attach to only one node. A pod without a node neither holds nor needs it. */
-export function checkSingleReader(pods: Iterable<Pod>, { volumes }: PodTemplate['spec'], podName: string): void {
-  if (!volumes.some(({ name }) => name === STORE_VOLUME)) return;
-  const isScheduled = ({ status }: Pod): boolean => status?.phase !== 'Pending';
-  const holder = [...pods].find((pod) => mountsRestoreSource(pod) && isScheduled(pod));
-  assert.equal(holder?.metadata.name, undefined, `${podName} needs a volume that another pod has mounted`);
+/** Whether a pod needs the volume of a restore while one of the others has it. That volume may attach to only one node. */
+export function waitsForSource({ volumes }: PodTemplate['spec'], scheduled: readonly Pod[]): boolean {
+  return volumes.some(({ name }) => name === STORE_VOLUME) && scheduled.some(mountsRestoreSource);
 }
 
 /** The commands `restore`, `recover` and `reinstate` of zabctl. */

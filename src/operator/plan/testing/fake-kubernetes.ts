@@ -20,7 +20,7 @@ import {
 import { statefulClaims } from '../../resources/stateful-pod.ts';
 import type { Step } from '../model/step.ts';
 import { assertNoImmutableChange } from './api-validation.ts';
-import { checkSingleReader, startContainers, type FakeContainers } from './fake-containers.ts';
+import { startContainers, waitsForSource, type FakeContainers } from './fake-containers.ts';
 import { configurationIn, type FakeConfiguration, type FakeDisk, type FakeServer } from './fake-ensemble.ts';
 
 /** What the server's process in a pod does. Pending: it has not started, since its volume or image is missing. */
@@ -51,6 +51,8 @@ export class FakeKubernetes {
   readonly frozenNodes = new Set<number>();
   /** Names of claims whose volumes no node can use. */
   readonly unreachableClaims = new Set<string>();
+  /** The operator lets the next voter read the volume of a restore while one lacks a node. If that one returns, both want it. */
+  hasReturnedVolume = false;
   /** What a ResourceQuota allows. */
   podsMax = Infinity;
   /** Why pods could not be created, by their names. */
@@ -360,8 +362,10 @@ export class FakeKubernetes {
     const { voters, observers } = initialConfiguration;
     assert.ok([...voters, ...observers].includes(serverId(name)), `the zoo.cfg of ${name} lists the server itself`);
     const image = container?.image ?? '';
-    if (this.#hasVolume(claimName)) checkSingleReader(this.pods.values(), template.spec, name);
-    const isPending = !this.#hasVolume(claimName) || image.includes('missing');
+    const scheduled = [...this.pods.values()].filter(({ process }) => process !== 'pending');
+    const waits = this.#hasVolume(claimName) && waitsForSource(template.spec, scheduled);
+    assert.ok(!waits || this.hasReturnedVolume, `${name} needs a volume that another pod has mounted`);
+    const isPending = !this.#hasVolume(claimName) || waits || image.includes('missing');
     const process = isPending ? 'pending' : image.includes('crashing') ? 'crashing' : 'running';
     if (!isPending) startContainers(name, this.disk(claimName), template.spec, this.objects);
     this.pods.set(name, {

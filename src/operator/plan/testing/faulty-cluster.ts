@@ -184,6 +184,7 @@ export class FaultyCluster {
     if (unreachableClaims.has(claimName) !== isReachable) return;
     if (isReachable) unreachableClaims.delete(claimName);
     else unreachableClaims.add(claimName);
+    this.kubernetes.hasReturnedVolume ||= isReachable;
     this.killPod(podName);
   }
 
