@@ -15,6 +15,8 @@ export interface TimelineObject extends Partial<TimelineJson> {
   readonly ensembleTimeline: string;
   /** The other timelines of the archive when this one began, and the time at which each ended then. Absent in format 1. */
   readonly follows?: Readonly<Record<string, number>>;
+  /** The timeline that the same members had before, if its archiver saw it end. */
+  readonly replaces?: string;
 }
 
 /** At `originsKey`, compressed. */

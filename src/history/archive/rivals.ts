@@ -1,4 +1,5 @@
-import { endTimeOf, followed, type TimelineCatalog } from './catalog.ts';
+import { endTimeOf, followed, tailOf, type TimelineCatalog } from './catalog.ts';
+import { markIntervalMs } from './mark-interval.ts';
 import { rangesOf } from './ranges.ts';
 
 // Timelines follow each other. Two that were archived at the same time belong to two ensembles, and neither is the latest one.
@@ -8,6 +9,9 @@ const OVERLAP_MS_MAX = 5000;
 
 /** A timeline that was archived this recently may still have an archiver: an idle one stores a mark each minute. */
 export const LIVE_MS = 5 * 60_000;
+
+/** The time to read the stream and to store a mark. */
+const MARK_DELAY_MS = 5000;
 
 /** Whether `earlier` began first, and was still archived after `later` had begun. */
 export function outlasts(earlier: TimelineCatalog, later: TimelineCatalog): boolean {
@@ -40,6 +44,23 @@ export function rivalsOf(newest: TimelineCatalog, all: readonly TimelineCatalog[
   const wasFirst = (other: TimelineCatalog): boolean =>
     other.id !== newest.id && outlasts(other, newest) && endTimeOf(other) >= startTimeOf(newest);
   return all.filter((other) => live.includes(other) || wasFirst(other));
+}
+
+/**
+ * How long it takes until the timelines before `later` show whether they still have an archiver. An idle one leaves no trace between
+ * its marks, so at first an ensemble that runs beside `later` looks like one that has ended.
+ */
+export function doubtMs(later: TimelineCatalog, all: readonly TimelineCatalog[], nowMs: number): number {
+  const reachedMs = Math.max(nowMs, endTimeOf(later));
+  const doubts = all.map((earlier) => {
+    const [recordedMs, tail] = [followed(later).get(earlier.id), tailOf(earlier)];
+    if (recordedMs === undefined || tail === undefined) return 0;
+    if (outlasts(earlier, later) || all.some(({ description }) => description?.replaces === earlier.id)) return 0;
+    // The interval grows while it passes.
+    const silenceMs = OVERLAP_MS_MAX + markIntervalMs(2 * (recordedMs - tail.completeUntilMs)) + MARK_DELAY_MS;
+    return silenceMs - Math.max(0, reachedMs - recordedMs);
+  });
+  return Math.max(0, ...doubts);
 }
 
 function startTimeOf(timeline: TimelineCatalog): number {

@@ -13,7 +13,7 @@ import { DirectoryObjects } from '../stores/directory-objects.ts';
 import { ArchiveBuilder } from '../testing/archive-builder.ts';
 import { setUp } from '../testing/archived-server.ts';
 import { LATEST } from '../timeline/target.ts';
-import { markIntervalMs } from './segment-writer.ts';
+import { markIntervalMs } from '../archive/mark-interval.ts';
 
 const warnsOf = (code: string) => (status: ArchiveStatus) => status.warnings?.some((warning) => warning.code === code);
 

@@ -177,6 +177,21 @@ void describe('an archiver', { concurrency: true }, () => {
     assert.deepEqual(await world.archivedNames(), ['new', 'newer']);
   });
 
+  void it('records which timeline a new one replaces, if it has seen that one end', async (t) => {
+    const world = await setUp(t);
+    await world.create('/old');
+    const archiver = world.startArchiver();
+    await archiver.untilComplete(0);
+    await world.bootstrapAgain();
+    await world.create('/new', '/newer');
+    await archiver.untilStatus('the second timeline has a base', ({ ranges }) => ranges.length === 2);
+    const { timelines } = await ArchiveHistory.open(world.objects);
+    assert.deepEqual(
+      timelines.map(({ description }) => description?.replaces),
+      [undefined, 'initial'],
+    );
+  });
+
   void it('shares one timeline with a second archiver, and both apply the retention', async (t) => {
     const world = await setUp(t);
     const archivers = [1, 2].map(() => world.startArchiver({ baseIntervalMs: 1000, retentionMs: 1000 }));

@@ -98,11 +98,15 @@ export async function openTimeline(
   catalog ??= await loadTimeline(context.store, idOf(newest === undefined ? 1 : generationOf(newest) + step));
   const { id, stretches } = catalog;
   const ends = timelines.filter((each) => each.id !== id).map((each) => [each.id, endTimeOf(each)] as const);
+  const replaces = previous?.end === 'shared' ? undefined : previous?.catalog.id;
   const description: TimelineObject = {
     ...ensemble.details,
     id,
     ensembleTimeline: ensemble.id,
-    ...(stretches.length === 0 && { follows: Object.fromEntries(ends) }),
+    ...(stretches.length === 0 && {
+      follows: Object.fromEntries(ends),
+      ...(replaces !== undefined && replaces !== id && { replaces }),
+    }),
   };
   return new TimelineRun(context, description, catalog, timelines);
 }

@@ -4,6 +4,7 @@ import { CodedError } from '../../common/errors.ts';
 import { formatRoughDuration } from '../../common/text.ts';
 import { counterOf, epochOf, formatZxid } from '../../common/zxid.ts';
 import { CLOCK_TOLERANCE_MS, type ClockReading } from '../archive/clock.ts';
+import { markIntervalMs } from '../archive/mark-interval.ts';
 import { markKey, segmentKey } from '../archive/layout.ts';
 import { byteLengthOf, encodeSegment, nameOf, type Segment } from '../archive/segment.ts';
 import { isCaughtUp } from '../timeline/change-follower.ts';
@@ -15,14 +16,6 @@ const READ_INTERVAL_MS = 1000;
 
 /** How soon the members are asked again after none has answered: an election takes less. */
 const RETRY_MS = 250;
-
-/**
- * How often an archive that has been idle for this long is confirmed as complete. Each mark replaces the one before, and costs two
- * requests. Users most often want a time just after a write.
- */
-export function markIntervalMs(idleMs: number): number {
-  return Math.min(Math.max(2000, idleMs / 4), 60_000);
-}
 
 /** Runs the {@link Archiver}: reads the stream and stores segments and marks, each in a loop of its own. */
 export class SegmentWriter {

@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { SessionOrigin } from '../../common/change-stream.ts';
 import { CodedError } from '../../common/errors.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
@@ -14,7 +15,7 @@ import {
   lastPoint,
   withNearestTargets,
 } from '../archive/resolve.ts';
-import { rivalsOf } from '../archive/rivals.ts';
+import { doubtMs, rivalsOf } from '../archive/rivals.ts';
 import { SegmentChain } from '../archive/segment-chain.ts';
 import type { StoredBase } from '../archive/stored-objects.ts';
 import {
@@ -39,6 +40,8 @@ const BATCH_ENTRIES = 1024;
 
 /** Time for a restore of all members, with retries. */
 const HOLD_MS = 6 * 3_600_000;
+
+const RIVAL_POLL_MS = 1000;
 
 export interface ArchiveOptions {
   readonly signal?: AbortSignal | undefined;
@@ -93,6 +96,7 @@ export class ArchiveHistory implements HistorySource {
     if (newest === undefined) throw await this.#nothingIn(target, timeline);
     if (target.type === 'latest') {
       this.#checkRivals(newest, ranges, target);
+      if (timeline === undefined) await this.#awaitRivals(newest, target);
       return this.#latest(newest, timeline);
     }
     const other = ranges.some((range) => hasTarget(range, target))
@@ -107,6 +111,7 @@ export class ArchiveHistory implements HistorySource {
     const candidates = ranges.filter((each) => hasTarget(each, target));
     this.#checkRivals(range, candidates, target);
     if (target.type === 'time') this.#checkOrder(range, candidates, target);
+    if (target.type === 'time' && timeline === undefined) await this.#awaitRivals(range, target);
     return await findPoint(this.location, this.#chainOf(range), range, target);
   }
 
@@ -216,6 +221,23 @@ export class ArchiveHistory implements HistorySource {
       `several ensembles have written to ${this.location} at the same time, so ${formatTarget(target)} is ambiguous; ` +
         `name one of these timelines (--timeline, or archive.timeline in a manifest): ${choices.join('; or ')}`,
     );
+  }
+
+  /** Watches the earlier timelines until they have missed a mark. One that grows instead belongs to a second ensemble. */
+  async #awaitRivals(chosen: RestorableRange, target: Target): Promise<void> {
+    const { signal, onWarning } = this.#options;
+    const own = this.timelines.find(({ id }) => id === chosen.timeline);
+    const waitMs = own === undefined ? 0 : doubtMs(own, this.timelines, Date.now());
+    if (waitMs === 0) return;
+    onWarning?.(
+      `timeline ${chosen.timeline} of ${this.location} has only just begun; waiting up to ${Math.ceil(waitMs / 1000)} s to see ` +
+        'whether another ensemble still writes an earlier one; name a timeline to skip this',
+    );
+    for (const endMs = performance.now() + waitMs; performance.now() < endMs;) {
+      await delay(RIVAL_POLL_MS, undefined, { signal });
+      const present = new ArchiveHistory(this.#store, await loadCatalog(this.#store, this.timelines), this.#options);
+      present.#checkRivals(chosen, present.restorable, target);
+    }
   }
 
   /** A range cannot have a time that an earlier one had passed before the range began. One of the two was dated by a wrong clock. */

@@ -130,3 +130,39 @@ test('of two ensembles in one location, none is chosen until the later one has e
   await write(70);
   assert.deepEqual([await latest(), await zxidAt(2.5)], ['initial', z(1, 1)]);
 });
+
+/** A drill that has just begun, beside an ensemble that has been idle for an hour and whose last mark has this age. */
+async function startDrill(markAgeMs: number, description: { replaces?: string } = {}) {
+  const [objects, nowMs] = [new MemoryObjects(), Date.now()];
+  const first = new ArchiveBuilder(objects);
+  await first.beginRange(nowMs - 60 * MINUTE_MS);
+  for (let minute = 55; minute > 0; minute -= 5) await first.sync(nowMs - minute * MINUTE_MS);
+  await first.sync(nowMs - markAgeMs);
+  const drill = new ArchiveBuilder(objects, 'drill', 1100, { follows: { initial: nowMs - markAgeMs }, ...description });
+  await drill.beginRange(nowMs - 2000);
+  await drill.sync(nowMs - 1000);
+  const warnings: string[] = [];
+  const archive = await ArchiveHistory.open(objects, { onWarning: (text) => warnings.push(text) });
+  return { archive, first, warnings, nowMs };
+}
+
+test('a drill is not taken for the latest state before an idle ensemble has stored its next mark', async () => {
+  const { archive, first, nowMs } = await startDrill(30_000);
+  const refusals = [LATEST, { type: 'time', timeMs: nowMs - 1500 } as const].map((target) =>
+    assert.rejects(archive.resolve(target), { code: 'ZK_ARCHIVE_CONFLICT' }),
+  );
+  await first.sync(nowMs);
+  await Promise.all(refusals);
+});
+
+test('a new timeline is the latest one once the earlier one has missed its mark', async () => {
+  const { archive } = await startDrill(69_500);
+  assert.equal((await archive.resolve(LATEST)).timeline, 'drill');
+});
+
+test('nobody waits for a timeline that is named, or that the same members have begun', async () => {
+  const [named, restored] = [await startDrill(3000), await startDrill(3000, { replaces: 'initial' })];
+  assert.equal((await named.archive.resolve(LATEST, 'drill')).timeline, 'drill');
+  assert.equal((await restored.archive.resolve(LATEST)).timeline, 'drill');
+  assert.deepEqual([...named.warnings, ...restored.warnings], []);
+});
