@@ -55,10 +55,10 @@ down: ## remove everything that `make up` created [CONTEXT=name]
 clean: down ## also remove the caches: compiled node image, npm packages
 	@$(kind)/clean.sh
 
-# Fewer runs than `make sim` alone, because all parts share the machine.
+# Fewer runs than `make sim` alone, because all parts share the machine. The simulator has a low priority, and takes what the others leave.
 test: export SIM_RUNS := 200
 test: linux install ## run the checks, the unit tests, the simulator and the core of interop; needs no Docker
-	@.ci/parts 'check sim interop-core' unit
+	@.ci/parts 'check sim' 'unit interop-core'
 
 test-long: linux install ## run all other tests, for hours; continues an unfinished run [ONLY=part,part]
 	@$(long_tests)
