@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
+import { AdminClient } from '../../client/admin-client.ts';
 import { CodedError } from '../../common/errors.ts';
 import { readyCluster } from '../../operator/plan/testing/fake-cluster.ts';
 import { fenceAnnotation } from '../../operator/resources/names.ts';
@@ -41,6 +42,16 @@ test('a request that cannot succeed is rejected before anything is written', asy
   await assert.rejects(run('promote test-observer-9'), /does not vote/);
   await assert.rejects(run('backup'), /use --volume CLAIM/);
   await assert.rejects(run('backup --schedule daily'), /has no schedule daily/);
+});
+
+test('a sick member is not promoted', async (t) => {
+  withClusters(t, readyCluster().resource);
+  t.mock.method(Kubectl.prototype, 'forward', () => Promise.resolve({ address: 'member:1', close: () => undefined }));
+  const sickness = { cause: 'slowReplies', evidence: 'its replies were late' };
+  t.mock.method(AdminClient.prototype, 'status', () => Promise.resolve({ serving: true, leaderId: 3, sickness }));
+  const transfer = t.mock.method(AdminClient.prototype, 'transferLeadership', () => Promise.resolve());
+  await assert.rejects(run('promote test-0'), /test-0 is sick: its replies were late; choose another member/);
+  assert.equal(transfer.mock.callCount(), 0);
 });
 
 test('the last ready member is not fenced', async (t) => {

@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { AdminClient } from '../../client/admin-client.ts';
+import { until } from '../../common/testing/until.ts';
+import { setUp } from '../testing/archived-server.ts';
 import { MemberStream } from './member-stream.ts';
 
 const HEALTHY = { serving: true };
@@ -23,6 +25,24 @@ async function decisionsAfter(t: TestContext, answerMs: number, statuses: object
 
 test('the archiver leaves a sick member once for each late answer', async (t) => {
   assert.deepEqual(await decisionsAfter(t, 500, [SICK, HEALTHY, SICK, HEALTHY]), [true, false]);
+});
+
+test('the archiver continues with the next member when it should leave one', async (t) => {
+  const world = await setUp(t);
+  let isFirstSick = false;
+  t.mock.method(MemberStream.prototype, 'shouldLeave', (member: number) =>
+    Promise.resolve(isFirstSick && member === 0),
+  );
+  const ask = t.mock.method(MemberStream.prototype, 'ask');
+  const lastAsked = (): number | undefined => ask.mock.calls.at(-1)?.arguments[0];
+  const archiver = world.startArchiver({ servers: `${world.servers},${world.servers}` });
+  await archiver.untilComplete();
+  assert.equal(lastAsked(), 0);
+  isFirstSick = true;
+  await until('the archiver reads from the second member', () => lastAsked() === 1);
+  await world.create('/later');
+  await archiver.untilComplete();
+  assert.deepEqual(await world.archivedNames(), ['later']);
 });
 
 for (const [why, answerMs, statuses] of [

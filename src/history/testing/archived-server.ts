@@ -61,6 +61,7 @@ ${config}`);
   return {
     latestNames,
     directory,
+    servers,
     objects,
     /** The paths of the objects of one kind in the first timeline, sorted. */
     async files(kind: 'base' | 'mark' | 'segment'): Promise<string[]> {
