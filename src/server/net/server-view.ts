@@ -160,6 +160,14 @@ export function isServingReads(view: Pick<ServerView, 'status'>): boolean {
   return isServing(view) || view.status().isReadOnly;
 }
 
+/** Health checks and clients take an answer to these commands as a sign that the server accepts clients. A sick server does not. */
+const HEALTH_COMMANDS: ReadonlySet<string> = new Set(['srvr', 'stat', 'isro']);
+
+/** Whether the server answers a command that needs it to serve. @param word The four-letter name of the command. */
+export function answersCommand(word: string, view: Pick<ServerView, 'status'>): boolean {
+  return isServingReads(view) && (view.status().sickness === undefined || !HEALTH_COMMANDS.has(word));
+}
+
 /** The id of the timeline in the stream of committed transactions. */
 export function timelineOf({ status }: Pick<ServerView, 'status'>): string {
   return status().timeline?.id ?? INITIAL_TIMELINE;

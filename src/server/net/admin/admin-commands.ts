@@ -4,7 +4,7 @@ import { directoryBytes, newestSnapshot } from '../data-directory.ts';
 import { monitorValues } from '../monitoring/monitor-values.ts';
 import { serverMetrics } from '../monitoring/server-metrics.ts';
 import type { Summary } from '../monitoring/summary.ts';
-import { isServingReads, serverState } from '../server-view.ts';
+import { answersCommand, serverState } from '../server-view.ts';
 import type { ServerView, StatsKind } from '../server-view.ts';
 import { jsonInteger, NOT_SERVING } from './admin-response.ts';
 import { sessionsFields, subtreeFields } from './browse-commands.ts';
@@ -132,7 +132,7 @@ export function runAdminCommand(
 ): (Record<string, unknown> & CommandResponse) | undefined {
   const command = BY_NAME.get(name);
   if (command === undefined) return undefined;
-  if (command.needsServing && !isServingReads(view)) {
+  if (command.needsServing && !command.names.every((each) => answersCommand(each, view))) {
     return { command: command.names[0], error: NOT_SERVING };
   }
   const fields = command.run(view, query);

@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseZooCfg } from '../../config/zoo-cfg.ts';
+import { NOT_SERVING } from './admin-response.ts';
 import { createAdminServer } from './admin-server.ts';
+import { answerFourLetterWord } from './four-letter-words.ts';
 import { listen, portOf, stopListening } from '../tcp/listen.ts';
 import type { ServerView } from '../server-view.ts';
 import { SILENT } from '../../../common/testing/silent-logger.ts';
@@ -27,7 +29,7 @@ test('a command that fails is answered with status 500 and logged, and the serve
 });
 
 test('a sick member is alive but not ready, although it is part of a quorum', async (t) => {
-  const { config } = parseZooCfg('dataDir=/nowhere', 'zoo.cfg', () => '');
+  const { config } = parseZooCfg('dataDir=/nowhere\n4lw.commands.whitelist=*', 'zoo.cfg', () => '');
   const status = { role: { state: 'following', serving: true }, sickness: { cause: 'slowReplies', evidence: 'late' } };
   const view: Partial<ServerView> = {
     config,
@@ -42,4 +44,12 @@ test('a sick member is alive but not ready, although it is part of a quorum', as
   const readiness = await get('/readyz');
   assert.deepEqual([readiness.status, await readiness.json()], [503, { ready: false, reason: 'sick: late' }]);
   assert.equal((await get('/livez')).status, 200);
+
+  const ask = (word: string): unknown => answerFourLetterWord(word, new Uint8Array(0), view as ServerView);
+  const notServing = `${NOT_SERVING}\n`;
+  assert.deepEqual(['srvr', 'stat', 'isro', 'ruok'].map(ask), [notServing, notServing, 'null', 'imok']);
+  assert.notEqual(ask('cons'), notServing);
+  for (const command of ['server_stats', 'is_read_only']) {
+    assert.deepEqual(await (await get(`/commands/${command}`)).json(), { command, error: NOT_SERVING });
+  }
 });

@@ -4,7 +4,7 @@ import { FULL_VERSION } from '../../version.ts';
 import { directoryBytes } from '../data-directory.ts';
 import { monitorText } from '../monitoring/monitor-values.ts';
 import { serverMetrics } from '../monitoring/server-metrics.ts';
-import { isServing, isServingReads, serverState } from '../server-view.ts';
+import { answersCommand, isServing, serverState } from '../server-view.ts';
 import type { ServerView } from '../server-view.ts';
 import { NOT_SERVING } from './admin-response.ts';
 import { connectionLines } from './connection-report.ts';
@@ -19,7 +19,7 @@ type Command = (view: ServerView, argument: Uint8Array) => Answer;
 /** Commands that a server also answers without a quorum. */
 const ALWAYS: Readonly<Record<string, Command>> = {
   ruok: () => 'imok',
-  isro: (view) => (isServing(view) ? 'rw' : view.status().isReadOnly ? 'ro' : 'null'),
+  isro: (view) => (answersCommand('isro', view) ? (isServing(view) ? 'rw' : 'ro') : 'null'),
   envi: () => `Environment:\n${propertyLines(environment())}`,
   gtmk: (view) => String(view.traceMask),
   stmk: setTraceMaskFromBytes,
@@ -65,7 +65,7 @@ export function answerFourLetterWord(word: string, argument: Uint8Array, view: S
     return `${word} is not executed because it is not in the whitelist.\n`;
   }
   if (always !== undefined) return always(view, argument);
-  return whileServing !== undefined && isServingReads(view) ? whileServing(view, argument) : `${NOT_SERVING}\n`;
+  return whileServing !== undefined && answersCommand(word, view) ? whileServing(view, argument) : `${NOT_SERVING}\n`;
 }
 
 /** Whether `4lw.commands.whitelist` allows a word. */
