@@ -6,7 +6,7 @@ import { archivedSettings } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import { nodeCommand } from '../support/server-programs.ts';
-import { createZnodes } from './create-znodes.ts';
+import { createZnodes } from '../interop/support/create-znodes.ts';
 import { count, machineName, median, percent, PERFORMANCE_PAGE, round, spread, table } from './figures.ts';
 import { Load, type LoadWindow } from './load.ts';
 import { pairedChange, type Change } from './paired-change.ts';

@@ -2,7 +2,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { RawConnection } from '../../interop/raw/connection.ts';
 import type { Ensemble } from '../../support/ensemble.ts';
 import { fourLetterWord } from '../../support/four-letter.ts';
-import { createZnodes, ZNODES_PER_MULTI } from '../create-znodes.ts';
+import { createZnodes, ZNODES_PER_MULTI } from '../../interop/support/create-znodes.ts';
 import { count } from '../figures.ts';
 import { Load, type LoadWindow } from '../load.ts';
 import { residentMib } from '../process-usage.ts';

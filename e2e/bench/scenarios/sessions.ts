@@ -1,5 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
-import { createZnodes } from '../create-znodes.ts';
+import { createZnodes } from '../../interop/support/create-znodes.ts';
 import { IdleSessions } from '../idle-sessions.ts';
 import { runLoad } from '../load.ts';
 import { JAVA_COMPILER_THREAD, residentMib, startCpuClock } from '../process-usage.ts';

@@ -1,6 +1,6 @@
-import { RawConnection } from '../interop/raw/connection.ts';
-import type { MultiPart } from '../interop/raw/operations.ts';
-import { worldAll } from '../interop/raw/records.ts';
+import { RawConnection } from '../raw/connection.ts';
+import type { MultiPart } from '../raw/operations.ts';
+import { worldAll } from '../raw/records.ts';
 
 export const ZNODES_PER_MULTI = 250;
 const OUTSTANDING = 8;
