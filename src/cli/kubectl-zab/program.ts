@@ -141,7 +141,9 @@ function addOperationCommands(program: Command): void {
 
   operation('promote <member>', 60)
     .summary('make a follower the leader')
-    .description('Transfer the leadership to a synchronized follower. Clients reconnect and keep their sessions.')
+    .description(
+      'Transfer the leadership to a synchronized follower. Clients of the former leader reconnect and keep their sessions.',
+    )
     .action(action(findMember, promote));
 
   operation('fence <member>', 60)

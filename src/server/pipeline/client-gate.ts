@@ -2,6 +2,7 @@ import type { Sickness } from '../../common/admin-api.ts';
 import { Fifo } from '../../common/fifo.ts';
 import type { ClientId, CloseReason } from './client-connection.ts';
 import type { Clients } from './clients/clients.ts';
+import type { KeptClients } from './kept-clients.ts';
 import type { ReadOnlyMode } from './read-only-mode.ts';
 import type { Step } from './step.ts';
 import type { MemberInput } from './types.ts';
@@ -20,22 +21,27 @@ const REACTIONS: Readonly<Record<Sickness['cause'], string>> = {
 const SICK: CloseReason = { code: 'sick', text: 'this server is sick; another member can serve the client' };
 const NO_LEASE: CloseReason = {
   code: 'quorumLost',
-  text: 'too many requests wait until a quorum confirms this leader',
+  text: 'too many requests wait until a quorum confirms a leader',
 };
 
 type ClientInput = Extract<MemberInput, { readonly client: ClientId }>;
 
-/** Keeps clients from a member that should not answer them: one that is sick, and a leader that may have been replaced. */
+/**
+ * Keeps clients from a member that should not answer them: one that is sick, a leader that may have been replaced, and a learner that
+ * waits for a new leader.
+ */
 export class ClientGate {
   readonly #clients: Clients;
+  readonly #keptClients: KeptClients;
   readonly #readOnlyMode: ReadOnlyMode;
   readonly #step: Step;
   #sickness: Sickness | undefined;
   readonly #held = new Fifo<{ readonly input: ClientInput; readonly arrivedAtMs: number }>();
   #heldBytes = 0;
 
-  constructor(clients: Clients, readOnlyMode: ReadOnlyMode, step: Step) {
+  constructor(clients: Clients, keptClients: KeptClients, readOnlyMode: ReadOnlyMode, step: Step) {
     this.#clients = clients;
+    this.#keptClients = keptClients;
     this.#readOnlyMode = readOnlyMode;
     this.#step = step;
   }
@@ -68,14 +74,13 @@ export class ClientGate {
     if (client !== undefined) this.#clients.close(client, SICK);
   }
 
-  /** Whether the inputs of this step must go through {@link hold}. */
-  isHolding(leaseUntilMs: number): boolean {
-    return this.#step.nowMs > leaseUntilMs || this.#held.length > 0;
-  }
-
-  /** Keeps the input of an existing client for {@link release}. Returns false for any other input. */
-  hold(input: MemberInput): boolean {
+  /** Keeps the input of an existing client for {@link release} if it has to wait. Returns whether it has taken the input. */
+  hold(input: MemberInput, leaseUntilMs: number): boolean {
+    const { areWaiting } = this.#keptClients;
+    if (!(this.#step.nowMs > leaseUntilMs || this.#held.length > 0 || areWaiting)) return false;
     if (!('client' in input) || input.type === 'clientConnected') return false;
+    // The writes of a client that has left are not submitted again, and new clients wait for a quorum by their own rules.
+    if (areWaiting && (input.type === 'clientClosed' || !this.#keptClients.has(input.client))) return false;
     if (input.type === 'clientFrame' && this.#heldBytes > HELD_BYTES_MAX) {
       const client = this.#clients.get(input.client);
       if (client !== undefined) this.#clients.close(client, NO_LEASE);
@@ -94,7 +99,7 @@ export class ClientGate {
    */
   release(leaseUntilMs: number): MemberInput | undefined {
     const next = this.#held.peek();
-    if (next === undefined || next.arrivedAtMs > leaseUntilMs) return undefined;
+    if (next === undefined || next.arrivedAtMs > leaseUntilMs || this.#keptClients.areWaiting) return undefined;
     this.#held.shift();
     this.#heldBytes -= bytesOf(next.input);
     return next.input;

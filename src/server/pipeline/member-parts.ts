@@ -7,6 +7,7 @@ import { Clients } from './clients/clients.ts';
 import { ReplyBuffer } from './clients/reply-buffer.ts';
 import { WriteResponder } from './clients/write-responder.ts';
 import { DigestLog } from './digest-log.ts';
+import { KeptClients } from './kept-clients.ts';
 import type { MemberConfig } from './member-config.ts';
 import { MemberRole, type MemberRoleDependencies } from './member-role.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
@@ -27,6 +28,7 @@ export interface MemberParts {
   readonly database: Database;
   readonly replies: ReplyBuffer;
   readonly clients: Clients;
+  readonly keptClients: KeptClients;
   readonly role: MemberRole;
   readonly readOnlyMode: ReadOnlyMode;
   readonly gate: ClientGate;
@@ -82,17 +84,32 @@ export function createMemberParts(config: MemberConfig, random: Random, callback
   );
   const readOnlyMode = new ReadOnlyMode(config.readOnlyAfterMs ?? Infinity, database, clients, step);
   const treeCheck = new TreeCheck(config, database, step, callbacks);
+  const keptClients = new KeptClients(clients, replies, database, step);
   const role: MemberRole = new MemberRole({
     config,
     database,
     access,
     clients,
+    keptClients,
     step,
     snapshots,
     digests,
     treeCheck,
     ...callbacks,
   });
-  const gate = new ClientGate(clients, readOnlyMode, step);
-  return { config, step, database, replies, clients, role, readOnlyMode, gate, snapshots, digests, treeCheck };
+  const gate = new ClientGate(clients, keptClients, readOnlyMode, step);
+  return {
+    config,
+    step,
+    database,
+    replies,
+    clients,
+    keptClients,
+    role,
+    readOnlyMode,
+    gate,
+    snapshots,
+    digests,
+    treeCheck,
+  };
 }

@@ -1,19 +1,24 @@
 import { unreachable } from '../../common/errors.ts';
-import type { Database } from '../../state/database/types.ts';
+import type { Zxid } from '../../common/zxid.ts';
+import type { ApplyResult, Database } from '../../state/database/types.ts';
 import { isMalformed } from '../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
 import type { LogEntry, Txn, TxnHeader } from '../../protocol/transactions.ts';
 import type { LearnerStatus, Membership, ZabInput, ZabOutput, ZabRole } from '../zab/types.ts';
 import type { Access } from './auth/access.ts';
+import type { PendingRequest } from './clients/client.ts';
 import type { Clients } from './clients/clients.ts';
 import type { Dialect } from './clients/dialect.ts';
-import type { RequestService } from './clients/request-service.ts';
+import { SESSION_MOVED } from './clients/request-order.ts';
+import type { QuorumService } from './clients/request-service.ts';
 import type { DigestLog } from './digest-log.ts';
+import { QUORUM_LOST, type KeptClients } from './kept-clients.ts';
 import type { ReconfigContext } from './prepare/prepare-context.ts';
 import { LeaderService } from './services/leader-service.ts';
 import { LearnerService } from './services/learner-service.ts';
 import { LocalSessionService } from './services/local-session-service.ts';
+import { isClaim, isClaimRejected } from './services/session-claims.ts';
 import { LocalSessions } from './sessions/local-sessions.ts';
 import { SessionOrigins } from './sessions/session-origins.ts';
 import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
@@ -28,6 +33,7 @@ export interface MemberRoleDependencies {
   readonly database: Database;
   readonly access: Access;
   readonly clients: Clients;
+  readonly keptClients: KeptClients;
   readonly step: Step;
   readonly snapshots: SnapshotSchedule;
   readonly digests: DigestLog | undefined;
@@ -87,8 +93,9 @@ export class MemberRole {
   }
 
   change(role: ZabRole): void {
-    this.#current = role;
     this.#stopServing();
+    this.#current = role;
+    if (role.state !== 'looking') this.#dependencies.keptClients.noteLeader();
     if (role.state !== 'looking' && role.serving) this.#startServing(role);
     this.#dependencies.treeCheck.changeRole(role);
     this.#dependencies.step.emit({ type: 'role', role });
@@ -110,36 +117,56 @@ export class MemberRole {
    * @param committed False if another leader may still discard the entry. No client gets a reply then.
    */
   deliver(entry: LogEntry, committed: boolean): void {
-    const { auditor, database, clients, digests, observer, snapshots, step } = this.#dependencies;
+    const { auditor, database, clients, keptClients, digests, observer, snapshots, step } = this.#dependencies;
     observer?.onApplied?.(entry, committed);
     const proposal = this.#leader?.takeProposal(entry.zxid);
     const { header, txn } = proposal ?? decodeLogEntry(entry.bytes);
-    const ephemerals = this.#endingEphemerals(header, committed);
+    const isServed = clients.serving && committed;
+    const hasClients = isServed || keptClients.areWaiting;
+    const ephemerals = hasClients ? this.#endingEphemerals(header) : [];
     const framesBefore = clients.framesSent;
     const result = database.apply(header, txn);
     if (committed) digests?.record(entry.zxid, database);
-    if (!clients.serving || !committed) return;
-    observer?.onCommitted?.(step.wallMs - header.timeMs);
-    if (observer?.onWrite !== undefined) reportWrites(txn, observer);
-    snapshots.countTransaction(entry.bytes.length);
-    this.#leader?.handleApplied(header);
-    const request = proposal?.request ?? this.#learner?.takeRequestOf(header);
-    clients.noteCommitted(request, clients.framesSent - framesBefore);
-    if (request !== undefined) {
-      const error = txn.type === OpCode.error ? txn.error : ReplyCode.ok;
-      this.origins.record(request, entry.zxid);
-      auditor?.writeCompleted(request, error, result);
-      clients.completeRequest(request, error, result);
+    if (!hasClients) return;
+    if (isServed) {
+      observer?.onCommitted?.(step.wallMs - header.timeMs);
+      if (observer?.onWrite !== undefined) reportWrites(txn, observer);
+      snapshots.countTransaction(entry.bytes.length);
     }
-    if (ephemerals.length > 0) auditor?.ephemeralsDeleted(header.sessionId, ephemerals);
+    this.#leader?.handleApplied(header);
+    const request = proposal?.request ?? (this.#learner ?? keptClients.former)?.takeRequestOf(header);
+    clients.noteCommitted(request, clients.framesSent - framesBefore);
+    if (request === undefined) this.#noteOtherWriter(header);
+    else this.#complete(request, entry.zxid, txn.type === OpCode.error ? txn.error : ReplyCode.ok, result);
+    if (ephemerals.length > 0)
+      keptClients.whenCommitted(() => auditor?.ephemeralsDeleted(header.sessionId, ephemerals));
     if (header.type === OpCode.closeSession) clients.handleSessionClosed(header.sessionId);
   }
 
+  #noteOtherWriter({ sessionId }: TxnHeader): void {
+    const client = this.#dependencies.clients.clientOf(sessionId);
+    if (client !== undefined) client.lastWriter = 'other';
+  }
+
+  #complete(request: PendingRequest, zxid: Zxid, error: number, result: ApplyResult): void {
+    const { clients, keptClients } = this.#dependencies;
+    const { client } = request;
+    client.lastWriter = 'self';
+    if (isClaim(request)) {
+      if (client.phase !== 'closed' && isClaimRejected(error, result)) clients.close(client, SESSION_MOVED);
+      return;
+    }
+    keptClients.whenCommitted(() => {
+      this.origins.record(request, zxid);
+      this.#dependencies.auditor?.writeCompleted(request, error, result);
+    });
+    clients.completeRequest(request, error, result);
+  }
+
   /** The ephemeral znodes that a closeSession transaction will delete, if they are to be reported. */
-  #endingEphemerals({ type, sessionId }: TxnHeader, committed: boolean): readonly string[] {
-    const { auditor, clients, database } = this.#dependencies;
-    if (type !== OpCode.closeSession || auditor === undefined) return [];
-    return committed && clients.serving ? [...database.ephemerals(sessionId)] : [];
+  #endingEphemerals({ type, sessionId }: TxnHeader): readonly string[] {
+    const { auditor, database } = this.#dependencies;
+    return type === OpCode.closeSession && auditor !== undefined ? [...database.ephemerals(sessionId)] : [];
   }
 
   handleLearnerPacket({ connection, server, packet }: Extract<ZabOutput, { type: 'fromLearner' }>): void {
@@ -167,37 +194,40 @@ export class MemberRole {
   }
 
   #startServing(role: Exclude<ZabRole, { state: 'looking' }>): void {
-    const { config, database, access, clients, step, observer } = this.#dependencies;
+    const { config, database, access, clients, keptClients, step, observer } = this.#dependencies;
     observer?.onServing?.();
     const { text, version } = this.#membership;
     if (text !== '') database.setConfig(text, version, step.wallMs);
+    let service: QuorumService;
     if (role.state === 'leading') {
       this.#leader = new LeaderService(role.epoch, config, this.#reconfigContext(), database, access, clients, step);
-      clients.startServing(this.#withLocalSessions(this.#leader), role.epoch);
+      service = this.#withLocalSessions(this.#leader);
     } else {
       this.#learner = new LearnerService(clients, step);
-      clients.startServing(this.#withLocalSessions(this.#learner), role.epoch);
+      service = this.#withLocalSessions(this.#learner);
     }
+    // Before new clients are admitted, which are not subject to the rules for kept ones.
+    keptClients.resume(service, role.epoch, this.offeredDialect);
+    clients.startServing(service, role.epoch);
   }
 
-  #withLocalSessions(service: RequestService): RequestService {
+  #withLocalSessions(service: QuorumService): QuorumService {
     const { config, clients, step } = this.#dependencies;
     if (config.localSessions === undefined) return service;
     return new LocalSessionService(service, this.#localSessions, config.localSessions.canUpgrade, clients, step);
   }
 
-  /**
-   * Outstanding requests are dropped without a reply, because their outcome is unknown. The clients reconnect to
-   * another server.
-   */
+  /** Unless the clients are kept, their outstanding requests are dropped without a reply, because the outcome is unknown. */
   #stopServing(): void {
-    const { clients } = this.#dependencies;
+    const { clients, keptClients } = this.#dependencies;
     if (!clients.serving) return;
     clients.stopServing();
     this.#leader?.end();
+    const [learner, role] = [this.#learner, this.#current];
     this.#leader = undefined;
     this.#learner = undefined;
-    clients.closeAll({ code: 'quorumLost', text: 'this server has lost its quorum' });
+    if (learner?.hasHeartbeats === true && role.state !== 'looking') keptClients.keep(learner, role.epoch);
+    else clients.closeAll(QUORUM_LOST);
   }
 
   #reconfigContext(): ReconfigContext | undefined {

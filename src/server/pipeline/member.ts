@@ -97,8 +97,7 @@ class ZabMember implements Member {
   step(inputs: readonly MemberInput[], now: Now): readonly MemberOutput[] {
     this.#step.begin(now);
     if (!this.#hasStopped) {
-      if (this.#gate.isHolding(this.#leaseUntilMs)) this.#handleWithoutLease(inputs);
-      else for (const input of inputs) this.#handleInput(input);
+      this.#handleInputs(inputs);
       this.#finishStep();
       this.#checkTree();
     }
@@ -110,6 +109,7 @@ class ZabMember implements Member {
     return Math.min(
       this.#zab?.nextDeadlineMs() ?? Infinity,
       this.#clients.nextDeadlineMs(),
+      this.#parts.keptClients.deadlineMs,
       this.#role.leader?.nextDeadlineMs(this.#leaseUntilMs) ?? Infinity,
       this.#readOnlyMode.deadlineMs,
       this.#shutdown.deadlineMs,
@@ -160,8 +160,11 @@ class ZabMember implements Member {
     return this.#zab?.leaseUntilMs() ?? Infinity;
   }
 
-  #handleWithoutLease(inputs: readonly MemberInput[]): void {
-    for (const input of inputs) if (!this.#gate.hold(input)) this.#handleInput(input);
+  #handleInputs(inputs: readonly MemberInput[]): void {
+    const { keptClients } = this.#parts;
+    if (this.#step.nowMs >= keptClients.deadlineMs) keptClients.close();
+    const leaseUntilMs = this.#leaseUntilMs;
+    for (const input of inputs) if (!this.#gate.hold(input, leaseUntilMs)) this.#handleInput(input);
     for (let next = this.#gate.release(this.#leaseUntilMs); next; next = this.#gate.release(this.#leaseUntilMs)) {
       this.#handleInput(next);
     }
@@ -282,7 +285,12 @@ class ZabMember implements Member {
         this.#step.emit({ ...output, source: this.#database.snapshot() });
         break;
       case 'receiveSnapshot':
+        this.#parts.keptClients.close();
         this.#incomingSnapshot.begin(output.zxid);
+        break;
+      case 'truncateAndReload':
+        this.#parts.keptClients.close();
+        this.#step.emit(output);
         break;
       case 'disconnectLeader':
         this.#incomingSnapshot.abort();
@@ -297,7 +305,6 @@ class ZabMember implements Member {
       case 'sendToLeader':
       case 'sendProposals':
       case 'closeLearner':
-      case 'truncateAndReload':
       case 'log':
         this.#step.emit(output);
         break;
@@ -338,16 +345,18 @@ class ZabMember implements Member {
 
   #finishStep(): void {
     const { nowMs } = this.#step;
+    const { keptClients } = this.#parts;
+    if (nowMs >= this.#readOnlyMode.deadlineMs) keptClients.close();
     this.#readOnlyMode.startIfDue();
     if (this.#clients.nextDeadlineMs() <= nowMs) this.#clients.closeIdle();
     do {
-      this.#clients.admitWaiting();
+      if (!keptClients.areWaiting) this.#clients.admitWaiting();
       for (const input of this.#deferredZabInputs.splice(0)) this.#stepZab(input);
       this.#role.leader?.finishStep((input) => this.#stepZab(input), this.#leaseUntilMs);
     } while (
       this.#deferredZabInputs.length > 0 ||
       this.#role.leader?.hasUnfinishedWork === true ||
-      this.#clients.canAdmitWaiting
+      (this.#clients.canAdmitWaiting && !keptClients.areWaiting)
     );
     if (this.#clients.serving && this.#snapshots.startIfDue()) {
       this.#step.emit({ type: 'saveSnapshot', source: this.#database.snapshot() });

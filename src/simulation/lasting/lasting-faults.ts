@@ -26,6 +26,8 @@ export interface LastingFault {
   readonly outageMaxMs: number;
   /** The same for each single client, in the second half of the fault. By default a second. */
   readonly clientOutageMaxMs?: number;
+  /** The same for each client of a follower, during the whole fault. */
+  readonly bystanderOutageMaxMs?: number;
   readonly electionsMax: number;
   /** The clients have the shortest timeout that a server allows, and lose their sessions. */
   readonly expiresSessions?: true;
@@ -142,6 +144,14 @@ export const CUT_LINKS: readonly LastingFault[] = [
     name: "the leader's node vanishes",
     inject: (target) => vanish(target, target.leader),
     outageMaxMs: 3_500,
+    electionsMax: 1,
+  },
+  {
+    name: "the leader's node vanishes, and no follower has to truncate its log",
+    voters: [3],
+    inject: (target) => vanish(target, target.leader),
+    outageMaxMs: 3_500,
+    bystanderOutageMaxMs: 1_800,
     electionsMax: 1,
   },
   {

@@ -37,6 +37,7 @@ export function runLastingFault(
   };
   const followers = [first, second, ...rest] as const;
   log(`lasting fault: ${fault.name} (leader ${leader}, followers ${followers.join(' ')})`);
+  const bystanders = clients.filter(({ server }) => server !== undefined && followers.includes(server));
   const sick = fault.inject({ cluster, random, leader, followers, clients: clients.map(({ host }) => host), later });
 
   const locks = new LockChecker(context, clients);
@@ -59,6 +60,12 @@ export function runLastingFault(
     const ownOutageMs = longestOutageMs(own, halfTimeMs, endMs);
     if (ownOutageMs <= (fault.clientOutageMaxMs ?? CLIENT_OUTAGE_MAX_MS)) continue;
     violations.push(`in the second half of the fault, no write of ${host} was answered for ${formatMs(ownOutageMs)}`);
+  }
+  for (const { host } of bystanders) {
+    const own = history.operations.filter(({ client }) => client === host);
+    const ownOutageMs = longestOutageMs(own, startMs, endMs);
+    if (ownOutageMs <= (fault.bystanderOutageMaxMs ?? Infinity)) continue;
+    violations.push(`no write of ${host}, a client of a follower, was answered for ${formatMs(ownOutageMs)}`);
   }
   const elections = history.leaders.filter(({ atMs }) => atMs >= startMs).length;
   if (elections > fault.electionsMax) violations.push(`${elections} leaders were elected`);

@@ -4,6 +4,7 @@ import { DISK_MUTANTS } from './disk-mutants.ts';
 import { EXPIRY_MUTANTS } from './expiry-mutants.ts';
 import { HEALTH_MUTANTS } from './health-mutants.ts';
 import { HISTORY_MUTANTS } from './history-mutants.ts';
+import { KEPT_CLIENT_MUTANTS } from './kept-client-mutants.ts';
 import { LOCAL_SESSION_MUTANTS } from './local-session-mutants.ts';
 import { MEMBERSHIP_MUTANTS } from './membership-mutants.ts';
 import type { Mutant } from './mutant.ts';
@@ -36,4 +37,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...TIMELINE_MUTANTS,
   ...ARCHIVE_MUTANTS,
   ...HEALTH_MUTANTS,
+  ...KEPT_CLIENT_MUTANTS,
 ];

@@ -14,7 +14,7 @@
               severity: warning
             annotations:
               summary: Member {{ $labels.namespace }}/{{ $labels.pod }} has lost its leader or quorum {{ $value | humanize }} times within 15 minutes.
-              description: Clients are disconnected each time. Common causes are slow disks (fsynctime), CPU throttling (nodejs_eventloop_lag_p99_seconds) and packet loss.
+              description: Clients wait or are disconnected each time. Common causes are slow disks (fsynctime), CPU throttling (nodejs_eventloop_lag_p99_seconds) and packet loss.
               runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperfrequentelections
           - alert: ZabkeeperSnapshotsFail
             expr: increase(snapshot_error_count{job="zabkeeper"}[1h]) > 0

@@ -51,6 +51,8 @@ export class Client implements Expirable {
   hasLocalSession = false;
   /** On the leader, once the session is open. Saves a map lookup for each request. */
   session: TrackedSession | undefined;
+  /** The connection that caused the session's newest transaction since this one was opened. */
+  lastWriter: 'none' | 'self' | 'other' = 'none';
   /** On a learner: the reply to the leader's next PING will report that the session is active. */
   isInNextPing = false;
   /** Writes and syncs in progress, and the requests that arrived after them. Replies are sent in this order. */

@@ -112,14 +112,14 @@ export class Clients {
   /** The member has a quorum: serves all clients, including those that waited for it. */
   startServing(service: RequestService, epoch: number): void {
     this.#router.service = service;
-    this.#order.heavyWrites.clear();
+    this.#order.heavyWrites.restart(this.all());
     this.#opener.start(epoch);
   }
 
   /** The member has no quorum, and serves only clients that accept this. */
   startReadOnly(service: RequestService): void {
     this.#router.service = service;
-    this.#order.heavyWrites.clear();
+    this.#order.heavyWrites.restart(this.all());
     this.#opener.start(undefined);
   }
 
@@ -155,6 +155,15 @@ export class Clients {
 
   get(id: ClientId): Client | undefined {
     return this.#clients.get(id);
+  }
+
+  all(): Iterable<Client> {
+    return this.#clients.values();
+  }
+
+  /** The connection of a session at this member. */
+  clientOf(sessionId: SessionId): Client | undefined {
+    return this.#opener.clientOf(sessionId);
   }
 
   list(): ClientInfo[] {

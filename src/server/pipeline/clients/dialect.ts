@@ -4,7 +4,7 @@ import { OpCode } from '../../../protocol/opcodes.ts';
 /**
  * The requests that a connection may send: those of ZooKeeper, also the reads of ClickHouse Keeper, or also its writes.
  * It is `zookeeper` until the client asks for Keeper's features. The answer depends on the leader, and stays valid
- * because a member closes all connections when its leader changes.
+ * because a member closes the connection if a new leader would change it.
  */
 export type Dialect = 'zookeeper' | 'keeperReads' | 'keeper';
 

@@ -47,9 +47,10 @@ export class HeavyWrites {
     this.#bytes -= heavyBytes;
   }
 
-  /** The member begins to serve. The writes of earlier epochs never complete. */
-  clear(): void {
+  /** The member begins to serve. Of the writes of earlier epochs, only those of these remaining clients complete. */
+  restart(clients: Iterable<Client>): void {
     this.#bytes = 0;
+    for (const { heavyBytes } of clients) this.#bytes += heavyBytes;
   }
 }
 

@@ -22,6 +22,8 @@ export class ReplyBuffer {
   #client: Client | undefined;
   #start = 0;
   readonly #pendingClients = new Fifo<Client>();
+  /** Between {@link withhold} and {@link release}. */
+  #withheld: { readonly client: Client; readonly bytes: Uint8Array }[] | undefined;
   #framesSent = 0;
   readonly #observer: Pick<Partial<MemberObserver>, 'onReply'> | undefined;
 
@@ -76,8 +78,24 @@ export class ReplyBuffer {
   /** Sends the replies of a client: at the end of the step, or before its connection is closed. */
   flushClient(client: Client, outputs: MemberOutput[]): void {
     if (client.replySegments.length === 0) return;
-    outputs.push({ type: 'toClient', client: client.id, bytes: this.#join(client.replySegments) });
+    const bytes = this.#join(client.replySegments);
+    if (this.#withheld === undefined) outputs.push({ type: 'toClient', client: client.id, bytes });
+    else this.#withheld.push({ client, bytes: bytes.slice() });
     client.replySegments = [];
+  }
+
+  /** Sends what is written so far, and keeps all further frames until {@link release}. */
+  withhold(outputs: MemberOutput[]): void {
+    for (const client of this.#pendingClients.toArray()) this.flushClient(client, outputs);
+    this.#withheld = [];
+  }
+
+  /** Sends the withheld frames, except those of connections that were closed meanwhile. */
+  release(outputs: MemberOutput[]): void {
+    for (const { client, bytes } of this.#withheld ?? []) {
+      if (client.phase !== 'closed') outputs.push({ type: 'toClient', client: client.id, bytes });
+    }
+    this.#withheld = undefined;
   }
 
   /** Ends the step: emits one output for each client with replies. */

@@ -21,6 +21,12 @@ export interface RequestService {
   renewSession(client: Client): void;
 }
 
+/** The service of a member that has a quorum. */
+export interface QuorumService extends RequestService {
+  /** Continues with a client whose connection has stayed open through an election. */
+  adopt(client: Client): void;
+}
+
 /** Processes reads from the state of this member. */
 export interface ReadService {
   /** About how long the reply to a read would be now. It may be 0 for a few KiB, and too low beyond the replies of one step. */

@@ -19,7 +19,7 @@ import type { Client, PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import { requestKind } from '../request-types.ts';
 import { SESSION_MOVED } from '../clients/request-order.ts';
-import type { RequestService } from '../clients/request-service.ts';
+import type { QuorumService } from '../clients/request-service.ts';
 import type { ReconfigContext } from '../prepare/prepare-context.ts';
 import { Preparer, type WriteRequest } from '../prepare/preparer.ts';
 import { LOCAL_OWNER, SessionTracker, type SessionOwner } from '../sessions/session-tracker.ts';
@@ -29,6 +29,7 @@ import { BatchPacer, DEFAULT_BATCH_DELAY } from './batch-pacer.ts';
 import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS } from './container-reaper.ts';
 import { EntryBatch } from './entry-batch.ts';
 import { QuotaReporter, reportedDataSizeLimit } from './quota-reporter.ts';
+import { claimSession } from './session-claims.ts';
 import { SyncQueue } from './sync-queue.ts';
 
 /** Sessions closed in one step. The limit keeps a flood of expired sessions from delaying requests and heartbeats. */
@@ -65,12 +66,14 @@ export interface Proposal {
  * Serves the requests of clients and learners on the leader: prepares and proposes writes, confirms syncs, and tracks
  * sessions. Each epoch has its own instance.
  */
-export class LeaderService implements RequestService {
+export class LeaderService implements QuorumService {
   readonly #database: Database;
   readonly #clients: Clients;
   readonly #step: Step;
   readonly #tickTimeMs: number;
   readonly #zxidsPerEpoch: number;
+  /** False on a standalone server, which has no other member that could keep an old connection. */
+  readonly #claimsSessions: boolean;
   readonly #sessions: SessionTracker;
   readonly #preparer: Preparer;
   readonly #containerReaper: ContainerReaper;
@@ -105,6 +108,7 @@ export class LeaderService implements RequestService {
     this.#step = step;
     this.#tickTimeMs = config.zab.tickTimeMs;
     this.#zxidsPerEpoch = config.zxidsPerEpoch ?? ZXIDS_PER_EPOCH;
+    this.#claimsSessions = config.zab.detectsSickMembers === true;
     this.#lastStepMs = step.nowMs;
     this.#lastProposedZxid = makeZxid(epoch, 0);
     const { tickTimeMs, syncLimitTicks } = config.zab;
@@ -151,6 +155,7 @@ export class LeaderService implements RequestService {
   }
 
   sync(request: PendingRequest): void {
+    if (this.#claimsSessions) claimSession(request, this);
     this.#syncs.add(this.#lastProposedZxid, { request });
   }
 
@@ -169,6 +174,11 @@ export class LeaderService implements RequestService {
     if (isValid) this.#sessions.setOwner(client.sessionId, LOCAL_OWNER);
     client.session = this.#sessions.get(client.sessionId);
     this.#clients.completeHandshake(client, isValid);
+  }
+
+  adopt(client: Client): void {
+    this.#sessions.setOwner(client.sessionId, LOCAL_OWNER);
+    client.session = this.#sessions.get(client.sessionId);
   }
 
   /** Returns the proposal that was committed as `zxid`, or undefined if another leader proposed it. */

@@ -1,7 +1,7 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { SessionId } from '../../../common/types.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
-import { OWN_CLIENTS, PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { OWN_CLIENTS, PacketType, Verdict, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import {
   decodeForwardedRequest,
   decodeRevalidateRequest,
@@ -16,9 +16,10 @@ import type { TxnHeader } from '../../../protocol/transactions.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
 import type { Client, PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { RequestService } from '../clients/request-service.ts';
+import type { QuorumService } from '../clients/request-service.ts';
 import { transactionTypeOf } from '../request-types.ts';
 import type { Step } from '../step.ts';
+import { claimSession } from './session-claims.ts';
 import type { MemberSync } from './sync-queue.ts';
 
 /** The body of a SyncRequest for the path `/`. */
@@ -28,7 +29,7 @@ const SYNC_OF_ROOT = Uint8Array.of(0, 0, 0, 1, 0x2f);
  * Serves the requests of clients on a follower or observer: forwards writes and syncs to the leader. An observer
  * master does the same for the clients of its observers. There is a new instance each time the member starts to serve.
  */
-export class LearnerService implements RequestService {
+export class LearnerService implements QuorumService {
   readonly #clients: Clients;
   readonly #step: Step;
   /**
@@ -43,10 +44,16 @@ export class LearnerService implements RequestService {
   readonly #renewals = new Map<SessionId, Client>();
   #touchedClients: Client[] = [];
   readonly #touchedOnObservers = new Map<SessionId, TouchedSession>();
+  #hasHeartbeats = false;
 
   constructor(clients: Clients, step: Step) {
     this.#clients = clients;
     this.#step = step;
+  }
+
+  /** Whether the leader sends heartbeats, which it does only if all its learners claim their sessions. */
+  get hasHeartbeats(): boolean {
+    return this.#hasHeartbeats;
   }
 
   touch(client: Client): boolean {
@@ -63,6 +70,7 @@ export class LearnerService implements RequestService {
   }
 
   sync(request: PendingRequest): void {
+    claimSession(request, this);
     this.#syncs.push(request);
     this.#forward(request);
   }
@@ -88,6 +96,17 @@ export class LearnerService implements RequestService {
     this.#send(PacketType.revalidate, encodeRevalidateRequest({ sessionId, timeoutMs }), null);
   }
 
+  adopt(client: Client): void {
+    client.isInNextPing = false;
+    this.touch(client);
+  }
+
+  /** The forwarded writes without a transaction, and then the syncs of clients without an answer. */
+  unanswered(): PendingRequest[] {
+    const syncs = this.#syncs.toArray().filter((waiter) => typeof waiter === 'object' && 'client' in waiter);
+    return [...this.#forwardedRequests.toArray(), ...syncs];
+  }
+
   /**
    * Removes and returns the request that led to this transaction; undefined if it did not come from a client of this
    * server.
@@ -103,6 +122,8 @@ export class LearnerService implements RequestService {
   handleLeaderPacket(packet: QuorumPacket): void {
     switch (packet.type) {
       case PacketType.ping: {
+        const verdict = packet.data?.[0];
+        if (verdict !== undefined) this.#hasHeartbeats = verdict !== Verdict.none;
         this.#clients.touchPausedSessions();
         const data = encodeTouchedSessions([...this.#touchedClients, ...this.#touchedOnObservers.values()]);
         this.#touchedOnObservers.clear();

@@ -6,7 +6,7 @@ import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { createSessionRequest, type Client, type PendingRequest } from '../clients/client.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { RequestService } from '../clients/request-service.ts';
+import type { QuorumService } from '../clients/request-service.ts';
 import type { WriteOpCode } from '../request-types.ts';
 import { isEphemeral } from '../prepare/prepare-create.ts';
 import type { LocalSessions } from '../sessions/local-sessions.ts';
@@ -17,14 +17,14 @@ import { SESSION_CLOSED } from './read-only-service.ts';
  * Opens local sessions, and passes the requests of all clients on to the service of the leader or learner. A session becomes
  * a session of the ensemble before it creates an ephemeral znode. Corresponds to ZooKeeper's UpgradeableSessionTracker.
  */
-export class LocalSessionService implements RequestService {
-  readonly #service: RequestService;
+export class LocalSessionService implements QuorumService {
+  readonly #service: QuorumService;
   readonly #sessions: LocalSessions;
   readonly #canUpgrade: boolean;
   readonly #clients: Clients;
   readonly #step: Step;
 
-  constructor(service: RequestService, sessions: LocalSessions, canUpgrade: boolean, clients: Clients, step: Step) {
+  constructor(service: QuorumService, sessions: LocalSessions, canUpgrade: boolean, clients: Clients, step: Step) {
     this.#service = service;
     this.#sessions = sessions;
     this.#canUpgrade = canUpgrade;
@@ -72,6 +72,10 @@ export class LocalSessionService implements RequestService {
     client.hasLocalSession = this.#sessions.renew(client.sessionId, client.timeoutMs, this.#step.nowMs);
     if (client.hasLocalSession) this.#clients.completeHandshake(client, true);
     else this.#service.renewSession(client);
+  }
+
+  adopt(client: Client): void {
+    if (!client.hasLocalSession) this.#service.adopt(client);
   }
 
   /** The session gets its transaction before that of the request that needs it. */

@@ -5,9 +5,6 @@ import { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf, startSingleMember } from '../testing/single-member.ts';
 
-/** A leader and its quorum stay together during a pause of several seconds. */
-const UNTIL_SYNC_LIMIT = { detectsSickMembers: false };
-
 test('a new session gets a unique id and a timeout within the limits', () => {
   const ensemble = Ensemble.startServing(1);
   const short = ensemble.connectClient(1, { timeoutMs: 1 });
@@ -115,7 +112,8 @@ test('heartbeats to the leader or a follower keep a session alive; without them 
 });
 
 test('a leader that was suspended waits for heartbeats, including those at followers, before it expires sessions', () => {
-  const ensemble = Ensemble.startServing(3, UNTIL_SYNC_LIMIT);
+  // As beside Apache ZooKeeper, where followers wait for their leader until syncLimit.
+  const ensemble = Ensemble.startServing(3, { detectsSickMembers: false });
   const [follower] = ensemble.followers;
   assert.ok(follower !== undefined);
   const alive = ensemble.connectClient(follower, { timeoutMs: 4000 });
@@ -150,22 +148,50 @@ test('a leader that was suspended waits for heartbeats, including those at follo
   );
 });
 
+test('a session with heartbeats survives a suspended leader, which is replaced unless all members are suspended', () => {
+  for (const suspended of ['leader', 'all']) {
+    const ensemble = Ensemble.startServing(3);
+    const { leader, followers } = ensemble;
+    const [follower = 0] = followers;
+    const alive = ensemble.connectClient(follower, { timeoutMs: 4000 });
+    const gone = ensemble.connectClient(follower, { timeoutMs: 4000 });
+    const pingFor = (seconds: number): void => {
+      for (let second = 0; second < seconds; second++) {
+        alive.ping();
+        ensemble.advance(1000);
+      }
+    };
+    pingFor(1);
+    const paused = suspended === 'all' ? [leader, ...followers] : [leader];
+    for (const id of paused) ensemble.pause(id);
+    pingFor(6);
+    for (const id of paused) {
+      ensemble.resume(id);
+      ensemble.input(id, { type: 'tick' });
+    }
+    pingFor(9);
+    assert.equal(ensemble.leader === leader, suspended === 'all');
+    assert.equal(alive.closeReason, undefined, suspended);
+    const { sessions } = ensemble.member(ensemble.leader).inspect();
+    assert.deepEqual([sessions.has(alive.sessionId), sessions.has(gone.sessionId)], [true, false], suspended);
+  }
+});
+
 test('a session does not expire while its client waits because it has its share of the outstanding requests', () => {
   for (const at of ['leader', 'follower'] as const) {
-    const ensemble = Ensemble.startServing(5, { ...UNTIL_SYNC_LIMIT, outstandingRequestsMax: 4 });
-    const [follower = 0, ...others] = ensemble.followers;
+    const ensemble = Ensemble.startServing(5, { outstandingRequestsMax: 4 });
+    const [follower = 0] = ensemble.followers;
     const server = at === 'leader' ? ensemble.leader : follower;
     const idle = ensemble.connectClient(server, { timeoutMs: 4000 });
     const busy = ensemble.connectClient(server, { timeoutMs: 4000 });
-    // Without these followers nothing can be committed.
-    for (const other of others) ensemble.pause(other);
+    const resumeDisks = ensemble.stallDisks();
     const xids = Array.from({ length: 50 }, (_, i) => send.create(busy, `/n${i}`));
     ensemble.run();
     assert.deepEqual([ensemble.isReadPaused(server, busy), ensemble.isReadPaused(server, idle)], [true, false]);
     // The server does not read the client's heartbeats during this time.
     ensemble.advance(9000);
     assert.match(idle.closeReason ?? '', /expired|sent nothing/, 'a silent client that is read from is closed');
-    for (const other of others) ensemble.resume(other);
+    resumeDisks();
     assert.equal(errorOf(ensemble, busy, xids.at(-1) ?? 0), ReplyCode.ok, at);
     assert.equal(ensemble.isReadPaused(server, busy), false);
     ensemble.advance(8000);
@@ -175,14 +201,14 @@ test('a session does not expire while its client waits because it has its share 
 
 test('a session does not expire while its client is paused because its reads wait behind a write', () => {
   for (const at of ['leader', 'follower'] as const) {
-    const ensemble = Ensemble.startServing(5, UNTIL_SYNC_LIMIT);
-    const [follower = 0, ...others] = ensemble.followers;
+    const ensemble = Ensemble.startServing(5);
+    const [follower = 0] = ensemble.followers;
     const client = ensemble.connectClient(at === 'leader' ? ensemble.leader : follower, { timeoutMs: 4000 });
-    for (const other of others) ensemble.pause(other);
+    const resumeDisks = ensemble.stallDisks();
     send.create(client, '/written');
     const xids = Array.from({ length: 200 }, () => send.exists(client, '/written'));
     ensemble.advance(9000);
-    for (const other of others) ensemble.resume(other);
+    resumeDisks();
     assert.equal(errorOf(ensemble, client, xids.at(-1) ?? 0), ReplyCode.ok, at);
   }
 });
@@ -207,7 +233,7 @@ test('after an election every session starts again with its full timeout', () =>
   ensemble.crash(old);
   ensemble.untilServing();
   const electedMs = ensemble.nowMs;
-  assert.ok(client.closeReason);
+  client.disconnect();
   const leader = ensemble.leader;
   ensemble.advance(9900 - (ensemble.nowMs - electedMs));
   assert.equal(ensemble.member(leader).status().sessions, 1);

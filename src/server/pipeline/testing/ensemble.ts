@@ -50,6 +50,8 @@ interface Node {
 export class Ensemble {
   readonly #nodes = new Map<ServerId, Node>();
   readonly #paused = new Set<ServerId>();
+  /** While the disks hang: the writes that they have not reported yet. */
+  #unreported: (() => void)[] | undefined;
   readonly #links = new Map<LearnerConnection, Link>();
   readonly #config: EnsembleConfig;
   readonly #random: Random;
@@ -195,6 +197,16 @@ export class Ensemble {
     this.#paused.delete(id);
   }
 
+  /** Lets all disks hang, so that nothing is committed although all members run. Returns a function that ends this. */
+  stallDisks(): () => void {
+    const unreported: (() => void)[] = [];
+    this.#unreported = unreported;
+    return () => {
+      this.#unreported = undefined;
+      for (const report of unreported) report();
+    };
+  }
+
   /** Runs until all members are idle, without any time passing. */
   run(): void {
     for (let round = 0; round < ROUNDS_WITHOUT_TIME_MAX; round++) {
@@ -317,11 +329,14 @@ export class Ensemble {
         if (link !== undefined) this.#breakLink(link, 'leader');
         break;
       }
-      case 'persist':
+      case 'persist': {
         node.persists++;
         persist(node, output.operations);
-        node.inbox.push({ type: 'persisted', ticket: output.ticket });
+        const report = (): void => void node.inbox.push({ type: 'persisted', ticket: output.ticket });
+        if (this.#unreported === undefined) report();
+        else this.#unreported.push(report);
         break;
+      }
       case 'saveSnapshot':
         node.disk.storage.saveSnapshot(output.source, () => node.savedSnapshots.push(output.source.zxid));
         settle(node);

@@ -1,0 +1,91 @@
+import { replace } from './mutant.ts';
+import type { Mutant, TestName } from './mutant.ts';
+
+const KEPT = 'server/pipeline/kept-clients.ts';
+const MEMBER = 'server/pipeline/member.ts';
+const ROLE = 'server/pipeline/member-role.ts';
+const LEARNER = 'server/pipeline/services/learner-service.ts';
+
+const keptTest = (name: string): TestName => ({ file: 'server/pipeline/kept-clients.test.ts', name });
+const DISCARDED = keptTest('clients learn nothing of an entry that the next leader discards');
+const ABANDONED = keptTest('a write on an abandoned connection does not follow a write or a sync of the moved session');
+
+/** Defects of a learner that keeps its clients through an election. */
+export const KEPT_CLIENT_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'kept clients: a learner closes its clients at each election',
+    killedBy: 'lasting: cut links',
+    replacements: [replace(ROLE, 'learner?.hasHeartbeats === true', 'false')],
+  },
+  {
+    name: 'kept clients: they wait for ever',
+    killedBy: keptTest(
+      'the connections are closed if no leader is elected soon, or if the new one does not serve soon',
+    ),
+    replacements: [replace(KEPT, 'wait.hasLeader ? WAIT_MAX_MS : ELECTION_MAX_MS', 'Infinity')],
+  },
+  {
+    name: 'kept clients: a write that the new history contains is submitted again',
+    killedBy: 'graceful shutdowns',
+    replacements: [
+      replace(ROLE, '(this.#learner ?? keptClients.former)', 'this.#learner'),
+      replace(KEPT, "client.lastWriter === 'other' || ", ''),
+    ],
+  },
+  {
+    name: 'kept clients: unanswered requests are not submitted again',
+    killedBy: 'lasting: cut links',
+    replacements: [replace(KEPT, 'of wait.former.unanswered()', 'of []')],
+  },
+  {
+    name: 'kept clients: replies and events are sent before their entries are committed',
+    killedBy: 'rotating majorities',
+    replacements: [replace(KEPT, 'this.#replies.withhold(this.#step.outputs);', '')],
+  },
+  {
+    name: 'kept clients: they stay although the log is truncated',
+    killedBy: DISCARDED,
+    replacements: [
+      replace(MEMBER, 'this.#parts.keptClients.close();\n        this.#step.emit(output);', 'this.#step.emit(output);'),
+    ],
+  },
+  {
+    name: 'kept clients: they stay although a snapshot replaces the tree',
+    killedBy: DISCARDED,
+    replacements: [
+      replace(MEMBER, 'this.#parts.keptClients.close();\n        this.#incomingSnapshot', 'this.#incomingSnapshot'),
+    ],
+  },
+  {
+    name: 'kept clients: their writes are submitted again to the same leader',
+    killedBy: keptTest(
+      'the connections are closed if the member returns to the same leader, which may still have their writes',
+    ),
+    replacements: [replace(KEPT, 'epoch === this.#wait?.formerEpoch', 'false')],
+  },
+  {
+    name: 'kept clients: a connection stays although its session has written elsewhere',
+    killedBy: ABANDONED,
+    replacements: [replace(KEPT, "client.lastWriter === 'other' || ", '')],
+  },
+  {
+    name: 'kept clients: a sync on a learner does not claim the moved session',
+    killedBy: ABANDONED,
+    replacements: [replace(LEARNER, 'claimSession(request, this);', '')],
+  },
+  {
+    name: 'kept clients: a sync on the leader does not claim the moved session',
+    killedBy: ABANDONED,
+    replacements: [replace('server/pipeline/services/leader-service.ts', 'if (this.#claimsSessions)', 'if (false)')],
+  },
+  {
+    name: 'kept clients: a sync succeeds although its claim was rejected',
+    killedBy: keptTest('a sync fails if the new leader has given the session to an abandoned connection'),
+    replacements: [replace(ROLE, 'isClaimRejected(error, result)', 'false')],
+  },
+  {
+    name: 'kept clients: their pings are not reported to the new leader',
+    killedBy: keptTest('the session of a kept client lives on with its pings'),
+    replacements: [replace(LEARNER, 'client.isInNextPing = false;\n    this.touch(client);', '')],
+  },
+];
