@@ -17,7 +17,7 @@ const REPLY_BYTES_PER_STEP = 150;
 const READ_ONLY_AFTER_MS = 500;
 
 /** A few znodes in each step, so that the tree changes while it is hashed. */
-const TREE_CHECK = { intervalMs: 2_500, sliceBytes: 32_768 };
+const TREE_CHECK = { intervalMs: 2_500, sliceBytes: 16_384 };
 
 /** Reconfigurations may leave a single voter. */
 const RECONFIG_LIMITS = { votersMin: 1, allowsMultipleAddresses: false };

@@ -44,6 +44,7 @@ const COMPACTION_BYTES_MIN = 1024 * 1024;
 const COMPACTION_FRACTION = 1 / 8;
 
 const NO_BYTES = new Uint8Array(0);
+const NO_VIEW = new DataView(NO_BYTES.buffer);
 
 /**
  * A slab allocator for the names and the data of znodes. It copies many small blocks into few large arrays, for two
@@ -59,6 +60,8 @@ export class BlockStore {
   readonly #chunks: (Chunk | undefined)[] = [undefined];
   /** `bytes` of every chunk: saves reads one indirection. */
   readonly #memory: Uint8Array[] = [NO_BYTES];
+  /** The same memory. Creating a view takes longer than reading a small block. */
+  readonly #views: DataView[] = [NO_VIEW];
   /** For each size class, the size of its next chunk. */
   readonly #nextChunkUnits: number[] = SIZE_CLASSES.map(() => CHUNK_UNITS_FIRST);
   readonly #freeChunkIndexes: number[] = [];
@@ -122,6 +125,11 @@ export class BlockStore {
   /** The array that contains the block, at {@link BlockStore.offset}. The store does not know the block's length. */
   memory(ref: BlockRef): Uint8Array {
     return ref >= 0 ? (this.#memory[ref >>> CHUNK_SHIFT] as Uint8Array) : (this.#large[-ref] as Uint8Array);
+  }
+
+  /** {@link BlockStore.memory}, for reading several bytes at once. */
+  view(ref: BlockRef): DataView {
+    return ref >= 0 ? (this.#views[ref >>> CHUNK_SHIFT] as DataView) : new DataView(this.memory(ref).buffer);
   }
 
   /** Where the block starts in {@link BlockStore.memory}. */
@@ -255,6 +263,7 @@ export class BlockStore {
     const chunk = { bytes, units, slotUnits, used: 0, nextUnused: 0, firstFree: NO_SLOT, listIndex: FULL };
     this.#chunks[index] = chunk;
     this.#memory[index] = bytes;
+    this.#views[index] = new DataView(bytes.buffer);
     this.#allocatedBytes += bytes.length;
     this.#list(index, chunk);
     return index;
@@ -281,6 +290,7 @@ export class BlockStore {
     if (chunk.listIndex >= 0) this.#unlist(chunk, SIZE_CLASS_OF_UNITS[chunk.slotUnits] as number);
     this.#chunks[index] = undefined;
     this.#memory[index] = NO_BYTES;
+    this.#views[index] = NO_VIEW;
     this.#allocatedBytes -= chunk.bytes.length;
     this.#freeChunkIndexes.push(index);
     if (chunk.units === CHUNK_UNITS_MAX && this.#spares.length < SPARE_CHUNKS_MAX) this.#spares.push(chunk.bytes);

@@ -54,7 +54,8 @@ export class RecordPool {
 
   /** All records are below this number. */
   get end(): number {
-    return this.#uses.length * PAGE_RECORDS;
+    const lastPage = this.#ints.length - 1;
+    return lastPage * PAGE_RECORDS + (this.#ints[lastPage] as Int32Array).length / this.#length;
   }
 
   /** Whether a record that may be free can be read. If so, all its fields but the first are as they were left. */

@@ -12,6 +12,8 @@ export const IntField = {
   /** The hash of the znode's path, and the link between overflow records of the `HashTable`. */
   hash: 4,
   hashNext: 5,
+  /** In place of `hashNext` in a record that is not in the table: the complement (`~`) of the last version that has the znode, or of 0. */
+  goneVersion: 5,
   parent: 6,
   nameLength: 7,
   /** References into the `BlockStore`. */

@@ -7,6 +7,9 @@ import { createDatabase } from '../database.ts';
 import { readRemaining } from '../testing/snapshots.ts';
 import { transactions } from '../testing/transactions.ts';
 import type { Database, StateHasher } from '../types.ts';
+import { DataTree } from './data-tree.ts';
+import { IntField } from './node-records.ts';
+import { TreeHasher } from './tree-hasher.ts';
 
 type Create = Extract<Txn, { type: typeof OpCode.create | typeof OpCode.create2 }>;
 
@@ -53,6 +56,19 @@ test('the hash is that of the state at its beginning, and a snapshot preserves i
   );
 });
 
+test('a znode that comes and goes during the hash does not count, although its memory is reused', () => {
+  const txns = [create('/a'), create('/a/b')];
+  const database = databaseOf(txns);
+  const hasher = database.hasher();
+  const later: Txn[] = [
+    ...['/x', '/y'].map((path) => create(path, { ephemeral: true })),
+    ...['/y', '/x'].map((path): Txn => ({ type: OpCode.delete, path })),
+    { type: OpCode.setData, path: '/a/b', data: null, version: 1 },
+  ];
+  for (const txn of later) database.apply({ sessionId: 1n, cxid: 1, zxid: 2, timeMs: 1, type: txn.type }, txn);
+  assert.equal(finish(hasher), hashOf(txns));
+});
+
 test('the order of children and the numbers of ACLs do not count', () => {
   const txns = ['a', 'b'].map((id) => create(`/${id}`, { acl: [{ perms: 1, scheme: 'digest', id }] }));
   assert.equal(hashOf(txns), hashOf(txns.toReversed()));
@@ -85,6 +101,21 @@ test('every part of a znode and of a session counts', () => {
     hashOf([session(2)]),
     hashOf([session(1)], { sessionId: -1n }),
   ];
+  assert.equal(new Set(hashes).size, hashes.length);
+});
+
+test('a damaged link between znodes counts', () => {
+  const hashes = [undefined, IntField.nextSibling, IntField.firstChild, IntField.parent].map((field) => {
+    const tree = new DataTree({ keepDigest: false, hashSeed: 1 });
+    const key = tree.paths.newKey();
+    const [first = 0] = ['/a', '/b', '/a/c'].map((path) => {
+      key.set(path);
+      return tree.create(key, { data: null, acl: [], ownerHigh: 0, ownerLow: 0, parentCversion: -1 }, 1, 1);
+    });
+    // Each of these forms a cycle.
+    if (field !== undefined) tree.records.setInt(first, field, first);
+    return finish(new TreeHasher(tree, new Map()));
+  });
   assert.equal(new Set(hashes).size, hashes.length);
 });
 

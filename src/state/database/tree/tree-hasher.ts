@@ -12,19 +12,20 @@ const TWO_POW_32 = 0x1_0000_0000;
 
 const START = -1;
 
-/** Visiting a znode misses the processor's caches, and takes about as long as hashing this many bytes. */
-const VISIT_BYTES = 1024;
+/** In place of the hash of a path in `/zookeeper`. No hash has this value. */
+const OMITTED = TWO_POW_32;
 
-/** A znode that is still to be visited. */
-interface Pending {
-  id: NodeId;
-  /** The hash of its parent's path. */
-  readonly parentHash: number;
-}
+/** Visiting a znode, and skipping a free record, take about as long as hashing this many bytes. */
+const VISIT_BYTES = 512;
+const SKIP_BYTES = 8;
+
+const CACHED_PATHS_MAX = 65_536;
 
 /**
  * Hashes the znodes and sessions as they were at its construction, in slices. Meanwhile they may change, see `TreeVersions`. Unlike
  * the running `TreeDigest`, it reads the memory that clients are served from, so it also notices a bit that flips there.
+ *
+ * It visits the records in the order of memory. Following their links takes several times as long once siblings are scattered.
  *
  * The hash depends only on what every member must agree on:
  * - It is a sum, because the order of children and sessions differs after a snapshot of Apache ZooKeeper.
@@ -41,12 +42,14 @@ export class TreeHasher implements StateHasher {
   /** A copy, because the tree may reuse an index for another ACL. */
   readonly #acls: readonly (readonly Acl[] | undefined)[];
   readonly #aclHashes = new Map<AclIndex, number>();
-  /** Creating a view takes longer than hashing a small znode. */
-  readonly #views = new Map<Uint8Array, DataView>();
-  /** One znode for each level of the tree. */
-  readonly #pending: Pending[] = [{ id: ROOT, parentHash: START }];
-  /** A damaged link can form a cycle. */
-  #visitsLeft: number;
+  /** The hashes of the paths of recent parents. */
+  readonly #cachedIds: Int32Array;
+  readonly #cachedHashes: Float64Array;
+  readonly #end: NodeId;
+  #next = ROOT;
+  #workBytes = 0;
+  /** The XOR of all ids and of all links to a first child or next sibling. One link leads to each znode but the root, so it ends as 0. */
+  #links = ROOT;
   readonly #sum = new DigestSum();
 
   constructor(tree: DataTree, sessions: ReadonlyMap<SessionId, number>) {
@@ -54,54 +57,82 @@ export class TreeHasher implements StateHasher {
     this.#systemRoot = tree.systemRoot;
     this.#sessions = [...sessions];
     this.#acls = tree.acls.byIndex();
-    this.#visitsLeft = tree.paths.size;
+    this.#end = tree.records.pool.end;
+    this.#cachedIds = new Int32Array(Math.min(CACHED_PATHS_MAX, 2 ** Math.ceil(Math.log2(tree.paths.size))));
+    this.#cachedHashes = new Float64Array(this.#cachedIds.length);
     this.#version = tree.versions.open();
   }
 
   advance(bytesMax: number): bigint | undefined {
-    let bytes = 0;
-    while (bytes < bytesMax) {
-      const next = this.#pending.at(-1);
-      if (next !== undefined && this.#visitsLeft > 0) bytes += this.#visit(next);
-      else if (!this.#addSession()) return this.#sum.value;
-      bytes += VISIT_BYTES;
+    const { versions } = this.#tree;
+    this.#workBytes = 0;
+    while (this.#next < this.#end) {
+      if (this.#workBytes >= bytesMax) return undefined;
+      const id = this.#next++;
+      const record = versions.znodeAt(this.#version, id);
+      if (record === NO_NODE) this.#workBytes += SKIP_BYTES;
+      else this.#visit(id, record);
     }
-    return undefined;
+    while (this.#addSession()) if ((this.#workBytes += VISIT_BYTES) >= bytesMax) return undefined;
+    return this.#sum.value ^ BigInt(this.#links);
   }
 
   close(): void {
     this.#tree.versions.close(this.#version);
-    this.#views.clear();
   }
 
-  /** @returns the bytes of the znode's name and data. */
-  #visit(next: Pending): number {
-    const { records, versions } = this.#tree;
+  #visit(id: NodeId, record: NodeId): void {
+    const { records } = this.#tree;
     const { pool } = records;
-    const { id, parentHash } = next;
-    const record = versions.recordAt(this.#version, id);
-    this.#visitsLeft--;
-    next.id = pool.int(record, IntField.nextSibling);
-    if (next.id === NO_NODE) this.#pending.pop();
-    if (id === this.#systemRoot) return 0;
-
-    const nameLength = pool.int(record, IntField.nameLength);
-    const pathHash = this.#mixBlock(parentHash, pool.int(record, IntField.nameBlock), nameLength);
     const firstChild = records.int(record, IntField.firstChild);
-    if (firstChild !== NO_NODE) this.#pending.push({ id: firstChild, parentHash: pathHash });
-
+    this.#links ^= id ^ firstChild ^ pool.int(record, IntField.nextSibling);
+    const pathHash = this.#mixName(this.#pathHash(pool.int(record, IntField.parent)), id);
+    if (firstChild !== NO_NODE) this.#cache(id, pathHash);
+    if (pathHash === OMITTED) return;
     const dataLength = pool.int(record, IntField.dataLength);
     const hash = this.#mixBlock(pathHash, pool.int(record, IntField.dataBlock), dataLength);
     this.#sum.add(this.#mixStat(mix(hash, this.#aclHash(pool.int(record, IntField.acl))), record) >>> 0);
-    return nameLength + Math.max(0, dataLength);
+  }
+
+  /** The name and the parent of a znode never change, so its current record has them. */
+  #pathHash(id: NodeId): number {
+    if (id === NO_NODE) return START;
+    const slot = this.#slotOf(id);
+    if (this.#cachedIds[slot] === id) return this.#cachedHashes[slot] as number;
+    const { pool } = this.#tree.records;
+    const uncached: NodeId[] = [];
+    let at = id;
+    // A damaged link can form a cycle.
+    while (at !== NO_NODE && this.#cachedIds[this.#slotOf(at)] !== at && uncached.length < this.#end) {
+      uncached.push(at);
+      at = pool.int(at, IntField.parent);
+    }
+    let hash = at === NO_NODE ? START : (this.#cachedHashes[this.#slotOf(at)] as number);
+    for (const ancestor of uncached.reverse()) this.#cache(ancestor, (hash = this.#mixName(hash, ancestor)));
+    return hash;
+  }
+
+  #cache(id: NodeId, pathHash: number): void {
+    this.#cachedIds[this.#slotOf(id)] = id;
+    this.#cachedHashes[this.#slotOf(id)] = pathHash;
+  }
+
+  /** Multiplied, because parents often have ids at equal distances. */
+  #slotOf(id: NodeId): number {
+    return (Math.imul(id, 0x9e3779b1) >>> 16) & (this.#cachedIds.length - 1);
+  }
+
+  #mixName(parentHash: number, id: NodeId): number {
+    const { pool } = this.#tree.records;
+    this.#workBytes += VISIT_BYTES;
+    if (parentHash === OMITTED || id === this.#systemRoot) return OMITTED;
+    return this.#mixBlock(parentHash, pool.int(id, IntField.nameBlock), pool.int(id, IntField.nameLength));
   }
 
   #mixBlock(hash: number, block: BlockRef, length: number): number {
     const { blocks } = this.#tree;
-    const memory = blocks.memory(block);
-    let view = this.#views.get(memory);
-    if (view === undefined) this.#views.set(memory, (view = viewOf(memory)));
-    return mixBytes(hash, view, blocks.offset(block), length);
+    this.#workBytes += length;
+    return mixBytes(hash, blocks.view(block), blocks.offset(block), length);
   }
 
   #mixStat(start: number, record: NodeId): number {
@@ -145,7 +176,7 @@ function mixLong(hash: number, value: number): number {
 /** As UTF-8, the form in which a snapshot stores it. */
 function mixText(hash: number, text: string): number {
   const bytes = encodeUtf8(text);
-  return mixBytes(hash, viewOf(bytes), 0, bytes.length);
+  return mixBytes(hash, new DataView(bytes.buffer), bytes.byteOffset, bytes.length);
 }
 
 /** In two lanes, which the processor computes at the same time. That is several times faster than a CRC-32 in JavaScript. */
@@ -160,8 +191,4 @@ function mixBytes(hash: number, view: DataView, start: number, length: number): 
   }
   for (; at < end; at++) first = mix(first, view.getUint8(at));
   return mix(first, second);
-}
-
-function viewOf({ buffer, byteOffset, length }: Uint8Array): DataView {
-  return new DataView(buffer, byteOffset, length);
 }

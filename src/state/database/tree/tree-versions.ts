@@ -1,5 +1,5 @@
 import type { BlockRef, BlockStore } from '../memory/block-store.ts';
-import { IntField, type NodeRecords } from './node-records.ts';
+import { IntField, NO_NODE, type NodeRecords, ROOT } from './node-records.ts';
 
 /** Memory that an open version may still read. It is freed once all versions up to `lastNeededBy` are closed. */
 interface Retired {
@@ -78,6 +78,7 @@ export class TreeVersions {
     if (!this.#isVisible(id)) return;
     const records = this.#records;
     const copy = records.duplicate(id);
+    records.setInt(copy, IntField.goneVersion, ~0);
     records.setInt(id, IntField.olderRecord, copy);
     records.setInt(id, IntField.sinceVersion, this.#current);
     this.#retire(copy, 0);
@@ -91,11 +92,22 @@ export class TreeVersions {
     return record;
   }
 
+  /** {@link TreeVersions.recordAt} for any number of a record. 0 if that was no znode in this version, but free, deleted or a copy. */
+  znodeAt(version: number, id: number): number {
+    const { pool } = this.#records;
+    if (!pool.isReadable(id)) return 0;
+    const gone = pool.int(id, IntField.goneVersion);
+    if (gone < 0 && ~gone < version) return 0;
+    return id === ROOT || pool.int(id, IntField.parent) !== NO_NODE ? this.recordAt(version, id) : 0;
+  }
+
   /** Frees the record of a deleted znode, with its name and data, or retires what an open version may read. */
   discard(id: number): void {
     const name = this.#records.int(id, IntField.nameBlock);
     this.freeData(id);
-    if (this.isRead(id)) {
+    const isRead = this.isRead(id);
+    this.#records.setInt(id, IntField.goneVersion, ~(isRead ? this.#current : 0));
+    if (isRead) {
       this.#retire(id, name);
       return;
     }
