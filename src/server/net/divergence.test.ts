@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
-import { existsSync, mkdirSync, readdirSync, renameSync, writeFileSync } from 'node:fs';
+import fs, { existsSync, mkdirSync, readdirSync, renameSync, symlinkSync, writeFileSync } from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import type { DataDirectories } from '../../state/storage/node/set-aside.ts';
 import { mayVoteAtStart } from './bootstrap.ts';
-import { readDivergence, recordDivergence, setDivergedDataAside } from './divergence.ts';
+import { expireDiverged, readDivergence, recordDivergence, setDivergedDataAside } from './divergence.ts';
 
 const DIVERGENCE = { atMs: 1, zxid: '0x5', hashes: { 1: 'a', 2: 'b', 3: 'b' } };
+
+const DAY_MS = 24 * 3_600_000;
 
 function createFile(directory: string, name: string): void {
   mkdirSync(dirname(join(directory, name)), { recursive: true });
@@ -80,3 +83,52 @@ test('only the newest snapshot and its logs are kept, unless purging is off', as
     assert.deepEqual(keptFiles(directories), expected);
   }
 });
+
+test('the files are deleted after a week, and the evidence stays', async (t) => {
+  const directories = await outvoted(t);
+  setDivergedDataAside(directories);
+  assert.deepEqual(await expireDiverged(directories, Date.now() + 6 * DAY_MS), []);
+  assert.equal(keptFiles(directories).length, 2);
+  await expireDiverged(directories, Date.now() + 8 * DAY_MS);
+  assert.deepEqual([readdirSync(directories.dataDir), readdirSync(directories.dataLogDir)], [['divergence.json'], []]);
+});
+
+/** Each gives `version-2` a volume of its own, and returns the path of that. */
+const VOLUMES: Record<string, (t: TestContext, files: string) => Promise<string> | string> = {
+  'a symbolic link': async (t, files) => {
+    const volume = await temporaryDirectory(t);
+    symlinkSync(volume, files);
+    return volume;
+  },
+  // To mount needs privileges. Linux answers the rename of a mount point with EBUSY.
+  'a mount point': (t, files) => {
+    const rename = fs.renameSync;
+    const mock = t.mock.method(fs, 'renameSync', (from: string, to: string) => {
+      if (from === files) throw Object.assign(new Error('resource busy'), { code: 'EBUSY' });
+      rename(from, to);
+    });
+    syncBuiltinESMExports();
+    t.after(() => {
+      mock.mock.restore();
+      syncBuiltinESMExports();
+    });
+    return files;
+  },
+};
+
+for (const [what, createVolume] of Object.entries(VOLUMES)) {
+  test(`if version-2 is ${what}, the files stay on that volume, and are replaced and deleted there`, async (t) => {
+    const dataDir = await temporaryDirectory(t);
+    const directories = { dataDir, dataLogDir: dataDir, purge: true };
+    const volume = await createVolume(t, join(dataDir, 'version-2'));
+    mkdirSync(join(volume, 'lost+found'), { recursive: true });
+    for (const name of ['log.1', 'log.2']) {
+      createFile(volume, name);
+      recordDivergence(directories, DIVERGENCE);
+      setDivergedDataAside(directories);
+      assert.deepEqual(readdirSync(join(volume, 'diverged/version-2')), [name]);
+    }
+    await expireDiverged(directories, Date.now() + 8 * DAY_MS);
+    assert.deepEqual([readdirSync(dataDir), readdirSync(volume)], [['divergence.json', 'version-2'], ['lost+found']]);
+  });
+}

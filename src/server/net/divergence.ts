@@ -1,5 +1,6 @@
-import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, lstatSync, readdirSync, readFileSync, renameSync, rmdirSync, rmSync, statSync } from 'node:fs';
+import { rm } from 'node:fs/promises';
+import { dirname, join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import { describeHashes, type Divergence } from '../../common/tree-comparison.ts';
 import type { Unchecked } from '../../common/types.ts';
@@ -20,6 +21,15 @@ import type { ZooConfig } from '../config/zoo-cfg.ts';
  * So no crash in between can bring the wrong tree back, and no partial move is ever recovered from.
  */
 
+/** Longer than a long weekend: if the quorum was wrong, only these files have the right data. */
+const DIVERGED_KEPT_MS = 7 * 24 * 3_600_000;
+
+/** Where the files of a data directory are kept: beside `version-2`, or inside it if that is on a volume of its own. */
+function keptDirectoryOf(directory: string): string {
+  const inside = join(directory, VERSION_DIRECTORY, DIVERGED_DIRECTORY);
+  return existsSync(inside) ? inside : join(directory, DIVERGED_DIRECTORY);
+}
+
 /**
  * Durably orders the next start to set the files aside. Deletes those of an earlier divergence, which would fill the disk of a machine
  * with bad memory.
@@ -28,15 +38,16 @@ import type { ZooConfig } from '../config/zoo-cfg.ts';
  */
 export function recordDivergence({ dataDir, dataLogDir }: DataDirectories, divergence: Divergence): CodedError {
   for (const directory of [dataDir, dataLogDir]) {
-    rmSync(join(directory, DIVERGED_DIRECTORY), { recursive: true, force: true });
-    fsyncPath(directory);
+    const kept = keptDirectoryOf(directory);
+    rmSync(kept, { recursive: true, force: true });
+    fsyncPath(dirname(kept));
   }
   createDataFile(join(dataDir, PENDING_DIVERGENCE_FILE), Buffer.from(JSON.stringify(divergence)));
   fsyncPath(dataDir);
   return new CodedError(
     'ZK_TREE_DIVERGED',
     `the tree of this member differs from that of a quorum (${describeHashes(divergence)}); it starts again, keeps its files in ` +
-      `${join(dataDir, DIVERGED_DIRECTORY)}, and synchronizes from the leader`,
+      `a directory '${DIVERGED_DIRECTORY}' below ${dataDir}, and synchronizes from the leader`,
   );
 }
 
@@ -48,17 +59,41 @@ export function recordDivergence({ dataDir, dataLogDir }: DataDirectories, diver
 export function setDivergedDataAside(config: Pick<ZooConfig, 'dataDir' | 'dataLogDir' | 'purge'>): boolean {
   const { dataDir, dataLogDir } = config;
   if (!existsSync(join(dataDir, PENDING_DIVERGENCE_FILE))) return false;
-  for (const directory of [dataDir, dataLogDir]) {
-    const [files, kept] = [join(directory, VERSION_DIRECTORY), join(directory, DIVERGED_DIRECTORY)];
-    createDataSubdirectory(kept);
-    const target = join(kept, VERSION_DIRECTORY);
-    if (existsSync(files) && !existsSync(target)) renameSync(files, target);
-    for (const path of [kept, directory]) fsyncPath(path);
-  }
+  for (const directory of [dataDir, dataLogDir])
+    if (!moveDirectory(directory)) moveFiles(join(directory, VERSION_DIRECTORY));
   renameSync(join(dataDir, PENDING_DIVERGENCE_FILE), join(dataDir, DIVERGENCE_FILE));
   fsyncPath(dataDir);
   if (config.purge) purgeDiverged(config);
   return true;
+}
+
+/** @returns false if `version-2` is a mount point, or a link to another place, where the new files belong too. */
+function moveDirectory(directory: string): boolean {
+  const [files, kept] = [join(directory, VERSION_DIRECTORY), join(directory, DIVERGED_DIRECTORY)];
+  if (lstatSync(files, { throwIfNoEntry: false })?.isSymbolicLink() === true) return false;
+  createDataSubdirectory(kept);
+  const target = join(kept, VERSION_DIRECTORY);
+  try {
+    if (existsSync(files) && !existsSync(target)) renameSync(files, target);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EBUSY') throw error;
+    rmdirSync(kept);
+    return false;
+  }
+  for (const path of [kept, directory]) fsyncPath(path);
+  return true;
+}
+
+/** Directories stay, such as `lost+found`, which belongs to root. */
+function moveFiles(files: string): void {
+  const kept = join(files, DIVERGED_DIRECTORY);
+  const target = join(kept, VERSION_DIRECTORY);
+  for (const path of [kept, target]) createDataSubdirectory(path);
+  for (const path of [kept, files]) fsyncPath(path);
+  for (const entry of readdirSync(files, { withFileTypes: true })) {
+    if (!entry.isDirectory()) renameSync(join(files, entry.name), join(target, entry.name));
+  }
+  for (const path of [target, files]) fsyncPath(path);
 }
 
 /**
@@ -66,9 +101,20 @@ export function setDivergedDataAside(config: Pick<ZooConfig, 'dataDir' | 'dataLo
  * whole tree. This comes after the order is completed: a failure ends only this start.
  */
 function purgeDiverged({ dataDir, dataLogDir }: DataDirectories): void {
-  const diskOf = (directory: string): NodeDisk =>
-    NodeDisk.create(join(directory, DIVERGED_DIRECTORY, VERSION_DIRECTORY));
+  const diskOf = (directory: string): NodeDisk => NodeDisk.create(join(keptDirectoryOf(directory), VERSION_DIRECTORY));
   purge({ snapshots: diskOf(dataDir), logs: diskOf(dataLogDir) }, 1);
+}
+
+/** Deletes the files of a divergence after a week. Call it only after the member was rebuilt. @returns the deleted directories. */
+export async function expireDiverged({ dataDir, dataLogDir }: DataDirectories, nowMs: number): Promise<string[]> {
+  const deleted: string[] = [];
+  for (const kept of [dataDir, dataLogDir].map(keptDirectoryOf)) {
+    const movedAtMs = statSync(kept, { throwIfNoEntry: false })?.mtimeMs ?? Infinity;
+    if (nowMs - movedAtMs < DIVERGED_KEPT_MS) continue;
+    await rm(kept, { recursive: true });
+    deleted.push(kept);
+  }
+  return deleted;
 }
 
 /** The last divergence of this member. Undefined if it had none, or if a crash has torn the record. */

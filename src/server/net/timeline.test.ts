@@ -50,3 +50,16 @@ test('a serving member deletes only data that was superseded more than a day ago
   keeper.stop();
   assert.deepEqual(readdirSync(dataDir), ['set-aside.2.2100.superseded', 'set-aside.3.3100']);
 });
+
+test('a serving member deletes the files of an old divergence', async (t) => {
+  const dataDir = await temporaryDirectory(t);
+  writeFileSync(join(dataDir, 'divergence.json'), '');
+  mkdirSync(join(dataDir, 'diverged'));
+  utimesSync(join(dataDir, 'diverged'), 0, 0);
+  const deleted = Promise.withResolvers<unknown>();
+  const keeper = new SetAsideKeeper(configOf(dataDir), { ...SILENT, info: deleted.resolve });
+  keeper.serving(1);
+  await deleted.promise;
+  keeper.stop();
+  assert.deepEqual(readdirSync(dataDir), ['divergence.json']);
+});

@@ -1,8 +1,11 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { TIMELINE_EPOCH_VARIABLE } from '../../common/environment-variables.ts';
 import { CodedError } from '../../common/errors.ts';
 import { isBeforeTimeline, SET_ASIDE_KEPT_MS } from '../../common/timeline.ts';
 import type { Logger } from '../../common/types.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
+import { DIVERGENCE_FILE } from '../../state/storage/formats/file-names.ts';
 import { awaitedTimelineEpoch, epochOfData } from '../../state/storage/node/directory-epochs.ts';
 import { lockDirectory } from '../../state/storage/node/instance-lock.ts';
 import {
@@ -11,6 +14,7 @@ import {
   resolveDirectories,
 } from '../../state/storage/node/replacement.ts';
 import { listSetAside, purgeSuperseded, supersede } from '../../state/storage/node/set-aside.ts';
+import { expireDiverged } from './divergence.ts';
 
 const HOUR_MS = 3_600_000;
 
@@ -39,7 +43,7 @@ export async function prepareTimeline({ dataDir, dataLogDir }: ZooConfig, timeli
   );
 }
 
-/** What a server does with the data that a restore or recovery has set aside. */
+/** What a server does with the data that a restore, a recovery or a divergence has set aside. */
 export class SetAsideKeeper {
   readonly #config: ZooConfig;
   readonly #logger: Logger;
@@ -55,7 +59,8 @@ export class SetAsideKeeper {
     const { dataDir, purge } = this.#config;
     const replaced = listSetAside(dataDir);
     for (const setAside of replaced) if (setAside.epoch <= epoch) supersede(dataDir, setAside);
-    if (!purge || replaced.length === 0 || this.#timer !== undefined) return;
+    const hasSetAside = replaced.length > 0 || existsSync(join(dataDir, DIVERGENCE_FILE));
+    if (!purge || !hasSetAside || this.#timer !== undefined) return;
     this.#timer = setInterval(() => void this.#purge(), HOUR_MS).unref();
     void this.#purge();
   }
@@ -67,7 +72,9 @@ export class SetAsideKeeper {
   async #purge(): Promise<void> {
     const { dataDir, dataLogDir } = this.#config;
     try {
-      const purged = await purgeSuperseded(resolveDirectories(dataDir, dataLogDir), Date.now() - SET_ASIDE_KEPT_MS);
+      const directories = resolveDirectories(dataDir, dataLogDir);
+      const purged = await purgeSuperseded(directories, Date.now() - SET_ASIDE_KEPT_MS);
+      purged.push(...(await expireDiverged(directories, Date.now())));
       for (const directory of purged) this.#logger.info('deleted data that was set aside', { directory });
     } catch (error) {
       this.#logger.warn('cannot delete data that was set aside', { reason: String(error) });
