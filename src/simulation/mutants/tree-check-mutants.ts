@@ -4,6 +4,14 @@ import type { Mutant, TestName } from './mutant.ts';
 const CHECK = 'server/pipeline/tree-check/tree-check.ts';
 const ROUND = 'server/pipeline/tree-check/round.ts';
 const HASHER = 'state/database/tree/tree-hasher.ts';
+const VERSIONS = 'state/database/tree/tree-versions.ts';
+const HASHER_TEST = 'state/database/tree/tree-hasher.test.ts';
+const DIVERGENCE = 'server/net/divergence.ts';
+
+const ACCEPTED_CONFIGURATION =
+  'a voter stays if the leader has accepted a configuration that needs it just before its hash';
+const UNDECIDED =
+  'the leader reports a difference without a quorum once all have answered, and only while rounds show it';
 
 function checkTest(name: string): TestName {
   return { file: 'server/pipeline/tree-check/tree-check.test.ts', name };
@@ -26,17 +34,38 @@ export const TREE_CHECK_MUTANTS: readonly Mutant[] = [
   {
     name: 'tree check: the hash includes the configuration, which each member writes by itself',
     killedBy: 'stale leaders',
-    replacements: [replace(HASHER, 'if (id === this.#systemRoot) return 0;', '')],
+    replacements: [replace(HASHER, ' || id === this.#systemRoot', '')],
   },
   {
     name: 'tree check: the hash sees writes after its zxid',
     killedBy: 'stale leaders',
-    replacements: [replace(HASHER, 'versions.recordAt(this.#version, id)', 'id')],
+    replacements: [replace(HASHER, 'this.#visit(id, record)', 'this.#visit(id, id)')],
+  },
+  {
+    name: 'tree check: the hash includes deleted znodes whose records are not reused yet',
+    killedBy: {
+      file: HASHER_TEST,
+      name: 'the hash is that of the state at its beginning, and a snapshot preserves it',
+    },
+    replacements: [replace(VERSIONS, 'if (gone < 0 && ~gone < version) return 0;', '')],
+  },
+  {
+    name: 'tree check: the hash follows a freed record into memory that is reused',
+    killedBy: {
+      file: HASHER_TEST,
+      name: 'a znode that comes and goes during the hash does not count, although its memory is reused',
+    },
+    replacements: [replace(VERSIONS, 'isRead ? this.#current : 0', 'this.#current')],
+  },
+  {
+    name: 'tree check: the hash omits the links between siblings',
+    killedBy: { file: HASHER_TEST, name: 'a damaged link between znodes counts' },
+    replacements: [replace(HASHER, ' ^ BigInt(this.#links)', '')],
   },
   {
     name: 'tree check: the hash depends on the number of an ACL',
     killedBy: {
-      file: 'state/database/tree/tree-hasher.test.ts',
+      file: HASHER_TEST,
       name: 'the order of children and the numbers of ACLs do not count',
     },
     replacements: [replace(HASHER, 'hash = START;', 'hash = index;')],
@@ -90,13 +119,62 @@ export const TREE_CHECK_MUTANTS: readonly Mutant[] = [
   {
     name: 'tree check: each election postpones the next comparison',
     killedBy: checkTest('a leader that changes more often than the interval does not prevent the check'),
+    replacements: [replace(CHECK, 'Math.min(this.#nextRoundMs, nowMs + intervalMs)', 'nowMs + intervalMs')],
+  },
+  {
+    name: 'tree check: a new leader asks for hashes before its learners have joined',
+    killedBy: checkTest('a new leader with an overdue round waits for its learners, instead of a whole interval'),
+    replacements: [replace(CHECK, 'Math.max(dueMs, nowMs + JOIN_SHARE * intervalMs)', 'dueMs')],
+  },
+  {
+    name: 'tree check: a busy member hashes one slice in each step, and never finishes',
+    killedBy: checkTest('members whose steps are long finish their hashes before the next round'),
+    replacements: [replace(CHECK, 'round.advance(slices * ', 'round.advance(')],
+  },
+  {
+    name: 'tree check: the leader counts on an outvoted voter again in the next round',
+    killedBy: checkTest(
+      'the leader rejects a configuration that needs an outvoted voter, also before its connection has closed',
+    ),
+    replacements: [replace(CHECK, 'this.#round?.close();', 'this.#round?.close();\n    this.#outvoted.clear();')],
+  },
+  {
+    name: 'tree check: the hashes overtake a reconfiguration of the same step',
+    killedBy: checkTest(ACCEPTED_CONFIGURATION),
+    replacements: [replace(CHECK, 'this.#hasNewHashes = true;', 'this.#publish(this.#round);')],
+  },
+  {
+    name: 'tree check: the hashes overtake a reconfiguration that waits in a batch',
+    killedBy: checkTest(ACCEPTED_CONFIGURATION),
     replacements: [
-      replace(
-        CHECK,
-        'Math.min(this.#nextRoundMs, this.#step.nowMs + this.#settings.intervalMs)',
-        'this.#step.nowMs + this.#settings.intervalMs',
-      ),
+      replace('server/pipeline/services/leader-service.ts', 'if (this.#hasReconfigInBatch) return true;', ''),
     ],
+  },
+  {
+    name: 'tree check: a difference without a quorum is reported a round late',
+    killedBy: checkTest(UNDECIDED),
+    replacements: [replace(CHECK, 'hashes.size > this.#subscribers.size', 'false')],
+  },
+  {
+    name: 'tree check: a difference without a quorum is reported for ever',
+    killedBy: checkTest(UNDECIDED),
+    replacements: [replace(CHECK, 'nowMs >= this.#undecidedUntilMs', 'false')],
+  },
+  {
+    name: 'tree check: the files of an outvoted member are deleted at once',
+    killedBy: {
+      file: 'server/net/divergence.test.ts',
+      name: 'the files are deleted after a week, and the evidence stays',
+    },
+    replacements: [replace(DIVERGENCE, 'nowMs - movedAtMs < DIVERGED_KEPT_MS', 'movedAtMs === Infinity')],
+  },
+  {
+    name: 'tree check: an outvoted member cannot start if version-2 is a mount point',
+    killedBy: {
+      file: 'server/net/divergence.test.ts',
+      name: 'if version-2 is a mount point, the files stay on that volume, and are replaced and deleted there',
+    },
+    replacements: [replace(DIVERGENCE, ".code !== 'EBUSY'", ".code !== ''")],
   },
   {
     name: 'tree check: a learner joins a leader that has not offered it',

@@ -81,6 +81,8 @@ export class LeaderService implements QuorumService {
   readonly #proposals = new Fifo<Proposal>();
   readonly #batch = new EntryBatch();
   readonly #pacer: BatchPacer;
+  /** It is proposed in the step that prepared it. `TreeCheck` relies on that. */
+  #hasReconfigInBatch = false;
   #hasEnded = false;
   #isTransferringLeadership = false;
   #lastProposedZxid: Zxid;
@@ -270,6 +272,7 @@ export class LeaderService implements QuorumService {
     const batch = this.#batch;
     if (batch.length === 0) return false;
     const outstanding = this.#proposals.length - batch.length;
+    if (this.#hasReconfigInBatch) return true;
     return this.#isTransferringLeadership || this.#pacer.isDue(batch, outstanding, this.#step.nowMs);
   }
 
@@ -353,7 +356,11 @@ export class LeaderService implements QuorumService {
 
   #appendProposal(sessionId: SessionId, cxid: number, zxid: Zxid, txn: Txn, request: PendingRequest | undefined): void {
     const header: TxnHeader = { sessionId, cxid, zxid, timeMs: this.#step.wallMs, type: txn.type };
-    if (this.#batch.length === 0) this.#pacer.begin(this.#step.nowMs);
+    if (this.#batch.length === 0) {
+      this.#pacer.begin(this.#step.nowMs);
+      this.#hasReconfigInBatch = false;
+    }
+    if (txn.type === OpCode.reconfig) this.#hasReconfigInBatch = true;
     this.#batch.add(header, txn);
     this.#proposals.push({ header, txn, request });
   }

@@ -95,6 +95,19 @@ test('a difference is decided when an absent voter returns', () => {
   assert.deepEqual(outcomes(ensemble), ['outvoted', 'confirmed', 'confirmed']);
 });
 
+test('the leader reports a difference without a quorum once all have answered, and only while rounds show it', () => {
+  const ensemble = start(2, { observers: 1 });
+  flipBit(ensemble, 2);
+  ensemble.advance(1.1 * INTERVAL_MS);
+  for (let round = 0; round < 5; round++) {
+    assert.equal(ensemble.member(1).treeComparison()?.outcome, 'undecided');
+    ensemble.advance(INTERVAL_MS);
+  }
+  ensemble.crash(2);
+  ensemble.advance(INTERVAL_MS);
+  assert.deepEqual(outcomes(ensemble), [undefined]);
+});
+
 test('a voter that has left since it sent its hash outvotes no member', () => {
   const ensemble = start(3);
   flipBit(ensemble, 3);
@@ -131,11 +144,31 @@ test('the leader rejects a configuration that needs an outvoted voter, also befo
   flipBit(ensemble, 1);
   const step = odd.step.bind(odd);
   odd.step = (inputs, now) => step(inputs, now).filter(({ type }) => type !== 'outvoted');
-  ensemble.advance(1.1 * INTERVAL_MS);
+  // Into the next round, in which the leader has no hash of this voter.
+  ensemble.advance(2.1 * INTERVAL_MS);
   assert.equal(odd.treeComparison()?.outcome, 'outvoted');
   assert.equal(leader.learners().length, 2);
   assert.equal(errorOf(ensemble, client, remove(client, 2)), ReplyCode.newConfigNoQuorum);
   assert.equal(errorOf(ensemble, client, remove(client, 1)), ReplyCode.ok);
+});
+
+test('a voter stays if the leader has accepted a configuration that needs it just before its hash', () => {
+  const batchDelay = { outstandingMin: 8, delayMs: 50 };
+  const ensemble = start(3, { ...RECONFIGURABLE, batchDelay });
+  const client = ensemble.connectClient(3);
+  flipBit(ensemble, 1);
+  ensemble.pause(1);
+  ensemble.advance(1.2 * INTERVAL_MS);
+  ensemble.pause(3);
+  // As under load, a small batch waits for more writes.
+  batchDelay.outstandingMin = 0;
+  const removal = remove(client, 2);
+  ensemble.resume(1);
+  ensemble.advance(100);
+  ensemble.resume(3);
+  ensemble.advance(100);
+  assert.ok(ensemble.running.includes(1));
+  assert.equal(client.reply(removal)?.error, ReplyCode.ok);
 });
 
 test('a voter stays if a configuration in its log has no quorum without it', () => {
@@ -215,6 +248,29 @@ test('a leader that changes more often than the interval does not prevent the ch
   for (let round = 0; round < 6 && ensemble.running.length === 3; round++) {
     ensemble.input(ensemble.leader, { type: 'transferLeadership' });
     ensemble.advance(0.6 * INTERVAL_MS);
+  }
+  assert.deepEqual(ensemble.running, [2, 3]);
+});
+
+test('a new leader with an overdue round waits for its learners, instead of a whole interval', () => {
+  const ensemble = start(3);
+  flipBit(ensemble, 1);
+  ensemble.crash(3);
+  ensemble.nowMs += 2 * INTERVAL_MS;
+  ensemble.run();
+  ensemble.untilServing();
+  ensemble.advance(INTERVAL_MS / 2);
+  assert.equal(ensemble.member(ensemble.leader).treeComparison()?.outcome, 'undecided');
+});
+
+test('members whose steps are long finish their hashes before the next round', () => {
+  const ensemble = start(3, { treeCheck: { intervalMs: INTERVAL_MS, sliceBytes: 500 } });
+  const client = ensemble.connectClient(3);
+  for (let i = 0; i < 100; i++) send.create(client, `/n${i}`);
+  flipBit(ensemble, 1);
+  for (let step = 0; step < 100; step++, ensemble.nowMs += INTERVAL_MS / 50) {
+    for (const id of ensemble.running) ensemble.input(id, { type: 'tick' });
+    ensemble.run();
   }
   assert.deepEqual(ensemble.running, [2, 3]);
 });

@@ -15,9 +15,21 @@ const SLICE_INTERVAL_MS = 2;
 /** Less than a millisecond of work. */
 const SLICE_BYTES = 1024 * 1024;
 
-/** The least interval between two rounds grows with the tree, to more than 50 times the time that hashing takes. */
-const INTERVAL_PER_ZNODE_MS = 0.04;
+/** After a long step, a member hashes up to this many slices at once. Otherwise a busy one would not finish before the next round. */
+const SLICES_PER_STEP_MAX = 8;
+
+/**
+ * The least interval between two rounds grows with the tree, so that hashing takes less than 2 % of a core (`make bench-tree-check`).
+ * With 10 million znodes of 100 B, the interval and the hashing together stay below five minutes.
+ */
+const INTERVAL_PER_ZNODE_MS = 0.02;
 const INTERVAL_PER_BYTE_MS = 0.000_04;
+
+/** A new leader waits for this part of the interval, in which its learners join. */
+const JOIN_SHARE = 0.1;
+
+/** A difference that no round has shown for this many intervals is no longer reported: the other member has left, or was repaired. */
+const UNDECIDED_INTERVALS = 3;
 
 /** What the check needs to know from the ZAB peer. */
 export interface TreeCheckPeer {
@@ -42,7 +54,11 @@ export class TreeCheck {
   #isObserving = false;
   /** The learners or observers that take part, each with its hash in this round. */
   readonly #subscribers = new Map<LearnerConnection, bigint | undefined>();
+  /** On the leader: the learners that were sent a list which outvotes them. A later list or configuration does not bring their data back. */
+  readonly #outvoted = new Set<LearnerConnection>();
   #round: Round | undefined;
+  #hasNewHashes = false;
+  #undecidedUntilMs = Infinity;
   /** It outlasts roles: otherwise an ensemble with frequent elections would never compare. */
   #nextRoundMs = Infinity;
   #nextSliceMs = Infinity;
@@ -63,10 +79,13 @@ export class TreeCheck {
   changeRole(role: ZabRole): void {
     this.#dropRound();
     this.#subscribers.clear();
+    this.#outvoted.clear();
     this.#isLeading = role.state === 'leading' && role.serving;
     this.#isObserving = role.state === 'observing';
     if (this.#settings === undefined || role.state === 'looking' || !role.serving) return;
-    this.#nextRoundMs = Math.min(this.#nextRoundMs, this.#step.nowMs + this.#settings.intervalMs);
+    const [{ nowMs }, { intervalMs }] = [this.#step, this.#settings];
+    const dueMs = Math.min(this.#nextRoundMs, nowMs + intervalMs);
+    this.#nextRoundMs = Math.max(dueMs, nowMs + JOIN_SHARE * intervalMs);
     if ('leader' in role && role.leaderComparesTrees === true) {
       this.#step.emit({ type: 'sendToLeader', packet: packet(PacketType.treeCheckJoin, 0) });
     }
@@ -81,7 +100,8 @@ export class TreeCheck {
     else if (type !== PacketType.treeHashes) return false;
     else if (this.#isLeading && zxid === this.#round?.zxid) {
       this.#subscribers.set(connection, decodeTreeHashes(data).get(server));
-      this.#publish(this.#round);
+      this.#outvoted.delete(connection);
+      this.#hasNewHashes = true;
     }
     return true;
   }
@@ -102,26 +122,33 @@ export class TreeCheck {
     return true;
   }
 
-  /** Call it at the end of a step. By then, a leader has sent the commits of all that it has applied. */
+  /**
+   * Call it at the end of a step. By then, a leader has sent the commits of all that it has applied, and has proposed each
+   * reconfiguration that it has accepted. So a learner judges a list of hashes by the same configurations as the leader.
+   */
   advance(): void {
     const { nowMs } = this.#step;
+    if (this.#hasNewHashes && this.#round !== undefined) this.#publish(this.#round);
     if (this.#isLeading && nowMs >= this.#nextRoundMs) this.#requestHashes();
-    const round = this.#round;
-    if (round === undefined || nowMs < this.#nextSliceMs) return;
-    round.advance(this.#settings?.sliceBytes ?? SLICE_BYTES);
+    if (this.last?.outcome === 'undecided' && nowMs >= this.#undecidedUntilMs) this.last = undefined;
+    if (this.#round !== undefined && nowMs >= this.#nextSliceMs) this.#hashSlice(this.#round);
+  }
+
+  /** On the leader: whether this learner is about to drop its data, although it is still connected. */
+  isOutvoted(connection: LearnerConnection): boolean {
+    return this.#outvoted.has(connection);
+  }
+
+  #hashSlice(round: Round): void {
+    const { nowMs } = this.#step;
+    const slices = Math.min(1 + Math.floor((nowMs - this.#nextSliceMs) / SLICE_INTERVAL_MS), SLICES_PER_STEP_MAX);
+    round.advance(slices * (this.#settings?.sliceBytes ?? SLICE_BYTES));
     this.#nextSliceMs = round.ownHash === undefined ? nowMs + SLICE_INTERVAL_MS : Infinity;
     if (round.ownHash === undefined) return;
     if (this.#isLeading) return this.#publish(round);
     const data = encodeTreeHashes(new Map([[this.#serverId, round.ownHash]]));
     this.#step.emit({ type: 'sendToLeader', packet: packet(PacketType.treeHashes, round.zxid, data) });
     this.#decideAsLearner(round);
-  }
-
-  /** On the leader: whether this learner is about to drop its data, although it is still connected. */
-  isOutvoted(connection: LearnerConnection): boolean {
-    const hash = this.#subscribers.get(connection);
-    const agreed = this.#round?.agreedHash(this.#peer.isQuorum);
-    return hash !== undefined && agreed !== undefined && hash !== agreed;
   }
 
   /**
@@ -144,11 +171,14 @@ export class TreeCheck {
     this.#nextSliceMs = this.#step.nowMs;
   }
 
-  #endRound(): void {
-    const intervalMs = this.#settings?.intervalMs ?? Infinity;
+  get #intervalMs(): number {
     const { znodeCount, dataBytes } = this.#database;
     const intervalMinMs = znodeCount * INTERVAL_PER_ZNODE_MS + dataBytes * INTERVAL_PER_BYTE_MS;
-    this.#nextRoundMs = this.#step.nowMs + Math.max(intervalMs, intervalMinMs);
+    return Math.max(this.#settings?.intervalMs ?? Infinity, intervalMinMs);
+  }
+
+  #endRound(): void {
+    this.#nextRoundMs = this.#step.nowMs + this.#intervalMs;
     this.#report(this.#round?.giveUp());
     this.#dropRound();
   }
@@ -156,6 +186,7 @@ export class TreeCheck {
   #dropRound(): void {
     this.#round?.close();
     this.#round = undefined;
+    this.#hasNewHashes = false;
     this.#nextSliceMs = Infinity;
   }
 
@@ -168,8 +199,14 @@ export class TreeCheck {
       if (hash !== undefined) hashes.set(serverId, hash);
     }
     round.hashes = hashes;
+    this.#hasNewHashes = false;
     this.#sendToSubscribers(packet(PacketType.treeHashes, round.zxid, encodeTreeHashes(hashes)));
+    const agreed = round.agreedHash(this.#peer.isQuorum);
+    for (const [connection, hash] of this.#subscribers) {
+      if (hash !== undefined && agreed !== undefined && hash !== agreed) this.#outvoted.add(connection);
+    }
     this.#report(round.decide(this.#peer.isQuorum));
+    if (hashes.size > this.#subscribers.size) this.#report(round.giveUp());
   }
 
   #sendToSubscribers(sent: QuorumPacket): void {
@@ -184,6 +221,7 @@ export class TreeCheck {
     this.last = comparison;
     if (comparison.outcome === 'confirmed') this.#step.counts.treesConfirmed++;
     if (comparison.outcome !== 'undecided') return;
+    this.#undecidedUntilMs = this.#step.nowMs + UNDECIDED_INTERVALS * this.#intervalMs;
     this.#step.log('warn', 'the trees of the members differ, and no quorum agrees on one; all members keep serving', {
       evidence: describeHashes(comparison),
     });
