@@ -20,6 +20,10 @@ const WATCH_MEMORY_FRACTION = 1 / 8;
 /** The same for znodes (dataMebibytesMax). A member holds them twice while it receives a snapshot. */
 const DATA_MEMORY_FRACTION = 1 / 4;
 
+/** The same for requests that wait. A few of the largest size always fit. */
+const WAITING_MEMORY_FRACTION = 1 / 8;
+const WAITING_FRAMES_MIN = 4;
+
 /** A server without a quorum becomes read-only after a tick, but not before this time. An election is usually faster. */
 const READ_ONLY_AFTER_MIN_MS = 2000;
 
@@ -52,6 +56,10 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
     snapshotEveryTransactions: config.snapshotEveryTransactions,
     snapshotEveryBytes: Math.min(config.snapshotEveryBytes, logBytesMax(config)),
     watchBytesMax: config.watchBytesMax ?? memoryBytes() * WATCH_MEMORY_FRACTION,
+    waitingBytesMax: Math.max(
+      Math.floor(memoryBytes() * WAITING_MEMORY_FRACTION),
+      WAITING_FRAMES_MIN * config.frameBytesMax,
+    ),
     sizeBytesMax:
       config.sizeBytesMax === 0 ? undefined : (config.sizeBytesMax ?? Math.floor(memoryBytes() * DATA_MEMORY_FRACTION)),
     logins: { ...config.logins, users: loadUsers(config, logger) },

@@ -33,6 +33,7 @@ export type CloseCode =
   | 'tooManyWatches'
   | 'tooManyConnect'
   | 'tooManyLargeRequests'
+  | 'tooManyWaitingRequests'
   | 'requestOverdue';
 
 export interface CloseReason {

@@ -39,6 +39,8 @@ export interface MemberConfig {
    * undefined.
    */
   readonly watchBytesMax?: number;
+  /** The memory of the requests that wait, of all clients together. Unlimited if undefined. */
+  readonly waitingBytesMax?: number;
   /** As the leader, this member rejects writes that would raise {@link MemberStatus.sizeBytes} above this. Unlimited if undefined. */
   readonly sizeBytesMax?: number | undefined;
   readonly skipAcl: boolean;

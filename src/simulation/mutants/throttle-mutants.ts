@@ -2,6 +2,10 @@ import { replace } from './mutant.ts';
 import type { Mutant, TestName } from './mutant.ts';
 
 const FAIR_SHARES = 'server/pipeline/clients/fair-shares.ts';
+const BACKPRESSURE = 'server/pipeline/clients/client-backpressure.ts';
+
+const WAITING_MEMORY =
+  'if the waiting requests of all clients take too much memory, the clients with the most are closed';
 
 function fairSharesTest(name: string): TestName {
   return { file: 'server/pipeline/clients/fair-shares.test.ts', name };
@@ -13,11 +17,7 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     name: 'a request overtakes an earlier one of the same client that has to wait',
     killedBy: 'throttling',
     replacements: [
-      replace(
-        'server/pipeline/clients/client-backpressure.ts',
-        'if (!client.isPaused) {',
-        'if (!client.isPaused || this.#throttle.waiting.has(client)) {',
-      ),
+      replace(BACKPRESSURE, 'if (!client.isPaused) {', 'if (!client.isPaused || this.#throttle.waiting.has(client)) {'),
     ],
   },
   {
@@ -39,7 +39,7 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'server/pipeline/clients/client-backpressure.ts',
+        BACKPRESSURE,
         '(!client.isBehind || client.pendingRequests.length > 0)',
         'client.pendingRequests.length > 0',
       ),
@@ -50,7 +50,7 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     killedBy: 'throttling',
     replacements: [
       replace(
-        'server/pipeline/clients/client-backpressure.ts',
+        BACKPRESSURE,
         'if (!client.isPaused) {',
         'if (!client.isPaused || (this.#shares.waiting.has(client) && frame.length < 40)) {',
       ),
@@ -89,6 +89,26 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
       'a client gets a thousand short reads in a step, and is named if it keeps asking for more',
     ),
     replacements: [replace('server/pipeline/clients/request-order.ts', 'client.readsInStep++;', '')],
+  },
+  {
+    name: 'fair shares: the waiting requests of all clients have no bound',
+    killedBy: fairSharesTest(WAITING_MEMORY),
+    replacements: [replace(BACKPRESSURE, 'if (this.#deferredBytes <= bytesMax) return;', 'return;')],
+  },
+  {
+    name: 'fair shares: the waiting requests of a closed client count for ever',
+    killedBy: fairSharesTest(WAITING_MEMORY),
+    replacements: [replace(BACKPRESSURE, 'this.#countDeferred(client, -client.deferredBytes);', '')],
+  },
+  {
+    name: 'fair shares: the clients with the fewest waiting requests are closed',
+    killedBy: fairSharesTest(WAITING_MEMORY),
+    replacements: [replace(BACKPRESSURE, 'b.deferredBytes - a.deferredBytes', 'a.deferredBytes - b.deferredBytes')],
+  },
+  {
+    name: 'fair shares: long reads behind a write have no bound in bytes',
+    killedBy: fairSharesTest('long reads behind a write wait as frames, whose bytes are bounded'),
+    replacements: [replace(FAIR_SHARES, '!this.#mustDeferRead(client, frame)', 'true')],
   },
   {
     name: 'any number of clients connects at once',

@@ -1,5 +1,5 @@
 import type { Step } from '../step.ts';
-import type { Client, DeferredFrame } from './client.ts';
+import type { Client, CloseClient, DeferredFrame } from './client.ts';
 import type { FairShares } from './fair-shares.ts';
 import type { GreedyClients } from './greedy-clients.ts';
 import type { RequestThrottle } from './request-throttle.ts';
@@ -20,6 +20,9 @@ const DEFERRED_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The memory of a waiting frame besides its bytes. */
 const DEFERRED_FRAME_BYTES = 256;
+
+/** Closing clients frees this much more than the limit demands, so that a flood does not sort them in every step. */
+const SHED_SHARE = 1 / 8;
 
 /** What {@link ClientBackpressure} does with frames. */
 export interface FrameHandler {
@@ -48,6 +51,8 @@ export class ClientBackpressure {
   readonly #handler: FrameHandler;
   readonly #finished: (client: Client) => void;
   readonly #paused = new Set<Client>();
+  /** Of all clients. */
+  #deferredBytes = 0;
 
   /** @param finished Called when all frames of a disconnected client are processed. */
   constructor(
@@ -80,7 +85,7 @@ export class ClientBackpressure {
     }
     // A frame that waits for long must not keep the memory that it shares with the requests of other clients.
     client.deferredFrames.push({ frame: client.isBehind ? frame.slice() : frame, sinceMs: this.#step.nowMs });
-    client.deferredBytes += DEFERRED_FRAME_BYTES + frame.length;
+    this.#countDeferred(client, DEFERRED_FRAME_BYTES + frame.length);
     this.#updateSocket(client);
   }
 
@@ -130,6 +135,21 @@ export class ClientBackpressure {
     }
   }
 
+  /**
+   * Closes the clients with the most waiting frames if those of all clients take more than `bytesMax`. Pausing cannot bound them: a frame
+   * is known to wait only once it is read, and to read from no socket would delay every client.
+   */
+  shedAbove(bytesMax: number, close: CloseClient): void {
+    if (this.#deferredBytes <= bytesMax) return;
+    for (const client of [...this.#paused].sort((a, b) => b.deferredBytes - a.deferredBytes)) {
+      if (this.#deferredBytes <= bytesMax * (1 - SHED_SHARE)) return;
+      const text =
+        `the waiting requests of all clients exceed ${bytesMax} bytes, and this client has the most (${client.deferredBytes} bytes); ` +
+        'send fewer requests at once, or raise the memory of the server';
+      close(client, { code: 'tooManyWaitingRequests', text });
+    }
+  }
+
   /** The clients that are paused now. */
   get pausedClients(): Iterable<Client> {
     return this.#paused;
@@ -146,6 +166,7 @@ export class ClientBackpressure {
   /** Removes a client whose connection is closed. */
   remove(client: Client): void {
     client.deferredFrames.clear();
+    this.#countDeferred(client, -client.deferredBytes);
     this.#paused.delete(client);
     this.#throttle.remove(client);
     this.#shares.remove(client);
@@ -166,11 +187,16 @@ export class ClientBackpressure {
       if (!this.#shares.admit(client, next.frame)) return;
       this.#greedy.endWait(client);
       client.deferredFrames.shift();
-      client.deferredBytes -= DEFERRED_FRAME_BYTES + next.frame.length;
+      this.#countDeferred(client, -(DEFERRED_FRAME_BYTES + next.frame.length));
       this.#handler.processLate(client, next);
       // Closing the client has removed its deferred frames.
       if (client.phase === 'closed') return;
     }
+  }
+
+  #countDeferred(client: Client, bytes: number): void {
+    client.deferredBytes += bytes;
+    this.#deferredBytes += bytes;
   }
 
   #resume(client: Client): void {

@@ -50,6 +50,7 @@ export class Clients {
   readonly #opener: SessionOpener;
   readonly #router: RequestRouter;
   readonly #timeouts: ClientTimeouts;
+  readonly #close: CloseClient = (client, reason) => this.close(client, reason);
   #framesReceived = 0;
 
   constructor(
@@ -67,7 +68,7 @@ export class Clients {
     this.#database = database;
     this.#step = step;
     this.#replies = replies;
-    const close: CloseClient = (client, reason) => this.close(client, reason);
+    const close = this.#close;
     const limitLog = new LimitLog(step);
     const expiry = new ExpiryQueue<Client>(config.zab.tickTimeMs);
     const heavyWrites = new HeavyWrites(config.heavyBytesMax ?? HEAVY_BYTES_MAX);
@@ -295,9 +296,10 @@ export class Clients {
     return this.#backpressure.canAdmitWaiting;
   }
 
-  /** Continues with the clients and requests that had to wait, as far as the limits allow. */
+  /** Continues with the clients and requests that had to wait, as far as the limits allow, and bounds the memory of the others. */
   admitWaiting(): void {
     this.#backpressure.admitWaiting();
+    this.#backpressure.shedAbove(this.#config.waitingBytesMax ?? Infinity, this.#close);
     if (this.#router.service !== undefined) this.#opener.admitWaiting(this.#router.service);
   }
 

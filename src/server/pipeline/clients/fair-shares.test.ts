@@ -318,3 +318,33 @@ test('with any mix of requests, limits and disconnects, every request is answere
     assert.deepEqual([connected, outstandingRequests], [4, 0], `seed ${seed}`);
   }
 });
+
+test('if the waiting requests of all clients take too much memory, the clients with the most are closed', () => {
+  const { ensemble, connect, greedy, other, admitted } = start({ waitingBytesMax: 500_000 });
+  const clients = [other, greedy, connect(), connect()];
+  const counts = [2, 30, 20, 20];
+  // Twice, because the memory of closed clients and of processed requests must be released.
+  for (let round = 0; round < 2; round++) {
+    const writes: number[] = [];
+    admitted(() => writes.push(...clients.map((client, at) => flood(client, counts[at] ?? 0, LARGE).at(-1) ?? 0)));
+    ensemble.advance(1000);
+    assert.deepEqual(
+      clients.map((client, at) => client.reply(writes[at] ?? 0)?.error),
+      [ReplyCode.ok, undefined, ReplyCode.ok, ReplyCode.ok],
+    );
+    assert.match(clients[1]?.closeReason ?? '', /waiting requests of all clients exceed 500000 bytes/);
+    clients[1] = connect();
+  }
+});
+
+test('long reads behind a write wait as frames, whose bytes are bounded', () => {
+  const { ensemble, greedy, admitted } = start();
+  const reads: number[] = [];
+  const outstanding = admitted(() => {
+    flood(greedy, 1);
+    for (let i = 0; i < 10; i++) reads.push(send.exists(greedy, `/${LARGE}`));
+  });
+  assert.equal(outstanding, 1);
+  ensemble.advance(100);
+  assert.ok(reads.every((xid) => greedy.reply(xid)?.error === ReplyCode.noNode));
+});

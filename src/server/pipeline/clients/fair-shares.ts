@@ -128,7 +128,8 @@ export class FairShares {
 
   #admitHeavy(client: Client, frame: Uint8Array): boolean {
     const kind = requestKind(readRequestType(frame));
-    if (client.phase !== 'open' || (kind !== 'write' && kind !== 'sync')) return true;
+    if (client.phase !== 'open' || kind === 'unknown') return true;
+    if (kind === 'read') return !this.#mustDeferRead(client, frame);
     if (client === this.#turn || (this.#waiting.size === 0 && this.#hasRoomForHeavyWrite)) {
       this.#turn = undefined;
       return true;
@@ -138,6 +139,11 @@ export class FairShares {
     const cause = client.eventBytesPerWrite > frame.length ? 'watchEvents' : 'writeBytes';
     if (this.#isContended) this.#greedy.beginWait(client, cause, client.heavyBytes, this.#load.heavyWrites.bytesMax);
     return false;
+  }
+
+  /** Behind a write, a long read would be outstanding, where only its number counts. As a waiting frame, its bytes count. */
+  #mustDeferRead({ pendingRequests, isDisconnected }: Client, frame: Uint8Array): boolean {
+    return frame.length > this.#load.heavyWrites.lightBytesMax && pendingRequests.length > 0 && !isDisconnected;
   }
 
   get #hasRoomForHeavyWrite(): boolean {

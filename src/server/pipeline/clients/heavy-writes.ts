@@ -16,12 +16,12 @@ const LIGHT_WRITES_IN_LIMIT = 256;
 export class HeavyWrites {
   /** Further heavy writes wait from this weight on. */
   readonly bytesMax: number;
-  readonly #lightBytesMax: number;
+  readonly lightBytesMax: number;
   #bytes = 0;
 
   constructor(bytesMax: number) {
     this.bytesMax = bytesMax;
-    this.#lightBytesMax = Math.floor(bytesMax / LIGHT_WRITES_IN_LIMIT);
+    this.lightBytesMax = Math.floor(bytesMax / LIGHT_WRITES_IN_LIMIT);
   }
 
   /** Includes the writes of closed connections: a client must not get a new share by reconnecting. */
@@ -31,7 +31,7 @@ export class HeavyWrites {
 
   /** Whether this frame is heavy if it is a write. */
   isHeavy(client: Client, frame: Uint8Array): boolean {
-    return frame.length + client.eventBytesPerWrite > this.#lightBytesMax;
+    return frame.length + client.eventBytesPerWrite > this.lightBytesMax;
   }
 
   add(request: PendingRequest): void {
