@@ -15,6 +15,7 @@ const XID_OFFSET = 4;
 const ERROR_OFFSET = 16;
 const HEADER_BYTES = 20;
 const PING_XID = -2;
+const PERSISTENT_RECURSIVE = 1;
 const CONNECTING_MAX = 100;
 const SLAB_BYTES = 1024 * 1024;
 /** Length of a Stat, which the reply to a multi contains for each setData. */
@@ -28,6 +29,7 @@ interface SlotRequest {
 
 const spec = JSON.parse(process.argv[2] ?? '') as LoadSpec;
 const data = Buffer.alloc(spec.payloadBytes, 'x');
+const znodesPerSession = spec.hasOneZnode === true ? 1 : spec.outstanding;
 const latenciesUs = createHistogram();
 const input = Buffer.alloc(SLAB_BYTES);
 /** The requests that the current read has triggered. */
@@ -66,7 +68,8 @@ class LoadSession {
   #headerBytes = 0;
   /** The bytes of the current reply, after its header, that have not arrived yet. */
   #missingBytes = 0;
-  #isPing = false;
+  /** The current frame is the reply to a ping, or a watch event. */
+  #isUnnumbered = false;
   #isOpen = false;
   /** Set while a request of the preparation is outstanding. */
   #onPrepared: (() => void) | undefined;
@@ -84,14 +87,24 @@ class LoadSession {
 
   /** Opens the session and creates the znodes of its slots. */
   async prepare(): Promise<void> {
+    await this.#open();
+    for (let slot = 0; slot < spec.outstanding; slot++) {
+      if (slot < znodesPerSession) await this.#exchange(requestFrame(1, this.#creation(slot)));
+      this.#requests.push(this.#requestsOf(slot));
+    }
+  }
+
+  /** In place of {@link prepare} and {@link start}. */
+  async watch(): Promise<void> {
+    await this.#open();
+    await this.#exchange(requestFrame(1, { op: 'addWatch', path: spec.root, mode: PERSISTENT_RECURSIVE }));
+  }
+
+  async #open(): Promise<void> {
     await this.#exchange(
       new JuteWriter().int(0).long(0n).int(40_000).long(0n).buffer(Buffer.alloc(16)).bool(false).frame(),
     );
     this.#isOpen = true;
-    for (let slot = 0; slot < spec.outstanding; slot++) {
-      await this.#exchange(requestFrame(1, this.#creation(slot)));
-      this.#requests.push(this.#requestsOf(slot));
-    }
   }
 
   /** Sends the first request of each slot. Each reply triggers the next request. */
@@ -112,7 +125,7 @@ class LoadSession {
   }
 
   #pathOf(slot: number): string {
-    return `${spec.root}/${this.#number}-${slot % spec.outstanding}`;
+    return `${spec.root}/${this.#number}-${slot % znodesPerSession}`;
   }
 
   #creation(slot: number): Operation {
@@ -179,7 +192,7 @@ class LoadSession {
       const skipped = Math.min(this.#missingBytes, bytes - offset);
       offset += skipped;
       this.#missingBytes -= skipped;
-      if (this.#missingBytes > 0 || this.#isPing) continue;
+      if (this.#missingBytes > 0 || this.#isUnnumbered) continue;
       if (this.#onPrepared === undefined) {
         const slot = this.#slot;
         this.#slot = (slot + 1) % spec.outstanding;
@@ -199,8 +212,8 @@ class LoadSession {
     this.#missingBytes = frameBytes - HEADER_BYTES;
     // The reply to the connect request has another header.
     if (!this.#isOpen) return;
-    this.#isPing = bytes.readInt32BE(start + XID_OFFSET) === PING_XID;
-    if (this.#isPing) return;
+    this.#isUnnumbered = bytes.readInt32BE(start + XID_OFFSET) < 0;
+    if (this.#isUnnumbered) return;
     const error = bytes.readInt32BE(start + ERROR_OFFSET);
     if (error !== 0) throw new Error(`a request below ${spec.root} failed with error ${error}`);
     if (frameBytes < (this.#replyBytesMin[this.#slot] ?? 0)) throw new Error('a reply is too short');
@@ -218,6 +231,7 @@ const prepareSessions = async (): Promise<void> => {
   }
 };
 await Promise.all(Array.from({ length: CONNECTING_MAX }, prepareSessions));
+await Promise.all(Array.from({ length: spec.watchers ?? 0 }, (_, number) => new LoadSession(number).watch()));
 clearInterval(pings);
 for (const session of sessions) session.start();
 

@@ -23,6 +23,10 @@ export interface LoadShape {
   readonly sessions: number;
   /** Outstanding requests per session. */
   readonly outstanding: number;
+  /** Whether all requests of a session use one znode, instead of one each. Only for `mixed`, with our generator. */
+  readonly hasOneZnode?: boolean;
+  /** Further sessions, which only receive an event for each write. They do not ping, so they last 40 s. Only for our generator. */
+  readonly watchers?: number;
 }
 
 /** Our generator, go-zookeeper, or the Go client of etcd. */

@@ -1,14 +1,12 @@
-import { execFileSync } from 'node:child_process';
-import { existsSync } from 'node:fs';
-import { cp, mkdtemp, rm, symlink } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { Ensemble } from '../support/ensemble.ts';
+import { bundleOf } from './commit-bundle.ts';
 import { Load, type LoadWindow } from './load.ts';
 import { residentMib } from './process-usage.ts';
-import { median, percent, RESULTS_FOLDER, round } from './figures.ts';
+import { median, percent, round } from './figures.ts';
 import { pidsOf, serverSettings, targetOf } from './servers.ts';
 import { MAIN_LOADS, OTHER_LOADS, type NamedLoad } from './workloads.ts';
 
@@ -31,27 +29,6 @@ const REPOSITORY = join(import.meta.dirname, '../..');
 const SETTLE_MS = 100;
 
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
-const run = (cwd: string, program: string, ...args: string[]): string =>
-  execFileSync(program, args, { cwd, encoding: 'utf8' }).trim();
-
-/** Builds a commit with the installed packages, unless .cache has its bundle. Returns the path of the server's bundle. */
-async function bundleOf(revision: string): Promise<string> {
-  const commit = run(REPOSITORY, 'git', 'rev-parse', '--verify', '--end-of-options', `${revision}^{commit}`);
-  const dist = join(RESULTS_FOLDER, commit);
-  const bundle = join(dist, 'server.mjs');
-  if (existsSync(bundle)) return bundle;
-  const folder = await mkdtemp(join(tmpdir(), 'zabkeeper-base-'));
-  try {
-    run(REPOSITORY, 'git', 'archive', `--output=${join(folder, 'sources.tar')}`, commit);
-    run(folder, 'tar', '-xf', 'sources.tar');
-    await symlink(join(REPOSITORY, 'node_modules'), join(folder, 'node_modules'));
-    run(folder, process.execPath, 'src/tools/build.ts');
-    await cp(join(folder, 'dist'), dist, { recursive: true });
-    return bundle;
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
-}
 
 /** The windows of each ensemble. Only one load runs at a time, in the order A B B A, so that a drift hits both alike. */
 async function alternate(ensembles: readonly Ensemble[], shape: NamedLoad): Promise<LoadWindow[][]> {

@@ -2,17 +2,21 @@ import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { after, before, describe, it } from 'node:test';
+import { after, before, describe, it, type TestContext } from 'node:test';
 import type { Browser } from 'playwright-core';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
+import type { AdminStatus, Sickness } from '../../src/common/admin-api.ts';
 import { IdleSessions } from '../bench/idle-sessions.ts';
 import { ConsoleUnderTest, launchBrowser } from '../console/browser.ts';
 import { Workload } from '../console/workload.ts';
 import type { BackgroundScript } from '../suites/support/client-pod.ts';
 import { archivedSettings, Archiver } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
+import type { Member } from '../support/member.ts';
 import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
@@ -32,6 +36,18 @@ after(() => browser.close());
 
 function startConsole({ connectString }: Ensemble, ...options: string[]): Promise<ConsoleUnderTest> {
   return ConsoleUnderTest.start(browser, nodeCommand('zabctl', ['--server', connectString, 'console', ...options]));
+}
+
+/** An admin port that answers with the status of a member and these further fields. Returns its number. */
+async function serveStatus(t: TestContext, { spec }: Member, fields: Partial<AdminStatus> = {}): Promise<number> {
+  const server = createServer((_, response) => {
+    void fetch(`http://127.0.0.1:${spec.ports.admin}/status`)
+      .then(async (real) => response.end(JSON.stringify({ ...((await real.json()) as AdminStatus), ...fields })))
+      .catch(() => response.destroy());
+  });
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  t.after(() => server.close());
+  return (server.address() as AddressInfo).port;
 }
 
 describe('zabkeeper', () => {
@@ -127,6 +143,38 @@ describe('zabkeeper', () => {
       }),
     );
     await Promise.all([greedy.drop(), other.drop()]);
+  });
+
+  it('marks a sick and a diverged member with the evidence, and does not read from the sick one', async (t) => {
+    const [[sick, diverged], leader] = [await ensemble.followers(), await ensemble.leader()];
+    assert.ok(sick !== undefined && diverged !== undefined);
+    // `lasting-faults` and `tree-check` show that real faults lead to these fields.
+    const sickness = { cause: 'slowReplies', evidence: 'it replied 900 ms late' } as const;
+    const sickFields: { sickness?: Sickness } = { sickness };
+    const divergence = { atMs: Date.now(), zxid: '0x5', hashes: { 1: 'a1', 2: 'b2', 3: 'b2' } };
+    const fields = new Map<Member, Partial<AdminStatus>>([
+      [sick, sickFields],
+      [diverged, { divergence }],
+    ]);
+    const ports = await Promise.all(ensemble.members.map((member) => serveStatus(t, member, fields.get(member))));
+    const marked = await startConsole(ensemble, '--admin', ports.join(','));
+    t.after(() => marked.stop());
+    const cardOf = ({ clientPort }: Member) => marked.card(`:${clientPort}`);
+    await marked.open('');
+    await marked.shows(/Degraded .*2 of 3 members serve/);
+    await marked.shows(/follower sick it replied 900 ms late\. It has shed its clients.* Lag \d/, cardOf(sick));
+    await marked.shows(
+      /follower diverged On .*UTC, .*at zxid 0x5, server 1 has hash a1, server 2 has hash b2/,
+      cardOf(diverged),
+    );
+    await marked.shows(/leader Clients/, cardOf(leader));
+    await marked.checkAppearance('sick');
+    await marked.open('tree');
+    await marked.shows(new RegExp(`:${diverged.clientPort}`));
+    delete sickFields.sickness;
+    await marked.open('');
+    await marked.shows(/Serving .*3 of 3 members serve/);
+    await marked.shows(/follower Clients/, cardOf(sick));
   });
 
   it('is used with the keyboard alone: search, znode, format and back', async () => {

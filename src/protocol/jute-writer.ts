@@ -2,7 +2,9 @@ import { assert } from '../common/errors.ts';
 import { utf8LengthMax, writeUtf8 } from '../common/utf8.ts';
 
 const WORD = 0x1_0000_0000;
-const RECYCLED_BYTES_MAX = 1024 * 1024;
+
+/** A step with a client's full share of large values fits. New buffers in each such step would cause several full collections a second. */
+const RECYCLED_BYTES_MAX = 4 * 1024 * 1024;
 
 /**
  * Writes jute, see `JuteReader`. The buffer grows as needed, and `reset` reuses it, so one writer can encode many

@@ -75,18 +75,23 @@ export class Ensemble {
   }
 }
 
-export function isServing({ role }: MemberView): boolean {
+function isInQuorum({ role }: MemberView): boolean {
   return role !== 'looking' && role !== 'unreachable';
 }
 
+/** A sick member can stay in the quorum, but it accepts no clients. */
+export function isServing(view: MemberView): boolean {
+  return isInQuorum(view) && view.sickness === undefined;
+}
+
 function healthOf(members: readonly MemberView[]): EnsembleView['health'] {
-  if (members.some(isServing)) return members.every(isServing) ? 'serving' : 'degraded';
+  if (members.some(isInQuorum)) return members.every(isServing) ? 'serving' : 'degraded';
   return members.some(({ role }) => role === 'looking') ? 'noQuorum' : 'unreachable';
 }
 
 /** Without the leader's own count it is an estimate: the two zxids were read at slightly different times. */
 function lagOf({ view, admin }: MemberStatus, leader: MemberStatus | undefined): number | undefined {
-  if (leader === undefined || !isServing(view)) return undefined;
+  if (leader === undefined || !isInQuorum(view)) return undefined;
   const counted = leader.admin?.learners?.find(({ id }) => id === admin?.serverId)?.lag;
   const [own, newest] = [Number(view.zxid), Number(leader.view.zxid)];
   return counted ?? (epochOf(own) === epochOf(newest) ? Math.max(0, newest - own) : undefined);

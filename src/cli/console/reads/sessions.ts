@@ -152,7 +152,7 @@ export class Sessions {
     const failures: { name: string; reason: string }[] = [];
     const askOne = async ({ member, view }: Awaited<ReturnType<Ensemble['statuses']>>[number]): Promise<void> => {
       try {
-        if (!isServing(view)) throw new Outage(`the member is ${view.role}`);
+        if (!isServing(view)) throw new Outage(`the member is ${view.sickness === undefined ? view.role : 'sick'}`);
         answers.push({ member, answer: await ask(member), atMs: Date.now() });
       } catch (error) {
         failures.push({ name: member.name, reason: reasonOf(error) });
