@@ -59,6 +59,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/pods',
     'guide/tls',
     'guide/scale',
+    'guide/placement',
     'guide/secure-clients',
     'guide/kerberos',
     'guide/external-access',

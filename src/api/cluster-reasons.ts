@@ -252,6 +252,10 @@ export const CLUSTER_REASONS = {
 
   // The manifest changed.
   Updating: working('Updating', 'Members are restarted one at a time, the leader last, to match the current manifest.'),
+  UpdateQueued: waiting(
+    'Updating',
+    'A new operator updates a limited number of ensembles at a time, and this one waits for its turn. All members serve.',
+  ),
   SecuringSessions: waiting(
     'Updating',
     'An ensemble of version 0.1 changes to secret session passwords. The last restart waits for the longest session timeout, so that every client has reconnected.',
@@ -445,6 +449,7 @@ export const HEALTHY_REASONS = {
   EnsembleFormed: 'The ensemble has been formed. This is final.',
   NoUnexpectedAbsence: 'Every member serves, or the operator itself stopped it and starts it again.',
   UpToDate: 'Every pod matches the current manifest.',
+  UpdateScheduled: 'A new operator has an update for the members, which waits for the maintenance window.',
   AtDesiredScale: 'The ensemble has the members that the manifest asks for.',
   CertificatesCurrent: 'Members use mutual TLS with current certificates.',
   TlsDisabled: 'spec.tls.enabled is false: members do not authenticate each other.',
@@ -475,7 +480,12 @@ export const EVENT_REASONS = {
   MemberReplaced: 'The pod of a member that did not serve is replaced to match the manifest.',
   MemberRestarting: 'A member is restarted to match the manifest.',
   MembersOrphaned: 'The cluster was deleted with --cascade=orphan: its members keep running without the operator.',
+  MovingClients: 'Members with more than their share of the clients disconnect a few at a time. The sessions continue.',
+  MovingLeader: 'The leader is asked to hand over to a voter in a zone that spec.placement.leaderZones prefers.',
   NoMemoryLimit: 'spec.resources replaces all defaults, and has no memory limit. Set spec.resources.limits.memory.',
+  NoVoterInLeaderZones: 'No voter runs in a zone of spec.placement.leaderZones. Correct the names, or spec.scheduling.',
+  VotersConcentrated:
+    'One node or zone has a majority of the voters although there are others. Its failure would stop the ensemble.',
   TreesDiffer:
     'The trees of the members differ, and no quorum agrees on one, so all keep serving. See the runbook of the alert ZabkeeperTreesDiffer.',
   VolumeDeleted: 'A volume is deleted, as the manifest asks.',

@@ -4,10 +4,12 @@ import { bootstrap } from './bootstrap.ts';
 import { rule, validated } from './cel.ts';
 import { conditionList, uniqueItems, objectName, quantity, timestamp } from './common-schemas.ts';
 import { clientAuthentication, listeners } from './listeners.ts';
+import { maintenanceWindow, pendingUpdateStatus } from './maintenance.ts';
 import { memberConfig } from './member-config.ts';
 import { multiCluster } from './multi-cluster.ts';
 import { networkPolicy } from './network-policy.ts';
 import type { KubeObject, ResourceType } from './objects.ts';
+import { balancingStatus, placementSpec } from './placement.ts';
 import { podExtensions } from './pod-extensions.ts';
 import { jobsSpec } from './jobs.ts';
 import { podAnnotations, podLabels, podResources } from './pods.ts';
@@ -206,6 +208,12 @@ export const coordinationClusterSpec = z.object({
     .describe('How many ticks a member may be without contact to its leader (syncLimit in zoo.cfg).')
     .meta(validated(rule('self >= 1 && self <= 10000', 'syncLimitTicks must be between 1 and 10000 ticks'))),
   scheduling: scheduling.prefault({}).describe('Where the pods may run.'),
+  placement: placementSpec,
+  maintenanceWindow: maintenanceWindow
+    .optional()
+    .describe(
+      'When an upgrade of the operator may begin to restart the members. Changes of the manifest and repairs do not wait. Default: at once.',
+    ),
   podLabels,
   podAnnotations,
   ...podExtensions,
@@ -373,6 +381,12 @@ export const coordinationClusterStatus = z
       .describe(
         'The operation for which the operator stops and starts members. Members that are absent because of it are not a fault.',
       ),
+    operator: z.string().optional().describe('The version and the default image of the operator that wrote this.'),
+    pendingUpdate: pendingUpdateStatus.optional().describe('An update that a new operator has yet to begin.'),
+    leaderMovedAt: timestamp
+      .optional()
+      .describe('When the operator moved the leadership for spec.placement, if that was in the last five minutes.'),
+    balancing: balancingStatus.optional().describe('How far the clients are spread after the start of a member.'),
     bootstrap: bootstrapLatch.optional().describe('How the ensemble was formed.'),
     membership: membershipStatus.optional().describe('The voting configuration, as a leader last reported it.'),
     tls: tlsStatus.optional().describe('TLS between the members, and the certificates in use.'),

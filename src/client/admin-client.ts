@@ -4,7 +4,9 @@ import {
   ADMIN_PATHS,
   BASE_SNAPSHOT_PARAMETER,
   CHANGES,
+  COUNT_PARAMETER,
   DISCONNECT_CLIENTS,
+  MOVE_CLIENTS,
   SESSION_ORIGINS,
   SNAPSHOT,
   SNAPSHOT_CONTENT_TYPE,
@@ -110,6 +112,11 @@ export class AdminClient {
   /** Closes the connections of all clients, which keep their sessions. */
   async disconnectClients(): Promise<DisconnectClientsResponse> {
     return (await this.#run('POST', DISCONNECT_CLIENTS)) as DisconnectClientsResponse;
+  }
+
+  /** The same for this many clients. */
+  async moveClients(count: number): Promise<CommandResponse> {
+    return (await this.#run('POST', `${MOVE_CLIENTS}?${COUNT_PARAMETER}=${count}`)) as CommandResponse;
   }
 
   /** Runs one of ZooKeeper's commands. @param command Its name, and a query if it takes one. */

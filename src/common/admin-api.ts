@@ -12,6 +12,7 @@ export const ADMIN_PATHS = { live: '/livez', ready: '/readyz', status: '/status'
 /** The commands that our own programs send. */
 export const TRANSFER_LEADERSHIP = 'transfer_leadership';
 export const DISCONNECT_CLIENTS = 'disconnect_clients';
+export const MOVE_CLIENTS = 'move_clients';
 export const SNAPSHOT = 'snapshot';
 export const CHANGES = 'changes';
 export const SESSION_ORIGINS = 'session_origins';
@@ -20,6 +21,9 @@ export const SUBTREE = 'subtree';
 
 /** The query parameter of `transfer_leadership` with the id of the new leader. */
 export const SUCCESSOR_PARAMETER = 'to';
+
+/** The query parameter of `move_clients` with their number. */
+export const COUNT_PARAMETER = 'count';
 
 /** The response header of `snapshot` with its zxid, as `0x300000005`. */
 export const SNAPSHOT_ZXID_HEADER = 'last_zxid';

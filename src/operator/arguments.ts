@@ -12,6 +12,7 @@ export interface OperatorArguments {
   readonly identity: string;
   readonly serverImage: string;
   readonly restrictions?: Restrictions;
+  readonly concurrentUpdates: number;
   readonly httpPort: number;
   readonly logLevel: string;
   readonly context?: string;
@@ -61,6 +62,12 @@ export function createProgram(): Command {
         .argParser(parseRestrictions),
     )
     .addOption(
+      new Option('--concurrent-updates <count>', 'how many ensembles a new operator updates at a time')
+        .env('CONCURRENT_UPDATES')
+        .argParser(parseCount)
+        .default(5),
+    )
+    .addOption(
       new Option('--http-port <port>', 'port of /livez, /readyz and /metrics; 0 chooses a free port')
         .argParser(parsePort)
         .default(8080),
@@ -84,6 +91,11 @@ function parseRestrictions(text: string): Restrictions {
     const why = error instanceof z.ZodError ? z.prettifyError(error) : String(error);
     throw new InvalidArgumentError(`Write lists of patterns, such as {"images": ["registry.example/*"]}. ${why}`);
   }
+}
+
+function parseCount(text: string): number {
+  if (/^[1-9]\d*$/.test(text)) return Number(text);
+  throw new InvalidArgumentError('a count is an integer from 1 on.');
 }
 
 function parsePort(text: string): number {

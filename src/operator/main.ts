@@ -35,6 +35,7 @@ try {
       clusterDomain: detectClusterDomain(),
       restrictions: options.restrictions,
     },
+    concurrentUpdates: options.concurrentUpdates,
     onWrite,
   });
   const endpoints = new HttpEndpoints({ registry: metrics.registry, notReadyReason: () => operator.notSyncedReason });

@@ -31,6 +31,9 @@ logLevel: info
 # and its users" has all keys.
 restrictions: {}
 
+# How many ensembles a new operator updates at a time. Default: 5.
+concurrentUpdates: null
+
 admissionPolicy:
   # Limits the operator's writes to its own objects. Can be disabled only with watchNamespaces.
   enabled: true

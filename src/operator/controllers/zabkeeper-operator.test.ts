@@ -75,6 +75,7 @@ test('a standby replica exports the metrics of all clusters and does not enqueue
     logger: SILENT,
     metrics,
     watchNamespaces: ['deleted', 'default', 'empty'],
+    concurrentUpdates: 1,
     leaseNamespace: 'default',
     identity: 'standby',
     settings: { defaultImage: 'zabkeeper:test', operatorNamespace: 'zabkeeper-system' },

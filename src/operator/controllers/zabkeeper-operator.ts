@@ -24,6 +24,7 @@ import { readMembers } from './observe/member-reader.ts';
 import type { CachedKind } from './observe/observe.ts';
 import { OperatorKey } from './observe/operator-key.ts';
 import { OwnWrites } from './own-writes.ts';
+import { askMemberWithHooks } from './cluster/ask-member.ts';
 import { reconfigureWithHooks } from './cluster/reconfigure.ts';
 import type { ResourceWriter } from './loop/controller.ts';
 
@@ -62,6 +63,7 @@ export interface ZabkeeperOperatorOptions {
   /** Unique to this process: the name of its pod. */
   readonly identity: string;
   readonly settings: PlanSettings;
+  readonly concurrentUpdates: number;
   /** Called after each write except those to the Lease. */
   readonly onWrite?: ((write: ConfirmedWrite) => void) | undefined;
 }
@@ -194,6 +196,8 @@ export class ZabkeeperOperator extends ResilientOperator {
         pki: new X509Pki(),
       },
       reconfigure: reconfigureWithHooks(this.writeHooks),
+      askMember: askMemberWithHooks(this.writeHooks),
+      concurrentUpdates: this.#options.concurrentUpdates,
     };
   }
 

@@ -11,6 +11,7 @@ import { findings } from './status/findings.ts';
 import { statusEvents } from './status/events.ts';
 import { greedyClientEvents } from './status/greedy-clients.ts';
 import { manifestWarnings } from './status/manifest-warnings.ts';
+import { placementEvents } from './status/placement-warnings.ts';
 import { clusterStatus } from './status/status.ts';
 import { treeEvents } from './status/tree-events.ts';
 import { planSteps } from './steps/plan-steps.ts';
@@ -44,7 +45,12 @@ function conclude(state: ClusterState, outcomes: readonly Outcome[], failures: r
   const status = clusterStatus(state, findings(outcomes, failures), [decisions, observedFields(state, outcomes)]);
   return {
     status,
-    events: [...statusEvents(state.cluster.status, status), ...treeEvents(state), ...greedyClientEvents(state)],
+    events: [
+      ...statusEvents(state.cluster.status, status),
+      ...treeEvents(state),
+      ...greedyClientEvents(state),
+      ...placementEvents(state, status),
+    ],
   };
 }
 
@@ -54,7 +60,8 @@ function requeueAfterMs(state: ClusterState, outcomes: readonly Outcome[]): numb
   if (bootstrap !== undefined || (recovery && recovery.phase !== state.cluster.status?.recovery?.phase))
     return REQUEUE.nowMs;
   const [first] = findings(outcomes, []);
-  if (first === undefined) return REQUEUE.idleMs;
+  // Hundreds of clusters may be queued at once.
+  if (first === undefined || first.reason === 'UpdateQueued') return REQUEUE.idleMs;
   const { progress } = CLUSTER_REASONS[first.reason];
   // Each reconcile of a take-over opens a session on every server.
   if (isIn(state, TAKE_OVER_STAGES)) return progress === 'working' ? REQUEUE.waitingMs : REQUEUE.idleMs;

@@ -45,6 +45,7 @@ export interface Service extends KubeObject {
     readonly loadBalancerSourceRanges?: readonly string[];
     readonly externalTrafficPolicy?: 'Local' | 'Cluster';
     readonly clusterIP?: string;
+    readonly trafficDistribution?: 'PreferClose';
     readonly publishNotReadyAddresses?: boolean;
     readonly selector: Readonly<Record<string, string>>;
     readonly ports: readonly {

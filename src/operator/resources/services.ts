@@ -53,6 +53,8 @@ export function clientService(cluster: CoordinationCluster, selectByTraffic: boo
     spec: {
       type: 'ClusterIP',
       selector: { ...selectorLabels(cluster), ...traffic },
+      // Its newer name, PreferSameZone, is on by default only from Kubernetes 1.34.
+      ...(cluster.spec.placement?.keepClientsInZone === true && { trafficDistribution: 'PreferClose' }),
       ports: cluster.spec.listeners.map(listenerPort),
     },
   };

@@ -62,6 +62,8 @@ export interface ServerView {
   transferLeadership(to: ServerId | undefined): void;
   /** Closes the connections of all clients. Their sessions stay. */
   disconnectClients(): void;
+  /** The same for this many clients. */
+  moveClients(count: number): void;
   /** See {@link Member.checkAdminAccess}. */
   checkAdminAccess(authorization: string | undefined, origin: Origin): AdminAccess;
 }

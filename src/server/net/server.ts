@@ -372,6 +372,7 @@ export class ZooServer {
       digests: () => this.#member.digests(),
       transferLeadership: (to) => this.#driver.push({ type: 'transferLeadership', to }),
       disconnectClients: () => this.#driver.push({ type: 'disconnectClients' }),
+      moveClients: (count) => this.#driver.push({ type: 'moveClients', count }),
       checkAdminAccess: (authorization, origin) => this.#member.checkAdminAccess(authorization, origin),
     };
   }

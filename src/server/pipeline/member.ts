@@ -210,6 +210,9 @@ class ZabMember implements Member {
       case 'disconnectClients':
         this.#clients.closeAll({ code: 'disconnectRequested', text: 'an administrator disconnected all clients' });
         break;
+      case 'moveClients':
+        this.#clients.move(input.count);
+        break;
       case 'sync':
         this.#role.sync(input.token);
         break;

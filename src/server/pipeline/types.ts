@@ -82,6 +82,8 @@ export type MemberInput =
   | { readonly type: 'transferLeadership'; readonly to?: ServerId | undefined }
   /** Close the connections of all clients. Their sessions stay, and they may connect again. */
   | { readonly type: 'disconnectClients' }
+  /** The same for this many clients. */
+  | { readonly type: 'moveClients'; readonly count: number }
   /** A `sync` without a client. The output `synced` follows, unless the member does not serve or stops serving first. */
   | { readonly type: 'sync'; readonly token: number };
 

@@ -1954,6 +1954,66 @@
                         x-kubernetes-validations:
                           - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
                             message: scheduling.priorityClassName must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                  placement:
+                    description: Where the leader and the clients should be.
+                    type: object
+                    properties:
+                      leaderZones:
+                        description: Values of the node label topology.kubernetes.io/zone, the best first. The operator moves the leadership to a healthy voter in the best zone that has one.
+                        maxItems: 16
+                        type: array
+                        items:
+                          type: string
+                          minLength: 1
+                          maxLength: 63
+                      keepClientsInZone:
+                        description: The client Service prefers the members in the zone of the client. Needs Kubernetes 1.31 or newer.
+                        type: boolean
+                      balanceSessions:
+                        description: "After a member has started, members with too many clients disconnect a few at a time. The sessions continue. Default: true."
+                        type: boolean
+                  maintenanceWindow:
+                    description: "When an upgrade of the operator may begin to restart the members. Changes of the manifest and repairs do not wait. Default: at once."
+                    type: object
+                    properties:
+                      days:
+                        description: "The days on which it opens. Default: every day."
+                        minItems: 1
+                        maxItems: 7
+                        type: array
+                        items:
+                          type: string
+                          enum:
+                            - Mon
+                            - Tue
+                            - Wed
+                            - Thu
+                            - Fri
+                            - Sat
+                            - Sun
+                      start:
+                        type: string
+                        maxLength: 5
+                        pattern: ^([01][0-9]|2[0-3]):[0-5][0-9]$
+                        description: When it opens, such as "02:30".
+                      durationMinutes:
+                        default: 120
+                        description: "How long it stays open. Default: 120."
+                        type: integer
+                        minimum: 15
+                        maximum: 1440
+                      timeZone:
+                        default: Etc/UTC
+                        description: "The time zone of days and start. Default: Etc/UTC."
+                        x-kubernetes-validations:
+                          - rule: self.matches('^[A-Za-z][A-Za-z0-9_+-]*(/[A-Za-z0-9_+-]+)*$') && self != 'Local'
+                            message: maintenanceWindow.timeZone must be a name of the IANA database such as Europe/Berlin or Etc/UTC, and no offset
+                          - rule: self == 'Etc/UTC' || timestamp('2000-01-01T00:00:00Z').getHours(self) >= 0
+                            message: maintenanceWindow.timeZone must be a name of the IANA database such as Europe/Berlin or Etc/UTC
+                        type: string
+                        maxLength: 64
+                    required:
+                      - start
                   podLabels:
                     description: Additional labels of the pods.
                     type: object
@@ -4681,6 +4741,49 @@
                       - Update
                       - Hibernate
                       - WakeUp
+                  operator:
+                    description: The version and the default image of the operator that wrote this.
+                    type: string
+                  pendingUpdate:
+                    description: An update that a new operator has yet to begin.
+                    type: object
+                    properties:
+                      template:
+                        type: string
+                        description: The hash of the pod template that the voters will get.
+                      notBefore:
+                        description: When the maintenance window opens. Not set while the update waits for those of other ensembles.
+                        type: string
+                        format: date-time
+                    required:
+                      - template
+                  leaderMovedAt:
+                    description: When the operator moved the leadership for spec.placement, if that was in the last five minutes.
+                    type: string
+                    format: date-time
+                  balancing:
+                    description: How far the clients are spread after the start of a member.
+                    type: object
+                    properties:
+                      since:
+                        type: string
+                        format: date-time
+                        description: When the member became ready for which clients are moved.
+                      movedAt:
+                        type: string
+                        format: date-time
+                        description: When clients were last disconnected.
+                      missingClients:
+                        type: integer
+                        description: The lowest number of clients so far that members lacked to their mean.
+                      futileMoves:
+                        type: integer
+                        description: How many clients were disconnected since that number last fell.
+                    required:
+                      - since
+                      - movedAt
+                      - missingClients
+                      - futileMoves
                   bootstrap:
                     description: How the ensemble was formed.
                     type: object

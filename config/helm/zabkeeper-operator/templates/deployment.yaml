@@ -84,6 +84,10 @@ spec:
             - name: WATCH_NAMESPACE
               value: {{ join "," . | quote }}
             {{- end }}
+            {{- with .Values.concurrentUpdates }}
+            - name: CONCURRENT_UPDATES
+              value: {{ . | quote }}
+            {{- end }}
             {{- with .Values.restrictions }}
             - name: RESTRICTIONS
               value: {{ toJson . | quote }}

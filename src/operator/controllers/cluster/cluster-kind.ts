@@ -9,24 +9,31 @@ import type { EventRecorder } from '../../kube/event-recorder.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import type { Plan } from '../../plan/model/result.ts';
 import type { PlanSettings } from '../../plan/model/settings.ts';
-import type { Reconfiguration } from '../../plan/model/step.ts';
+import type { MemberRequest, Reconfiguration } from '../../plan/model/step.ts';
 import { planCluster } from '../../plan/plan.ts';
 import { clusterViolation, kdcViolation } from '../../plan/restrictions/violations.ts';
 import { isOneOf, stageOf, TAKE_OVER_STAGES } from '../../plan/state/stage.ts';
 import { REJECTED_RETRY_MS, type ControlledKind } from '../loop/controlled-kind.ts';
 import { isDestructive } from '../loop/execute-steps.ts';
+import { NodeReader } from '../observe/node-reader.ts';
 import { observeRedirectedServices, observeSource } from '../observe/observe-source.ts';
 import { adminTls } from '../observe/observe-tls.ts';
+import { observeTopology } from '../observe/observe-topology.ts';
 import { observe, type ObservationSources } from '../observe/observe.ts';
 import type { SourceAccess } from '../observe/source-access.ts';
+import type { AskMember } from './ask-member.ts';
 import { ReconfigAttempts } from './reconfig-attempts.ts';
 import type { Reconfigure, ReconfigureOutcome } from './reconfigure.ts';
 import { withSecretAccess } from './secret-access.ts';
+import { UpdateTurns } from './update-turns.ts';
 
 /** What the reconcile of a cluster reads with, and how it changes the ensemble. */
 export interface ClusterKindOptions {
   readonly sources: ObservationSources & { readonly client: Pick<KubeClient, 'create'> };
   readonly reconfigure: Reconfigure;
+  readonly askMember: AskMember;
+  /** How many ensembles are updated at a time before an update that a new operator causes has to wait. */
+  readonly concurrentUpdates: number;
   readonly settings: PlanSettings;
   readonly events: EventRecorder;
 }
@@ -43,6 +50,17 @@ export function clusterKind(
   options: ClusterKindOptions,
 ): ControlledKind<CoordinationCluster, CoordinationClusterStatus> {
   const attempts = new ReconfigAttempts();
+  const shared = { nodes: new NodeReader(options.sources.client), turns: new UpdateTurns(options.concurrentUpdates) };
+
+  async function askMember(
+    cluster: CoordinationCluster,
+    step: MemberRequest,
+    { superUser, pods, tls }: Observed,
+  ): Promise<string | undefined> {
+    const pod = pods.find(({ metadata }) => metadata.name === step.podName);
+    if (pod === undefined || superUser === undefined) return 'the pod or the Secret of the super user does not exist';
+    return await options.askMember(step, { pod, superUser, tls: adminTls(cluster, tls, pod) });
+  }
 
   async function reconfigure(
     cluster: CoordinationCluster,
@@ -61,13 +79,14 @@ export function clusterKind(
     type: COORDINATION_CLUSTER,
     parse: parseCoordinationCluster,
     plan: async (cluster) => {
-      const planned = await observeAndPlan(cluster, options);
+      const planned = await observeAndPlan(cluster, options, shared);
       const { observed, plan } = planned;
       return {
         steps: plan.steps,
         existing: observed.existing,
         issue: async (order) => await options.sources.pki.issue(order),
         reconfigure: async (change) => await reconfigure(cluster, change, planned),
+        askMember: async (step) => await askMember(cluster, step, observed),
         conclude: (failures) => {
           const { events, status } = failures.length === 0 ? plan : plan.afterFailures(failures);
           const isStopped = failures.some(({ stopsPlan }) => stopsPlan);
@@ -83,12 +102,15 @@ export function clusterKind(
 async function observeAndPlan(
   cluster: CoordinationCluster,
   { settings, events, sources: shared }: ClusterKindOptions,
+  { nodes, turns }: { readonly nodes: NodeReader; readonly turns: UpdateTurns },
 ): Promise<Planned> {
   const sources = { ...shared, client: withSecretAccess(shared.client, cluster, events) };
-  const planOn = (observed: Observed): Planned => ({
-    observed,
-    plan: planCluster(cluster, observed, settings),
-  });
+  const planOn = (observed: Observed): Planned => {
+    const [uid, nowMs] = [cluster.metadata.uid ?? '', Date.parse(observed.now)];
+    const plan = planCluster(cluster, { ...observed, areOthersUpdating: turns.areTaken(uid, nowMs) }, settings);
+    turns.note(uid, plan.status, nowMs);
+    return { observed, plan };
+  };
   const request = cluster.spec.bootstrap?.takeOver;
   if (request !== undefined && isOneOf(TAKE_OVER_STAGES, stageOf(cluster))) {
     // The source has no cache, and is probed only once.
@@ -106,7 +128,9 @@ async function observeAndPlan(
     return { ...planOn({ ...observed, source }), access };
   }
   const redirectedServices = await observeRedirectedServices(cluster, sources.client);
-  const cached = planOn({ ...(await observe(cluster, sources, 'cache')), redirectedServices });
+  const observed = await observe(cluster, sources, 'cache');
+  const topology = await observeTopology(cluster, observed.pods, nodes);
+  const cached = planOn({ ...observed, redirectedServices, topology });
   const isRisky = cached.plan.steps.some((step) => isDestructive(step, cached.observed.existing));
-  return isRisky ? planOn({ ...(await observe(cluster, sources, 'api')), redirectedServices }) : cached;
+  return isRisky ? planOn({ ...(await observe(cluster, sources, 'api')), redirectedServices, topology }) : cached;
 }

@@ -18,7 +18,7 @@ export interface ControlledKind<Resource extends KubeObject, Status> {
 }
 
 /** The steps of one reconcile, with what they need and what follows them. */
-export interface ExecutablePlan<Status> extends Partial<Pick<StepWriters, 'reconfigure' | 'issue'>> {
+export interface ExecutablePlan<Status> extends Partial<Pick<StepWriters, 'reconfigure' | 'askMember' | 'issue'>> {
   readonly steps: readonly Step[];
   /** The observed objects. One that is up to date is not applied again. */
   readonly existing: readonly KubeObject[];

@@ -81,6 +81,7 @@ export class Controller<Resource extends KubeObject & { readonly status?: Status
       announce,
       confirm: async () => void (await writer.confirm(current)),
       reconfigure: plan.reconfigure ?? (async () => ({ result: 'rejected', why: `a ${type.kind} has no ensemble` })),
+      askMember: plan.askMember ?? (async () => `a ${type.kind} has no members`),
       issue: plan.issue ?? (() => Promise.reject(new Error(`a ${type.kind} has no certificates`))),
     });
     const conclusion = plan.conclude(failures);

@@ -62,6 +62,7 @@ class StepExecutor {
         confirm: async () => await this.#write('confirm'),
         announce: async ({ reason }) => await this.#write(`announce ${reason}`),
         reconfigure: async () => this.#reconfigured,
+        askMember: async () => 'it does not answer',
         issue: async () => ({}),
         logger: SILENT,
       },

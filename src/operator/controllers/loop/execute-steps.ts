@@ -6,7 +6,7 @@ import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Pki } from '../../pki/pki.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import type { PlannedEvent } from '../../plan/model/report.ts';
-import type { Reconfiguration, Step, StepFailure } from '../../plan/model/step.ts';
+import type { MemberRequest, Reconfiguration, Step, StepFailure } from '../../plan/model/step.ts';
 import { KINDS, type StatefulSet } from '../../resources/kubernetes.ts';
 import { namespaceOf, PORTS } from '../../resources/names.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
@@ -22,6 +22,8 @@ export interface StepWriters {
   readonly confirm: () => Promise<void>;
   readonly announce: (event: PlannedEvent) => Promise<void>;
   readonly reconfigure: (change: Reconfiguration) => Promise<ReconfigureOutcome>;
+  /** Returns why the request has failed, if it has. */
+  readonly askMember: (step: MemberRequest) => Promise<string | undefined>;
   readonly issue: Pki['issue'];
   readonly logger: Logger;
 }
@@ -49,6 +51,7 @@ export function isDestructive(step: Step, existing: readonly KubeObject[]): bool
       const before = (findExisting(step.object, existing) as StatefulSet | undefined)?.spec ?? spec;
       return spec.replicas < before.replicas || tlsModeOf(spec.template) !== tlsModeOf(before.template);
     }
+    case 'askMember':
     case 'create':
     case 'expandClaim':
     case 'issueCertificates':
@@ -104,7 +107,7 @@ async function executeStep(
   owner: KubeObject,
   step: Step,
   observed: Pick<Observed, 'existing'>,
-  { client, applied, setFinalizers, announce, reconfigure, issue, logger }: StepWriters,
+  { client, applied, setFinalizers, announce, reconfigure, askMember, issue, logger }: StepWriters,
 ): Promise<StepFailure | undefined> {
   const namespace = namespaceOf(owner);
   if ('announce' in step && step.announce !== undefined) await announce(step.announce);
@@ -181,6 +184,13 @@ async function executeStep(
       logger.warn('reconfiguration not confirmed', { namespace, name: owner.metadata.name, ...outcome });
       return reconfigurationFailure(step, outcome);
     }
+    case 'askMember': {
+      const fields = { namespace, name: step.podName, ...step.request };
+      const error = await askMember(step);
+      if (error === undefined) logger.info('asked a member', fields);
+      else logger.warn('a member did not accept a request', { ...fields, error });
+      return undefined;
+    }
     case 'setFinalizers':
       await setFinalizers(step.finalizers);
       return undefined;
@@ -213,6 +223,7 @@ function reconfigurationFailure(
 /** The steps after it do not depend on it. If a quota rejects a scheduled backup, deleting expired ones may even make room for it. */
 function isOptional(step: Step): boolean {
   switch (step.do) {
+    case 'askMember':
     case 'expandClaim':
     case 'patchMetadata':
     case 'patchService':
@@ -260,6 +271,8 @@ function describe(step: Step): string {
       return `the change of ${step.ownerReferences ? 'the owners' : 'labels or annotations'} of ${step.kind} ${step.name}`;
     case 'reconfigure':
       return `the reconfiguration (${describeChange(step)})`;
+    case 'askMember':
+      return `a request to ${step.podName}`;
     case 'setFinalizers':
       return 'the change of finalizers';
   }

@@ -54,6 +54,7 @@ export const memberReport: z.ZodType<MemberReport> = z.object({
     servers: z.array(z.object({ id: z.int(), role: z.enum(['participant', 'observer']), address: z.string() })),
   }),
   volume: z.object({ bytes: z.number().positive(), freeBytes: z.number() }).optional(),
+  clients: z.int().optional(),
   voting: z.boolean().optional(),
   dataSize: z
     .object({ bytes: z.number(), bytesMax: z.number().optional() } satisfies Fields<MemberReport['dataSize']>)

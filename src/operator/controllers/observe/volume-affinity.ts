@@ -3,6 +3,7 @@ import type { KubeClient } from '../../kube/client/kube-client.ts';
 import { isForbidden } from '../../kube/client/errors.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import type { PersistentVolumeClaim, Pod } from '../../resources/kubernetes.ts';
+import { NODE } from './node-reader.ts';
 
 const PERSISTENT_VOLUME: ResourceType = {
   group: '',
@@ -10,7 +11,6 @@ const PERSISTENT_VOLUME: ResourceType = {
   plural: 'persistentvolumes',
   kind: 'PersistentVolume',
 };
-const NODE: ResourceType = { group: '', version: 'v1', plural: 'nodes', kind: 'Node' };
 
 /** The label by which local volumes name their node. */
 const HOST_NAME_LABEL = 'kubernetes.io/hostname';

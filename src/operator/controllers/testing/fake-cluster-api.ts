@@ -135,6 +135,8 @@ export class FakeClusterApi {
         confirm: async (resource) => await this.#writeResource(resource, () => undefined),
       },
       events: new EventRecorder(client, 'operator', 'operator-0', SILENT),
+      askMember: async (step) => void (await this.#write(() => this.#cluster.perform(step))),
+      concurrentUpdates: 1,
       reconfigure: async (change) => {
         try {
           await this.#write(() => this.#cluster.perform(change));

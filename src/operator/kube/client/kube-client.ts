@@ -15,6 +15,8 @@ export interface Scope {
   readonly namespace?: string | undefined;
   readonly labelSelector?: string | undefined;
   readonly fieldSelector?: string | undefined;
+  /** Only for a list: it ends after this many objects. */
+  readonly itemsMax?: number;
 }
 
 /** The objects of a type at one resource version. */
@@ -149,7 +151,7 @@ export class KubeClient {
         query: {
           labelSelector: scope.labelSelector,
           fieldSelector: scope.fieldSelector,
-          limit: String(PAGE_SIZE),
+          limit: String(scope.itemsMax ?? PAGE_SIZE),
           continue: next,
         },
       };
@@ -160,7 +162,8 @@ export class KubeClient {
       const kind = page.kind.replace(/List$/, '');
       for (const item of page.items) items.push({ ...item, apiVersion: apiVersionOf(type), kind });
       next = page.metadata.continue === '' ? undefined : page.metadata.continue;
-      if (next === undefined) return { items, resourceVersion: page.metadata.resourceVersion };
+      if (next === undefined || items.length >= (scope.itemsMax ?? Infinity))
+        return { items, resourceVersion: page.metadata.resourceVersion };
     }
   }
 

@@ -20,6 +20,8 @@ import { planHibernation } from './hibernation.ts';
 import { advertiseClientPorts, checkClientSecrets, checkExternalAddresses } from './listeners.ts';
 import { provideLogVolumes, replaceSetsForLog } from './log-volumes.ts';
 import { planPause } from './pause.ts';
+import { leaderMoveStatus, placeLeader } from './placement/leader-zone.ts';
+import { balanceSessions, balancingStatus } from './placement/session-balance.ts';
 import { retryPodCreation } from './pod-creation.ts';
 import { checkPreconditions } from './preconditions.ts';
 import { checkReadiness } from './readiness.ts';
@@ -182,6 +184,11 @@ export const DUTIES: readonly Duty[] = [
   duty(provideLogVolumes, OWN_STAGES, 'together'),
   // It reports nothing, and acts first so that a rejected object does not leave clients with a frozen member.
   duty(routeClients, ['New', 'Forming', 'Running'], 'together', { actsFirst: true }),
+
+  // Only in a calm ensemble, but above the rows that can report something for days.
+  duty(placeLeader, ['Running'], 'inTurn', { status: leaderMoveStatus }),
+  // The same.
+  duty(balanceSessions, ['Running'], 'inTurn', { status: balancingStatus }),
 
   // ---- What needs attention while all members serve.
 

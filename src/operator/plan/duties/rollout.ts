@@ -1,7 +1,7 @@
 import { TLS_MODES } from '../../../api/tls.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { configMap } from '../../resources/config-map.ts';
-import { SERVER_CONTAINER, type MemberRole } from '../../resources/names.ts';
+import { RESTART_ANNOTATION, SERVER_CONTAINER, type MemberRole } from '../../resources/names.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
 import type { PlannedEvent, Report } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
@@ -20,6 +20,13 @@ import { isTurnToRestart } from './restart-turns.ts';
 import { canLosePod, terminatingVolumes } from './terminating-claims.ts';
 import { listForeign } from '../state/foreign-servers.ts';
 
+const QUEUED: DutyResult = {
+  report: {
+    reason: 'UpdateQueued',
+    message: `The operator is new, and updates other ensembles first. To begin now, annotate the cluster with ${RESTART_ANNOTATION}`,
+  },
+};
+
 /**
  * Restarts outdated members. Those that serve no clients restart first and together, so that a corrected manifest repairs what an earlier one
  * broke. The others restart one at a time, the leader last, each only while every other member is ready and in sync. There is no deadline: an update
@@ -29,6 +36,8 @@ export function planRollout(state: ClusterState): DutyResult {
   const { cluster, members, stage, now, operation } = state;
   const outdated = members.filter(({ isOutdated }) => isOutdated);
   if (cluster.spec.hibernated) return NOTHING_TO_DO;
+  // A wait for the window may take a week, so the cluster stays Ready. The condition Updated names the time.
+  if (state.pendingUpdate !== undefined) return state.pendingUpdate.notBefore === undefined ? QUEUED : NOTHING_TO_DO;
   if (outdated.length === 0) {
     const absent = absentMembers(members);
     return operation === 'Update' && absent.length > 0 ? waitFor(state, absent) : NOTHING_TO_DO;

@@ -243,6 +243,7 @@ function waitForShrinking(state: ClusterState, role: MemberRole): Report | undef
 
 /** Members that an update can still restart. They go first: one without the current password would reject a reconfiguration. */
 function isUpdating(state: ClusterState): boolean {
+  if (state.pendingUpdate !== undefined) return false;
   return state.members.some((member) => member.isOutdated && canLosePod(member, state));
 }
 

@@ -13,6 +13,7 @@ export interface MemberReport extends Pick<
   readonly currentEpoch?: AdminStatus['currentEpoch'];
   /** Absent if its data was never restored or recovered. */
   readonly timeline?: Pick<NonNullable<AdminStatus['timeline']>, 'id'> | undefined;
+  readonly clients?: AdminStatus['clients'] | undefined;
   readonly voting?: AdminStatus['voting'] | undefined;
   /** Servers of version 0.1 do not report it. */
   readonly dataSize?: AdminStatus['dataSize'] | undefined;

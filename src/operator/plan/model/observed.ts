@@ -9,6 +9,7 @@ import type { Certificate } from '../../resources/tls/cert-manager.ts';
 import type { Purpose } from '../../resources/tls/identities.ts';
 import type { Credentials } from '../../resources/tls/secrets.ts';
 import type { MemberReport } from './member-report.ts';
+import type { Topology } from './topology.ts';
 
 /** A Secret with its parsed contents. */
 export interface StoredCredentials extends KubeObject, Credentials {}
@@ -131,6 +132,9 @@ export interface Observed {
   /** By the pod's name; a member that did not answer is missing. */
   readonly reports: ReadonlyMap<string, MemberReport>;
   readonly tls: ObservedTls;
+  readonly topology?: Topology | undefined;
+  /** The operator updates as many other ensembles as it may at a time. */
+  readonly areOthersUpdating?: boolean;
   /** After a take-over: those client Services of the source that still exist. */
   readonly redirectedServices?: readonly SourceService[] | undefined;
   /** Only in the stages of a take-over, which need it. */

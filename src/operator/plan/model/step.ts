@@ -54,6 +54,7 @@ export type Step =
       readonly announce: PlannedEvent;
     }
   | Reconfiguration
+  | MemberRequest
   | {
       readonly do: 'setFinalizers';
       readonly finalizers: readonly string[];
@@ -74,6 +75,16 @@ export interface Reconfiguration {
   readonly user?: SuperUser;
   /** The reconfiguration fails unless this is the current version of the configuration. */
   readonly version: string;
+  /** Recorded before. */
+  readonly announce?: PlannedEvent;
+}
+
+/** A request to the admin port of a member. A failure is only logged: the next plan sees whether it had an effect. */
+export interface MemberRequest {
+  readonly do: 'askMember';
+  readonly podName: string;
+  /** The id of the next leader, or a number of clients. */
+  readonly request: { readonly transferLeadershipTo: number } | { readonly moveClients: number };
   /** Recorded before. */
   readonly announce?: PlannedEvent;
 }

@@ -1,5 +1,6 @@
 import type { RestoreSource } from '../../../api/restore.ts';
 import type { BootstrapLatch, ClusterOperation, CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { PendingUpdate } from '../../../api/maintenance.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import type { RecoveryStatus } from '../../../api/recovery.ts';
 import type { TlsMode } from '../../../api/tls.ts';
@@ -19,6 +20,7 @@ import { planCertificates, type CertificatePlan } from '../tls/certificates.ts';
 import { bootstrapChange, decideBootstrap, voterClaims, type BootstrapDecision } from './bootstrap-decision.ts';
 import { observeMembers, reportedMembers, type Members } from './members.ts';
 import type { Membership } from './membership.ts';
+import { operatorIdentity, pendingUpdate } from './pending-update.ts';
 import { restoreSource, type RestoreSourceState } from './restore-source.ts';
 import { nextApachePasswords } from './session-passwords.ts';
 import { snapshotCheck, type SnapshotCheck } from './snapshot-check.ts';
@@ -102,6 +104,10 @@ export interface ClusterState extends Members {
   readonly isHibernated: boolean;
   /** The operation in the last recorded status, for which members were stopped or started. Absences that it caused are no fault. */
   readonly operation: ClusterOperation | undefined;
+  /** What the status records of this operator. */
+  readonly operator: string;
+  /** The outdated members keep running for now. */
+  readonly pendingUpdate: PendingUpdate | undefined;
 }
 
 /** The state in some stages, with the fields that are certain to be set in all of them. */
@@ -141,7 +147,8 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
   const apachePasswords = nextApachePasswords(cluster, stage, observed);
   const basis = { cluster, observed, now: observed.now, image, tlsMode, apachePasswords, superUser: administrator };
 
-  const candidates = observeMembers(ensembleOf({ ...basis, foreignServers: [] }, currentSizes), stage, observed);
+  const ensemble = ensembleOf({ ...basis, foreignServers: [] }, currentSizes);
+  const candidates = observeMembers(ensemble, stage, observed);
   const takeOver = source && record && sharedEnsemble(record, source, candidates, observed);
   const members =
     source === undefined
@@ -158,6 +165,7 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
   const bootstrapDecision = isUndecided ? decideBootstrap(cluster, observed) : undefined;
   const isChecked = (isUndecided || stage === 'Running') && restore !== undefined && 'source' in restore;
   const check = isChecked ? snapshotCheck(cluster, restore.source, image, observed) : undefined;
+  const operator = operatorIdentity(settings.defaultImage);
   return {
     ...basis,
     ...members,
@@ -186,6 +194,8 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
     volumes: memberVolumes(cluster, sizes, observed),
     isHibernated: stage === 'Running' && hasNoReplicas(cluster, observed),
     operation: isOneOf(SERVING_STAGES, stage) ? cluster.status?.operation : undefined,
+    operator,
+    pendingUpdate: stage === 'Running' ? pendingUpdate(ensemble, members.members, observed, operator) : undefined,
   };
 }
 

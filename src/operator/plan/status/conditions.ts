@@ -1,5 +1,6 @@
 import { HEALTHY_REASONS, type ClusterReason, type HealthyReason } from '../../../api/cluster-reasons.ts';
 import type { ClusterConditionType, ConditionValue, DutyCondition } from '../../../api/conditions.ts';
+import { RESTART_ANNOTATION } from '../../resources/names.ts';
 import { ELECTING, mayBeElection } from '../shared/elections.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isIn, leaderName, type ClusterState } from '../state/cluster-state.ts';
@@ -8,6 +9,7 @@ import { diagnoseTls, rejectedConnections } from '../state/tls-failures.ts';
 import { needsPerson, preventsManifest, type Finding } from './findings.ts';
 import { describeGreedyClients } from './greedy-clients.ts';
 import { manifestWarnings } from './manifest-warnings.ts';
+import { placementWarnings } from './placement-warnings.ts';
 import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
 import {
   ARCHIVED_STAGES,
@@ -88,8 +90,8 @@ export function clusterConditions(
     Progressing: blocker === undefined ? progressing(first) : isFalse(blocker),
     Accepted: obstacle === undefined ? accepted(state) : isFalse(obstacle),
     Bootstrapped: value('Bootstrapped'),
-    MembersHealthy: withGreedyClients(value('MembersHealthy'), state),
-    Updated: value('Updated'),
+    MembersHealthy: withRemarks(value('MembersHealthy'), state),
+    Updated: withSchedule(value('Updated'), state),
     AtDesiredScale: value('AtDesiredScale'),
     StorageHealthy: value('StorageHealthy'),
     TlsHealthy: withTlsDetails(value('TlsHealthy'), state),
@@ -115,10 +117,19 @@ function dutyCondition(type: DutyCondition, state: ClusterState, findings: reado
   return healthy(reason);
 }
 
-/** The condition stays True: a member that slows a greedy client works as intended. */
-function withGreedyClients(value: ConditionValue, state: ClusterState): ConditionValue {
+/** The condition stays True: a member that slows a greedy client works as intended, and so does one in a bad place. */
+function withRemarks(value: ConditionValue, state: ClusterState): ConditionValue {
   if (value.status !== 'True') return value;
-  return { ...value, message: [value.message, ...describeGreedyClients(state)].join('. ') };
+  const warnings = placementWarnings(state).map(({ message }) => message);
+  return { ...value, message: [value.message, ...warnings, ...describeGreedyClients(state)].join('. ') };
+}
+
+/** The condition stays True: the manifest asks for this wait. */
+function withSchedule(value: ConditionValue, { pendingUpdate }: ClusterState): ConditionValue {
+  if (value.status !== 'True' || pendingUpdate?.notBefore === undefined) return value;
+  const scheduled = healthy('UpdateScheduled');
+  const message = `${scheduled.message}. It opens at ${pendingUpdate.notBefore}. To begin now, annotate the cluster with ${RESTART_ANNOTATION}`;
+  return { ...scheduled, message };
 }
 
 /** Rejected connections are mentioned, but the condition stays True: rejecting them is what TLS is for. */

@@ -53,6 +53,8 @@ export function clusterStatus(
     version: state.leader?.report?.version ?? previous?.version,
     members: members.map(memberStatus),
     membersObservedAt: now,
+    operator: state.operator,
+    pendingUpdate: state.pendingUpdate,
     conditions: nextConditions(previous?.conditions ?? [], { ...conditions, ...former }, generation, now),
   };
   // These cannot be observed again, so they stay until a duty replaces them. So does a latch that was copied from another resource: the

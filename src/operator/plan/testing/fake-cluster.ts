@@ -16,7 +16,7 @@ import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
 import type { PlannedEvent } from '../model/report.ts';
 import type { Plan } from '../model/result.ts';
-import type { Step } from '../model/step.ts';
+import type { MemberRequest, Step } from '../model/step.ts';
 import { planCluster } from '../plan.ts';
 import { issueFakes } from './fake-pki.ts';
 import { FakeTls } from './fake-tls.ts';
@@ -44,6 +44,10 @@ export class FakeCluster extends FaultyCluster {
   lostReconfigurations = 0;
   /** Names of pods that the operator cannot reach, although others can. */
   readonly unreachable = new Set<string>();
+  /** What the operator has asked of members, in this order. */
+  readonly requests: MemberRequest[] = [];
+  /** The image that came with the operator. */
+  operatorImage = 'zabkeeper:test';
   /** Stands for the key from which the operator derives secrets. */
   operatorKey = 'the first key';
   /** What the installer allows. */
@@ -201,7 +205,7 @@ export class FakeCluster extends FaultyCluster {
 
   plan(observed: Observed = this.observe()): Plan {
     return planCluster(this.resource, observed, {
-      defaultImage: 'zabkeeper:test',
+      defaultImage: this.operatorImage,
       operatorNamespace: 'zabkeeper-system',
       restrictions: this.restrictions,
     });
@@ -295,6 +299,11 @@ export class FakeCluster extends FaultyCluster {
         this.lostReconfigurations = 0;
         this.ensemble.reconfigure(step);
         this.kubernetes.updatePodStatuses(this.serving);
+        return;
+      case 'askMember':
+        this.requests.push(step);
+        if ('transferLeadershipTo' in step.request) this.ensemble.leader = step.request.transferLeadershipTo;
+        this.elect();
         return;
       case 'patchService':
         throw new Error('only a take-over patches Services');

@@ -3,6 +3,7 @@ import {
   ADMIN_PATHS,
   CHANGES,
   DISCONNECT_CLIENTS,
+  MOVE_CLIENTS,
   SESSION_ORIGINS,
   SNAPSHOT,
   TRANSFER_LEADERSHIP,
@@ -16,6 +17,7 @@ import { sendError, sendJson, streamJson } from './admin-response.ts';
 import { checkTransport } from './admin-tls.ts';
 import { answerSessionOrigins, ChangesCommand } from './changes-command.ts';
 import { answerDisconnectClients } from './disconnect-clients-command.ts';
+import { answerMoveClients } from './move-clients-command.ts';
 import { HANDOVER } from './former-names.ts';
 import { rejectRestore } from './restore-command.ts';
 import { SnapshotCommand } from './snapshot-command.ts';
@@ -31,7 +33,7 @@ const REQUEST_TIMEOUT_MS = 5000;
 /** Answered on every connection. */
 const PROBES: ReadonlySet<string | undefined> = new Set([ADMIN_PATHS.live, ADMIN_PATHS.ready]);
 
-const POST_COMMANDS = [TRANSFER_LEADERSHIP, DISCONNECT_CLIENTS, 'restore'];
+const POST_COMMANDS = [TRANSFER_LEADERSHIP, DISCONNECT_CLIENTS, MOVE_CLIENTS, 'restore'];
 
 interface Answer {
   readonly status: number;
@@ -60,6 +62,7 @@ export function createAdminServer(view: ServerView): Server {
     ['POST', [TRANSFER_LEADERSHIP], transferAs(TRANSFER_LEADERSHIP)],
     ['POST', [HANDOVER], transferAs(HANDOVER)],
     ['POST', [DISCONNECT_CLIENTS], (request, _, response) => answerDisconnectClients(view, auth, request, response)],
+    ['POST', [MOVE_CLIENTS], (_, query, response) => answerMoveClients(view, auth, query, response)],
     ['POST', ['restore', 'rest'], (request, _, response) => rejectRestore(auth, request, response)],
   ];
   const routes = new Map<string, Handler>(

@@ -87,6 +87,27 @@ test('only an administrator can disconnect the clients, which keep their session
   assert.ok(await zk.exists('/lock'));
 });
 
+test('moving clients disconnects as many as asked, and the owners of ephemeral znodes last', async (t) => {
+  const disconnected: string[] = [];
+  const clients = [];
+  for (const name of ['owner', 'older', 'newer']) {
+    const onState = (state: SessionState) => void (state === 'disconnected' && disconnected.push(name));
+    const zk = new ZooKeeper(`127.0.0.1:${portOf(2, 'client')}`, { onState });
+    t.after(() => zk.close());
+    await zk.create(`/${name}`, null, name === 'owner' ? { mode: 'ephemeral' } : {});
+    clients.push(zk);
+  }
+  assert.equal(await post(2, 'move_clients?count=1', {}), 401);
+  for (const query of ['', '?count=0', '?count=-1', '?count=1.5'])
+    assert.equal(await post(2, `move_clients${query}`), 400);
+  for (const moved of [1, 2]) {
+    await adminOf(2, 'digest:super:secret').moveClients(1);
+    await until('a client is moved', () => disconnected.length >= moved);
+    for (const zk of clients) assert.ok(await zk.exists('/owner'));
+  }
+  assert.deepEqual(disconnected, ['older', 'newer']);
+});
+
 test('the admin client sends each command, and reports why one is rejected', async () => {
   const { leaderId, epoch } = await untilServingAfter(0);
   const followerId = (leaderId % IDS.length) + 1;

@@ -257,6 +257,19 @@ export class Clients {
     for (const client of this.#clients.values()) this.close(client, reason);
   }
 
+  /**
+   * Closes the oldest connections, so that a client that returns is moved last the next time. Owners of ephemeral znodes are spared
+   * if possible: Curator's recipes give up a leadership when the connection breaks.
+   */
+  move(count: number): void {
+    const withSession = [...this.#clients.values()].filter(({ sessionId }) => sessionId !== 0n);
+    const { others = [], owners = [] } = Object.groupBy(withSession, ({ sessionId }) =>
+      this.#database.ephemerals(sessionId).next().done === true ? 'others' : 'owners',
+    );
+    for (const client of [...others, ...owners].slice(0, count))
+      this.close(client, { code: 'disconnectRequested', text: 'the client is moved to balance the members' });
+  }
+
   /** Closes a connection after sending the replies that are already written. */
   close(client: Client, reason: CloseReason): void {
     this.#replies.flushClient(client, this.#step.outputs);
