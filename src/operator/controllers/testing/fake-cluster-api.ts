@@ -135,7 +135,7 @@ export class FakeClusterApi {
         confirm: async (resource) => await this.#writeResource(resource, () => undefined),
       },
       events: new EventRecorder(client, 'operator', 'operator-0', SILENT),
-      askMember: async (step) => void (await this.#write(() => this.#cluster.perform(step))),
+      askMember: async (step) => await this.#write(() => this.#cluster.perform(step)).then(() => undefined),
       concurrentUpdates: 1,
       reconfigure: async (change) => {
         try {
