@@ -3,7 +3,7 @@ import { parseArgs } from 'node:util';
 import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import type { Member } from '../support/member.ts';
-import { createZnodes } from './create-znodes.ts';
+import { createZnodes } from '../interop/support/create-znodes.ts';
 import { count, machineName, median, PERFORMANCE_PAGE, table } from './figures.ts';
 import { startCpuClock } from './process-usage.ts';
 import { log } from './scenario.ts';

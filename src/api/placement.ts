@@ -32,6 +32,3 @@ export const balancingStatus = z.object({
   missingClients: z.int().describe('The lowest number of clients so far that members lacked to their mean.'),
   futileMoves: z.int().describe('How many clients were disconnected since that number last fell.'),
 });
-
-/** See {@link balancingStatus}. */
-export type BalancingStatus = z.output<typeof balancingStatus>;
