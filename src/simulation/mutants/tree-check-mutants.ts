@@ -139,6 +139,11 @@ export const TREE_CHECK_MUTANTS: readonly Mutant[] = [
     replacements: [replace(CHECK, 'this.#round?.close();', 'this.#round?.close();\n    this.#outvoted.clear();')],
   },
   {
+    name: 'tree check: an outvoted leader leaves before the followers with its tree',
+    killedBy: checkTest('a follower with the same wrong tree stops before its leader, and cannot succeed it'),
+    replacements: [replace(CHECK, 'if (this.#awaitsLearners) return;', '')],
+  },
+  {
     name: 'tree check: the hashes overtake a reconfiguration of the same step',
     killedBy: checkTest(ACCEPTED_CONFIGURATION),
     replacements: [replace(CHECK, 'this.#hasNewHashes = true;', 'this.#publish(this.#round);')],

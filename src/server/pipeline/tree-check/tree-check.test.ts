@@ -76,6 +76,15 @@ test('a leader with a flipped bit stops, and its followers do not', () => {
   assert.equal(ensemble.leader, 2);
 });
 
+test('a follower with the same wrong tree stops before its leader, and cannot succeed it', () => {
+  const ensemble = start(5);
+  assert.equal(ensemble.leader, 5);
+  flipBit(ensemble, 4);
+  flipBit(ensemble, 5);
+  ensemble.advance(1.2 * INTERVAL_MS);
+  assert.deepEqual(ensemble.running, [1, 2, 3]);
+});
+
 test('without a quorum for one hash, all members report the difference and keep serving', () => {
   const ensemble = start(5);
   flipBit(ensemble, 1);

@@ -28,6 +28,9 @@ const INTERVAL_PER_BYTE_MS = 0.000_04;
 /** A new leader waits for this part of the interval, in which its learners join. */
 const JOIN_SHARE = 0.1;
 
+/** An outvoted leader waits at most for this part of the interval, until the learners with its tree have left. */
+const LEAVE_SHARE = 0.1;
+
 /** A difference that no round has shown for this many intervals is no longer reported: the other member has left, or was repaired. */
 const UNDECIDED_INTERVALS = 3;
 
@@ -59,6 +62,8 @@ export class TreeCheck {
   #round: Round | undefined;
   #hasNewHashes = false;
   #undecidedUntilMs = Infinity;
+  /** On an outvoted leader that waits for its learners. */
+  #leaveAtMs = Infinity;
   /** It outlasts roles: otherwise an ensemble with frequent elections would never compare. */
   #nextRoundMs = Infinity;
   #nextSliceMs = Infinity;
@@ -72,7 +77,7 @@ export class TreeCheck {
   }
 
   get deadlineMs(): number {
-    return Math.min(this.#nextSliceMs, this.#isLeading ? this.#nextRoundMs : Infinity);
+    return Math.min(this.#nextSliceMs, this.#leaveAtMs, this.#isLeading ? this.#nextRoundMs : Infinity);
   }
 
   /** Only the state of a serving member is committed, so a round ends with the role. */
@@ -128,7 +133,8 @@ export class TreeCheck {
    */
   advance(): void {
     const { nowMs } = this.#step;
-    if (this.#hasNewHashes && this.#round !== undefined) this.#publish(this.#round);
+    const mayLeave = this.#leaveAtMs !== Infinity && !this.#awaitsLearners;
+    if ((this.#hasNewHashes || mayLeave) && this.#round !== undefined) this.#publish(this.#round);
     if (this.#isLeading && nowMs >= this.#nextRoundMs) this.#requestHashes();
     if (this.last?.outcome === 'undecided' && nowMs >= this.#undecidedUntilMs) this.last = undefined;
     if (this.#round !== undefined && nowMs >= this.#nextSliceMs) this.#hashSlice(this.#round);
@@ -187,6 +193,7 @@ export class TreeCheck {
     this.#round?.close();
     this.#round = undefined;
     this.#hasNewHashes = false;
+    this.#leaveAtMs = Infinity;
     this.#nextSliceMs = Infinity;
   }
 
@@ -205,8 +212,25 @@ export class TreeCheck {
     for (const [connection, hash] of this.#subscribers) {
       if (hash !== undefined && agreed !== undefined && hash !== agreed) this.#outvoted.add(connection);
     }
+    if (agreed !== undefined && round.ownHash !== undefined && agreed !== round.ownHash) {
+      const latestMs = Math.min(this.#step.nowMs + LEAVE_SHARE * this.#intervalMs, this.#nextRoundMs);
+      this.#leaveAtMs = Math.min(this.#leaveAtMs, latestMs);
+      if (this.#awaitsLearners) return;
+    }
+    this.#leaveAtMs = Infinity;
     this.#report(round.decide(this.#peer.isQuorum));
     if (hashes.size > this.#subscribers.size) this.#report(round.giveUp());
+  }
+
+  /**
+   * A learner can have received the leader's wrong tree in a snapshot, and only the leader can tell it so. If it stayed, it could win the
+   * next election and give that tree back, again and again.
+   */
+  get #awaitsLearners(): boolean {
+    const isSuspect = ({ connection }: LearnerStatus): boolean =>
+      this.#outvoted.has(connection) ||
+      (this.#subscribers.has(connection) && this.#subscribers.get(connection) === undefined);
+    return this.#step.nowMs < this.#leaveAtMs && this.#peer.learners().some(isSuspect);
   }
 
   #sendToSubscribers(sent: QuorumPacket): void {
