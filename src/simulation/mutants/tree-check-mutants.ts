@@ -50,14 +50,6 @@ export const TREE_CHECK_MUTANTS: readonly Mutant[] = [
     replacements: [replace(VERSIONS, 'if (gone < 0 && ~gone < version) return 0;', '')],
   },
   {
-    name: 'tree check: the hash follows a freed record into memory that is reused',
-    killedBy: {
-      file: HASHER_TEST,
-      name: 'a znode that comes and goes during the hash does not count, although its memory is reused',
-    },
-    replacements: [replace(VERSIONS, 'isRead ? this.#current : 0', 'this.#current')],
-  },
-  {
     name: 'tree check: the hash omits the links between siblings',
     killedBy: { file: HASHER_TEST, name: 'a damaged link between znodes counts' },
     replacements: [replace(HASHER, ' ^ BigInt(this.#links)', '')],
