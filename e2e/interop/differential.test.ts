@@ -35,7 +35,11 @@ for (const { members, seeds, steps } of setups) {
       it(`sends the same replies and events, seed ${seed}`, { timeout: 120_000 }, async (t) => {
         const count = Number(process.env['STEPS'] ?? steps);
         const generated = new Generator({ seed, steps: count, sessions }).steps();
-        const ports: TargetPorts = { oracle: portsOf(oracle), subject: portsOf(subject) };
+        const ports: TargetPorts = {
+          oracle: portsOf(oracle),
+          subject: portsOf(subject),
+          subjectClaimsSessions: members > 1 && serverUnderTest() === 'zabkeeper',
+        };
         const difference = await compare(ports, generated, sessions);
         if (difference === undefined) {
           t.diagnostic(`${count} steps`);

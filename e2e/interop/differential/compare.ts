@@ -5,6 +5,8 @@ import { describeStep, type Step } from './steps.ts';
 export interface TargetPorts {
   readonly oracle: readonly number[];
   readonly subject: readonly number[];
+  /** The subject adds one transaction for the first sync after a reconnect. The oracle then gets the same one, so that all zxids stay equal. */
+  readonly subjectClaimsSessions?: boolean;
 }
 
 export interface Difference {
@@ -24,6 +26,7 @@ export async function compare(
 ): Promise<Difference | undefined> {
   const root = `/run-${++runs}`;
   const oracleTarget = await Target.open(ports.oracle, root, sessions);
+  oracleTarget.imitatesClaims = ports.subjectClaimsSessions === true;
   const subjectTarget = await Target.open(ports.subject, root, sessions);
   try {
     for (const [index, step] of steps.entries()) {

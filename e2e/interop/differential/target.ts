@@ -27,6 +27,8 @@ export class Target {
   readonly #normalizer: Normalizer;
   readonly #sessions: TargetSession[] = [];
   #lastZxid: bigint;
+  /** After a reconnect, it sends the transaction that a member of zabkeeper adds by itself; see `session-claims.ts` of the server. */
+  imitatesClaims = false;
 
   private constructor(ports: readonly number[], root: string, zxidOfRoot: bigint) {
     this.#ports = ports;
@@ -120,6 +122,9 @@ export class Target {
       exist: absolute(step.watches.exist),
       child: absolute(step.watches.child),
     });
+    if (!this.imitatesClaims) return;
+    const claim = await session.connection.request({ op: 'multi', parts: [{ op: 'check', path: '/', version: -1 }] });
+    session.arrivals = session.arrivals.filter((arrival) => arrival.kind === 'event' || arrival.reply !== claim);
   }
 
   /** Waits for all events: the reply to a sync arrives after the events of all earlier transactions. */
