@@ -1,17 +1,18 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { waitFor } from '../support/wait-for.ts';
-import { deployOperator } from './support/alone/deployed-operator.ts';
+import { deployOperator, OPERATOR_NAMESPACE, PREVIOUS_IMAGE } from './support/alone/deployed-operator.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { countEvents } from './support/events.ts';
 import { apply, kubectl, list, type KubernetesObject } from './support/kubectl.ts';
 import { Writer } from './support/writer.ts';
 
-// Gives each worker a zone. Then it moves the leader and the clients, and upgrades the operator outside a maintenance window.
+// Gives each worker a zone. Then it moves the leader and the clients, and gives the operator another default image outside a maintenance window.
 
 const ZONE = 'topology.kubernetes.io/zone';
 const WORKERS = '!node-role.kubernetes.io/control-plane';
+const OPERATOR = 'deployment/zabkeeper-operator';
 const SESSIONS = 60;
 
 const cluster = new ClusterUnderTest('e2e-placement');
@@ -24,11 +25,16 @@ const edit = (spec: object) =>
   kubectl(['-n', namespace, 'patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec })]);
 const podUids = async () => (await cluster.pods()).map(({ metadata }) => metadata.uid);
 
+async function changeOperator(...command: string[]) {
+  await kubectl(['-n', OPERATOR_NAMESPACE, ...command]);
+  await kubectl(['-n', OPERATOR_NAMESPACE, 'rollout', 'status', OPERATOR], { timeoutMs: 120_000 });
+}
+
 before(async () => {
   for (const { metadata } of await list(namespace, 'nodes', WORKERS))
     await kubectl(['label', 'node', metadata.name, `${ZONE}=zone-of-${metadata.name}`, '--overwrite']);
   // A new process has not read the nodes before they had zones.
-  await deployOperator('previous');
+  await changeOperator('rollout', 'restart', OPERATOR);
   await cluster.create({ maintenanceWindow: windowIn(12) });
   [client] = await Promise.all([ClientPod.start(namespace), cluster.waitUntilReady()]);
   writer = await Writer.start(client, cluster.address, '/writes');
@@ -89,7 +95,7 @@ test('Kubernetes gets the hints that keep clients in their zone', async () => {
 
 test('a new operator restarts no member until the maintenance window opens', async () => {
   const uids = await podUids();
-  await deployOperator();
+  await changeOperator('set', 'env', OPERATOR, `SERVER_IMAGE=${PREVIOUS_IMAGE}`);
   await cluster.waitForCondition('Updated', { reason: 'UpdateScheduled', message: /It opens at 2\d{3}-/ });
   await edit({ maintenanceWindow: windowIn(11) });
   await cluster.waitForCondition('Updated', { reason: 'UpdateScheduled' });
