@@ -31,8 +31,9 @@ async function changeOperator(...command: string[]) {
 }
 
 before(async () => {
-  for (const { metadata } of await list(namespace, 'nodes', WORKERS))
-    await kubectl(['label', 'node', metadata.name, `${ZONE}=zone-of-${metadata.name}`, '--overwrite']);
+  const workers = await kubectl(['get', 'nodes', '-l', WORKERS, '-o', 'jsonpath={.items[*].metadata.name}']);
+  for (const name of workers.trim().split(' '))
+    await kubectl(['label', 'node', name, `${ZONE}=zone-of-${name}`, '--overwrite']);
   // A new process has not read the nodes before they had zones.
   await changeOperator('rollout', 'restart', OPERATOR);
   await cluster.create({ maintenanceWindow: windowIn(12) });
