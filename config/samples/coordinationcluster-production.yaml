@@ -18,6 +18,9 @@ spec:
     # No limit for the CPU: a member that is throttled can lose contact to its leader.
     limits:
       memory: 2Gi
+  # A stand-in takes the place of a member whose node or volume has failed for five minutes. It needs a fourth node.
+  replacement:
+    afterSeconds: 300
   scheduling:
     # Never two members on one node. By default they also prefer different zones.
     affinity:

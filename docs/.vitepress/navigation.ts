@@ -60,6 +60,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/tls',
     'guide/scale',
     'guide/placement',
+    'guide/replace',
     'guide/secure-clients',
     'guide/kerberos',
     'guide/external-access',

@@ -1,40 +1,10 @@
 import assert from 'node:assert/strict';
-import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { Ensemble } from '../support/ensemble.ts';
 import type { Member } from '../support/member.ts';
-import { runProgram } from '../support/run-program.ts';
-import { interopPaths, type ServerKind } from '../support/server-programs.ts';
-import { participantLine, reconfigJvmFlags, reconfigSettings } from './support/reconfiguration.ts';
+import type { ServerKind } from '../support/server-programs.ts';
+import { participantLine, reconfigJvmFlags, reconfigSettings, reconfigure } from './support/reconfiguration.ts';
 import { assertNothingLost, untilAllAcknowledged, Writer } from './support/writer.ts';
-
-/** Arguments of python/reconfigure.py. */
-interface Change {
-  readonly joining?: string;
-  readonly leaving?: string;
-  readonly newMembers?: string;
-  readonly version?: string;
-  readonly anonymous?: boolean;
-}
-
-/** Reconfigures with kazoo members these members. Returns the new configuration, or `error: ...`. */
-async function reconfigure(members: readonly Member[], change: Change): Promise<string> {
-  const { joining = '', leaving = '', newMembers = '', version = '', anonymous = false } = change;
-  const hosts = members.map(({ clientPort }) => `127.0.0.1:${clientPort}`).join(',');
-  const { output } = await runProgram({
-    program: interopPaths.python,
-    args: [
-      join(interopPaths.sources, 'python', 'reconfigure.py'),
-      hosts,
-      joining,
-      leaving,
-      newMembers,
-      version,
-      ...(anonymous ? ['--anonymous'] : []),
-    ],
-  });
-  return output.trim();
-}
 
 const idsIn = (text: string): number[] => [...text.matchAll(/^server\.(\d+)=/gm)].map((match) => Number(match[1]));
 

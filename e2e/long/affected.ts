@@ -15,6 +15,7 @@ const FOLLOWING_GUIDES = [
   'look-back',
   'nodes',
   'recovery',
+  'replacement',
   'restore',
   'samples',
   'take-over',

@@ -249,6 +249,17 @@ export const CLUSTER_REASONS = {
     'Degraded',
     'No node can use the volume of a member, for example because its zone has no nodes. Add a node there. To give up the volume instead, delete its claim: the operator rebuilds the member from the others.',
   ),
+  ReplacingMember: {
+    ...working(
+      'Degraded',
+      'A stand-in synchronizes and takes the place of a member, because of spec.replacement or `kubectl zab replace`.',
+    ),
+    isWarning: true,
+  },
+  ReplacementBlocked: blocked(
+    'Degraded',
+    'A member is due to be replaced, but other members have failed too, the daily limit is reached, or no stand-in is possible. The message says what to do.',
+  ),
 
   // The manifest changed.
   Updating: working('Updating', 'Members are restarted one at a time, the leader last, to match the current manifest.'),
@@ -478,7 +489,9 @@ export const EVENT_REASONS = {
   MemberJoining: 'A member has synchronized and is added to the configuration.',
   MemberLeaving: 'A member is removed from the configuration; its pod ends afterwards.',
   MemberReplaced: 'The pod of a member that did not serve is replaced to match the manifest.',
+  ReplacementCompleted: 'A replaced member has its place back or is no longer needed, and its stand-in has left.',
   MemberRestarting: 'A member is restarted to match the manifest.',
+  MemberSetAside: 'A stand-in has taken the place of a member. The member returns by itself once it works again.',
   MembersOrphaned: 'The cluster was deleted with --cascade=orphan: its members keep running without the operator.',
   MovingClients: 'Members with more than their share of the clients disconnect a few at a time. The sessions continue.',
   MovingLeader: 'The leader is asked to hand over to a voter in a zone that spec.placement.leaderZones prefers.',

@@ -14,6 +14,7 @@ import { podExtensions } from './pod-extensions.ts';
 import { jobsSpec } from './jobs.ts';
 import { podAnnotations, podLabels, podResources } from './pods.ts';
 import { recoverQuorum, recoveryStatus, restoreInPlace } from './recovery.ts';
+import { replacementSpec, replacementsStatus } from './replacement.ts';
 import { restoreSource } from './restore.ts';
 import { scheduling } from './scheduling.ts';
 import { tlsSpec, tlsStatus } from './tls.ts';
@@ -214,6 +215,7 @@ export const coordinationClusterSpec = z.object({
     .describe(
       'When an upgrade of the operator may begin to restart the members. Changes of the manifest and repairs do not wait. Default: at once.',
     ),
+  replacement: replacementSpec,
   podLabels,
   podAnnotations,
   ...podExtensions,
@@ -399,6 +401,7 @@ export const coordinationClusterStatus = z
       .optional()
       .describe('Confirms the next spec.restore or spec.recover. It changes with every request.'),
     recovery: recoveryStatus.optional().describe('The last request of spec.restore or spec.recover.'),
+    replacements: replacementsStatus,
     snapshotProblem: z
       .object({
         observedGeneration: z.int().describe('The generation of the manifest that names the snapshot.'),
@@ -448,7 +451,7 @@ const validatedParts = z.object({
 });
 
 /** Fields that cannot be derived again from what is observed. */
-const PERMANENT_FIELDS = ['bootstrap', 'membership', 'takeOver', 'recovery'] as const;
+const PERMANENT_FIELDS = ['bootstrap', 'membership', 'takeOver', 'recovery', 'replacements'] as const;
 
 /** One of {@link PERMANENT_FIELDS}. */
 export type PermanentField = (typeof PERMANENT_FIELDS)[number];

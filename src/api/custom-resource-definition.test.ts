@@ -20,6 +20,17 @@ function* schemasIn(value: unknown): Generator<Schema> {
   }
 }
 
+test('each CRD fits into the annotation in which kubectl apply keeps a copy of it', () => {
+  // The API server limits the annotations of an object to 256 KiB. Other tools add some of their own.
+  const bytesMax = 248 * 1024;
+  for (const definition of RESOURCE_DEFINITIONS) {
+    // Go writes each of these characters as an escape sequence of six.
+    const json = JSON.stringify(customResourceDefinition(definition)).replaceAll(/[<>&]/g, '\\u0000');
+    const bytes = Buffer.byteLength(json);
+    assert.ok(bytes <= bytesMax, `${definition.type.kind} has ${bytes} bytes: shorten its descriptions`);
+  }
+});
+
 test('schemas are structural, as Kubernetes requires', () => {
   for (const definition of RESOURCE_DEFINITIONS) {
     for (const schema of schemasIn(customResourceDefinition(definition))) {

@@ -192,6 +192,11 @@ const CONFIG: InvalidManifests = {
   },
   'a tick that is too short': { spec: { tickTimeMs: 5 }, message: /tickTimeMs must be between 100 and 60000/ },
   'an initLimit of 0': { spec: { initLimitTicks: 0 }, message: /initLimitTicks must be between 1 and 10000/ },
+  'a replacement without delay': {
+    spec: { replacement: { afterSeconds: 0 } },
+    message: /afterSeconds must be 10 or more/,
+  },
+  'no replacement a day': { spec: { replacement: { perDayMax: 0 } }, message: /perDayMax must be between 1 and 24/ },
   'a syncLimit of 0': { spec: { syncLimitTicks: 0 }, message: /syncLimitTicks must be between 1 and 10000/ },
 };
 

@@ -24,6 +24,7 @@ export interface ClusterStatus {
   readonly membership?: { readonly voters: readonly number[]; readonly observers: readonly number[] };
   readonly tls?: { readonly expiresAt?: string; readonly authorities?: readonly { readonly fingerprint: string }[] };
   readonly members?: readonly MemberStatus[];
+  readonly replacements?: readonly { readonly member: string; readonly cause: string; readonly phase: string }[];
   readonly conditions?: readonly Condition[];
 }
 
@@ -65,6 +66,7 @@ export interface PodObject extends KubernetesObject {
   readonly spec: { readonly nodeName?: string };
   readonly status: {
     readonly phase: string;
+    readonly podIP?: string;
     readonly containerStatuses?: readonly {
       name: string;
       containerID?: string;

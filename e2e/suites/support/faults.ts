@@ -59,6 +59,35 @@ export async function wipeVolume(namespace: string, podName: string, { isPaused 
   await killProcess(pod);
 }
 
+/** A file system of its own in place of a member's volume. */
+export interface FreezableDisk {
+  /** Blocks every write. Not even SIGKILL ends a process that waits for it, so it thaws by itself after five minutes. */
+  readonly freeze: () => Promise<void>;
+  /** Thaws and unmounts it, if it is still mounted. */
+  readonly remove: () => Promise<void>;
+}
+
+/** Mounts an empty file system over the volume of a member, which uses it from its next start. Volumes share the host's file system. */
+export async function mountFreezableDisk(namespace: string, podName: string): Promise<FreezableDisk> {
+  const [{ spec }, { name, path }] = await Promise.all([podOf(namespace, podName), volumeOf(namespace, podName)]);
+  const run = async (script: string, ...options: string[]): Promise<void> =>
+    void (await docker('exec', ...options, spec.nodeName ?? '', 'bash', '-ec', script));
+  const image = `/var/${name}.img`;
+  // On any other directory, fsfreeze would freeze the disk of the host.
+  const ifMounted = `[[ $(findmnt --noheadings --output SOURCE --mountpoint ${path}) == /dev/loop* ]]`;
+  await run(
+    `truncate --size 512M ${image}; mkfs.ext4 -q -F ${image}; mount -o loop ${image} ${path}; rmdir ${path}/lost+found; chmod 777 ${path}`,
+  );
+  const thaw = `${ifMounted} || exit 0; fsfreeze --unfreeze ${path} || true`;
+  return {
+    freeze: async () => {
+      await run(`sleep 300; ${thaw}`, '--detach');
+      await run(`${ifMounted} || exit 1; fsfreeze --freeze ${path}`);
+    },
+    remove: () => run(`${thaw}; umount --lazy ${path}; rm ${image}`),
+  };
+}
+
 /** Runs a script on the node of a pod, in the directory of its volume. */
 export async function onVolume(namespace: string, podName: string, script: string): Promise<void> {
   const [pod, { path }] = await Promise.all([podOf(namespace, podName), volumeOf(namespace, podName)]);

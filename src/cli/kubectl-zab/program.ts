@@ -15,6 +15,7 @@ import { fence, findFence, unfence } from './commands/fence.ts';
 import { DEFAULT_TAIL, logs } from './commands/logs.ts';
 import { promote } from './commands/promote.ts';
 import { recover } from './commands/recover.ts';
+import { replace } from './commands/replace.ts';
 import { report } from './commands/report.ts';
 import { restart } from './commands/restart.ts';
 import { restore } from './commands/restore.ts';
@@ -157,6 +158,15 @@ function addOperationCommands(program: Command): void {
     .summary('undo fence')
     .description('Return a fenced member to the client Service.')
     .action(action(findFence, unfence));
+
+  operation('replace <member>', 1800)
+    .summary('replace a member and its volume')
+    .description(
+      'Make the operator put a stand-in in the place of a member. Once all voters are in sync, the volume of the member is deleted, and the member returns with a new one.',
+    )
+    .option('--no-wait', 'return when the replacement is requested')
+    .option('--cancel', 'withdraw the request; a volume that is deleted already does not return')
+    .action(action(findMember, replace));
 
   operation('backup [cluster]', 3600)
     .summary('take a backup now')

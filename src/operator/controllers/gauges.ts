@@ -65,6 +65,12 @@ export function addGauges(metrics: Metrics, { leads, queueDepths, clusters, sche
         return time === undefined ? [] : [{ labels: labelsOf(cluster), value: Date.parse(time) / 1000 }];
       }),
   });
+  metrics.addGauge({
+    name: 'cluster_replacements',
+    help: 'Replacements of members of each CoordinationCluster, by phase (Replacing, SetAside, Returning, and Completed for those that started in the last 24 hours).',
+    labelNames: ['namespace', 'name', 'phase'],
+    observe: () => [...clusters()].flatMap(replacementCounts),
+  });
   addScheduleGauges(metrics, schedules);
 }
 
@@ -113,6 +119,11 @@ const CONDITION_VALUES = { True: 1, False: 0, Unknown: -1 } as const;
 
 function labelsOf({ metadata: { name, namespace = '' } }: KubeObject): { namespace: string; name: string } {
   return { namespace, name };
+}
+
+function replacementCounts(cluster: CoordinationCluster) {
+  const byPhase = Map.groupBy(cluster.status?.replacements ?? [], ({ phase }) => phase);
+  return [...byPhase].map(([phase, { length }]) => ({ labels: { ...labelsOf(cluster), phase }, value: length }));
 }
 
 function memberCounts(cluster: CoordinationCluster) {

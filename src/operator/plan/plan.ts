@@ -12,6 +12,7 @@ import { statusEvents } from './status/events.ts';
 import { greedyClientEvents } from './status/greedy-clients.ts';
 import { manifestWarnings } from './status/manifest-warnings.ts';
 import { placementEvents } from './status/placement-warnings.ts';
+import { replacementEvents } from './status/replacements.ts';
 import { clusterStatus } from './status/status.ts';
 import { treeEvents } from './status/tree-events.ts';
 import { planSteps } from './steps/plan-steps.ts';
@@ -47,6 +48,7 @@ function conclude(state: ClusterState, outcomes: readonly Outcome[], failures: r
     status,
     events: [
       ...statusEvents(state.cluster.status, status),
+      ...replacementEvents(state.cluster.status, status),
       ...treeEvents(state),
       ...greedyClientEvents(state),
       ...placementEvents(state, status),
@@ -56,8 +58,12 @@ function conclude(state: ClusterState, outcomes: readonly Outcome[], failures: r
 
 /** Watches report most changes; this is for those that no watch reports, such as which members serve. */
 function requeueAfterMs(state: ClusterState, outcomes: readonly Outcome[]): number {
-  const { bootstrap, recovery } = recordedFields(outcomes);
-  if (bootstrap !== undefined || (recovery && recovery.phase !== state.cluster.status?.recovery?.phase))
+  const { bootstrap, recovery, replacements } = recordedFields(outcomes);
+  if (
+    bootstrap !== undefined ||
+    replacements !== undefined ||
+    (recovery && recovery.phase !== state.cluster.status?.recovery?.phase)
+  )
     return REQUEUE.nowMs;
   const [first] = findings(outcomes, []);
   // Hundreds of clusters may be queued at once.

@@ -9,17 +9,24 @@ import { OBSERVER_LABEL, selectorLabels, statefulSetName } from './names.ts';
  *
  * With `IfHealthyBudget`, a member that is not ready is evicted only while enough others are: it may hold the latest
  * writes.
+ *
+ * @param setAside Pods of the voters' StatefulSet that have left the configuration. Kubernetes expects as many pods as the StatefulSet
+ *   has replicas, so each of them is counted as unavailable, whether it is ready or not, and is allowed for.
  */
-export function disruptionBudget(cluster: CoordinationCluster): PodDisruptionBudget {
+export function disruptionBudget(cluster: CoordinationCluster, setAside: readonly string[] = []): PodDisruptionBudget {
+  const others = { key: 'statefulset.kubernetes.io/pod-name', operator: 'NotIn', values: setAside } as const;
   return {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
     metadata: ownedMetadata(cluster, statefulSetName(cluster)),
     spec: {
-      maxUnavailable: 1,
+      maxUnavailable: 1 + setAside.length,
       selector: {
         matchLabels: selectorLabels(cluster),
-        matchExpressions: [{ key: OBSERVER_LABEL.key, operator: 'NotIn', values: [OBSERVER_LABEL.value] }],
+        matchExpressions: [
+          { key: OBSERVER_LABEL.key, operator: 'NotIn', values: [OBSERVER_LABEL.value] },
+          ...(setAside.length === 0 ? [] : [others]),
+        ],
       },
       unhealthyPodEvictionPolicy: 'IfHealthyBudget',
     },

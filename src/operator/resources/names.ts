@@ -33,7 +33,7 @@ export const OBSERVER_LABEL = { key: 'zabkeeper.dev/role', value: 'observer' } a
 
 /**
  * Label of a member's pod that the selector of the client Service requires to be `true`. The operator sets it to `false` while a member does
- * not answer although Kubernetes counts its pod as ready, and while it is fenced.
+ * not answer although Kubernetes counts its pod as ready, and while it is fenced or set aside.
  */
 export const CLIENT_TRAFFIC_LABEL = 'zabkeeper.dev/client-traffic';
 
@@ -45,6 +45,11 @@ export function fenceAnnotation(podName: string): string {
 /** See {@link fenceAnnotation}. */
 export function isFenced({ metadata }: CoordinationCluster, podName: string): boolean {
   return metadata.annotations?.[fenceAnnotation(podName)] === 'true';
+}
+
+/** Annotation of a CoordinationCluster with the UID of a member's claim: the member is replaced, and returns with a new volume. */
+export function replaceAnnotation(podName: string): string {
+  return `replace.zabkeeper.dev/${podName}`;
 }
 
 /** Annotation of a StatefulSet with the time when the operator last made Kubernetes create its missing pods again, in RFC 3339. */

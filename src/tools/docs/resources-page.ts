@@ -22,7 +22,7 @@ const SECTIONS: Readonly<Record<string, FieldSections>> = {
     'Network and Services': ['networkPolicy', 'multiCluster', 'serviceLabels', 'serviceAnnotations', 'clusterDomain'],
     'Server configuration': ['config', 'tickTimeMs', 'initLimitTicks', 'syncLimitTicks'],
     Scheduling: ['scheduling', 'placement'],
-    Maintenance: ['maintenanceWindow'],
+    Maintenance: ['maintenanceWindow', 'replacement'],
     Pods: [
       'podLabels',
       'podAnnotations',
@@ -56,7 +56,7 @@ const SECTIONS: Readonly<Record<string, FieldSections>> = {
       'version',
       'conditions',
     ],
-    'Members and volumes': ['members', 'membersObservedAt', 'membership', 'volumeSize'],
+    'Members and volumes': ['members', 'membersObservedAt', 'membership', 'replacements', 'volumeSize'],
     'Operation and bootstrap': ['operation', 'operator', 'pendingUpdate', 'bootstrap', 'snapshotProblem'],
     Placement: ['leaderMovedAt', 'balancing'],
     'Archive and recovery': ['archive', 'confirmationToken', 'recovery'],

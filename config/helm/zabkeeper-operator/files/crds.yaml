@@ -2014,6 +2014,24 @@
                         maxLength: 64
                     required:
                       - start
+                  replacement:
+                    description: "If set, a new member takes the place of one whose node or volume has failed, until that one works again. Default: the operator waits for a person."
+                    type: object
+                    properties:
+                      afterSeconds:
+                        default: 300
+                        description: "For how long a member's pod is not ready before the member is replaced. Default: 300."
+                        x-kubernetes-validations:
+                          - rule: self >= 10
+                            message: "replacement.afterSeconds must be 10 or more: an election or a restart takes some seconds"
+                        type: integer
+                      perDayMax:
+                        default: 3
+                        description: "How many replacements the operator starts by itself within 24 hours. Default: 3."
+                        x-kubernetes-validations:
+                          - rule: self >= 1 && self <= 24
+                            message: replacement.perDayMax must be between 1 and 24
+                        type: integer
                   podLabels:
                     description: Additional labels of the pods.
                     type: object
@@ -5495,6 +5513,50 @@
                       - observers
                       - startedAt
                     x-kubernetes-map-type: atomic
+                  replacements:
+                    description: The replacements that are not completed, and those of the last 24 hours.
+                    type: array
+                    items:
+                      type: object
+                      properties:
+                        member:
+                          type: string
+                          description: The pod of the replaced member.
+                        cause:
+                          type: string
+                          enum:
+                            - Unresponsive
+                            - Unschedulable
+                            - Slow
+                            - DataDiffers
+                            - VolumeHangs
+                            - MountFailed
+                            - Requested
+                          description: Why it is replaced.
+                        phase:
+                          type: string
+                          enum:
+                            - Replacing
+                            - SetAside
+                            - Returning
+                            - Completed
+                          description: "Replacing: a stand-in synchronizes and joins. SetAside: the stand-in has the place of the member. Returning: the member gets its place back."
+                        startedAt:
+                          type: string
+                          format: date-time
+                          description: When the replacement started.
+                        servingSince:
+                          description: Since when the member is in sync again, while it is set aside.
+                          type: string
+                          format: date-time
+                        faultyClaimUid:
+                          description: The UID of its claim, if that is deleted once the stand-in serves.
+                          type: string
+                      required:
+                        - member
+                        - cause
+                        - phase
+                        - startedAt
                   snapshotProblem:
                     description: Why the source of spec.bootstrap.restore or spec.restore cannot be restored.
                     type: object

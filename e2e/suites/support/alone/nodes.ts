@@ -3,6 +3,7 @@ import { waitFor } from '../../../support/wait-for.ts';
 import { docker } from '../faults.ts';
 import { commandsOf, runCommands } from '../guide.ts';
 import { apply, get, kubectl, list, type KubernetesObject } from '../kubectl.ts';
+import { OPERATOR_NAMESPACE } from './deployed-operator.ts';
 
 interface NodeObject extends KubernetesObject {
   readonly metadata: KubernetesObject['metadata'] & {
@@ -82,4 +83,37 @@ export async function scaleDns(replicas: number): Promise<void> {
   const deployment = ['-n', 'kube-system', 'deployment/coredns'];
   await kubectl(['scale', ...deployment, `--replicas=${replicas}`]);
   await kubectl(['rollout', 'status', ...deployment, '--timeout=120s'], { timeoutMs: 130_000 });
+}
+
+const ZONE_LABEL = 'topology.kubernetes.io/zone';
+
+/** Puts each node into a zone of its own. */
+export async function assignZones(): Promise<void> {
+  for (const { metadata } of await list('', 'nodes'))
+    await kubectl(['label', '--overwrite', 'node', metadata.name, `${ZONE_LABEL}=zone-of-${metadata.name}`]);
+}
+
+export async function removeZones(): Promise<void> {
+  await kubectl(['label', 'nodes', '--all', `${ZONE_LABEL}-`]);
+}
+
+/** Moves the operator, the DNS servers and the provisioner of volumes to other nodes. Kubernetes would need five minutes for that. */
+export async function moveSystemPodsFrom(node: string): Promise<void> {
+  const deployments = [
+    [OPERATOR_NAMESPACE, 'app.kubernetes.io/component=operator'],
+    ['kube-system', 'k8s-app=kube-dns'],
+    ['local-path-storage', 'app=local-path-provisioner'],
+  ] as const;
+  await kubectl(['cordon', node]);
+  try {
+    await Promise.all(
+      deployments.map(async ([namespace, selector]) => {
+        const pods = ['-n', namespace, 'pods', `--selector=${selector}`];
+        await kubectl(['delete', ...pods, `--field-selector=spec.nodeName=${node}`, '--grace-period=5']);
+        await kubectl(['wait', ...pods, '--for=condition=Ready', '--timeout=90s'], { timeoutMs: 100_000 });
+      }),
+    );
+  } finally {
+    await uncordon([node]);
+  }
 }

@@ -1,3 +1,4 @@
+import { holdsPlace } from '../../../api/replacement.ts';
 import { isPodReady } from '../../../operator/resources/kubernetes.ts';
 import { RESTART_ANNOTATION } from '../../../operator/resources/names.ts';
 import { annotate, findCluster, listPods, membersOf, nameOf, requireActive, type Target } from '../clusters.ts';
@@ -27,5 +28,9 @@ async function pendingRestart(target: Target): Promise<string | undefined> {
   const restarted = (await listPods(target))
     .filter((pod) => isPodReady(pod) && pod.metadata.annotations?.[RESTART_ANNOTATION] === requested)
     .map(nameOf);
-  return restarted.length > 0 && membersOf(cluster).every(({ name }) => restarted.includes(name)) ? undefined : pending;
+  // The pod of a member that is set aside may never restart.
+  const setAside = (cluster.status?.replacements ?? []).filter(holdsPlace).map(({ member }) => member);
+  return restarted.length > 0 && membersOf(cluster).every(({ name }) => [...restarted, ...setAside].includes(name))
+    ? undefined
+    : pending;
 }

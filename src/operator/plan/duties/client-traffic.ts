@@ -6,7 +6,7 @@ import { takesClients, type Member } from '../state/members.ts';
 import type { DutyResult } from './duty.ts';
 
 /**
- * Takes a frozen or fenced member out of the client Service, and returns it once it serves again and is not fenced.
+ * Takes a frozen, fenced or replaced member out of the client Service, and returns it once it serves again and is none of these.
  *
  * When a node freezes or loses its network, its kubelet reports nothing any more, and Kubernetes counts the pods on it as ready for
  * another 40 seconds. Clients that connect meanwhile get no response until their sessions expire. The label in the selector of the Service
@@ -27,6 +27,7 @@ export function routeClients(state: ClusterState): DutyResult {
       ...reachable.flatMap((member) => admitClients(member, state)),
       ...frozen.flatMap(redirectClients),
       ...fenced.flatMap(fence),
+      ...(members.some(takesClients) ? state.setAside.flatMap((member) => setTraffic(member, 'false')) : []),
     ],
   };
 }

@@ -29,6 +29,7 @@ import { planRebuild } from './rebuild.ts';
 import { trackReinstatement } from './recovery/reinstatement.ts';
 import { advanceRecovery } from './recovery/phases.ts';
 import { acceptRequest, tokenStatus } from './recovery/request.ts';
+import { planReplacement } from './replacement/replacement.ts';
 import { planRestore, restoreStatus } from './restore.ts';
 import { planRollout } from './rollout.ts';
 import { membershipStatus, planScaling, postponeScaling } from './scaling.ts';
@@ -138,6 +139,8 @@ export const DUTIES: readonly Duty[] = [
   duty(retireServers, ['Retiring'], 'inTurn'),
   // Above the rows that would blame the members that still have the data.
   duty(checkDataLoss, ['Running'], 'together', { condition: 'StorageHealthy' }),
+  // Above rebuild and rollout, which would wait for a pod that never ends. It leaves them the members that they can repair.
+  duty(planReplacement, ['Running'], 'members', { condition: 'MembersHealthy' }),
   // Above the rows that would only wait for the member. Not while the old voters leave: a member with an empty disk knows no others.
   duty(planRebuild, ['Running', 'Joining', 'Attached'], 'members', { condition: 'MembersHealthy' }),
 

@@ -7,8 +7,14 @@ import { hasJoinTimedOut } from '../state/member-health.ts';
 /**
  * Why a joining member will not join without help, and what to do; undefined if it may just need time. The ensemble keeps serving, and
  * the member joins by itself once the cause is gone.
+ *
+ * @param wayOut What a person can do instead. Default: undo the scaling.
  */
-export function diagnoseJoin(joiner: MemberSlot, state: ClusterState): Report | undefined {
+export function diagnoseJoin(
+  joiner: MemberSlot,
+  state: ClusterState,
+  wayOut = undo(joiner, state),
+): Report | undefined {
   const { cluster, members, observed, now } = state;
   const member = members.find(({ slot }) => slot.podName === joiner.podName);
   const creationError = observed.podCreationErrors?.get(joiner.podName);
@@ -24,7 +30,7 @@ export function diagnoseJoin(joiner: MemberSlot, state: ClusterState): Report | 
   }
   if (diagnosis === undefined) return undefined;
   const explanation = explain(diagnosis, `pod/${joiner.podName}`);
-  const message = `${joiner.podName} cannot join: ${explanation}, or ${undo(joiner, state)}. The other members are not affected`;
+  const message = `${joiner.podName} cannot join: ${explanation}, or ${wayOut}. The other members are not affected`;
   return { reason: 'JoinBlocked', message };
 }
 

@@ -5,6 +5,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { absentMembers, listAbsent, unexpectedlyAbsent } from '../state/member-health.ts';
 import type { Member } from '../state/members.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { replacementOutlook } from './replacement/start.ts';
 
 /** Reports members that should serve and do not, unless the operator itself has just stopped them. */
 export function checkReadiness(state: ClusterState): DutyResult {
@@ -17,14 +18,14 @@ export function checkReadiness(state: ClusterState): DutyResult {
   const failed = absent.find(({ diagnosis }) => diagnosis !== undefined);
   if (failed?.diagnosis !== undefined) {
     const { podName } = failed.slot;
-    const message = `${outage}${podName} is not ready: ${explain(failed.diagnosis, `pod/${podName}`)}${listOthers(absent, failed)}`;
+    const message = `${outage}${podName} is not ready: ${explain(failed.diagnosis, `pod/${podName}`)}${replacementOutlook(failed, state)}${listOthers(absent, failed)}`;
     return { report: { reason: failed.diagnosis.problem, message } };
   }
   // Also during an update or scaling: the operator has not caused it.
   const sick = absent.find(({ isSick }) => isSick);
   if (sick?.report?.sickness !== undefined) {
     const { symptom, reaction, remedy } = explainSickness(sick.report.sickness.cause);
-    const message = `${outage}${sick.slot.podName} is sick: ${symptom}. ${reaction}. ${remedy}${listOthers(absent, sick)}`;
+    const message = `${outage}${sick.slot.podName} is sick: ${symptom}. ${reaction}. ${remedy}${replacementOutlook(sick, state)}${listOthers(absent, sick)}`;
     return { report: { reason: 'MemberSick', message } };
   }
   if (unexpectedlyAbsent(state).length === 0) return NOTHING_TO_DO;

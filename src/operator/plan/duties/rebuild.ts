@@ -65,7 +65,8 @@ export function volumeLoss(member: Member, { claimsOnLostNodes, foreignClaims }:
   return isWaiting ? `its volume ${slot.claimName} is gone` : undefined;
 }
 
-function rebuild(
+/** Gives a member a new volume, once a quorum of other voters is in sync. @param loss Why, as a clause. */
+export function rebuild(
   member: Member,
   loss: string,
   { members, membership, observed, now, servingForeignVoters, takeOver }: ClusterState,

@@ -32,7 +32,7 @@ export function deleteVolume(claim: PersistentVolumeClaim, why: string): readonl
 }
 
 /** The slot has no pod, and its StatefulSet will create none. */
-function hasNoPod(observed: Observed, { role, index, podName }: MemberSlot): boolean {
+export function hasNoPod(observed: Observed, { role, index, podName }: MemberSlot): boolean {
   const set = observedSet(observed, role);
   if (observed.pods.some(({ metadata }) => metadata.name === podName)) return false;
   if (set === undefined) return true;

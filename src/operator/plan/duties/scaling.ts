@@ -1,5 +1,5 @@
 import type { StatefulSet } from '../../resources/kubernetes.ts';
-import { memberSlots, serverLine, type MemberRole, type MemberSlot } from '../../resources/names.ts';
+import { memberSlots, serverLine, type MemberRole, type MemberSlot, type SetSizes } from '../../resources/names.ts';
 import type { PlannedEvent, Report } from '../model/report.ts';
 import { describeWithOwner } from '../shared/name-conflict.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
@@ -7,6 +7,7 @@ import { isAbsentForLong, listAbsent, listPods, listRemaining, notReadyReason } 
 import { majorityOf, type Member } from '../state/members.ts';
 import { isListed } from '../state/membership.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
+import { isAmong, wantedSlots } from '../state/wanted-members.ts';
 import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 import { diagnoseJoin } from './join-diagnosis.ts';
 import { deleteRetiredClaims } from './retired-claims.ts';
@@ -30,15 +31,13 @@ interface RoleDecision {
  * Without a leader that reports the configuration, no pod is removed: silence is no reason to shrink.
  */
 export function planScaling(state: ClusterState): DutyResult {
-  const { cluster, currentSizes, requiredSizes, membership } = state;
-  const { replicas, observers } = cluster.spec;
-  const kept = {
-    participant: Math.max(currentSizes.participant, requiredSizes.participant),
-    observer: Math.max(currentSizes.observer, requiredSizes.observer),
-  };
+  const { cluster, membership } = state;
+  const kept = keptSizes(state);
   if (cluster.spec.hibernated) return { sizes: kept };
+  // The replacement changes the configuration and the sizes meanwhile.
+  if (cluster.status?.replacements?.some(({ phase }) => phase === 'Replacing') === true) return NOTHING_TO_DO;
   if (!membership.isCurrent) {
-    const wanted = memberSlots(cluster, { participant: replicas, observer: observers.replicas });
+    const wanted = [...wantedSlots(cluster, 'participant'), ...wantedSlots(cluster, 'observer')];
     const { voters, observers: observing } = membership;
     const isAtScale =
       wanted.every((slot) => isListed(membership, slot)) &&
@@ -54,6 +53,14 @@ export function planScaling(state: ClusterState): DutyResult {
     sizes,
     steps: [...deleteRetiredClaims(state, sizes), ...(change === undefined ? [] : reconfigure(state, change))],
     report: voter.report ?? observer.report,
+  };
+}
+
+/** The sizes at which no pod is removed, and every listed member has one. */
+export function keptSizes({ currentSizes, requiredSizes }: ClusterState): SetSizes {
+  return {
+    participant: Math.max(currentSizes.participant, requiredSizes.participant),
+    observer: Math.max(currentSizes.observer, requiredSizes.observer),
   };
 }
 
@@ -89,13 +96,11 @@ function waitForLeader(state: ClusterState): Report {
 /** Adds the next missing voter, or removes the next surplus one. */
 function nextVoter(state: ClusterState): RoleDecision {
   const { cluster, members, membership, requiredSizes } = state;
-  const { replicas } = cluster.spec;
+  const wanted = wantedSlots(cluster, 'participant');
   const size = requiredSizes.participant;
-  const joiner = memberSlots(cluster, { participant: replicas, observer: 0 }).find(
-    ({ serverId }) => !membership.voters.includes(serverId),
-  );
+  const joiner = wanted.find(({ serverId }) => !membership.voters.includes(serverId));
   if (joiner !== undefined) return addVoter(state, joiner);
-  const surplus = members.filter(({ isVoter, slot }) => isVoter && slot.index >= replicas);
+  const surplus = members.filter(({ isVoter, slot }) => isVoter && !isAmong(wanted, slot));
   if (surplus.length > 0) return { size, ...removeVoter(state, surplus) };
   return { size, report: waitForShrinking(state, 'participant') };
 }
@@ -131,13 +136,11 @@ function addVoter(state: ClusterState, joiner: MemberSlot): RoleDecision {
  * acknowledged writes are on enough disks afterwards.
  */
 function removeVoter(state: ClusterState, surplus: readonly Member[]): Omit<RoleDecision, 'size'> {
-  const { members, cluster } = state;
+  const { members } = state;
   const [next] = surplus.toSorted((a, b) => Number(a.isInSync) - Number(b.isInSync) || b.slot.index - a.slot.index);
   if (next === undefined) return {};
   const what = `Removing ${next.slot.podName} from the ensemble`;
-  const absent = members.filter(
-    ({ isVoter, isInSync, slot }) => isVoter && !isInSync && slot.index < cluster.spec.replicas,
-  );
+  const absent = members.filter((member) => member.isVoter && !member.isInSync && !surplus.includes(member));
   if (absent.length > 0) return { report: quorumEndangered(state, what, absent) };
   const remaining = members.filter((member) => member.isVoter && member !== next);
   const inSync = remaining.filter(({ isInSync }) => isInSync);
@@ -164,11 +167,12 @@ function removeVoter(state: ClusterState, surplus: readonly Member[]): Omit<Role
 /** Observers are part of no quorum: all new ones start together, and any of them may leave. */
 function nextObserver(state: ClusterState): RoleDecision {
   const { cluster, members, membership, currentSizes, requiredSizes } = state;
-  const wanted = memberSlots(cluster, { participant: 0, observer: cluster.spec.observers.replicas });
+  const wanted = wantedSlots(cluster, 'observer');
+  const wantedSize = (wanted.at(-1)?.index ?? -1) + 1;
   const { observers } = membership;
-  const size = Math.max(requiredSizes.observer, Math.min(currentSizes.observer, wanted.length));
+  const size = Math.max(requiredSizes.observer, Math.min(currentSizes.observer, wantedSize));
   const leaver = members
-    .filter(({ slot }) => observers.includes(slot.serverId) && slot.index >= wanted.length)
+    .filter(({ slot }) => observers.includes(slot.serverId) && !isAmong(wanted, slot))
     .toSorted((a, b) => b.slot.index - a.slot.index)[0];
   if (leaver !== undefined) {
     const message = `Removing observer ${leaver.slot.podName} from the ensemble`;
@@ -191,16 +195,17 @@ function nextObserver(state: ClusterState): RoleDecision {
     slot.index >= currentSizes.observer ? leftoverVolume(state, slot) : undefined,
   );
   if (leftover !== undefined) return { size, report: leftover };
+  const grown = Math.max(size, wantedSize);
   const ready = members.find(
     ({ slot, isInSync }) => isInSync && joiners.some(({ podName }) => podName === slot.podName),
   );
   if (ready === undefined) {
     const blocked = firstReport(joiners, (slot) => diagnoseJoin(slot, state));
-    return { size: wanted.length, report: blocked ?? changing(`${what}: waiting until they have synchronized`) };
+    return { size: grown, report: blocked ?? changing(`${what}: waiting until they have synchronized`) };
   }
   const message = `${ready.slot.podName} has synchronized and becomes an observer`;
   return {
-    size: wanted.length,
+    size: grown,
     change: { joining: serverLine(ready.slot), announce: event('MemberJoining', message) },
     report: changing(what),
   };
@@ -272,7 +277,10 @@ function quorumEndangered(state: ClusterState, what: string, absent: readonly Me
 }
 
 /** A volume that must be deleted before a new member may start: a StatefulSet uses any claim that has the right name. */
-function leftoverVolume({ cluster, observed }: ClusterState, { claimName, podName }: MemberSlot): Report | undefined {
+export function leftoverVolume(
+  { cluster, observed }: ClusterState,
+  { claimName, podName }: MemberSlot,
+): Report | undefined {
   if (observed.foreignClaims?.has(claimName) === true) {
     const message =
       `${podName} cannot be added: its volume would be ${claimName}, which exists and was not created for this cluster. Delete that volume ` +
@@ -291,7 +299,7 @@ function leftoverVolume({ cluster, observed }: ClusterState, { claimName, podNam
  * A member without the current configuration on its disk would use an older one after a restart, alone or with others. So all members must
  * have it before the next change.
  */
-function outdatedConfiguration(
+export function outdatedConfiguration(
   { membership }: ClusterState,
   what: string,
   members: readonly Member[],

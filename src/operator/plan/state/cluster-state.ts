@@ -18,7 +18,7 @@ import { isTerminating } from '../shared/objects.ts';
 import { isOfEarlierCluster, isOrphaned, isOwnedBy } from '../shared/ownership.ts';
 import { planCertificates, type CertificatePlan } from '../tls/certificates.ts';
 import { bootstrapChange, decideBootstrap, voterClaims, type BootstrapDecision } from './bootstrap-decision.ts';
-import { observeMembers, reportedMembers, type Members } from './members.ts';
+import { observeMembers, reportedMembers, type Member, type Members } from './members.ts';
 import type { Membership } from './membership.ts';
 import { operatorIdentity, pendingUpdate } from './pending-update.ts';
 import { restoreSource, type RestoreSourceState } from './restore-source.ts';
@@ -44,6 +44,7 @@ import {
   type Source,
 } from './take-over.ts';
 import { needsCertificates, nextTlsMode } from './tls-mode.ts';
+import { separateSetAside } from './wanted-members.ts';
 
 /** Everything that the duties decide on, derived once from the manifest and from what was observed. */
 export interface ClusterState extends Members {
@@ -51,6 +52,8 @@ export interface ClusterState extends Members {
   /** In the stages of a take-over, with TLS turned off. */
   readonly cluster: CoordinationCluster;
   readonly observed: Observed;
+  /** The replaced members that have left the configuration and have a pod. They are missing in `members`. */
+  readonly setAside: readonly Member[];
   /**
    * A foreign StatefulSet that has the name of this cluster's set of observers, for instance that of a cluster `zoo-observer`. It
    * is missing in `observed`: only the observers of this cluster are concerned.
@@ -150,10 +153,13 @@ export function deriveState(resource: CoordinationCluster, all: Observed, settin
   const ensemble = ensembleOf({ ...basis, foreignServers: [] }, currentSizes);
   const candidates = observeMembers(ensemble, stage, observed);
   const takeOver = source && record && sharedEnsemble(record, source, candidates, observed);
-  const members =
+  const members = separateSetAside(
+    cluster,
+    stage,
     source === undefined
       ? reportedMembers(cluster, latch, candidates, observed)
-      : probedMembers(cluster, takeOver, candidates);
+      : probedMembers(cluster, takeOver, candidates),
+  );
   const sizes = {
     currentSizes,
     requiredSizes: takeOver === undefined ? sizesFor(cluster, members.membership) : currentSizes,

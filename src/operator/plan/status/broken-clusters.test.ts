@@ -73,7 +73,7 @@ const brokenClusters: Readonly<Record<string, BrokenCluster>> = {
     phase: 'Degraded',
     reason: 'PodStuckTerminating',
     message:
-      'test-1 is not ready: the pod does not terminate, probably because its node is lost (node-1). Bring the node back, or remove it with kubectl delete node',
+      'test-1 is not ready: the pod does not terminate, probably because its node is lost (node-1). Bring the node back, or remove it with kubectl delete node. To replace the member, run kubectl zab replace test-1. With spec.replacement the operator does that by itself',
   },
   'a deleted volume claim': {
     breakIt: () => {

@@ -10,6 +10,7 @@ import { needsPerson, preventsManifest, type Finding } from './findings.ts';
 import { describeGreedyClients } from './greedy-clients.ts';
 import { manifestWarnings } from './manifest-warnings.ts';
 import { placementWarnings } from './placement-warnings.ts';
+import { describeSetAside } from './replacements.ts';
 import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
 import {
   ARCHIVED_STAGES,
@@ -117,11 +118,12 @@ function dutyCondition(type: DutyCondition, state: ClusterState, findings: reado
   return healthy(reason);
 }
 
-/** The condition stays True: a member that slows a greedy client works as intended, and so does one in a bad place. */
+/** The condition stays True: a member that slows a greedy client or is in a bad place works, and one that is set aside has a stand-in. */
 function withRemarks(value: ConditionValue, state: ClusterState): ConditionValue {
   if (value.status !== 'True') return value;
   const warnings = placementWarnings(state).map(({ message }) => message);
-  return { ...value, message: [value.message, ...warnings, ...describeGreedyClients(state)].join('. ') };
+  const remarks = [...describeSetAside(state), ...warnings, ...describeGreedyClients(state)];
+  return { ...value, message: [value.message, ...remarks].join('. ') };
 }
 
 /** The condition stays True: the manifest asks for this wait. */

@@ -51,7 +51,7 @@ export function clusterStatus(
     selector: selectorString(cluster),
     leader: leaderName(state),
     version: state.leader?.report?.version ?? previous?.version,
-    members: members.map(memberStatus),
+    members: [...members.map(memberStatus), ...state.setAside.map(setAsideStatus)],
     membersObservedAt: now,
     operator: state.operator,
     pendingUpdate: state.pendingUpdate,
@@ -64,6 +64,7 @@ export function clusterStatus(
     membership: previous?.membership,
     takeOver: takeOverRecord(cluster),
     recovery: recoveryRecord(cluster),
+    replacements: previous?.replacements,
   };
   const next = mergeFields([summary, ...contributions, permanent]);
   return previous !== undefined && isUnchanged(previous, next, now) ? previous : next;
@@ -81,6 +82,11 @@ function memberStatus(member: Member): MemberStatus {
     ...(lag === undefined ? {} : { lag }),
     ...(report === undefined ? {} : { zxid: report.lastZxid, version: report.version }),
   };
+}
+
+/** It receives no clients, even if it runs. */
+function setAsideStatus(member: Member): MemberStatus {
+  return { ...memberStatus(member), ready: false };
 }
 
 function isReady({ isPodReady, isSick, report }: Member): boolean {

@@ -40,7 +40,7 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
     ...memberServiceSteps(state, ensemble).beforePods,
     { do: 'apply', kind: 'ConfigMap', object: configMap(ensemble) },
     ...(account === undefined ? [] : [{ do: 'apply', kind: 'ServiceAccount', object: account } as const]),
-    { do: 'apply', kind: 'PodDisruptionBudget', object: disruptionBudget(cluster) },
+    { do: 'apply', kind: 'PodDisruptionBudget', object: disruptionBudget(cluster, setAsideVoters(state, ensemble)) },
     ...(stage === 'Running' ? marks(state).map((object) => ({ do: 'apply', kind: 'ConfigMap', object }) as const) : []),
     {
       do: 'apply',
@@ -144,4 +144,11 @@ function claimOptions(
 function onlyOver(existing: StatefulSet | undefined, set: StatefulSet): StatefulSet {
   const resourceVersion = existing?.metadata.resourceVersion;
   return resourceVersion === undefined ? set : { ...set, metadata: { ...set.metadata, resourceVersion } };
+}
+
+/** Only those that the StatefulSet counts: one that it has scaled away must not widen the budget. */
+function setAsideVoters({ setAside }: ClusterState, { sizes }: Ensemble): string[] {
+  return setAside
+    .filter(({ slot }) => slot.role === 'participant' && slot.index < sizes.participant)
+    .map(({ slot }) => slot.podName);
 }

@@ -17,11 +17,11 @@ import { isObservedByKubernetes } from '../state/stateful-sets.ts';
  * bootstrapped or recovered and the one for clients stay as long as the cluster.
  */
 export function deleteUnusedConfigMaps(state: ClusterState, ensemble: Ensemble): readonly Step[] {
-  const { cluster, observed, isComplete, members } = state;
+  const { cluster, observed, isComplete, members, setAside } = state;
   const { existing, pods, statefulSet: voters, observerSet: observers } = observed;
   const slots = memberSlots(cluster, ensemble.sizes);
   const hasAllPods = slots.every(({ podName }) => pods.some(({ metadata }) => metadata.name === podName));
-  if (!isComplete || !hasAllPods || members.some(({ isOutdated }) => isOutdated)) return [];
+  if (!isComplete || !hasAllPods || [...members, ...setAside].some(({ isOutdated }) => isOutdated)) return [];
   const { name: current } = configMap(ensemble).metadata;
   // A pod that dies now is created from the template that Kubernetes has observed.
   const sets = [voters, observers].filter((set) => set !== undefined);

@@ -341,7 +341,7 @@ export class FakeKubernetes {
     this.claims.set(name, {
       apiVersion: 'v1',
       kind: 'PersistentVolumeClaim',
-      metadata: { name, uid: this.newUid(), resourceVersion: this.#nextVersion(), labels },
+      metadata: { name, uid: this.newUid(), resourceVersion: this.#nextVersion(), creationTimestamp: this.now, labels },
       spec: {
         ...(storageClassName === undefined ? {} : { storageClassName }),
         resources: { requests: { storage } },

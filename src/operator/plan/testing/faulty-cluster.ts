@@ -109,6 +109,16 @@ export class FaultyCluster {
     this.elect();
   }
 
+  /** A node freezes, and Kubernetes notices that: it counts the pod as not ready, although that may still run. */
+  disconnectNode(ordinal: number): void {
+    this.freezeNode(ordinal);
+    for (const [name, pod] of this.pods) {
+      if (serverId(name) !== ordinal + 1 || !isPodReady(pod)) continue;
+      const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: this.now }];
+      this.pods.set(name, { ...pod, status: { ...pod.status, conditions } });
+    }
+  }
+
   /** A frozen node continues. */
   unfreezeNode(ordinal: number): void {
     this.kubernetes.frozenNodes.delete(ordinal);

@@ -9,6 +9,7 @@ import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM, isFenced } from '../../resources/names.ts';
 import { isLarger } from '../shared/quantity.ts';
 import { majorityOf } from '../state/members.ts';
+import { replacedPods } from '../state/wanted-members.ts';
 import { serverId, type FakePod } from './fake-kubernetes.ts';
 import type { FaultyCluster } from './faulty-cluster.ts';
 
@@ -113,7 +114,9 @@ export function checkPodDeletion(cluster: CheckedCluster, name: string): boolean
   const keepsOrdinalOrder =
     cluster.hasInjector && resource.spec.storage.transactionLog !== undefined && name === outdated.toSorted()[0];
   assert.ok(
-    !isLeader || outdated.every((other) => other === name) || keepsOrdinalOrder,
+    !isLeader ||
+      outdated.every((other) => other === name || replacedPods(resource).includes(other)) ||
+      keepsOrdinalOrder,
     `the leader ${name} is restarted before ${outdated.join()}`,
   );
   return true;
@@ -140,7 +143,13 @@ export function checkVolumeDeletion(
   }
   const id = serverId(claimName.slice(`${DATA_CLAIM}-`.length));
   const { voters = [], observers = [] } = ensemble.committed ?? {};
-  if (!voters.includes(id) && !observers.includes(id)) return;
+  const others = serving.map(serverId).filter((one) => one !== id && voters.includes(one));
+  if (!voters.includes(id) && !observers.includes(id)) {
+    const isSetAside = replacedPods(resource).some((podName) => claimName.endsWith(podName));
+    const isCopied = !isSetAside || spec.storage.whenScaled === 'Delete' || others.length >= spec.replicas;
+    assert.ok(isCopied, `${claimName} is set aside, and deleted while too few voters have the data`);
+    return;
+  }
   assert.ok(!kubernetes.isUsable(claimName), `${claimName} is deleted although its member can use it`);
   if (activeRecovery(resource) !== undefined) {
     assert.equal(
@@ -150,14 +159,17 @@ export function checkVolumeDeletion(
     );
     return;
   }
-  const others = serving.map(serverId).filter((one) => one !== id && voters.includes(one));
   assert.ok(others.length >= majorityOf(voters.length), `${claimName} is deleted without a quorum of others`);
 }
 
-/** Only a fence takes a member that serves out of the client Service. @param before The endpoints before the change. */
+/** Only a fence or a replacement takes a member that serves out of the client Service. @param before The endpoints before the change. */
 export function checkEndpoints({ endpoints, serving, resource }: CheckedCluster, before: readonly string[]): void {
   const removed = before.filter(
-    (name) => serving.includes(name) && !endpoints.includes(name) && !isFenced(resource, name),
+    (name) =>
+      serving.includes(name) &&
+      !endpoints.includes(name) &&
+      !isFenced(resource, name) &&
+      !replacedPods(resource).includes(name),
   );
   assert.deepEqual(removed, [], 'members that serve stay in the client Service');
   assert.ok(before.length === 0 || endpoints.length > 0, 'the client Service keeps an endpoint');

@@ -1,0 +1,70 @@
+import type { Replacement } from '../../../../api/replacement.ts';
+import type { Pod } from '../../../resources/kubernetes.ts';
+import { replaceAnnotation, SERVER_CONTAINER } from '../../../resources/names.ts';
+import { containerStatus, elapsedMs, unchangedMs } from '../../shared/pod-diagnosis.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
+import type { Member } from '../../state/members.ts';
+import { dataLoss } from '../rebuild.ts';
+
+type Cause = Replacement['cause'];
+
+/** Why a member is replaced, as a clause. */
+export const CAUSES: Readonly<Record<Cause, string>> = {
+  Unresponsive: 'its node or its process does not answer the leader',
+  Unschedulable: 'no node can run it with its volume',
+  Slow: 'it replies late',
+  DataDiffers: 'its data differed from those of the others, and it does not serve',
+  VolumeHangs: 'its volume hangs',
+  MountFailed: 'its volume cannot be mounted',
+  Requested: 'kubectl zab replace asked for it',
+};
+
+/** A fault that a member with another node and volume would not have. */
+export interface Failure {
+  readonly cause: Cause;
+  readonly lastedMs: number;
+}
+
+/**
+ * The failure of a listed member. Kubernetes must count its pod as not ready, so a member that only the operator cannot reach has none.
+ * Neither has one whose fault comes from the manifest, such as a wrong image or too little memory, or one that is rebuilt in its place.
+ */
+export function failureOf(member: Member, state: ClusterState): Failure | undefined {
+  const { pod, isListed, isPodReady, hasLivePod } = member;
+  if (!isListed || pod === undefined || isPodReady) return undefined;
+  if (hasLivePod && dataLoss(member, state.observed) !== undefined) return undefined;
+  const cause = causeOf(member, pod, state);
+  return cause && { cause, lastedMs: failingMs(pod, state.now) };
+}
+
+/** Whether a person has asked to replace the member with the volume that it has now. A new volume therefore ends the request. */
+export function isRequested({ slot, claim }: Member, { cluster }: ClusterState): boolean {
+  const uid = cluster.metadata.annotations?.[replaceAnnotation(slot.podName)];
+  return uid !== undefined && uid === claim?.metadata.uid;
+}
+
+function causeOf({ slot, report, diagnosis, claim }: Member, pod: Pod, { leader }: ClusterState): Cause | undefined {
+  // Before the sickness, because this cause keeps the volume: the quorum that outvoted the member may have been wrong.
+  if (report?.divergence !== undefined && !report.serving) return 'DataDiffers';
+  if (report?.sickness !== undefined) return report.sickness.cause === 'slowDisk' ? 'VolumeHangs' : 'Slow';
+  // It replicates: it is synchronizing, or only its kubelet is cut off.
+  if (report?.serving === true || leader?.report?.learners?.some(({ id }) => id === slot.serverId)) return undefined;
+  // A lost node leaves the last status of the pod, in which an earlier crash would pass for the reason.
+  if (containerStatus(pod, SERVER_CONTAINER)?.state?.running !== undefined) return 'Unresponsive';
+  const problem = diagnosis?.problem;
+  if (problem === undefined) return pod.status?.phase === 'Running' ? 'Unresponsive' : undefined;
+  if (problem === 'NotReady' || problem === 'PodStuckTerminating') return 'Unresponsive';
+  if (problem === 'MountFailed') return problem;
+  // Without a volume that ties it to a node, a stand-in would find no node either.
+  return problem === 'Unschedulable' && claim?.status?.capacity !== undefined ? problem : undefined;
+}
+
+/** All times are those of Kubernetes, so the count survives a restart of the operator. */
+function failingMs(pod: Pod, now: string): number {
+  const { deletionTimestamp } = pod.metadata;
+  const wasReady = pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
+  if (wasReady && deletionTimestamp !== undefined) return elapsedMs(deletionTimestamp, now);
+  // A container that keeps crashing runs now and then, but never for long.
+  const startedAt = containerStatus(pod, SERVER_CONTAINER)?.state?.running?.startedAt;
+  return Math.min(unchangedMs(pod, now), startedAt === undefined ? Infinity : elapsedMs(startedAt, now));
+}

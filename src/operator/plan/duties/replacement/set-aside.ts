@@ -1,0 +1,97 @@
+import type { Replacement } from '../../../../api/replacement.ts';
+import { allMemberSlots, logClaimName, type MemberSlot } from '../../../resources/names.ts';
+import type { Step } from '../../model/step.ts';
+import { deleteIfUnchanged } from '../../shared/deletions.ts';
+import { elapsedMs } from '../../shared/pod-diagnosis.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
+import { isAbsentForLong } from '../../state/member-health.ts';
+import type { Member } from '../../state/members.ts';
+import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
+import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { dataLoss, rebuild } from '../rebuild.ts';
+import { deleteVolume, hasNoPod } from '../retired-claims.ts';
+import { isTemplateCurrent } from '../rollout.ts';
+import { CAUSES, isRequested } from './failure.ts';
+import type { Subject } from './stand-in.ts';
+
+/** The phase that follows SetAside. A member returns once it has served for as long as it had to fail, so that a flapping node stays out. */
+export function afterSetAside({ record, slot, member }: Subject, state: ClusterState): Replacement['phase'] {
+  const { cluster, currentSizes, now } = state;
+  // A restore lists every member again, and scaling down removes the pod for good.
+  if (member === undefined) return slot.index >= currentSizes[slot.role] ? 'Returning' : 'SetAside';
+  if (member.isListed) return 'Returning';
+  if (!member.isInSync || discardReason(record, member, state) !== undefined) return 'SetAside';
+  const probationSeconds = record.cause === 'Requested' ? 0 : (cluster.spec.replacement?.afterSeconds ?? 0);
+  // Not by the condition Ready: a kubelet that was cut off restores it with its old time.
+  const servingMs = Math.abs(elapsedMs(record.servingSince ?? now, now));
+  return servingMs >= probationSeconds * 1000 ? 'Returning' : 'SetAside';
+}
+
+/** Gives a member that is set aside what it needs to return: a new volume, or the current pod template. No pod is deleted by force. */
+export function repairSetAside({ record, member }: Subject, state: ClusterState): DutyResult {
+  if (member === undefined || member.isListed) return NOTHING_TO_DO;
+  const reason = discardReason(record, member, state) ?? dataLoss(member, state.observed);
+  if (reason !== undefined) {
+    const result = isFullyReplicated(state) ? rebuild(member, reason, state) : NOTHING_TO_DO;
+    // A pod that waits for a hanging volume may never end, and must hold up nothing.
+    return (result.steps ?? []).length > 0 ? result : NOTHING_TO_DO;
+  }
+  const isUpdated = member.isOutdated && !member.losesVolumeWithPod && isTemplateCurrent(state, member.slot.role);
+  return isUpdated ? { steps: deleteIfUnchanged('Pod', member.pod) } : NOTHING_TO_DO;
+}
+
+/** The phase that follows Returning, in which scaling adds the member and removes its stand-in. */
+export function afterReturning(subject: Subject, state: ClusterState): Replacement['phase'] {
+  const { slot, member } = subject;
+  if (member !== undefined && !member.isListed && isAbsentForLong(member, state.now)) return 'SetAside';
+  const isDone = isAtScale(slot, state) && deleteStandInVolumes(subject, state).length === 0;
+  return isDone && formerSlots(slot, state).every((one) => hasNoPod(state.observed, one)) ? 'Completed' : 'Returning';
+}
+
+/**
+ * Deletes the volumes that were created for stand-ins which have left. A retained volume would tie the next stand-in to its node, which
+ * may be the one that fails next.
+ */
+export function deleteStandInVolumes({ record, slot }: Subject, state: ClusterState): readonly Step[] {
+  const { cluster, observed } = state;
+  // Scaling deletes them then.
+  if (cluster.spec.storage.whenScaled === 'Delete') return [];
+  const names = new Set(
+    formerSlots(slot, state).flatMap((one) => (hasNoPod(observed, one) ? [one.claimName, logClaimName(one)] : [])),
+  );
+  // Kubernetes cuts off the milliseconds.
+  const isNew = (createdAt = ''): boolean => elapsedMs(record.startedAt, createdAt) > -1000;
+  return observed.claims
+    .filter(({ metadata }) => names.has(metadata.name) && isNew(metadata.creationTimestamp))
+    .flatMap((claim) => deleteVolume(claim, `the stand-in for ${slot.podName} has left the ensemble`));
+}
+
+/** Why the member does not return with its present volume. */
+function discardReason(record: Replacement, member: Member, state: ClusterState): string | undefined {
+  if (isRequested(member, state)) return CAUSES.Requested;
+  const isFaulty = record.faultyClaimUid !== undefined && record.faultyClaimUid === member.claim?.metadata.uid;
+  return isFaulty ? CAUSES[record.cause] : undefined;
+}
+
+/** Whether as many voters as the manifest asks for are in sync, on volumes that stay, and no comparison of their trees is undecided. */
+export function isFullyReplicated({ cluster, members, setAside, membership }: ClusterState): boolean {
+  const voters = members.filter(({ isVoter }) => isVoter);
+  const isDisputed = [...members, ...setAside].some(({ report }) => report?.treeComparison?.outcome === 'undecided');
+  const areSafe = voters.every(({ isInSync, losesVolumeWithPod }) => isInSync && !losesVolumeWithPod);
+  return membership.isCurrent && voters.length >= cluster.spec.replicas && areSafe && !isDisputed;
+}
+
+function isAtScale({ role }: MemberSlot, { cluster, members }: ClusterState): boolean {
+  const wanted = wantedSlots(cluster, role);
+  const listed = members.filter(({ isListed, slot }) => isListed && slot.role === role);
+  return listed.length === wanted.length && listed.every(({ slot }) => isAmong(wanted, slot));
+}
+
+/** The slots of a role that are neither wanted, nor listed, nor set aside. */
+function formerSlots({ role }: MemberSlot, { cluster, members }: ClusterState): readonly MemberSlot[] {
+  const used = [...wantedSlots(cluster, role), ...members.filter(({ isListed }) => isListed).map(({ slot }) => slot)];
+  const replaced = replacedPods(cluster);
+  return allMemberSlots(cluster).filter(
+    (slot) => slot.role === role && !isAmong(used, slot) && !replaced.includes(slot.podName),
+  );
+}

@@ -1,0 +1,103 @@
+import type { Replacement } from '../../../../api/replacement.ts';
+import { serverLine, type MemberSlot } from '../../../resources/names.ts';
+import type { Report } from '../../model/report.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
+import { listAbsent, notReadyReason } from '../../state/member-health.ts';
+import type { Member } from '../../state/members.ts';
+import { isListed } from '../../state/membership.ts';
+import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
+import type { DutyResult } from '../duty.ts';
+import { diagnoseJoin } from '../join-diagnosis.ts';
+import { reconfigure, type Change } from '../reconfiguration.ts';
+import { deleteRetiredClaims } from '../retired-claims.ts';
+import { keptSizes, leftoverVolume, outdatedConfiguration } from '../scaling.ts';
+import { removalBlocker } from '../terminating-claims.ts';
+import { CAUSES, isRequested } from './failure.ts';
+
+/** A record with the member that it is about. */
+export interface Subject {
+  readonly record: Replacement;
+  readonly slot: MemberSlot;
+  /** Undefined if it has no pod and is not listed. */
+  readonly member: Member | undefined;
+}
+
+/** The phase that follows Replacing. Until the member has left the configuration, the replacement ends if its reason does. */
+export function afterReplacing({ record, slot, member }: Subject, state: ClusterState): Replacement['phase'] {
+  const { cluster } = state;
+  const isAskedFor = member !== undefined && isRequested(member, state);
+  if (member?.isListed === true) {
+    const others = replacedPods(cluster).filter((name) => name !== slot.podName);
+    const isSurplus = !isAmong(wantedSlots(cluster, slot.role, others), slot);
+    const isFailing = !member.isPodReady || member.isSick;
+    const isDue = record.cause !== 'Requested' && cluster.spec.replacement !== undefined && isFailing;
+    return !isSurplus && (isAskedFor || isDue) ? 'Replacing' : 'Returning';
+  }
+  const standIn = nextStandIn(slot, state);
+  if (standIn === undefined) return 'SetAside';
+  const hasTradedHealth = member?.isInSync === true && memberIn(standIn, state)?.isInSync !== true;
+  return hasTradedHealth && !isAskedFor ? 'Returning' : 'Replacing';
+}
+
+/**
+ * Starts a stand-in, and changes the configuration only once that has synchronized: if no node has room, the member keeps its place.
+ * A failed member leaves before the stand-in joins, and a healthy one afterwards, so no configuration tolerates fewer failures than before.
+ */
+export function swapMembers(subject: Subject, state: ClusterState): DutyResult {
+  const { record, slot, member } = subject;
+  const what = `Replacing ${slot.podName} (${CAUSES[record.cause]})`;
+  const progress = (detail: string): Report => ({ reason: 'ReplacingMember', message: `${what}: ${detail}` });
+  const kept = keptSizes(state);
+  if (!state.membership.isCurrent) return { sizes: kept };
+  const next = nextStandIn(slot, state);
+  const leftover = next && next.index >= kept[slot.role] ? leftoverVolume(state, next) : undefined;
+  if (leftover !== undefined) return { sizes: kept, report: leftover, steps: deleteRetiredClaims(state, kept) };
+
+  const sizes = { ...kept, [slot.role]: Math.max(kept[slot.role], (next?.index ?? 0) + 1) };
+  const standIn = next && memberIn(next, state);
+  if (next !== undefined && standIn?.isInSync !== true) {
+    const detail = standIn === undefined ? 'no pod yet' : notReadyReason(standIn);
+    const report =
+      diagnoseJoin(next, state, `repair ${slot.podName}, for which it stands in`) ??
+      progress(`waiting until ${next.podName} has synchronized (${detail})`);
+    // The quorum has no voter to spare for an update. But an update or a rebuild may be what the stand-in needs.
+    const needsRepair = standIn?.isOutdated === true || standIn?.diagnosis !== undefined;
+    return { sizes, report, occupiesMembers: member?.isListed !== true && !needsRepair };
+  }
+
+  const others = state.members.filter((other) => other.isVoter && other !== member);
+  const absent = others.filter(({ isInSync }) => !isInSync);
+  if (absent.length > 0) return { sizes, report: progress(`waiting for ${listAbsent(absent)}`) };
+  const isLeaving = member?.isListed === true && (next === undefined || !member.isInSync);
+  const obstacle =
+    (isLeaving && member.isVoter ? removalBlocker(what, others, state) : undefined) ??
+    outdatedConfiguration(state, what, isLeaving ? others : state.members.filter(({ isVoter }) => isVoter));
+  if (obstacle !== undefined) return { sizes, report: obstacle };
+  const change = isLeaving || next === undefined ? leave(slot) : join(next, slot);
+  return {
+    sizes,
+    steps: reconfigure(state, change),
+    report: progress('changing the configuration'),
+    occupiesMembers: true,
+  };
+}
+
+/** The first member that should be listed and is not. */
+function nextStandIn({ role }: MemberSlot, { cluster, membership }: ClusterState): MemberSlot | undefined {
+  const replaced = replacedPods(cluster);
+  return wantedSlots(cluster, role).find((slot) => !isListed(membership, slot) && !replaced.includes(slot.podName));
+}
+
+function memberIn({ podName }: MemberSlot, { members }: ClusterState): Member | undefined {
+  return members.find(({ slot }) => slot.podName === podName);
+}
+
+function leave({ podName, serverId }: MemberSlot): Change {
+  const message = `Removing ${podName} from the ensemble: its server id ${serverId} counts in no quorum, even if its pod still runs`;
+  return { leaving: serverId, announce: { type: 'Normal', reason: 'MemberLeaving', message } };
+}
+
+function join(standIn: MemberSlot, replaced: MemberSlot): Change {
+  const message = `${standIn.podName} has synchronized and takes the place of ${replaced.podName}`;
+  return { joining: serverLine(standIn), announce: { type: 'Normal', reason: 'MemberJoining', message } };
+}

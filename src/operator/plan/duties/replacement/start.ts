@@ -1,0 +1,107 @@
+import type { Replacement } from '../../../../api/replacement.ts';
+import { elapsedMs } from '../../shared/pod-diagnosis.ts';
+import type { ClusterState } from '../../state/cluster-state.ts';
+import { listAbsent, notReadyReason } from '../../state/member-health.ts';
+import type { Member } from '../../state/members.ts';
+import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
+import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { CAUSES, failureOf, isRequested } from './failure.ts';
+
+const DAY_MS = 24 * 3_600_000;
+
+interface Candidate {
+  readonly member: Member;
+  readonly cause: Replacement['cause'];
+}
+
+/** Records the next replacement, or reports why one that is due may not start. Nothing else changes before the record is written. */
+export function startReplacement(state: ClusterState, records: readonly Replacement[]): DutyResult {
+  const next = nextCandidate(state);
+  if (next === undefined || !state.membership.isCurrent) return NOTHING_TO_DO;
+  const { member, cause } = next;
+  const { podName } = member.slot;
+  const obstacle = obstacleTo(next, records, state);
+  if (obstacle !== undefined) {
+    const why = member.isInSync ? CAUSES[cause] : notReadyReason(member);
+    return { report: { reason: 'ReplacementBlocked', message: `${podName} (${why}) is not replaced: ${obstacle}` } };
+  }
+  const uid = member.claim?.metadata.uid;
+  const isVolumeFaulty = uid !== undefined && (cause === 'VolumeHangs' || cause === 'MountFailed');
+  const record: Replacement = {
+    member: podName,
+    cause,
+    phase: 'Replacing',
+    startedAt: state.now,
+    ...(isVolumeFaulty && { faultyClaimUid: uid }),
+  };
+  // Earlier records of the member remain only for the daily limit.
+  const earlier = records.flatMap((one): Replacement[] => {
+    if (one.member !== podName) return [one];
+    return one.cause === 'Requested' ? [] : [{ ...one, phase: 'Completed' }];
+  });
+  return {
+    records: { replacements: [...earlier, record] },
+    report: { reason: 'ReplacingMember', message: `Replacing ${podName}: ${CAUSES[cause]}` },
+  };
+}
+
+/** Whether the replacement started within the last 24 hours. One from the future, after the clock was set back, expires too. */
+export function isRecent({ startedAt }: Replacement, now: string): boolean {
+  return Math.abs(elapsedMs(startedAt, now)) < DAY_MS;
+}
+
+/** What becomes of an absent member, as a sentence that follows its diagnosis. Empty if a replacement would not help. */
+export function replacementOutlook(member: Member, state: ClusterState): string {
+  const isPossible = state.stage === 'Running' && state.hasQuorum && !spansClusters(state);
+  if (!isPossible || failureOf(member, state) === undefined) return '';
+  const { replacement } = state.cluster.spec;
+  return replacement === undefined
+    ? `. To replace the member, run kubectl zab replace ${member.slot.podName}. With spec.replacement the operator does that by itself`
+    : `. spec.replacement replaces the member after ${replacement.afterSeconds} seconds`;
+}
+
+/** Failed members come first: a request for a healthy one would have to wait for them. Scaling removes a member that is not wanted. */
+function nextCandidate(state: ClusterState): Candidate | undefined {
+  const { cluster, members } = state;
+  const afterMs = (cluster.spec.replacement?.afterSeconds ?? Infinity) * 1000;
+  return members
+    .filter(({ isListed, slot }) => isListed && isAmong(wantedSlots(cluster, slot.role), slot))
+    .toSorted((a, b) => Number(a.isInSync) - Number(b.isInSync))
+    .flatMap((member): Candidate[] => {
+      if (isRequested(member, state)) return [{ member, cause: 'Requested' }];
+      const failure = afterMs === Infinity ? undefined : failureOf(member, state);
+      return failure !== undefined && failure.lastedMs >= afterMs ? [{ member, cause: failure.cause }] : [];
+    })[0];
+}
+
+/** Why the replacement may not start, and what to do. */
+function obstacleTo(
+  { member, cause }: Candidate,
+  records: readonly Replacement[],
+  state: ClusterState,
+): string | undefined {
+  const { cluster, members, now } = state;
+  const { slot } = member;
+  if (spansClusters(state)) {
+    return 'the ensemble spans several clusters, where a stand-in may have no address or free server id. Repair the member';
+  }
+  if (isAmong(wantedSlots(cluster, slot.role, [...replacedPods(cluster), slot.podName]), slot)) {
+    return 'no server id is left for a stand-in. Repair the member, or one that is set aside';
+  }
+  // An observer that has failed with the same node must not delay the repair of the quorum.
+  const absent = members.filter(
+    (other) => other !== member && other.isListed && !other.isInSync && (other.isVoter || !member.isVoter),
+  );
+  if (absent.length > 0) {
+    return `other members are not in sync either, which points to a zone or the network: ${listAbsent(absent)}. Bring them back`;
+  }
+  const started = records.filter((one) => one.cause !== 'Requested' && isRecent(one, now)).length;
+  if (cause !== 'Requested' && started >= (cluster.spec.replacement?.perDayMax ?? 0)) {
+    return `spec.replacement.perDayMax is reached, with ${started} in the last 24 hours. Find out why members fail, and run kubectl zab replace ${slot.podName}`;
+  }
+  return undefined;
+}
+
+function spansClusters({ cluster, foreignServers }: ClusterState): boolean {
+  return cluster.spec.multiCluster !== undefined || foreignServers.length > 0;
+}
