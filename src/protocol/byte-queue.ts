@@ -36,10 +36,11 @@ export class ByteQueue {
     if (this.#start < this.#end) return;
     this.#start = 0;
     this.#end = 0;
-    // Free the memory of a long message, so that idle connections stay small.
     if (this.#bytes.length > KEEP_BYTES_MAX) this.#bytes = NO_BYTES;
   }
 }
 
 const NO_BYTES = new Uint8Array(0);
-const KEEP_BYTES_MAX = 256 * 1024;
+
+/** A larger buffer is freed once it is empty. Values of the default maximum size fit, because a buffer for each would cause several full collections a second. */
+const KEEP_BYTES_MAX = 2 * 1024 * 1024;

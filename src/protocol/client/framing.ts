@@ -46,6 +46,11 @@ export class FrameSplitter {
     return this.#frameLength > 0 || this.#lengthBytes > 0;
   }
 
+  /** How many of the next bytes belong to an incomplete frame. They are copied, so their memory may be reused. */
+  get missingBytes(): number {
+    return this.#frameLength === 0 ? 0 : this.#frameLength - this.#arrived;
+  }
+
   /**
    * Processes the next bytes of the stream. Do not reuse their memory, because frames are views of it.
    * @throws CodedError ZK_FRAME_MALFORMED, ZK_FRAME_TOO_LONG. Close the connection.
@@ -101,7 +106,7 @@ export class FrameSplitter {
     const end = Math.min(chunk.length, at + length - this.#arrived);
     const arrived = this.#arrived + end - at;
     if (arrived > this.#frameBytes.length) {
-      const grown = new Uint8Array(Math.min(length, Math.max(arrived * 2, FIRST_BYTES)));
+      const grown = new Uint8Array(Math.min(length, Math.max(arrived * GROWTH_FACTOR, FIRST_BYTES)));
       grown.set(this.#frameBytes.subarray(0, this.#arrived));
       this.#frameBytes = grown;
     }
@@ -121,6 +126,9 @@ const NO_BYTES = new Uint8Array(0);
 
 /** The initial buffer for an incomplete frame. Enough for most frames, and little waste if a long one never arrives. */
 const FIRST_BYTES = 4096;
+
+/** One read of 64 KiB is then enough for a frame of 1 MiB to get its final buffer. Each outgrown buffer is work for the collector. */
+const GROWTH_FACTOR = 16;
 
 /** The four-letter word in the first four bytes; undefined if they are a length. */
 function fourLetterWord(value: number): string | undefined {

@@ -201,7 +201,7 @@ test('a client that waits for its turn, without an outstanding request, keeps it
 
 test('small writes that cause many watch events count as heavy', () => {
   const { ensemble, connect, greedy, other, admitted, status } = start({ outstandingRequestsMax: 1000 });
-  const watchers = Array.from({ length: 80 }, () => connect());
+  const watchers = Array.from({ length: 20 }, () => connect());
   for (const watcher of watchers) send.watch(watcher, OpCode.addWatch, '/greedy', PERSISTENT);
   flood(greedy, 50);
   ensemble.advance(100);

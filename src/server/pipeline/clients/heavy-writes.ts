@@ -1,7 +1,7 @@
 import type { Client, PendingRequest } from './client.ts';
 
-/** The size of a typical watch event. Sending one takes about as long as replicating this many bytes of a write. */
-const EVENT_BYTES = 64;
+/** Finding and sending a watch event takes about as long as replicating this many bytes of a write. */
+const EVENT_BYTES = 256;
 
 /** The estimate of a client's events follows about this many of its last writes. */
 const AVERAGED_WRITES = 8;
