@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help linux install local up down clean test test-long test-changed package-test interop-core e2e-core-together e2e-core-alone \
-  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-faults bench-floods bench-tree-check bench-archive bench-console screenshot build \
+  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-faults bench-floods bench-fleet bench-tree-check bench-archive bench-console screenshot build \
   e2e-long interop-full generate docs docs-dev format engine cluster image load deploy audit release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
@@ -154,6 +154,10 @@ bench-floods: install build ## measure reads beside a client that floods a membe
 bench-tree-check: export NODE_COMPILE_CACHE =
 bench-tree-check: install build ## measure the cost and the duration of the comparison of trees [ZNODES=n,n]
 	@BUNDLE=1 node e2e/bench/tree-check.ts $(addprefix --znodes=,$(ZNODES))
+
+bench-fleet: export NODE_COMPILE_CACHE =
+bench-fleet: install build ## measure one operator with hundreds of ensembles [ENSEMBLES=n,n]
+	@e2e/bench/fleet/run.sh $(addprefix --ensembles=,$(ENSEMBLES))
 
 bench-archive: export NODE_COMPILE_CACHE =
 bench-archive: install build ## measure what an archiver costs writers, and the replay of an archive

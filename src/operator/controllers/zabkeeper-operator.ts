@@ -31,6 +31,9 @@ import type { ResourceWriter } from './loop/controller.ts';
 /** How many resources of each kind are reconciled at the same time. */
 const CONCURRENCY = 8;
 
+/** How many further reconciles may wait meanwhile, for instance for members that do not answer. */
+const WAITING_MAX = 64;
+
 /** Selects the objects that belong to resources of this operator; pods and claims have the label from their templates. */
 const OWNED_LABELS = 'app.kubernetes.io/name=zabkeeper';
 
@@ -158,12 +161,13 @@ export class ZabkeeperOperator extends ResilientOperator {
     const queue = new WorkQueue();
     this.#queues.set(kind, queue);
     // Nothing was queued while another replica led, so every resource is reconciled once.
-    for (const resource of this.cacheOf<KubeObject>(type).values()) queue.add(keyOf(resource));
+    for (const resource of this.cacheOf<KubeObject>(type).values()) queue.add(keyOf(resource), 'due');
     stop.addEventListener('abort', () => queue.close(), { once: true });
     if (stop.aborted) queue.close();
     await runWorkers({
       queue,
       concurrency: CONCURRENCY,
+      waitingMax: WAITING_MAX,
       work: async (key) => await this.#measured(kind, async () => await controller.reconcile(key)),
       onFailure: (key, error, retryInMs) =>
         this.#options.logger.error('reconcile failed', { kind, key, error: String(error), retryInMs }),
@@ -198,6 +202,7 @@ export class ZabkeeperOperator extends ResilientOperator {
       reconfigure: reconfigureWithHooks(this.writeHooks),
       askMember: askMemberWithHooks(this.writeHooks),
       concurrentUpdates: this.#options.concurrentUpdates,
+      wake: (key) => this.#queues.get(COORDINATION_CLUSTER.kind)?.add(key),
     };
   }
 

@@ -10,20 +10,31 @@ export interface Pki {
   issue(order: CertificateOrder): Promise<Record<string, string>>;
 }
 
-/** Enough for several hundred clusters, in about 20 MB. */
-const CACHED_SECRETS_MAX = 1_000;
+/** A Secret that was not read for this long, at most twice as long, is dropped. Every cluster is reconciled more often. */
+const KEPT_MS = 5 * 60_000;
+
+interface Parsed {
+  readonly resourceVersion: string;
+  readonly credentials: Credentials;
+}
 
 /** A {@link Pki} with real certificates. It parses each version of a Secret once, since that costs more than the rest of a reconcile. */
 export class X509Pki implements Pki {
-  readonly #cache = new Map<string, { readonly resourceVersion: string; readonly credentials: Credentials }>();
+  /** By UID: the Secrets that were read in this period, and those of the one before. */
+  #current = new Map<string, Parsed>();
+  #previous = new Map<string, Parsed>();
+  #periodEndMs = 0;
 
   read({ metadata: { uid = '', resourceVersion = '' }, data = {} }: Secret): Credentials {
-    const cached = this.#cache.get(uid);
-    if (cached?.resourceVersion === resourceVersion) return cached.credentials;
-    const files = Object.entries(data).map(([name, value]) => [name, atob(value)] as const);
-    const credentials = readCredentials(Object.fromEntries(files));
-    if (this.#cache.size >= CACHED_SECRETS_MAX) this.#cache.clear();
-    this.#cache.set(uid, { resourceVersion, credentials });
+    if (performance.now() > this.#periodEndMs) {
+      this.#periodEndMs = performance.now() + KEPT_MS;
+      this.#previous = this.#current;
+      this.#current = new Map();
+    }
+    const cached = this.#current.get(uid) ?? this.#previous.get(uid);
+    const credentials =
+      cached?.resourceVersion === resourceVersion ? cached.credentials : readCredentials(decode(data));
+    this.#current.set(uid, { resourceVersion, credentials });
     return credentials;
   }
 
@@ -43,4 +54,8 @@ export class X509Pki implements Pki {
     }
     return files;
   }
+}
+
+function decode(data: Readonly<Record<string, string>>): Record<string, string> {
+  return Object.fromEntries(Object.entries(data).map(([name, value]) => [name, atob(value)]));
 }

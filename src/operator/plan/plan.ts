@@ -13,7 +13,7 @@ import { greedyClientEvents } from './status/greedy-clients.ts';
 import { manifestWarnings } from './status/manifest-warnings.ts';
 import { placementEvents } from './status/placement-warnings.ts';
 import { replacementEvents } from './status/replacements.ts';
-import { clusterStatus } from './status/status.ts';
+import { clusterStatus, differOnlyInZxids } from './status/status.ts';
 import { treeEvents } from './status/tree-events.ts';
 import { planSteps } from './steps/plan-steps.ts';
 
@@ -31,12 +31,15 @@ export function planCluster(cluster: CoordinationCluster, observed: Observed, se
   if (isReleased) return { steps, events: [], afterFailures: () => ({ events: [] }) };
   const { status, events } = conclude(state, outcomes, []);
   const isNewManifest = cluster.status?.observedGeneration !== cluster.metadata.generation;
+  const afterMs = requeueAfterMs(state, outcomes);
+  const isIdle = afterMs === REQUEUE.idleMs && !isIn(state, TAKE_OVER_STAGES);
   return {
     steps,
     status,
     events: [...(isNewManifest ? manifestWarnings(state) : []), ...events],
     afterFailures: (failures) => conclude(state, outcomes, failures),
-    requeueAfterMs: requeueAfterMs(state, outcomes),
+    requeueAfterMs: afterMs,
+    isSettled: isIdle && differOnlyInZxids(cluster.status ?? {}, status ?? {}),
   };
 }
 

@@ -1,7 +1,7 @@
 // @peculiar/x509 needs this polyfill before it is loaded.
 // oxlint-disable-next-line import/no-unassigned-import
 import 'reflect-metadata';
-import { createPrivateKey, KeyObject } from 'node:crypto';
+import { createPrivateKey, KeyObject, type webcrypto } from 'node:crypto';
 import { isIP } from 'node:net';
 import * as x509 from '@peculiar/x509';
 
@@ -49,6 +49,25 @@ export async function issueCertificate(
   ]);
 }
 
+interface Issuer {
+  readonly name: x509.Name;
+  readonly key: webcrypto.CryptoKey;
+  readonly keyIdentifier: x509.Extension;
+}
+
+/** Parsing an authority is slow, and one ensemble gets dozens of them. */
+const ISSUERS = new WeakMap<CertificateWithKey, Issuer>();
+
+async function issuerOf(authority: CertificateWithKey): Promise<Issuer> {
+  const known = ISSUERS.get(authority);
+  if (known !== undefined) return known;
+  const { subjectName: name, publicKey } = new x509.X509Certificate(authority.certificate);
+  const key = createPrivateKey(authority.key).toCryptoKey(ALGORITHM, false, ['sign']);
+  const issuer = { name, key, keyIdentifier: await x509.AuthorityKeyIdentifierExtension.create(publicKey) };
+  ISSUERS.set(authority, issuer);
+  return issuer;
+}
+
 async function create(
   { commonName, notBefore, notAfter }: CertificateSubject,
   authority: CertificateWithKey | undefined,
@@ -56,20 +75,20 @@ async function create(
 ): Promise<CertificateWithKey> {
   const { publicKey, privateKey } = await crypto.subtle.generateKey(ALGORITHM, true, ['sign', 'verify']);
   const subject = new x509.Name([{ CN: [{ utf8String: commonName }] }]);
-  const issuer = authority && new x509.X509Certificate(authority.certificate);
+  const issuer = authority && (await issuerOf(authority));
   const certificate = await x509.X509CertificateGenerator.create({
     subject,
-    issuer: issuer?.subjectName ?? subject,
+    issuer: issuer?.name ?? subject,
     notBefore,
     notAfter,
     publicKey,
-    signingKey: authority ? createPrivateKey(authority.key).toCryptoKey(ALGORITHM, false, ['sign']) : privateKey,
+    signingKey: issuer?.key ?? privateKey,
     signingAlgorithm: ALGORITHM,
     extensions: [
       ...extensions,
       // Trusted authorities may have the same name. These identifiers select the right one.
       await x509.SubjectKeyIdentifierExtension.create(publicKey),
-      await x509.AuthorityKeyIdentifierExtension.create(issuer?.publicKey ?? publicKey),
+      issuer?.keyIdentifier ?? (await x509.AuthorityKeyIdentifierExtension.create(publicKey)),
     ],
   });
   return {

@@ -6,6 +6,7 @@ import {
 } from '../../../api/coordination-cluster.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { EventRecorder } from '../../kube/event-recorder.ts';
+import { keyOf } from '../../kube/informer/object-cache.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import type { Plan } from '../../plan/model/result.ts';
 import type { PlanSettings } from '../../plan/model/settings.ts';
@@ -25,6 +26,7 @@ import type { AskMember } from './ask-member.ts';
 import { ReconfigAttempts } from './reconfig-attempts.ts';
 import type { Reconfigure, ReconfigureOutcome } from './reconfigure.ts';
 import { withSecretAccess } from './secret-access.ts';
+import { leaderProbe, SettledClusters } from './settled-clusters.ts';
 import { UpdateTurns } from './update-turns.ts';
 
 /** What the reconcile of a cluster reads with, and how it changes the ensemble. */
@@ -34,6 +36,8 @@ export interface ClusterKindOptions {
   readonly askMember: AskMember;
   /** How many ensembles are updated at a time before an update that a new operator causes has to wait. */
   readonly concurrentUpdates: number;
+  /** Queues a reconcile of the cluster with this key. */
+  readonly wake: (key: string) => void;
   readonly settings: PlanSettings;
   readonly events: EventRecorder;
 }
@@ -50,6 +54,7 @@ export function clusterKind(
   options: ClusterKindOptions,
 ): ControlledKind<CoordinationCluster, CoordinationClusterStatus> {
   const attempts = new ReconfigAttempts();
+  const settled = new SettledClusters(options.wake);
   const shared = { nodes: new NodeReader(options.sources.client), turns: new UpdateTurns(options.concurrentUpdates) };
 
   async function askMember(
@@ -79,6 +84,7 @@ export function clusterKind(
     type: COORDINATION_CLUSTER,
     parse: parseCoordinationCluster,
     plan: async (cluster) => {
+      settled.remove(keyOf(cluster));
       const planned = await observeAndPlan(cluster, options, shared);
       const { observed, plan } = planned;
       return {
@@ -89,6 +95,10 @@ export function clusterKind(
         askMember: async (step) => await askMember(cluster, step, observed),
         conclude: (failures) => {
           const { events, status } = failures.length === 0 ? plan : plan.afterFailures(failures);
+          if (plan.isSettled === true && failures.length === 0) {
+            const probe = leaderProbe(cluster, observed, options.sources.readMembers);
+            return { events, status, requeueAfterMs: settled.add(keyOf(cluster), probe) };
+          }
           const isStopped = failures.some(({ stopsPlan }) => stopsPlan);
           return { events, status, requeueAfterMs: isStopped ? REJECTED_RETRY_MS : plan.requeueAfterMs };
         },

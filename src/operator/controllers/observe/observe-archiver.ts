@@ -37,10 +37,9 @@ export async function observeArchiver(
 ): Promise<{ readonly archiver?: ObservedArchiver; readonly objects: readonly KubeObject[] }> {
   const namespace = namespaceOf(cluster);
   const labels = Object.entries(archiverLabels(cluster));
-  const pods = [...podCache.values()].filter(
-    ({ metadata }) =>
-      metadata.namespace === namespace && labels.every(([key, value]) => metadata.labels?.[key] === value),
-  ) as Pod[];
+  const pods = podCache
+    .ofInstance(namespace, cluster.metadata.name)
+    .filter(({ metadata }) => labels.every(([key, value]) => metadata.labels?.[key] === value)) as Pod[];
   if ((cluster.spec.archive ?? cluster.status?.archive) === undefined && pods.length === 0) return { objects: [] };
   const [deployment, policy, report] = await Promise.all([
     client.get<Deployment>(KINDS.Deployment, namespace, archiverName(cluster)),

@@ -28,7 +28,12 @@ async function observeCluster(
     }),
   } as unknown as Client;
   const caches = fakeCaches(
-    (kind) => new Map(cached.filter((one) => one.kind === kind).map((one) => [`default/${one.metadata.name}`, one])),
+    (kind) =>
+      new Map(
+        cached
+          .filter((one) => one.kind === kind)
+          .map((one) => [`${one.metadata.namespace ?? 'default'}/${one.metadata.name}`, one]),
+      ),
   );
   return await observe(
     resource,

@@ -21,6 +21,7 @@ import {
   bootstrappedConfigMapName,
   clientServiceName,
   isMemberClaim,
+  logClaimName,
   namespaceOf,
   networkPolicyName,
   operatorSecretName,
@@ -163,9 +164,7 @@ async function observeClaims(
   const namespace = namespaceOf(cluster);
   const items =
     !isDecisionDue && from === 'cache'
-      ? ([...caches.PersistentVolumeClaim.values()] as PersistentVolumeClaim[]).filter(
-          ({ metadata }) => metadata.namespace === namespace,
-        )
+      ? cachedClaims(caches.PersistentVolumeClaim, cluster)
       : (await client.list<PersistentVolumeClaim>(KINDS.PersistentVolumeClaim, { namespace })).items;
   const claims = items.filter((claim) => hasSelectorLabels(cluster, claim));
   const foreign = items.filter((claim) => !claims.includes(claim) && hasMemberName(cluster, claim));
@@ -220,10 +219,16 @@ function namesOfCachedKinds(cluster: CoordinationCluster): (readonly [CachedKind
 }
 
 function cachedMembers<T extends KubeObject>(cache: ReadableCache<KubeObject>, cluster: CoordinationCluster): T[] {
+  const objects = cache.ofInstance(namespaceOf(cluster), cluster.metadata.name);
+  return objects.filter((object) => hasSelectorLabels(cluster, object)) as T[];
+}
+
+/** The claims of the cluster, and others with a name that one of its members needs. */
+function cachedClaims(cache: ReadableCache<KubeObject>, cluster: CoordinationCluster): PersistentVolumeClaim[] {
   const namespace = namespaceOf(cluster);
-  return [...cache.values()].filter(
-    (object) => object.metadata.namespace === namespace && hasSelectorLabels(cluster, object),
-  ) as T[];
+  const names = allMemberSlots(cluster).flatMap((slot) => [slot.claimName, logClaimName(slot)]);
+  const named = names.flatMap((name) => cache.get(`${namespace}/${name}`) ?? []);
+  return [...new Set([...cache.ofInstance(namespace, cluster.metadata.name), ...named])] as PersistentVolumeClaim[];
 }
 
 function hasSelectorLabels(cluster: CoordinationCluster, { metadata }: KubeObject): boolean {

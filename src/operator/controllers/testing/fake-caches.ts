@@ -8,6 +8,11 @@ export function fakeCaches(
   const cacheOf = (kind: CachedKind) => ({
     get: (key: string) => objectsOf(kind).get(key),
     values: () => objectsOf(kind).values(),
+    ofInstance: (namespace: string, instance: string) =>
+      [...objectsOf(kind).values()].filter(
+        ({ metadata }) =>
+          metadata.namespace === namespace && metadata.labels?.['app.kubernetes.io/instance'] === instance,
+      ),
   });
   return {
     Service: cacheOf('Service'),

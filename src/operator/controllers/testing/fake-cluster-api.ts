@@ -137,6 +137,7 @@ export class FakeClusterApi {
       events: new EventRecorder(client, 'operator', 'operator-0', SILENT),
       askMember: async (step) => await this.#write(() => this.#cluster.perform(step)).then(() => undefined),
       concurrentUpdates: 1,
+      wake: () => undefined,
       reconfigure: async (change) => {
         try {
           await this.#write(() => this.#cluster.perform(change));

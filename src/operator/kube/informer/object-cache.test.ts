@@ -59,3 +59,17 @@ test('applying the reported changes of any sequence of lists yields the last lis
     }),
   );
 });
+
+test('the index has each object under its current instance, and only while it exists', () => {
+  const cache = new ObjectCache();
+  const labelled = (name: string, instance: string, version: string): KubeObject => {
+    const { metadata, ...rest } = object(name, name, version);
+    return { ...rest, metadata: { ...metadata, labels: { 'app.kubernetes.io/instance': instance } } };
+  };
+  const namesOf = (instance: string) => cache.ofInstance('default', instance).map(({ metadata }) => metadata.name);
+  cache.replace([labelled('a', 'zoo', '1'), labelled('b', 'zoo', '1'), labelled('c', 'zoo', '1')]);
+  cache.put(labelled('b', 'farm', '2'));
+  // The event of a deletion has the labels with which the object has left the selector.
+  cache.remove(object('c', 'c', '3'));
+  assert.deepEqual([namesOf('zoo'), namesOf('farm'), cache.ofInstance('other', 'zoo')], [['a'], ['b'], []]);
+});

@@ -25,12 +25,15 @@ export interface CacheChange<T extends KubeObject> {
 export interface ReadableCache<T extends KubeObject> {
   get(key: ObjectKey): T | undefined;
   values(): IterableIterator<T>;
+  /** The objects of a namespace that have this value in the label `app.kubernetes.io/instance`. It uses an index. */
+  ofInstance(namespace: string, instance: string): readonly T[];
 }
 
 /** One view of the caches of several namespaces. */
 export function combineCaches<T extends KubeObject>(caches: readonly ReadableCache<T>[]): ReadableCache<T> {
   return {
     get: (key) => caches.find((cache) => cache.get(key) !== undefined)?.get(key),
+    ofInstance: (namespace, instance) => caches.flatMap((cache) => cache.ofInstance(namespace, instance)),
     *values() {
       for (const cache of caches) yield* cache.values();
     },
@@ -40,6 +43,8 @@ export function combineCaches<T extends KubeObject>(caches: readonly ReadableCac
 /** Stores the last known objects of one type, and reports what each list or watch event changed. */
 export class ObjectCache<T extends KubeObject> implements ReadableCache<T> {
   readonly #objects = new Map<ObjectKey, T>();
+  /** By `namespace/instance`. */
+  readonly #instances = new Map<string, Map<ObjectKey, T>>();
 
   get(key: ObjectKey): T | undefined {
     return this.#objects.get(key);
@@ -47,6 +52,10 @@ export class ObjectCache<T extends KubeObject> implements ReadableCache<T> {
 
   values(): IterableIterator<T> {
     return this.#objects.values();
+  }
+
+  ofInstance(namespace: string, instance: string): readonly T[] {
+    return [...(this.#instances.get(`${namespace}/${instance}`)?.values() ?? [])];
   }
 
   /** Replaces the content with a full list. Objects missing from it were deleted while no watch was open. */
@@ -60,7 +69,14 @@ export class ObjectCache<T extends KubeObject> implements ReadableCache<T> {
   put(object: T): CacheChange<T>[] {
     const key = keyOf(object);
     const before = this.#objects.get(key);
+    // They are half of an object's memory, and nothing reads them.
+    Reflect.deleteProperty(object.metadata, 'managedFields');
     this.#objects.set(key, object);
+    if (before !== undefined && instanceOf(before) !== instanceOf(object)) this.#removeFromIndex(before);
+    this.#instances.set(
+      instanceOf(object),
+      (this.#instances.get(instanceOf(object)) ?? new Map<ObjectKey, T>()).set(key, object),
+    );
     if (before === undefined) return [{ type: 'ADDED', object }];
     if (before.metadata.uid !== object.metadata.uid) {
       return [
@@ -73,6 +89,20 @@ export class ObjectCache<T extends KubeObject> implements ReadableCache<T> {
 
   /** Removes an object. */
   remove(object: T): CacheChange<T>[] {
-    return this.#objects.delete(keyOf(object)) ? [{ type: 'DELETED', object }] : [];
+    const known = this.#objects.get(keyOf(object));
+    if (known === undefined) return [];
+    this.#objects.delete(keyOf(object));
+    this.#removeFromIndex(known);
+    return [{ type: 'DELETED', object }];
   }
+
+  #removeFromIndex(object: T): void {
+    const objects = this.#instances.get(instanceOf(object));
+    objects?.delete(keyOf(object));
+    if (objects?.size === 0) this.#instances.delete(instanceOf(object));
+  }
+}
+
+function instanceOf({ metadata: { namespace = '', labels } }: KubeObject): string {
+  return `${namespace}/${labels?.['app.kubernetes.io/instance'] ?? ''}`;
 }

@@ -133,3 +133,37 @@ test('workers continue after a failure and end when the queue is closed', async 
   assert.deepEqual(failures, ['bad']);
   assert.deepEqual(processed, ['bad', 'good', 'better']);
 });
+
+test('keys that have changed go before those that are due, which still get every fourth turn', async () => {
+  const queue = new WorkQueue();
+  for (const key of ['due-1', 'due-2', 'promoted']) queue.add(key, 'due');
+  for (const key of ['promoted', 'a', 'b', 'c']) queue.add(key);
+  queue.add('c', 'due');
+  const order = [];
+  while (queue.depth > 0) order.push(await queue.take());
+  assert.deepEqual(order, ['promoted', 'a', 'b', 'due-1', 'c', 'due-2']);
+});
+
+test('work that only waits leaves its worker to other keys, up to a limit', async () => {
+  const queue = new WorkQueue();
+  const answer = Promise.withResolvers<object>();
+  const started: string[] = [];
+  for (const key of ['a', 'b', 'c', 'd']) queue.add(key);
+  const third = Promise.withResolvers<void>();
+  const finished = runWorkers({
+    queue,
+    concurrency: 1,
+    waitingMax: 2,
+    work: async (key) => {
+      if (started.push(key) === 3) third.resolve();
+      return await answer.promise;
+    },
+    onFailure: (_, error) => assert.fail(String(error)),
+  });
+  await third.promise;
+  assert.equal(queue.depth, 1);
+  queue.close();
+  answer.resolve({});
+  await finished;
+  assert.deepEqual(started, ['a', 'b', 'c']);
+});

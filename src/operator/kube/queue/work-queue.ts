@@ -4,33 +4,42 @@ const RETRY_BASE_DELAY_MS = 100;
 /** Longest delay after a failure, in milliseconds. */
 const RETRY_MAX_DELAY_MS = 15_000;
 
+type Cause = 'changed' | 'due';
+
+/** After this many keys that have changed, one that is only due gets a turn. */
+const CHANGED_IN_A_ROW_MAX = 3;
+
 /**
  * A queue of the keys of objects that have to be reconciled, with the guarantees of client-go's `workqueue`: a key is
  * in the queue at most once, and only one worker processes it at a time. If it is added while a worker processes it, it
- * is queued again afterwards. Keys that failed return with exponential backoff.
+ * is queued again afterwards. Keys that failed return with exponential backoff. Keys whose objects have changed go
+ * before those that are only due, of which there may be hundreds.
  *
  * @see https://pkg.go.dev/k8s.io/client-go/util/workqueue
  */
 export class WorkQueue {
-  readonly #ready: string[] = [];
+  readonly #ready = { changed: new Set<string>(), due: new Set<string>() };
   /** Keys in `#ready`, and keys added while a worker processes them. */
-  readonly #pending = new Set<string>();
+  readonly #pending = new Map<string, Cause>();
   readonly #processing = new Set<string>();
   readonly #timers = new Map<string, { readonly dueAtMs: number; readonly timer: NodeJS.Timeout }>();
   readonly #failures = new Map<string, number>();
   readonly #waiters: ((key: string | undefined) => void)[] = [];
+  #changedInARow = 0;
   #closed = false;
 
   /** The number of keys that wait for a worker. */
   get depth(): number {
-    return this.#ready.length;
+    return this.#ready.changed.size + this.#ready.due.size;
   }
 
   /** Adds a key unless it is already queued. */
-  add(key: string): void {
-    if (this.#closed || this.#pending.has(key)) return;
-    this.#pending.add(key);
-    if (!this.#processing.has(key)) this.#enqueue(key);
+  add(key: string, cause: Cause = 'changed'): void {
+    const known = this.#pending.get(key);
+    if (this.#closed || known === 'changed' || known === cause) return;
+    this.#pending.set(key, cause);
+    this.#ready.due.delete(key);
+    if (!this.#processing.has(key)) this.#enqueue(key, cause);
   }
 
   /** Adds a key after a delay, in milliseconds. If several delays are pending for a key, the earliest applies. */
@@ -46,7 +55,7 @@ export class WorkQueue {
     clearTimeout(pending?.timer);
     const timer = setTimeout(() => {
       this.#timers.delete(key);
-      this.add(key);
+      this.add(key, 'due');
     }, delayMs);
     this.#timers.set(key, { dueAtMs, timer });
   }
@@ -75,7 +84,7 @@ export class WorkQueue {
    * Waits for the next key. The worker must call {@link WorkQueue.done} afterwards. Undefined if the queue is closed.
    */
   async take(): Promise<string | undefined> {
-    const key = this.#ready.shift();
+    const key = this.#shift();
     if (key !== undefined) return this.#start(key);
     if (this.#closed) return undefined;
     const { promise, resolve } = Promise.withResolvers<string | undefined>();
@@ -86,7 +95,8 @@ export class WorkQueue {
   /** Marks a key as processed, so that it can be taken again. */
   done(key: string): void {
     this.#processing.delete(key);
-    if (this.#pending.has(key)) this.#enqueue(key);
+    const cause = this.#pending.get(key);
+    if (cause !== undefined) this.#enqueue(key, cause);
   }
 
   /** Ends the queue: waiting workers receive undefined, and no key is accepted any more. */
@@ -94,14 +104,24 @@ export class WorkQueue {
     this.#closed = true;
     for (const { timer } of this.#timers.values()) clearTimeout(timer);
     this.#timers.clear();
-    this.#ready.length = 0;
+    for (const keys of Object.values(this.#ready)) keys.clear();
     for (const waiter of this.#waiters.splice(0)) waiter(undefined);
   }
 
-  #enqueue(key: string): void {
+  #shift(): string | undefined {
+    const { changed, due } = this.#ready;
+    const isTurnOfDue = due.size > 0 && (changed.size === 0 || this.#changedInARow >= CHANGED_IN_A_ROW_MAX);
+    this.#changedInARow = isTurnOfDue ? 0 : this.#changedInARow + 1;
+    const keys = isTurnOfDue ? due : changed;
+    const [key] = keys;
+    if (key !== undefined) keys.delete(key);
+    return key;
+  }
+
+  #enqueue(key: string, cause: Cause): void {
     if (this.#closed) return;
     const waiter = this.#waiters.shift();
-    if (waiter === undefined) this.#ready.push(key);
+    if (waiter === undefined) this.#ready[cause].add(key);
     else waiter(this.#start(key));
   }
 

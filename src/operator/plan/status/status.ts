@@ -98,7 +98,11 @@ function isUnchanged(previous: CoordinationClusterStatus, next: CoordinationClus
   const { membersObservedAt = '1970-01-01T00:00:00Z' } = previous;
   if (canonicalJson(previous) === canonicalJson({ ...next, membersObservedAt })) return true;
   const isRecent = elapsedMs(membersObservedAt, now) < MEMBERS_MAX_AGE_MS;
-  return isRecent && canonicalJson(withoutZxids(previous)) === canonicalJson(withoutZxids(next));
+  return isRecent && differOnlyInZxids(previous, next);
+}
+
+export function differOnlyInZxids(one: CoordinationClusterStatus, other: CoordinationClusterStatus): boolean {
+  return one === other || canonicalJson(withoutZxids(one)) === canonicalJson(withoutZxids(other));
 }
 
 function withoutZxids(status: CoordinationClusterStatus): unknown {
