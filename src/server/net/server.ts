@@ -30,6 +30,7 @@ import { prepareDirectories } from './data-directory.ts';
 import { readDivergence, recordDivergence, setDivergedDataAside } from './divergence.ts';
 import { Driver } from './driver.ts';
 import { writeDynamicConfiguration } from './dynamic-configuration.ts';
+import { watchHostLoad } from './host-load.ts';
 import { ListenAddresses } from './listen-addresses.ts';
 import { memberConfig } from './member-config.ts';
 import { MemberMeter } from './monitoring/member-meter.ts';
@@ -90,6 +91,7 @@ export class ZooServer {
   readonly #setAside: SetAsideKeeper;
   /** The HTTP servers that are listening. */
   readonly #httpServers = new Map<'admin' | 'metrics', HttpServer>();
+  #loadWatch: NodeJS.Timeout | undefined;
   #adminAcceptor: TlsAcceptor | undefined;
   readonly #stopped = Promise.withResolvers<undefined>();
   readonly #meter = new MemberMeter(performance.now());
@@ -267,6 +269,7 @@ export class ZooServer {
       this.#election.stop(),
       ...[...this.#httpServers.values()].map((server) => stopListening(server)),
     ]);
+    clearInterval(this.#loadWatch);
     await this.#storage.close();
     for (const lock of this.#locks) lock.release();
   }
@@ -283,6 +286,7 @@ export class ZooServer {
     });
     await this.#listenAddresses.listen();
     this.#driver.start(recovery, mayVoteAtStart(config), this.#options.timelineEpoch);
+    this.#loadWatch = watchHostLoad((tasksPerCpu) => this.#driver.push({ type: 'hostOverloaded', tasksPerCpu }));
     // Load the HTTP modules only after the first event loop turn, so that they do not delay the election and the first clients.
     await setImmediate();
     await this.#startHttp('admin', config.admin, async () => {

@@ -224,6 +224,7 @@ class ZabMember implements Member {
         this.#stepZab(input);
         break;
       case 'tick':
+      case 'hostOverloaded':
       case 'vote':
       case 'learnerConnected':
       case 'learnerClosed':

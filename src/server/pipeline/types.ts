@@ -33,6 +33,8 @@ export type MemberInput =
       readonly timelineEpoch?: number;
     }
   | { readonly type: 'tick' }
+  /** See the input of ZAB with this name. */
+  | { readonly type: 'hostOverloaded'; readonly tasksPerCpu: number }
   /* clients */
   | {
       readonly type: 'clientConnected';

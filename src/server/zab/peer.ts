@@ -143,6 +143,9 @@ class Peer implements ZabPeer {
       case 'tick':
         this.#tick();
         return;
+      case 'hostOverloaded':
+        this.#context.health.noteOverload(input.tasksPerCpu);
+        return;
       case 'vote':
         this.#receiveVote(input.from, input.notification);
         return;

@@ -136,6 +136,8 @@ export type ZabInput =
   | { readonly type: 'start' }
   /** The time of {@link ZabPeer.nextDeadlineMs} has come. */
   | { readonly type: 'tick' }
+  /** This many tasks compete for each CPU of the host. Repeated every few seconds while that lasts. */
+  | { readonly type: 'hostOverloaded'; readonly tasksPerCpu: number }
   /** An election message arrived. */
   | { readonly type: 'vote'; readonly from: ServerId; readonly notification: Notification }
   /** On the leader: a learner connected, sent a packet, or disconnected. */

@@ -133,4 +133,19 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
     killedBy: healthTest('only a stranded voter with its data follows a leader on its word'),
     replacements: [replace('server/zab/stranded-voters.ts', '|| !mayVote ', '')],
   },
+  {
+    name: 'health: the load of the host does not lengthen the limit for silence',
+    killedBy: healthTest('an idle follower on an overloaded host waits longer for its leader'),
+    replacements: [replace(HEALTH, 'tasksPerCpu * BUSY_MS', '0')],
+  },
+  {
+    name: 'health: a leader on an overloaded host blames a follower',
+    killedBy: healthTest('a leader on an overloaded host blames no follower until the overload ends'),
+    replacements: [replace(LEADER, ' && !health.isOverloaded', '')],
+  },
+  {
+    name: 'health: a follower on an overloaded host makes its leader resign',
+    killedBy: healthTest('a follower on an overloaded host does not make its leader resign'),
+    replacements: [replace(LEARNER, ' && !health.isOverloaded', '')],
+  },
 ];

@@ -251,3 +251,39 @@ test('a leader of stranded voters needs a quorum of voters whose histories are n
   assert.ok(hasLine(newer, 'closes learner #5') && !hasLine(newer, 'persists') && !hasLine(newer, ELECTION));
   assert.ok(hasLine(acknowledge(3, 0), 'persists'));
 });
+
+function overload(peer: PeerHarness): void {
+  peer.step('the host is overloaded', { type: 'hostOverloaded', tasksPerCpu: 10 });
+}
+
+test('an idle follower on an overloaded host waits longer for its leader', () => {
+  const peer = servingFollower();
+  overload(peer);
+  peer.receiveFromLeader(heartbeat(Verdict.healthy));
+  peer.advance(4_000);
+  assert.ok(!hasLine(peer.trace, ELECTION));
+  peer.advance(1_000);
+  assert.ok(hasLine(peer.trace, ELECTION));
+});
+
+test('a leader on an overloaded host blames no follower until the overload ends', () => {
+  const peer = servingLeader();
+  const isBlamed = (): boolean => peer.learners.some(({ isLagging }) => isLagging === true);
+  overload(peer);
+  reply(peer, [1, 2], 10_000);
+  reply(peer, [2], 4_000);
+  assert.ok(!isBlamed());
+  reply(peer, [2], 2_000);
+  assert.ok(isBlamed());
+});
+
+test('a follower on an overloaded host does not make its leader resign', () => {
+  const peer = servingFollower();
+  overload(peer);
+  for (let beat = 0; beat < 30; beat++) {
+    peer.receiveFromLeader(heartbeat(Verdict.probePeers));
+    peer.advance(HEARTBEAT_MS);
+    peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+  }
+  assert.ok(!hasLine(peer.trace, 'to leader: PEERSPUNCTUAL'));
+});

@@ -10,6 +10,15 @@ const HEARTBEAT_MIN_MS = 200;
 const PATIENCE_FACTOR = 4;
 const PATIENCE_HALF_LIFE_MS = 30_000;
 
+/** From this load on, a member that has a few hundred milliseconds of work is silent for a second. */
+export const OVERLOADED_TASKS_PER_CPU = 3;
+
+/** The work that another member on the same host may have to do between two messages. It takes as many times longer as tasks compete. */
+const BUSY_MS = 500;
+
+/** How long a report of an overloaded host counts. */
+const OVERLOAD_LASTS_MS = 15_000;
+
 /** The pause between two resignations of one server. It doubles each time, in case another leader does not help. */
 const RESIGNATION_PAUSE_MIN_MS = 30_000;
 const RESIGNATION_PAUSE_MAX_MS = 16 * 60_000;
@@ -65,6 +74,7 @@ export class Health {
   #sickness: Sickness | undefined;
   #delayMs = 0;
   #delayAtMs = 0;
+  #overloadedUntilMs = Number.NEGATIVE_INFINITY;
   #resignedAtMs = Number.NEGATIVE_INFINITY;
   #abstainUntilMs = Number.NEGATIVE_INFINITY;
   #resignationPauseMs = 0;
@@ -116,6 +126,16 @@ export class Health {
   /** A timer that is late shows that this process was paused. The silence of that time is not the fault of the others. */
   noteTimer(dueMs: number): void {
     this.noteGap(this.#host.nowMs - dueMs + this.limits.heartbeatMs);
+  }
+
+  noteOverload(tasksPerCpu: number): void {
+    this.#overloadedUntilMs = this.#host.nowMs + OVERLOAD_LASTS_MS;
+    this.noteGap(Math.min(tasksPerCpu * BUSY_MS, this.#host.syncLimitMs) / PATIENCE_FACTOR);
+  }
+
+  /** Such a server is punctual only while it has nothing to do, so it is no evidence that another one is sick. */
+  get isOverloaded(): boolean {
+    return this.#host.nowMs < this.#overloadedUntilMs;
   }
 
   /** Ends the current role. The limit doubles for a while, so that a wrong suspicion is not repeated again and again. */

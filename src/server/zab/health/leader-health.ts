@@ -101,12 +101,13 @@ export class LeaderHealth {
     const { suspectMs, sickMs } = health.limits;
     const isQuorumPunctual = this.#hasQuorumBelow(suspectMs);
     const isQuorumSick = !isQuorumPunctual && !this.#hasQuorumBelow(sickMs);
+    const mayBlame = isQuorumPunctual && !health.isOverloaded;
     const needsProbes = !isQuorumPunctual && health.mayResign;
     for (const handler of this.#learners.inStage('serving')) {
       const { link, serverId, isVoter } = handler;
       if (link === undefined) continue;
       const scoreMs = link.stalls.scoreMs(nowMs);
-      const isLagging = link.isLagging ? scoreMs > 0 && !isQuorumSick : scoreMs >= sickMs && isQuorumPunctual;
+      const isLagging = link.isLagging ? scoreMs > 0 && !isQuorumSick : scoreMs >= sickMs && mayBlame;
       if (isLagging && !link.isLagging) {
         const fields = { learner: serverId, stalledMs: Math.round(scoreMs) };
         this.#context.log(

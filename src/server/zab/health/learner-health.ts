@@ -99,7 +99,7 @@ export class LearnerHealth {
       if (stalls.scoreMs(nowMs) === 0) punctual.add(id);
       this.#context.sendVote(id, { ...vote, state: PeerState.looking, electionEpoch: 0 });
     }
-    this.#hasReported = this.#verdict === Verdict.probePeers && punctual.isQuorum();
+    this.#hasReported = this.#verdict === Verdict.probePeers && punctual.isQuorum() && !health.isOverloaded;
     if (this.#hasReported) this.#context.emit({ type: 'sendToLeader', packet: packet(PacketType.peersPunctual, 0) });
   }
 }
