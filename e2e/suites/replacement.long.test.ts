@@ -43,13 +43,15 @@ interface Budget extends KubernetesObject {
   readonly status: { readonly disruptionsAllowed: number };
 }
 
-/** A follower that is the only member on its node. */
-async function chooseVictim(): Promise<Victim> {
+/** A member that is the only one on its node. */
+async function chooseVictim(role: 'leader' | 'follower' = 'follower'): Promise<Victim> {
   await cluster.waitUntilReady();
   const [leader, pods] = await Promise.all([cluster.leader(), cluster.pods()]);
   const isAlone = (node: string | undefined): boolean => pods.filter(({ spec }) => spec.nodeName === node).length === 1;
-  const pod = pods.find(({ metadata, spec }) => metadata.name !== leader && isAlone(spec.nodeName));
-  assert.ok(pod, 'a follower has a node of its own');
+  const pod = pods.find(
+    ({ metadata, spec }) => (metadata.name === leader) === (role === 'leader') && isAlone(spec.nodeName),
+  );
+  assert.ok(pod, `a ${role} has a node of its own`);
   return { name: pod.metadata.name, node: pod.spec.nodeName ?? '' };
 }
 
@@ -114,8 +116,8 @@ async function verifyReplacement(what: string, victim: Victim, { cause, inject, 
   });
 }
 
-test('a node stops: a stand-in votes, and the member returns with its volume when the node does', async () => {
-  const victim = await chooseVictim();
+test("the leader's node stops: a stand-in votes, and the member returns with its volume when the node does", async () => {
+  const victim = await chooseVictim('leader');
   const claims = await cluster.claims();
   await moveSystemPodsFrom(victim.node);
   await verifyReplacement('node-stopped', victim, {

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test, type TestContext } from 'node:test';
 import { readyCluster, type FakeCluster } from '../../../operator/plan/testing/fake-cluster.ts';
+import { replaceAnnotation } from '../../../operator/resources/names.ts';
 import { Kubectl } from '../kubectl.ts';
 import { replace, type ReplaceOptions } from './replace.ts';
 
@@ -42,4 +43,15 @@ test('a paused cluster rejects the request', async (t) => {
   const cluster = readyCluster();
   cluster.edit({ paused: true });
   await assert.rejects(replaceIn(t, cluster, 0), { code: 'ZK_OPERATION_REJECTED' });
+});
+
+test('the command fails if somebody withdraws the request while it waits', async (t) => {
+  const cluster = readyCluster();
+  const run = cluster.run.bind(cluster);
+  t.mock.method(cluster, 'run', (seconds: number) => {
+    run(2);
+    cluster.annotate(replaceAnnotation('test-1'), '');
+    return run(seconds);
+  });
+  await assert.rejects(replaceIn(t, cluster, 10), { code: 'ZK_OPERATION_REJECTED', message: /keeps its volume/ });
 });

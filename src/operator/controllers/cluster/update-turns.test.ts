@@ -26,3 +26,15 @@ test('others wait until an update ends, is blocked, or is no longer seen', () =>
   turns.note('b', updating, 30_000);
   assert.deepEqual([waiting(60_000), waiting(61_000)], [['c'], []]);
 });
+
+test('an update that restarts no further member for a quarter of an hour gives its turn back', () => {
+  const turns = new UpdateTurns(1);
+  const isTakenAfter = (minutes: number, updatedReplicas: number): boolean => {
+    turns.note('a', { ...updating, updatedReplicas }, minutes * 60_000);
+    return turns.areTaken('b', minutes * 60_000);
+  };
+  assert.deepEqual(
+    [isTakenAfter(0, 1), isTakenAfter(10, 2), isTakenAfter(24, 2), isTakenAfter(25, 2)],
+    [true, true, true, false],
+  );
+});

@@ -35,7 +35,12 @@ export function planScaling(state: ClusterState): DutyResult {
   const kept = keptSizes(state);
   if (cluster.spec.hibernated) return { sizes: kept };
   // The replacement changes the configuration and the sizes meanwhile.
-  if (cluster.status?.replacements?.some(({ phase }) => phase === 'Replacing') === true) return NOTHING_TO_DO;
+  const replacing = cluster.status?.replacements?.find(({ phase }) => phase === 'Replacing');
+  if (replacing !== undefined) {
+    const { replicas, observers } = cluster.spec;
+    const isAtScale = membership.voters.length === replicas && membership.observers.length === observers.replicas;
+    return isAtScale ? NOTHING_TO_DO : { report: changing(`Waiting for the replacement of ${replacing.member}`) };
+  }
   if (!membership.isCurrent) {
     const wanted = [...wantedSlots(cluster, 'participant'), ...wantedSlots(cluster, 'observer')];
     const { voters, observers: observing } = membership;
@@ -99,8 +104,14 @@ function nextVoter(state: ClusterState): RoleDecision {
   const wanted = wantedSlots(cluster, 'participant');
   const size = requiredSizes.participant;
   const joiner = wanted.find(({ serverId }) => !membership.voters.includes(serverId));
-  if (joiner !== undefined) return addVoter(state, joiner);
   const surplus = members.filter(({ isVoter, slot }) => isVoter && !isAmong(wanted, slot));
+  if (joiner !== undefined) {
+    // No voter is added while one is absent. So a stand-in that has failed leaves before its member gets the place back.
+    const failed = surplus.filter((member) => isAbsentForLong(member, state.now));
+    const isReady = members.some(({ slot, isInSync }) => isInSync && slot.podName === joiner.podName);
+    if (failed.length === 0 || !isReady) return addVoter(state, joiner);
+    return { size: Math.max(size, joiner.index + 1), ...removeVoter(state, failed) };
+  }
   if (surplus.length > 0) return { size, ...removeVoter(state, surplus) };
   return { size, report: waitForShrinking(state, 'participant') };
 }

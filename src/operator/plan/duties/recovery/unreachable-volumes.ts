@@ -7,8 +7,8 @@ import { majorityOf } from '../../state/members.ts';
  * Why no majority can start a new timeline, and the remedies; undefined if one can. The volumes may be intact, and may have newer data than
  * any other, so only an administrator may delete them.
  */
-export function unreachableMajority({ members, observed, currentSizes }: ClusterState): string | undefined {
-  const stuck = members.flatMap(({ slot, claim, logClaim }) => {
+export function unreachableMajority({ members, setAside, observed, currentSizes }: ClusterState): string | undefined {
+  const stuck = [...members, ...setAside].flatMap(({ slot, claim, logClaim }) => {
     const claims = [claim, logClaim].flatMap((one) =>
       one === undefined || isTerminating(one) ? [] : one.metadata.name,
     );

@@ -26,12 +26,12 @@ export interface Failure {
 }
 
 /**
- * The failure of a listed member. Kubernetes must count its pod as not ready, so a member that only the operator cannot reach has none.
+ * The failure of a member. Kubernetes must count its pod as not ready, so a member that only the operator cannot reach has none.
  * Neither has one whose fault comes from the manifest, such as a wrong image or too little memory, or one that is rebuilt in its place.
  */
 export function failureOf(member: Member, state: ClusterState): Failure | undefined {
-  const { pod, isListed, isPodReady, hasLivePod } = member;
-  if (!isListed || pod === undefined || isPodReady) return undefined;
+  const { pod, isPodReady, hasLivePod } = member;
+  if (pod === undefined || isPodReady) return undefined;
   if (hasLivePod && dataLoss(member, state.observed) !== undefined) return undefined;
   const cause = causeOf(member, pod, state);
   return cause && { cause, lastedMs: failingMs(pod, state.now) };
@@ -43,7 +43,8 @@ export function isRequested({ slot, claim }: Member, { cluster }: ClusterState):
   return uid !== undefined && uid === claim?.metadata.uid;
 }
 
-function causeOf({ slot, report, diagnosis, claim }: Member, pod: Pod, { leader }: ClusterState): Cause | undefined {
+function causeOf(member: Member, pod: Pod, { leader, observed }: ClusterState): Cause | undefined {
+  const { slot, report, diagnosis, claim } = member;
   // Before the sickness, because this cause keeps the volume: the quorum that outvoted the member may have been wrong.
   if (report?.divergence !== undefined && !report.serving) return 'DataDiffers';
   if (report?.sickness !== undefined) return report.sickness.cause === 'slowDisk' ? 'VolumeHangs' : 'Slow';
@@ -54,9 +55,17 @@ function causeOf({ slot, report, diagnosis, claim }: Member, pod: Pod, { leader 
   const problem = diagnosis?.problem;
   if (problem === undefined) return pod.status?.phase === 'Running' ? 'Unresponsive' : undefined;
   if (problem === 'NotReady' || problem === 'PodStuckTerminating') return 'Unresponsive';
-  if (problem === 'MountFailed') return problem;
+  if (problem === 'MountFailed')
+    return concernsClaim(observed.mountErrors?.get(slot.podName), member) ? problem : undefined;
   // Without a volume that ties it to a node, a stand-in would find no node either.
   return problem === 'Unschedulable' && claim?.status?.capacity !== undefined ? problem : undefined;
+}
+
+/** A missing Secret or ConfigMap fails a mount too. For a claim, the kubelet names its PersistentVolume. */
+function concernsClaim(mountError: string | undefined, { claim, logClaim }: Member): boolean {
+  if (mountError === undefined) return false;
+  const volumes = [claim, logClaim].flatMap((one) => one?.spec?.volumeName ?? []);
+  return mountError.startsWith('FailedAttachVolume') || volumes.some((name) => mountError.includes(`"${name}"`));
 }
 
 /** All times are those of Kubernetes, so the count survives a restart of the operator. */

@@ -34,6 +34,8 @@ const ACTIONS = {
   'nodes have room': ({ kubernetes }) => void (kubernetes.podsMax = Infinity),
   'the image changes': (cluster, n) => cluster.edit({ image: `good:${n}` }),
   'the scale changes': (cluster, n) => cluster.edit({ replicas: n % 2 === 0 ? 3 : 5 }),
+  'the observers change': (cluster, n) => cluster.edit({ observers: { replicas: n % 3 } }),
+  'the node of an observer is disconnected': (cluster, n) => cluster.disconnectNode(9 + (n % 2)),
   'a reconfiguration is lost': (cluster) => void (cluster.lostReconfigurations = 1),
 } satisfies Record<string, (cluster: FakeCluster, ordinal: number) => void>;
 
@@ -111,7 +113,10 @@ test('after any faults and requests, every member has its place back once all no
         return phase === 'Ready' && replacements.every((one) => one.phase === 'Completed');
       });
       const ids = Array.from({ length: cluster.resource.spec.replicas }, (_, index) => index + 1);
-      assert.deepEqual([cluster.voters, cluster.pods.size], [ids, ids.length]);
+      assert.deepEqual(
+        [cluster.voters, cluster.pods.size],
+        [ids, ids.length + cluster.resource.spec.observers.replicas],
+      );
     }),
     { numRuns: 8 },
   );

@@ -256,3 +256,95 @@ test('a member that fails during an update is replaced, and the update continues
   cluster.runUnderWrites(40);
   assertReady(cluster, [1, 3, 4]);
 });
+
+test('a member gets its place back from a stand-in that has failed', () => {
+  const cluster = readyCluster({ replacement: { afterSeconds: 10, perDayMax: 1 } });
+  cluster.disconnectNode(1);
+  cluster.runUnderWrites(20);
+  cluster.disconnectNode(3);
+  cluster.unfreezeNode(1);
+  cluster.runUnderWrites(15);
+  cluster.kubernetes.nowMs += 300_000;
+  cluster.runUnderWrites(10);
+  assert.deepEqual(cluster.voters, [1, 2, 3]);
+});
+
+test('a stand-in that fails before it joins is passed over', () => {
+  const cluster = readyCluster({ replacement });
+  cluster.disconnectNode(1);
+  for (let second = 0; second < 20 && !cluster.pods.has('test-3'); second++) cluster.run(1);
+  cluster.disconnectNode(3);
+  cluster.run(20);
+  assert.deepEqual(phases(cluster), ['test-1 Unresponsive Replacing']);
+  cluster.kubernetes.nowMs += 120_000;
+  cluster.runUnderWrites(15);
+  assertReady(cluster, [1, 3, 5]);
+  for (const ordinal of [1, 3]) cluster.unfreezeNode(ordinal);
+  cluster.runUnderWrites(40);
+  assertReady(cluster, [1, 2, 3]);
+});
+
+test('an observer that waits for its stand-in does not delay the replacement of a voter, and scaling says that it waits', () => {
+  const cluster = readyCluster({ replacement: { afterSeconds: 10, perDayMax: 3 } });
+  cluster.edit({ observers: { replicas: 1 } });
+  cluster.run(10);
+  cluster.kubernetes.podsMax = 4;
+  cluster.disconnectNode(9);
+  cluster.run(15);
+  cluster.edit({ observers: { replicas: 2 } });
+  cluster.run(1);
+  assert.equal(cluster.condition('AtDesiredScale').status, 'False');
+  cluster.disconnectNode(1);
+  cluster.run(15);
+  cluster.kubernetes.podsMax = Infinity;
+  cluster.run(30);
+  assert.deepEqual(cluster.voters, [1, 3, 4]);
+});
+
+test('volumes that a scale-down has retained meanwhile stay when the member returns', () => {
+  const cluster = withStandIn();
+  for (const replicas of [5, 3]) {
+    cluster.edit({ replicas });
+    cluster.run(15);
+  }
+  cluster.unfreezeNode(1);
+  cluster.run(25);
+  assertReady(cluster, [1, 2, 3]);
+  assert.deepEqual(
+    [3, 4, 5].map((ordinal) => claimUid(cluster, `test-${ordinal}`) !== undefined),
+    [false, true, true],
+  );
+});
+
+test('only a failed mount of the claim leads to a replacement', () => {
+  for (const [error, expected] of [
+    ['FailedMount: MountVolume.SetUp failed for volume "users" : secret "users" not found', []],
+    ['FailedAttachVolume: AttachVolume.Attach failed for volume "pvc-1"', ['test-1 MountFailed Replacing']],
+  ] as const) {
+    const cluster = readyCluster({ replacement });
+    cluster.hang('test-1');
+    const conditions = [{ type: 'Ready', status: 'False', lastTransitionTime: cluster.now }];
+    cluster.overrideObserved((observed) => ({
+      ...observed,
+      mountErrors: new Map([['test-1', error]]),
+      pods: observed.pods.map((pod) =>
+        pod.metadata.name === 'test-1' ? { ...pod, status: { phase: 'Pending', conditions } } : pod,
+      ),
+    }));
+    cluster.kubernetes.nowMs += 120_000;
+    cluster.run(2);
+    assert.deepEqual(phases(cluster), expected);
+  }
+});
+
+test('an ensemble with a member that is set aside hibernates and wakes up with its writes', () => {
+  const cluster = readyCluster({ replacement });
+  cluster.setVolumeReachable('test-2', false);
+  cluster.runUnderWrites(30);
+  cluster.edit({ hibernated: true });
+  cluster.run(15);
+  assert.deepEqual([cluster.status.phase, cluster.pods.size], ['Hibernated', 0]);
+  cluster.edit({ hibernated: false });
+  cluster.runUnderWrites(30);
+  assertReady(cluster, [1, 2, 4]);
+});

@@ -5,7 +5,7 @@ import type { ClusterState } from '../../state/cluster-state.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { keptSizes } from '../scaling.ts';
 import { afterReturning, afterSetAside, deleteStandInVolumes, isFullyReplicated, repairSetAside } from './set-aside.ts';
-import { afterReplacing, swapMembers, type Subject } from './stand-in.ts';
+import { afterReplacing, passOverStandIn, swapMembers, type Subject } from './stand-in.ts';
 import { isRecent, startReplacement } from './start.ts';
 
 /**
@@ -28,7 +28,7 @@ export function planReplacement(state: ClusterState): DutyResult {
     return { records: { replacements: next }, sizes: keptSizes(state) };
   const inPhase = (phase: Replacement['phase']): Subject[] => subjects.filter(({ record }) => record.phase === phase);
   const [replacing] = inPhase('Replacing');
-  if (replacing !== undefined) return swapMembers(replacing, state);
+  if (replacing !== undefined) return passOverStandIn(replacing, state) ?? swapMembers(replacing, state);
   const start = startReplacement(state, records);
   if (start.records !== undefined) return start;
   const repair = inPhase('SetAside')

@@ -56,8 +56,13 @@ export function deleteStandInVolumes({ record, slot }: Subject, state: ClusterSt
   const { cluster, observed } = state;
   // Scaling deletes them then.
   if (cluster.spec.storage.whenScaled === 'Delete') return [];
+  if (!isAtScale(slot, state)) return [];
+  // A stand-in has the first free ordinal. Volumes with higher ones are retained from a scale-down.
+  const returning = cluster.status?.replacements?.filter(({ phase }) => phase === 'Returning').length;
   const names = new Set(
-    formerSlots(slot, state).flatMap((one) => (hasNoPod(observed, one) ? [one.claimName, logClaimName(one)] : [])),
+    formerSlots(slot, state)
+      .slice(0, returning)
+      .flatMap((one) => (hasNoPod(observed, one) ? [one.claimName, logClaimName(one)] : [])),
   );
   // Kubernetes cuts off the milliseconds.
   const isNew = (createdAt = ''): boolean => elapsedMs(record.startedAt, createdAt) > -1000;

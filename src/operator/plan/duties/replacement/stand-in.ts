@@ -12,7 +12,11 @@ import { reconfigure, type Change } from '../reconfiguration.ts';
 import { deleteRetiredClaims } from '../retired-claims.ts';
 import { keptSizes, leftoverVolume, outdatedConfiguration } from '../scaling.ts';
 import { removalBlocker } from '../terminating-claims.ts';
-import { CAUSES, isRequested } from './failure.ts';
+import { CAUSES, failureOf, isRequested } from './failure.ts';
+import { isVoterDue, startedToday, withRecord } from './start.ts';
+
+/** A new pod needs time for its volume, its image and its name in DNS, however short `afterSeconds` is. */
+const START_SECONDS_MIN = 120;
 
 /** A record with the member that it is about. */
 export interface Subject {
@@ -26,6 +30,8 @@ export interface Subject {
 export function afterReplacing({ record, slot, member }: Subject, state: ClusterState): Replacement['phase'] {
   const { cluster } = state;
   const isAskedFor = member !== undefined && isRequested(member, state);
+  // The quorum goes first: no configuration changes while a voter is absent.
+  if (slot.role === 'observer' && isVoterDue(state)) return member?.isListed === true ? 'Returning' : 'SetAside';
   if (member?.isListed === true) {
     const others = replacedPods(cluster).filter((name) => name !== slot.podName);
     const isSurplus = !isAmong(wantedSlots(cluster, slot.role, others), slot);
@@ -37,6 +43,23 @@ export function afterReplacing({ record, slot, member }: Subject, state: Cluster
   if (standIn === undefined) return 'SetAside';
   const hasTradedHealth = member?.isInSync === true && memberIn(standIn, state)?.isInSync !== true;
   return hasTradedHealth && !isAskedFor ? 'Returning' : 'Replacing';
+}
+
+/** Sets a stand-in aside that has failed before it could join, so that the next one starts. That counts as a replacement. */
+export function passOverStandIn({ slot }: Subject, state: ClusterState): DutyResult | undefined {
+  const { cluster, now } = state;
+  const { replacement } = cluster.spec;
+  const records = cluster.status?.replacements ?? [];
+  const next = nextStandIn(slot, state);
+  const standIn = next && memberIn(next, state);
+  const failure = standIn && failureOf(standIn, state);
+  if (replacement === undefined || next === undefined || failure === undefined) return undefined;
+  const isDue = failure.lastedMs >= 1000 * Math.max(replacement.afterSeconds, START_SECONDS_MIN);
+  const replaced = [...replacedPods(cluster), next.podName];
+  const hasNext = wantedSlots(cluster, slot.role, replaced).every(({ podName }) => !replaced.includes(podName));
+  if (!isDue || !hasNext || startedToday(records, now) >= replacement.perDayMax) return undefined;
+  const record = { member: next.podName, cause: failure.cause, phase: 'SetAside', startedAt: now } as const;
+  return { records: { replacements: withRecord(records, record) }, sizes: keptSizes(state) };
 }
 
 /**

@@ -34,13 +34,8 @@ export function startReplacement(state: ClusterState, records: readonly Replacem
     startedAt: state.now,
     ...(isVolumeFaulty && { faultyClaimUid: uid }),
   };
-  // Earlier records of the member remain only for the daily limit.
-  const earlier = records.flatMap((one): Replacement[] => {
-    if (one.member !== podName) return [one];
-    return one.cause === 'Requested' ? [] : [{ ...one, phase: 'Completed' }];
-  });
   return {
-    records: { replacements: [...earlier, record] },
+    records: { replacements: withRecord(records, record) },
     report: { reason: 'ReplacingMember', message: `Replacing ${podName}: ${CAUSES[cause]}` },
   };
 }
@@ -50,10 +45,30 @@ export function isRecent({ startedAt }: Replacement, now: string): boolean {
   return Math.abs(elapsedMs(startedAt, now)) < DAY_MS;
 }
 
+/** The replacements that count towards `perDayMax`. */
+export function startedToday(records: readonly Replacement[], now: string): number {
+  return records.filter((one) => one.cause !== 'Requested' && isRecent(one, now)).length;
+}
+
+/** Whether a voter has failed and waits for its replacement. */
+export function isVoterDue(state: ClusterState): boolean {
+  const member = nextCandidate(state)?.member;
+  return member !== undefined && member.isVoter && !member.isInSync;
+}
+
+/** The records with a new one. Earlier records of its member remain only for the daily limit. */
+export function withRecord(records: readonly Replacement[], record: Replacement): Replacement[] {
+  const earlier = records.flatMap((one): Replacement[] => {
+    if (one.member !== record.member) return [one];
+    return one.cause === 'Requested' ? [] : [{ ...one, phase: 'Completed' }];
+  });
+  return [...earlier, record];
+}
+
 /** What becomes of an absent member, as a sentence that follows its diagnosis. Empty if a replacement would not help. */
 export function replacementOutlook(member: Member, state: ClusterState): string {
   const isPossible = state.stage === 'Running' && state.hasQuorum && !spansClusters(state);
-  if (!isPossible || failureOf(member, state) === undefined) return '';
+  if (!isPossible || !member.isListed || failureOf(member, state) === undefined) return '';
   const { replacement } = state.cluster.spec;
   return replacement === undefined
     ? `. To replace the member, run kubectl zab replace ${member.slot.podName}. With spec.replacement the operator does that by itself`
@@ -95,7 +110,7 @@ function obstacleTo(
   if (absent.length > 0) {
     return `other members are not in sync either, which points to a zone or the network: ${listAbsent(absent)}. Bring them back`;
   }
-  const started = records.filter((one) => one.cause !== 'Requested' && isRecent(one, now)).length;
+  const started = startedToday(records, now);
   if (cause !== 'Requested' && started >= (cluster.spec.replacement?.perDayMax ?? 0)) {
     return `spec.replacement.perDayMax is reached, with ${started} in the last 24 hours. Find out why members fail, and run kubectl zab replace ${slot.podName}`;
   }
