@@ -1,7 +1,9 @@
 import { cpus } from 'node:os';
 import { join } from 'node:path';
 
-/** The page that has all measured figures. */
+/** The page with all tables of `make bench`, and their targets. */
+export const RESULTS_PAGE = join(import.meta.dirname, 'results.md');
+/** The page with the figures for users. */
 export const PERFORMANCE_PAGE = join(import.meta.dirname, '../../docs/explain/performance.md');
 /** For raw results, and the bundles of other commits. */
 export const RESULTS_FOLDER = join(import.meta.dirname, '../../.cache/bench');

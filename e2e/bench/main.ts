@@ -1,9 +1,9 @@
 import { tmpdir } from 'node:os';
 import { parseArgs } from 'node:util';
 import { replaceSection } from '../support/markdown-section.ts';
-import { machineName, PERFORMANCE_PAGE } from './figures.ts';
+import { machineName, PERFORMANCE_PAGE, RESULTS_PAGE } from './figures.ts';
 import { measureLimits } from './machine-limits.ts';
-import { renderResults, type Column, type Results, type RunResult } from './report.ts';
+import { renderResults, renderSummary, type Column, type Results, type RunResult } from './report.ts';
 import { loadResults, log, saveResults, ScenarioRun, type Scenario, type ScenarioOptions } from './scenario.ts';
 import { failover } from './scenarios/failover.ts';
 import { largeTree } from './scenarios/large-tree.ts';
@@ -123,7 +123,11 @@ async function obtainResults(): Promise<Results> {
 }
 
 if (!['zabkeeper', 'apache'].includes(options.subject)) throw new Error("--subject must be 'zabkeeper' or 'apache'");
-const text = renderResults(await obtainResults());
-if (isForPage) await replaceSection(PERFORMANCE_PAGE, 'results', text);
+const obtained = await obtainResults();
+const text = renderResults(obtained);
+if (isForPage) {
+  await replaceSection(RESULTS_PAGE, 'results', text);
+  await replaceSection(PERFORMANCE_PAGE, 'summary', renderSummary(obtained));
+}
 // A scenario that has timed out may still have timers.
 process.stdout.write(`${text}\n`, () => process.exit());

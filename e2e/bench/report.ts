@@ -2,6 +2,7 @@ import { count, median, round, spread, table } from './figures.ts';
 import type { LoadWindow } from './load.ts';
 import type { MachineLimits } from './machine-limits.ts';
 import { REST_FACTOR, type Measurement } from './scenario.ts';
+import { FAILOVER_PAUSE } from './scenarios/failover.ts';
 import { treeRow } from './scenarios/large-tree.ts';
 import { IDLE_MEMORY, LOADED_MEMORY, VARIANTS, WARM_UP_FACTOR_MAX } from './scenarios/throughput.ts';
 import { MAIN_LOADS, type LoadGoal } from './workloads.ts';
@@ -52,14 +53,35 @@ const MAIN_TABLES = [
   ['With go-zookeeper as the client', VARIANTS.goZooKeeper],
 ] as const;
 
+/** The rows for users: each label, and the name of its measurement. */
+const SUMMARY: readonly (readonly [string, string])[] = [
+  ...MAIN_LOADS.map(({ name }) => [name, VARIANTS.operator + name] as const),
+  ['memory of an idle member', VARIANTS.operator + IDLE_MEMORY],
+  ['memory of a member after these loads', VARIANTS.operator + LOADED_MEMORY],
+  ['memory with 1,000,000 znodes', treeRow(1_000_000, 'filled')],
+  ['start with 1,000,000 znodes', treeRow(1_000_000, 'start')],
+  ['pause of writes when the leader is killed', FAILOVER_PAUSE],
+];
+
+function findRow(runs: readonly RunResult[], name: string): Row {
+  const of = (column: Column): Measurement[] =>
+    runs.flatMap((run) => (run.column === column ? run.measurements.filter(({ row }) => row === name) : []));
+  return { subject: of('subject'), apache: of('apache'), etcd: of('etcd') };
+}
+
+/** One table of medians, without targets. */
+export function renderSummary({ runs, subject, machine }: Results): string {
+  const cell = (all: readonly Measurement[]): string => known(valueOf(all), `${round(valueOf(all))} ${all[0]?.unit}`);
+  const rows = SUMMARY.map(([label, name]) =>
+    [label].concat(COLUMNS.map((column) => cell(findRow(runs, name)[column]))),
+  );
+  return `On ${machine}.\n\n${table(['figure', subject, ...PEERS], rows)}`;
+}
+
 /** Renders the results as Markdown. A table without measurements is left out. */
 export function renderResults(results: Results): string {
   const { runs, subject, warmUpMs, limits } = results;
-  const rowOf = (name: string): Row => {
-    const of = (column: Column): Measurement[] =>
-      runs.flatMap((run) => (run.column === column ? run.measurements.filter(({ row }) => row === name) : []));
-    return { subject: of('subject'), apache: of('apache'), etcd: of('etcd') };
-  };
+  const rowOf = (name: string): Row => findRow(runs, name);
   const names = new Set(runs.flatMap(({ measurements }) => measurements.map(({ row }) => row)));
   const section = (title: string, head: readonly string[], rows: readonly string[][], text: string[] = []): string[] =>
     rows.length === 0 ? [] : [`### ${title}`, ...text, table(head, rows)];

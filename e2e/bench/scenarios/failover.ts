@@ -6,7 +6,7 @@ import { waitFor } from '../../support/wait-for.ts';
 import type { Scenario } from '../scenario.ts';
 import { startEnsemble } from '../servers.ts';
 
-const ROW = 'leader killed: time to the next acknowledged write';
+export const FAILOVER_PAUSE = 'leader killed: time to the next acknowledged write';
 const KILLS = 3;
 const PATH = '/failover';
 
@@ -45,13 +45,13 @@ async function killAndMeasure(ensemble: Ensemble): Promise<number> {
 /** The time without acknowledged writes after the leader was killed with SIGKILL. */
 export const failover: Scenario = {
   name: 'failover',
-  rows: [ROW],
+  rows: [FAILOVER_PAUSE],
   roundsMax: 1,
   measure: async (run) => {
     const ensemble = await startEnsemble(run);
     const client = await RawConnection.open({ port: ensemble.member(1).clientPort });
     await client.do({ op: 'create', path: PATH, data: null, acl: worldAll, flags: 0 });
     await client.close();
-    for (let kill = 0; kill < KILLS; kill++) run.record(ROW, await killAndMeasure(ensemble), 'ms');
+    for (let kill = 0; kill < KILLS; kill++) run.record(FAILOVER_PAUSE, await killAndMeasure(ensemble), 'ms');
   },
 };
