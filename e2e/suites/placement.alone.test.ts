@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { waitFor } from '../support/wait-for.ts';
-import { deployOperator, OPERATOR_NAMESPACE, PREVIOUS_IMAGE } from './support/alone/deployed-operator.ts';
+import { changeOperator, deployOperator, PREVIOUS_IMAGE } from './support/alone/deployed-operator.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { countEvents } from './support/events.ts';
@@ -12,7 +12,6 @@ import { Writer } from './support/writer.ts';
 
 const ZONE = 'topology.kubernetes.io/zone';
 const WORKERS = '!node-role.kubernetes.io/control-plane';
-const OPERATOR = 'deployment/zabkeeper-operator';
 const SESSIONS = 60;
 
 const cluster = new ClusterUnderTest('e2e-placement');
@@ -25,17 +24,12 @@ const edit = (spec: object) =>
   kubectl(['-n', namespace, 'patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec })]);
 const podUids = async () => (await cluster.pods()).map(({ metadata }) => metadata.uid);
 
-async function changeOperator(...command: string[]) {
-  await kubectl(['-n', OPERATOR_NAMESPACE, ...command]);
-  await kubectl(['-n', OPERATOR_NAMESPACE, 'rollout', 'status', OPERATOR], { timeoutMs: 120_000 });
-}
-
 before(async () => {
   const workers = await kubectl(['get', 'nodes', '-l', WORKERS, '-o', 'jsonpath={.items[*].metadata.name}']);
   for (const name of workers.trim().split(' '))
     await kubectl(['label', 'node', name, `${ZONE}=zone-of-${name}`, '--overwrite']);
   // A new process has not read the nodes before they had zones.
-  await changeOperator('rollout', 'restart', OPERATOR);
+  await changeOperator('rollout', 'restart');
   await cluster.create({ maintenanceWindow: windowIn(12) });
   [client] = await Promise.all([ClientPod.start(namespace), cluster.waitUntilReady()]);
   writer = await Writer.start(client, cluster.address, '/writes');
@@ -96,7 +90,7 @@ test('Kubernetes gets the hints that keep clients in their zone', async () => {
 
 test('a new operator restarts no member until the maintenance window opens', async () => {
   const uids = await podUids();
-  await changeOperator('set', 'env', OPERATOR, `SERVER_IMAGE=${PREVIOUS_IMAGE}`);
+  await changeOperator('set', 'env', `SERVER_IMAGE=${PREVIOUS_IMAGE}`);
   await cluster.waitForCondition('Updated', { reason: 'UpdateScheduled', message: /It opens at 2\d{3}-/ });
   await edit({ maintenanceWindow: windowIn(11) });
   await cluster.waitForCondition('Updated', { reason: 'UpdateScheduled' });

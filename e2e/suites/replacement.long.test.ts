@@ -9,7 +9,7 @@ import { docker, mountFreezableDisk } from './support/faults.ts';
 import { get, kubectl, type KubernetesObject } from './support/kubectl.ts';
 import { Writer } from './support/writer.ts';
 
-// With spec.replacement, nobody has to act when a node or a volume fails.
+// With spec.replacement, the operator repairs the ensemble when a node or a volume fails.
 
 const AFTER_SECONDS = 15;
 /** From the fault until three healthy voters. It includes the 50 seconds that Kubernetes needs to notice a lost node. */

@@ -20,6 +20,13 @@ export async function deployOperator(version: 'current' | 'previous' = 'current'
   else await runScript('deploy-operator.sh', [PREVIOUS_SOURCES], { IMAGE: PREVIOUS_IMAGE });
 }
 
+/** Runs a command of kubectl, such as `set env A=b`, on the operator's Deployment, and waits for its new pods. */
+export async function changeOperator(verb: string, subject: string, ...args: readonly string[]): Promise<void> {
+  const deployment = ['-n', OPERATOR_NAMESPACE, 'deployment/zabkeeper-operator'];
+  await kubectl([verb, subject, ...deployment, ...args]);
+  await kubectl(['rollout', 'status', ...deployment], { timeoutMs: 120_000 });
+}
+
 /** Builds and installs an earlier version. Its operator could not run newer ensembles, so it ignores all other namespaces. */
 export async function deployEarlierOperator(version: '0.1' | '0.2' | '0.3', namespace: string): Promise<void> {
   const image = `zabkeeper:${version}`;

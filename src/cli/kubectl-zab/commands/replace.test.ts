@@ -45,7 +45,7 @@ test('a paused cluster rejects the request', async (t) => {
   await assert.rejects(replaceIn(t, cluster, 0), { code: 'ZK_OPERATION_REJECTED' });
 });
 
-test('the command fails if somebody withdraws the request while it waits', async (t) => {
+test('the command fails if the request is withdrawn while it waits', async (t) => {
   const cluster = readyCluster();
   const run = cluster.run.bind(cluster);
   t.mock.method(cluster, 'run', (seconds: number) => {
