@@ -18,9 +18,8 @@ test('with one update at a time, a new operator restarts the members of one ense
   await first.create();
   await apply(clusters[1].manifest());
   await Promise.all(clusters.map((cluster) => cluster.waitUntilReady()));
-  const before = (await Promise.all(clusters.map((cluster) => cluster.pods())))
-    .flat()
-    .map(({ metadata }) => metadata.uid);
+  const oldPods = await Promise.all(clusters.map((cluster) => cluster.pods()));
+  const before = new Set(oldPods.flat().map(({ metadata }) => metadata.uid));
 
   await changeOperator('set', 'env', `SERVER_IMAGE=${PREVIOUS_IMAGE}`, 'CONCURRENT_UPDATES=1');
   const queued = await waitFor(
@@ -35,7 +34,7 @@ test('with one update at a time, a new operator restarts the members of one ense
   await queued.waitForCondition('Updated', { reason: 'UpToDate' }, 300_000);
 
   const createdAt = async (cluster: ClusterUnderTest): Promise<string[]> => {
-    const pods = (await cluster.pods()).filter(({ metadata }) => !before.includes(metadata.uid));
+    const pods = (await cluster.pods()).filter(({ metadata }) => !before.has(metadata.uid));
     return pods.map(({ metadata }) => metadata.creationTimestamp).toSorted();
   };
   const earlier = await createdAt(clusters.find((cluster) => cluster !== queued) ?? first);

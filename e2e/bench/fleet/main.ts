@@ -175,7 +175,7 @@ async function run(): Promise<void> {
     (await metricSum('reconciliations_total')) >= namespaces.length && (await metricSum('queue_depth')) === 0;
   await waitFor('a new operator has caught up', isThrough, { timeoutMs: 600_000, intervalMs: 1000 });
   const restart = `A new operator process has reconciled all ${namespaces.length} ensembles after ${round((performance.now() - startedMs) / 1000)} s, with a peak of ${count(await peakMib(operator.pid))} MiB.`;
-  const rows = Object.keys(columns[0] ?? {}).map((name) => [name, ...columns.map((column) => column[name] ?? '')]);
+  const rows = Object.keys(columns[0] ?? {}).map((name) => [name].concat(columns.map((column) => column[name] ?? '')));
   const text = `One run on ${machineName()}.\n\n${table(['ensembles', ...sizes.map(String)], rows)}\n\n${restart}`;
   process.stdout.write(`${text}\n`);
   if (!options['print-only']) await replaceSection(PERFORMANCE_PAGE, 'fleet', text);

@@ -4,7 +4,8 @@ import {
   RESOURCE_EVENT_REASONS,
   SCHEDULE_REASONS,
 } from '../../api/backup-reasons.ts';
-import { CLUSTER_REASONS, EVENT_REASONS, HEALTHY_REASONS, type ReasonInfo } from '../../api/cluster-reasons.ts';
+import { CLUSTER_REASONS, HEALTHY_REASONS, type ReasonInfo } from '../../api/cluster-reasons.ts';
+import { EVENT_REASONS } from '../../api/event-reasons.ts';
 import { CLUSTER_CONDITIONS } from '../../api/conditions.ts';
 import type { ClusterPhase } from '../../api/coordination-cluster.ts';
 import { FORMER_CONDITIONS } from '../../api/former-names.ts';

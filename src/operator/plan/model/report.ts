@@ -4,7 +4,8 @@ import type {
   ResourceEventReason,
   ScheduleReason,
 } from '../../../api/backup-reasons.ts';
-import type { ClusterReason, EventReason, HealthyReason } from '../../../api/cluster-reasons.ts';
+import type { ClusterReason, HealthyReason } from '../../../api/cluster-reasons.ts';
+import type { EventReason } from '../../../api/event-reasons.ts';
 
 /** Why a goal is not reached yet. */
 export interface Report {

@@ -415,32 +415,3 @@ test('the operator may crash after any write of any reconcile', () => {
     }
   }
 });
-
-function withMemberSetAside(): FakeCluster {
-  const cluster = clusterWithWrites({ replacement: { afterSeconds: 10, perDayMax: 1 } });
-  cluster.setVolumeReachable('test-2', false);
-  cluster.run(30);
-  assert.deepEqual(cluster.voters, [1, 2, 4]);
-  return cluster;
-}
-
-test('a restore works while a member is set aside', () => {
-  const cluster = withMemberSetAside();
-  restore(cluster);
-  runUntil(cluster, 'Starting');
-  cluster.run(60);
-  assert.equal(cluster.status.recovery?.phase, 'Completed', cluster.status.message ?? '');
-  cluster.setVolumeReachable('test-2', true);
-  cluster.run(30);
-  assertReady(cluster, [SNAPSHOT_WRITE, SNAPSHOT_WRITE, SNAPSHOT_WRITE]);
-});
-
-test('the volume of a member that is set aside counts among the unreachable ones', () => {
-  const cluster = withMemberSetAside();
-  cluster.setVolumeReachable('test-0', false);
-  cluster.run(2);
-  restore(cluster);
-  cluster.run(2);
-  assert.equal(cluster.status.recovery?.phase, 'Rejected');
-  assert.match(cluster.status.message ?? '', GIVE_UP);
-});

@@ -1,0 +1,36 @@
+/** Reasons of Events that belong to no condition: single actions of the operator. */
+export const EVENT_REASONS = {
+  BootstrapRetried: 'The ensemble could not be formed; its members and empty volumes are deleted and created anew.',
+  ClientsRedirected:
+    'A member does not answer, although Kubernetes counts its pod as ready, for instance because its node is frozen. The client Service forwards only to the others until it answers again; then a second Event says so.',
+  ClusterDomainDiffers:
+    "spec.clusterDomain is not the DNS domain of the operator's pod. If the members do not find each other, correct it.",
+  GreedyClient:
+    'A member slows clients that take more than their share. See the runbook of the alert ZabkeeperGreedyClient.',
+  LeaderChanged: 'Another member leads the ensemble.',
+  MemberDiverged:
+    'The tree of a member differed from that of a quorum. The member has set its files aside and synchronizes from the leader. Check the memory of its node.',
+  MemberFenced:
+    'A member is taken out of the client Service, as `kubectl zab fence` asked. As a warning: it receives clients nevertheless, because no other member is ready.',
+  MemberJoining: 'A member has synchronized and is added to the configuration.',
+  MemberLeaving: 'A member is removed from the configuration; its pod ends afterwards.',
+  MemberReplaced: 'The pod of a member that did not serve is replaced to match the manifest.',
+  ReplacementCompleted: 'A replaced member has its place back or is no longer needed, and its stand-in has left.',
+  MemberRestarting: 'A member is restarted to match the manifest.',
+  MemberSetAside: 'A stand-in has taken the place of a member. The member returns by itself once it works again.',
+  MembersOrphaned: 'The cluster was deleted with --cascade=orphan: its members keep running without the operator.',
+  MovingClients: 'Members with more than their share of the clients disconnect a few at a time. The sessions continue.',
+  MovingLeader: 'The leader is asked to hand over to a voter in a zone that spec.placement.leaderZones prefers.',
+  NoMemoryLimit: 'spec.resources replaces all defaults, and has no memory limit. Set spec.resources.limits.memory.',
+  NoVoterInLeaderZones: 'No voter runs in a zone of spec.placement.leaderZones. Correct the names, or spec.scheduling.',
+  VotersConcentrated:
+    'One node or zone has a majority of the voters although there are others. Its failure would stop the ensemble.',
+  TreesDiffer:
+    'The trees of the members differ, and no quorum agrees on one, so all keep serving. See the runbook of the alert ZabkeeperTreesDiffer.',
+  VolumeDeleted: 'A volume is deleted, as the manifest asks.',
+  VolumesRetained:
+    'The cluster is gone and its volumes stay; a new cluster of the same name continues with them. As a warning: they should have been deleted, but may belong to something else.',
+} as const;
+
+/** A key of {@link EVENT_REASONS}. */
+export type EventReason = keyof typeof EVENT_REASONS;
