@@ -85,8 +85,8 @@ describe('while a fault of the leader lasts, writes go on, and the history is li
           await cure();
         }
         // A sick member rejects clients until it has been punctual for a while.
-        await waitFor('the former leader accepts sessions again', async () => {
-          await (await RawConnection.open({ port: leader.clientPort })).close();
+        await waitFor('every member accepts sessions again', async () => {
+          for (const port of portsOf(ensemble)) await (await RawConnection.open({ port })).close();
           return true;
         });
         await writer.untilAcknowledged(50);
