@@ -1,5 +1,6 @@
 import { createPrivateKey, parsePKCS12, type KeyObject, type X509Certificate } from 'node:crypto';
 import { isJks, parseJks } from './jks.ts';
+import { decryptNow, type LegacyDecryption } from './legacy-pkcs12.ts';
 import { parseCertificates } from './pem.ts';
 
 declare module 'node:crypto' {
@@ -32,52 +33,38 @@ export function formatOf(bytes: Buffer): 'JKS' | 'JCEKS' | 'PKCS12' | 'PEM' {
  * Reads a store of any format. Of PEM, it reads only the certificates.
  * @throws Error with the cause
  */
-export function parseStore(bytes: Buffer, password: string, use: 'keyStore' | 'trustStore'): StoreContent {
+export function parseStore(
+  bytes: Buffer,
+  password: string,
+  use: 'keyStore' | 'trustStore',
+  decrypt: LegacyDecryption = decryptNow,
+): StoreContent {
   switch (formatOf(bytes)) {
     case 'PEM':
       return { key: undefined, certificates: parseCertificates(String(bytes)) };
     case 'JKS':
       return parseJks(bytes, password, use);
     case 'PKCS12':
-      return parsePkcs12(bytes, password);
+      return parsePkcs12(bytes, password, decrypt);
     case 'JCEKS':
       throw new Error('it has the format JCEKS; keytool -importkeystore -deststoretype PKCS12 converts it');
   }
 }
 
-function parsePkcs12(bytes: Buffer, passphrase: string): StoreContent {
+function parsePkcs12(bytes: Buffer, passphrase: string, decrypt: LegacyDecryption): StoreContent {
   try {
     const { privateKey, certificate, additionalCertificates } = parsePKCS12(bytes, { passphrase });
     return { key: privateKey ?? undefined, certificates: [certificate ?? [], additionalCertificates].flat() };
   } catch (error) {
     const code = error instanceof Error && 'code' in error ? error.code : undefined;
-    if (code === 'ERR_CRYPTO_UNSUPPORTED_OPERATION') return parseLegacyPkcs12(bytes, passphrase);
+    if (code === 'ERR_CRYPTO_UNSUPPORTED_OPERATION') return parseLegacyPkcs12(bytes, passphrase, decrypt);
     throw error;
   }
 }
 
-const LEGACY_TIMEOUT_MS = 10_000;
-
-/** A script that reads `{ store, passphrase }` with a PKCS12 store in base64, and prints its key and certificates. */
-export const PRINT_AS_PEM = `
-  const { store, passphrase } = JSON.parse(fs.readFileSync(0, 'utf8'));
-  const parsed = require('node:crypto').parsePKCS12(Buffer.from(store, 'base64'), { passphrase });
-  const key = parsed.privateKey?.export({ type: 'pkcs8', format: 'pem' });
-  process.stdout.write([key, parsed.certificate, ...parsed.additionalCertificates].join(''));`;
-
-/**
- * cert-manager by default, OpenSSL 1 and the keytool of Java 8 encrypt certificates with RC2. Node has that cipher only with a flag
- * for the whole process, so a short-lived process reads such a store.
- */
-function parseLegacyPkcs12(bytes: Buffer, passphrase: string): StoreContent {
-  const { status, stdout } = process
-    .getBuiltinModule('node:child_process')
-    .spawnSync(process.execPath, ['--openssl-legacy-provider', '--eval', PRINT_AS_PEM], {
-      input: JSON.stringify({ store: bytes.toString('base64'), passphrase }),
-      encoding: 'utf8',
-      timeout: LEGACY_TIMEOUT_MS,
-    });
-  if (status !== 0) throw new Error('it is encrypted with a cipher that OpenSSL does not have');
-  const key = stdout.includes('PRIVATE KEY') ? createPrivateKey(stdout) : undefined;
-  return { key, certificates: parseCertificates(stdout) };
+function parseLegacyPkcs12(bytes: Buffer, passphrase: string, decrypt: LegacyDecryption): StoreContent {
+  const pem = decrypt(JSON.stringify({ store: bytes.toString('base64'), passphrase }));
+  if (pem === undefined) throw new Error('it is encrypted with a cipher that OpenSSL does not have');
+  const key = pem.includes('PRIVATE KEY') ? createPrivateKey(pem) : undefined;
+  return { key, certificates: parseCertificates(pem) };
 }

@@ -2,7 +2,8 @@ import { execFile } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { normalizePem } from '../../../security/key-stores/pem.ts';
-import { formatOf, parseStore, PRINT_AS_PEM } from '../../../security/key-stores/store-formats.ts';
+import { PRINT_AS_PEM } from '../../../security/key-stores/legacy-pkcs12.ts';
+import { formatOf, parseStore } from '../../../security/key-stores/store-formats.ts';
 
 const DECRYPTION_TIMEOUT_MS = 10_000;
 

@@ -98,6 +98,19 @@ test('a PKCS12 key store needs its password, and the CA in it is not trusted', a
   assert.ok(!(await echoes(port.connect(own))));
 });
 
+test('a store with a legacy cipher is reloaded without blocking the event loop', async (t) => {
+  const files = new StoreFiles(own, [ca]);
+  const port = await startEchoPort(t, `${files.zooCfg('ssl')}ssl.keyStore.password=secret`);
+  const { keyStore } = new StoreFiles(renewed, [ca]);
+  const store = join(files.directory, 'store.p12');
+  execFileSync('openssl', ['pkcs12', '-export', '-legacy', '-in', keyStore, '-out', store, '-passout', 'pass:secret']);
+  const spawnSync = t.mock.method(process.getBuiltinModule('node:child_process'), 'spawnSync');
+  renameSync(store, files.keyStore);
+  await port.context.reload();
+  assert.equal(port.context.status().certificate.subject, 'CN=renewed');
+  assert.equal(spawnSync.mock.callCount(), 0);
+});
+
 test('the CAs of extraLocation are trusted beside the trust store, once the file exists', async (t) => {
   const files = new StoreFiles(own, [ca]);
   const extra = join(files.directory, 'extra.pem');

@@ -3,6 +3,7 @@ import type { TLSSocket } from 'node:tls';
 import { CodedError } from '../../../common/errors.ts';
 import type { TlsStoreStatus } from '../../../common/tls-status.ts';
 import type { Logger } from '../../../common/types.ts';
+import { withoutBlocking } from '../../../security/key-stores/legacy-pkcs12.ts';
 import type { TlsConfig } from '../../config/tls-settings.ts';
 import { certificateInfo, peerChain, trustedPath } from './certificates.ts';
 import type { Remote, TlsFailures } from './failures.ts';
@@ -110,7 +111,7 @@ export class TlsContext {
   async reload(): Promise<void> {
     const version = await storesVersion(this.config);
     if (version !== this.#version || this.#reloadError !== undefined) {
-      this.#reloadError = this.#load();
+      this.#reloadError = await this.#load();
       if (this.#reloadError !== undefined && version !== this.#version) {
         const fields = { store: this.#name, reason: this.#reloadError };
         this.#logger.error('cannot reload the TLS certificates, keeping the previous ones', fields);
@@ -121,17 +122,21 @@ export class TlsContext {
   }
 
   /** Returns why the files are not loaded. */
-  #load(): string | undefined {
-    const previous = this.#stores;
+  async #load(): Promise<string | undefined> {
     try {
-      const next = loadStores(this.config);
-      const problem = validityProblem(next.certificate);
-      if (problem !== undefined && validityProblem(previous.certificate) === undefined) return problem.detail;
-      this.#stores = next;
+      return await withoutBlocking((decrypt) => this.#use(loadStores(this.config, decrypt)));
     } catch (error) {
       if (error instanceof CodedError) return error.message;
       throw error;
     }
+  }
+
+  /** Returns why the stores are not used. */
+  #use(next: Stores): string | undefined {
+    const previous = this.#stores;
+    const problem = validityProblem(next.certificate);
+    if (problem !== undefined && validityProblem(previous.certificate) === undefined) return problem.detail;
+    this.#stores = next;
     if (fingerprints(previous) !== fingerprints(this.#stores)) {
       this.#logLoaded();
       this.#closeUntrusted();

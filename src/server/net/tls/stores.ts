@@ -7,6 +7,7 @@ import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { StoreConfig, TlsConfig } from '../../config/tls-settings.ts';
 import { certificateLabel } from './certificates.ts';
 import { nodeTls } from './node-tls.ts';
+import { decryptNow, type LegacyDecryption } from '../../../security/key-stores/legacy-pkcs12.ts';
 import { normalizePem } from '../../../security/key-stores/pem.ts';
 import { formatOf, parseStore, type StoreContent } from '../../../security/key-stores/store-formats.ts';
 
@@ -24,12 +25,12 @@ export interface Stores {
  * Reads and checks the files.
  * @throws CodedError ZK_CONFIG_INVALID that names the file.
  */
-export function loadStores(config: TlsConfig): Stores {
+export function loadStores(config: TlsConfig, decrypt: LegacyDecryption = decryptNow): Stores {
   const warnings: string[] = [];
   const trusted = [config.trustStore, extraTrustStore(config, warnings)].flatMap((store) =>
-    store === undefined ? [] : readTrustStore(store, warnings),
+    store === undefined ? [] : readTrustStore(store, warnings, decrypt),
   );
-  const { certificate, ...own } = readKeyStore(config.keyStore, warnings);
+  const { certificate, ...own } = readKeyStore(config.keyStore, warnings, decrypt);
   const options: SecureContextOptions = {
     ...own,
     ca: trusted.map(String),
@@ -68,9 +69,10 @@ const ENCRYPTED_KEY_REMEDY =
 function readKeyStore(
   store: TlsConfig['keyStore'],
   warnings: string[],
+  decrypt: LegacyDecryption,
 ): { readonly certificate: X509Certificate; readonly cert: string; readonly key: string } {
   const { location, keyLocation = location } = store;
-  const { key: stored, certificates, isPem, passphrase } = readStore(store, 'keyStore');
+  const { key: stored, certificates, isPem, passphrase } = readStore(store, 'keyStore', decrypt);
   const pem =
     stored === undefined && (isPem || keyLocation !== location) ? normalizePem(String(read(keyLocation))) : undefined;
   const remedy =
@@ -107,8 +109,8 @@ function extraTrustStore({ extraTrustLocation: location }: TlsConfig, warnings: 
   return undefined;
 }
 
-function readTrustStore(store: StoreConfig, warnings: string[]): readonly X509Certificate[] {
-  const { key, certificates } = readStore(store, 'trustStore');
+function readTrustStore(store: StoreConfig, warnings: string[], decrypt: LegacyDecryption): readonly X509Certificate[] {
+  const { key, certificates } = readStore(store, 'trustStore', decrypt);
   if (key !== undefined && certificates.length > 1) {
     warnings.push(
       `the trust store ${pathOf(store.location)} has a private key: unlike Java, this server also trusts the CAs in its chain`,
@@ -120,6 +122,7 @@ function readTrustStore(store: StoreConfig, warnings: string[]): readonly X509Ce
 function readStore(
   { location, password = '', passwordPath }: StoreConfig,
   use: 'keyStore' | 'trustStore',
+  decrypt: LegacyDecryption,
 ): StoreContent & { readonly isPem: boolean; readonly passphrase: string } {
   const passphrase = passwordPath === undefined ? password : String(read(passwordPath)).replace(/\r?\n$/, '');
   const bytes = read(location);
@@ -128,7 +131,7 @@ function readStore(
       ? `${use}.password`
       : `the password in ${pathOf(passwordPath)} (spaces and further lines are part of it)`;
   return explained(location, `check ${source}, and that the file is JKS, PKCS12 or PEM`, () => {
-    const content = parseStore(bytes, passphrase, use);
+    const content = parseStore(bytes, passphrase, use, decrypt);
     if (content.certificates.length === 0) {
       throw new Error(`it contains no certificate${use === 'keyStore' ? ' with a private key' : ''}`);
     }
