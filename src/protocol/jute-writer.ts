@@ -6,6 +6,12 @@ const WORD = 0x1_0000_0000;
 /** A step with a client's full share of large values fits. New buffers in each such step would cause several full collections a second. */
 const RECYCLED_BYTES_MAX = 4 * 1024 * 1024;
 
+/** The size of the buffer that replaces a released one. */
+const RESTART_BYTES = 64 * 1024;
+
+/** Up to this length, a loop is faster than a view and a call of `set`. */
+const LOOP_BYTES_MAX = 64;
+
 /**
  * Writes jute, see `JuteReader`. The buffer grows as needed, and `reset` reuses it, so one writer can encode many
  * records without allocating.
@@ -32,8 +38,8 @@ export class JuteWriter {
 
   /** Like {@link reset}, but releases a large buffer, which a burst has left behind. */
   recycle(): void {
-    if (this.#bytes.length > RECYCLED_BYTES_MAX) this.take();
-    else this.reset();
+    if (this.#bytes.length > RECYCLED_BYTES_MAX) this.#use(new Uint8Array(RESTART_BYTES));
+    this.reset();
   }
 
   /** The written bytes, or a part of them, as a view. Valid until something is written after {@link reset}. */
@@ -44,14 +50,6 @@ export class JuteWriter {
   /** A copy of the written bytes. */
   copy(): Uint8Array {
     return this.#bytes.slice(0, this.#length);
-  }
-
-  /** Returns the written bytes without copying them, and continues with a new buffer. */
-  take(): Uint8Array {
-    const taken = this.view();
-    this.#use(new Uint8Array(Math.min(this.#bytes.length, TAKE_KEEPS_BYTES_MAX)));
-    this.#length = 0;
-    return taken;
   }
 
   writeInt(value: number): void {
@@ -85,6 +83,15 @@ export class JuteWriter {
     const at = this.#reserve(4 + value.length);
     this.#view.setInt32(at, value.length);
     this.#bytes.set(value, at + 4);
+  }
+
+  /** Writes a part of `source` as {@link writeBuffer} would. */
+  writeRange(source: Uint8Array, start: number, length: number): void {
+    if (length > LOOP_BYTES_MAX) return this.writeBuffer(source.subarray(start, start + length));
+    const at = this.#reserve(4 + length) + 4;
+    const bytes = this.#bytes;
+    this.#view.setInt32(at - 4, length);
+    for (let i = 0; i < length; i++) bytes[at + i] = source[start + i] as number;
   }
 
   writeString(value: string | null): void {
@@ -139,6 +146,3 @@ export class JuteWriter {
     this.#view = new DataView(bytes.buffer);
   }
 }
-
-/** The maximum size of the new buffer after `take`. Without it, one huge record would make all later buffers huge. */
-const TAKE_KEEPS_BYTES_MAX = 64 * 1024;

@@ -118,7 +118,7 @@ export interface Znode {
   writeStat(writer: JuteWriter): void;
   /** Writes the names of the children in the encoding of replies, without creating strings. */
   writeChildNames(writer: JuteWriter): void;
-  /** The length of those names in a reply. The count stops at the name that reaches `bytesMax`. */
+  /** The length of those names in a reply, up to `bytesMax`. */
   childNamesBytes(bytesMax: number): number;
 }
 

@@ -4,12 +4,6 @@ import { beginProposal, endProposal, ProposalBatch } from '../../../protocol/quo
 import { writeTxn, writeTxnHeader } from '../../../protocol/transaction-codec.ts';
 import type { Txn, TxnHeader } from '../../../protocol/transactions.ts';
 
-/**
- * A larger batch takes over the writer's memory instead of being copied, so that the writer does not keep that much
- * memory.
- */
-const COPIED_BYTES_MAX = 1 << 20;
-
 /** Encodes the transactions that are prepared and not proposed yet. */
 export class EntryBatch {
   readonly #writer = new JuteWriter(64 * 1024);
@@ -34,9 +28,8 @@ export class EntryBatch {
 
   /** Returns the added entries, of which there must be some, and empties the batch. */
   take(): ProposalBatch {
-    const bytes = this.bytes > COPIED_BYTES_MAX ? this.#writer.take() : this.#pool.copy(this.#writer.view());
-    const batch = new ProposalBatch(bytes, this.#length);
-    this.#writer.reset();
+    const batch = new ProposalBatch(this.#pool.copy(this.#writer.view()), this.#length);
+    this.#writer.recycle();
     this.#length = 0;
     return batch;
   }

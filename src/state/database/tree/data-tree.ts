@@ -3,6 +3,7 @@ import type { Acl } from '../../../protocol/records.ts';
 import { BlockStore } from '../memory/block-store.ts';
 import { Compaction } from '../memory/compaction.ts';
 import { type AclIndex, AclTable, OPEN_ACL_INDEX } from './acl-table.ts';
+import { ChildLists } from './child-lists.ts';
 import { DoubleField, IntField, NO_NODE, type NodeId, NodeRecords, ROOT } from './node-records.ts';
 import { OwnerIndex } from './owner-index.ts';
 import { PathIndex } from './path-index.ts';
@@ -49,6 +50,7 @@ export class DataTree {
   readonly acls = new AclTable();
   readonly versions = new TreeVersions(this.records, this.blocks);
   readonly owners = new OwnerIndex();
+  readonly childLists = new ChildLists(this.records, this.blocks);
   /** Undefined if no digest is kept. */
   readonly digest: TreeDigest | undefined;
   readonly #compaction = new Compaction(this.blocks, {
@@ -221,6 +223,7 @@ export class DataTree {
     }
     records.setInt(parent, IntField.lastChild, id);
     records.setInt(parent, IntField.childCount, records.int(parent, IntField.childCount) + 1);
+    this.childLists.changed(parent);
     this.paths.add(id, key.hash);
     this.#pathAndDataBytes += key.length;
     this.owners.add(id, records.int(id, IntField.ownerHigh), records.int(id, IntField.ownerLow));
@@ -306,6 +309,7 @@ export class DataTree {
     if (next === NO_NODE) records.setInt(parent, IntField.lastChild, previous);
     else records.setInt(next, IntField.previousSibling, previous);
     records.setInt(parent, IntField.childCount, records.int(parent, IntField.childCount) - 1);
+    this.childLists.changed(parent);
   }
 
   #replaceData(id: NodeId, data: Uint8Array | null): void {

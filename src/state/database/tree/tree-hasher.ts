@@ -61,6 +61,8 @@ export class TreeHasher implements StateHasher {
     this.#cachedIds = new Int32Array(Math.min(CACHED_PATHS_MAX, 2 ** Math.ceil(Math.log2(tree.paths.size))));
     this.#cachedHashes = new Float64Array(this.#cachedIds.length);
     this.#version = tree.versions.open();
+    // These copies are not hashed, so a bit that flips in one must not outlast the round.
+    tree.childLists.clear();
   }
 
   advance(bytesMax: number): bigint | undefined {

@@ -118,26 +118,11 @@ export class TreeZnode implements Znode, ZnodeChildren {
   }
 
   writeChildNames(writer: JuteWriter): void {
-    const { records, blocks } = this.#tree;
-    writer.writeInt(this.size);
-    for (let id = this.#int(IntField.firstChild); id !== NO_NODE; id = records.int(id, IntField.nextSibling)) {
-      const block = records.int(id, IntField.nameBlock);
-      const start = blocks.offset(block);
-      writer.writeBuffer(blocks.memory(block).subarray(start, start + records.int(id, IntField.nameLength)));
-    }
+    this.#tree.childLists.write(this.#id, writer);
   }
 
   childNamesBytes(bytesMax: number): number {
-    const { records } = this.#tree;
-    let bytes = 0;
-    for (
-      let id = this.#int(IntField.firstChild);
-      id !== NO_NODE && bytes < bytesMax;
-      id = records.int(id, IntField.nextSibling)
-    ) {
-      bytes += Int32Array.BYTES_PER_ELEMENT + records.int(id, IntField.nameLength);
-    }
-    return bytes;
+    return this.#tree.childLists.namesBytes(this.#id, bytesMax);
   }
 
   #child(name: string): NodeId {

@@ -1,0 +1,99 @@
+import type { JuteWriter } from '../../../protocol/jute-writer.ts';
+import type { BlockStore } from '../memory/block-store.ts';
+import { IntField, NO_NODE, type NodeId, type NodeRecords } from './node-records.ts';
+
+/** A shorter list is encoded about as fast as it is looked up. */
+const CACHED_CHILDREN_MIN = 32;
+
+/** The memory of all cached lists. Four lists of the largest size that a client accepts by default fit. */
+export const CACHED_BYTES_MAX = 4 * 1024 * 1024;
+
+interface CachedList {
+  /** Stays after a change, because the watchers of a list read it again at once. */
+  readonly memory: Uint8Array;
+  /** Undefined after a change of the children. */
+  names: Uint8Array | undefined;
+}
+
+/** Encodes the names of children for replies. Long lists are kept until they change, since many clients read the same one. */
+export class ChildLists {
+  readonly #records: NodeRecords;
+  readonly #blocks: BlockStore;
+  /** By parent, in the order in which they were encoded. */
+  readonly #lists = new Map<NodeId, CachedList>();
+  #cachedBytes = 0;
+
+  constructor(records: NodeRecords, blocks: BlockStore) {
+    this.#records = records;
+    this.#blocks = blocks;
+  }
+
+  get cachedBytes(): number {
+    return this.#cachedBytes;
+  }
+
+  /** Must be called whenever a znode gets or loses a child. */
+  changed(parent: NodeId): void {
+    if (this.#lists.size === 0) return;
+    const list = this.#lists.get(parent);
+    if (list !== undefined) list.names = undefined;
+  }
+
+  clear(): void {
+    this.#lists.clear();
+    this.#cachedBytes = 0;
+  }
+
+  /** Writes the number of children and their names. */
+  write(parent: NodeId, writer: JuteWriter): void {
+    const records = this.#records;
+    const count = records.int(parent, IntField.childCount);
+    writer.writeInt(count);
+    const cached = this.#lists.get(parent)?.names;
+    if (cached !== undefined) return writer.writeRaw(cached);
+    const start = writer.length;
+    for (
+      let id = records.int(parent, IntField.firstChild);
+      id !== NO_NODE;
+      id = records.int(id, IntField.nextSibling)
+    ) {
+      const block = records.int(id, IntField.nameBlock);
+      writer.writeRange(this.#blocks.memory(block), this.#blocks.offset(block), records.int(id, IntField.nameLength));
+    }
+    if (count >= CACHED_CHILDREN_MIN) this.#keep(parent, writer.view(start));
+  }
+
+  /** The length of the names in a reply, up to `bytesMax`. */
+  namesBytes(parent: NodeId, bytesMax: number): number {
+    const cached = this.#lists.get(parent)?.names;
+    if (cached !== undefined) return Math.min(cached.length, bytesMax);
+    const records = this.#records;
+    let bytes = 0;
+    let id = records.int(parent, IntField.firstChild);
+    for (; id !== NO_NODE && bytes < bytesMax; id = records.int(id, IntField.nextSibling)) {
+      bytes += Int32Array.BYTES_PER_ELEMENT + records.int(id, IntField.nameLength);
+    }
+    return Math.min(bytes, bytesMax);
+  }
+
+  #keep(parent: NodeId, names: Uint8Array): void {
+    const previous = this.#lists.get(parent)?.memory;
+    this.#forget(parent);
+    // With room for a few more children.
+    const capacity = names.length + (names.length >>> 4);
+    if (capacity > CACHED_BYTES_MAX) return;
+    const memory = previous !== undefined && previous.length >= names.length ? previous : new Uint8Array(capacity);
+    for (const oldest of this.#lists.keys()) {
+      if (this.#cachedBytes + memory.length <= CACHED_BYTES_MAX) break;
+      this.#forget(oldest);
+    }
+    memory.set(names);
+    this.#lists.set(parent, { memory, names: memory.subarray(0, names.length) });
+    this.#cachedBytes += memory.length;
+  }
+
+  #forget(parent: NodeId): void {
+    this.#cachedBytes -= this.#lists.get(parent)?.memory.length ?? 0;
+    this.#lists.delete(parent);
+  }
+}
