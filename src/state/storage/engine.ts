@@ -3,6 +3,7 @@ import type { Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 import type { StorageCounters } from './counters.ts';
 import { writeEpoch } from './epoch-files.ts';
+import type { Checksum } from './formats/adler32.ts';
 import type { EpochFile } from './formats/epoch-format.ts';
 import {
   installingName,
@@ -49,6 +50,8 @@ export interface EngineEnvironment {
   readonly counters: StorageCounters;
   readonly nowMs: () => number;
   readonly warn: (message: string) => void;
+  /** A faster one than the default, which is pure JavaScript. */
+  readonly checksum?: Checksum;
 }
 
 /**
@@ -63,7 +66,7 @@ export class StorageEngine {
   #failure: Error | undefined;
 
   constructor(disks: StorageDisks, lastZxid: Zxid, environment: EngineEnvironment) {
-    const { settings, counters, nowMs, warn } = environment;
+    const { settings, counters, nowMs, warn, checksum } = environment;
     this.#disks = disks;
     this.#environment = environment;
     const onSync = (durationMs: number): void => {
@@ -73,7 +76,7 @@ export class StorageEngine {
         `syncing the log took ${Math.round(durationMs)} ms, and every write waits for it; is the disk busy or throttled?`,
       );
     };
-    this.#log = new TransactionLog(disks.logs, lastZxid, { ...settings, onSync, nowMs }, counters);
+    this.#log = new TransactionLog(disks.logs, lastZxid, { ...settings, onSync, nowMs, checksum }, counters);
   }
 
   /** Adds an entry to the current batch. */

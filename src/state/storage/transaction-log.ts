@@ -2,6 +2,7 @@ import { assert } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 import type { StorageCounters } from './counters.ts';
+import type { Checksum } from './formats/adler32.ts';
 import { logFiles, logName } from './formats/file-names.ts';
 import {
   LOG_HEADER_BYTES,
@@ -25,6 +26,7 @@ export interface TransactionLogOptions {
   /** Called after every sync of the log. */
   readonly onSync: (durationMs: number) => void;
   readonly nowMs: () => number;
+  readonly checksum?: Checksum | undefined;
 }
 
 /**
@@ -72,7 +74,13 @@ export class TransactionLog {
     if (this.#batchBytes > 0 && this.#batchBytes + bytes > BATCH_BYTES_MAX) this.commit();
     this.#reserve(this.#batchBytes + bytes + MARK_BYTES);
     if (this.#batchBytes === 0) this.#batchFirstZxid = entry.zxid;
-    this.#batchBytes = encodeRecord(this.#batch, this.#batchView, this.#batchBytes, entry.bytes);
+    this.#batchBytes = encodeRecord(
+      this.#batch,
+      this.#batchView,
+      this.#batchBytes,
+      entry.bytes,
+      this.#options.checksum,
+    );
     this.#lastZxid = entry.zxid;
     this.#counters.add('entriesAppended', 1);
   }

@@ -8,6 +8,9 @@ const LANES = 0x00ff00ff;
 /** The checksum of no bytes: the start value of a running checksum. */
 export const ADLER32_START = 1;
 
+/** An implementation of {@link adler32At}. */
+export type Checksum = (view: DataView, start: number, end: number) => number;
+
 /**
  * Adler-32 (RFC 1950), the checksum of ZooKeeper's logs and snapshots (`java.util.zip.Adler32`). Node's zlib only offers CRC-32.
  *

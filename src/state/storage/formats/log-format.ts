@@ -1,7 +1,7 @@
 import { EPOCH_MAX, counterOf, epochOf, type Zxid } from '../../../common/zxid.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { LogEntry } from '../../../protocol/transactions.ts';
-import { adler32, adler32At } from './adler32.ts';
+import { adler32, adler32At, type Checksum } from './adler32.ts';
 
 /*
  * The format of a transaction log file, as in ZooKeeper's FileTxnLog:
@@ -81,12 +81,18 @@ export function isTornLogHeader(bytes: Uint8Array): boolean {
  * @param view A view of `target`.
  * @returns the offset after the record.
  */
-export function encodeRecord(target: Uint8Array, view: DataView, offset: number, entry: Uint8Array): number {
+export function encodeRecord(
+  target: Uint8Array,
+  view: DataView,
+  offset: number,
+  entry: Uint8Array,
+  checksum: Checksum = adler32At,
+): number {
   const start = offset + RECORD_PREFIX_BYTES;
   const end = start + entry.length;
   target.set(entry, start);
   view.setUint32(offset, 0);
-  view.setUint32(offset + 4, adler32At(view, start, end));
+  view.setUint32(offset + 4, checksum(view, start, end));
   view.setUint32(offset + 8, entry.length);
   target[end] = RECORD_END;
   return end + 1;

@@ -6,6 +6,7 @@ import { StorageCounters } from '../counters.ts';
 import { StorageEngine } from '../engine.ts';
 import { FrameReceiver } from './frame-receiver.ts';
 import { FrameType, decodeDigest } from './frames.ts';
+import { fastAdler32At } from './native-adler32.ts';
 import { NodeDisk } from './node-disk.ts';
 import { RingReader } from './ring-buffer.ts';
 import type { LogWorkerMessage, LogWorkerStart } from './worker-messages.ts';
@@ -60,6 +61,7 @@ function openEngine(lastZxid: Zxid): StorageEngine {
     counters: new StorageCounters(new Float64Array(counters)),
     nowMs: () => performance.now(),
     warn: (message) => send({ type: 'warning', message }),
+    checksum: fastAdler32At,
   });
 }
 
