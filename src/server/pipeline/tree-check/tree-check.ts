@@ -12,17 +12,17 @@ import { Round, type IsQuorum } from './round.ts';
 /** The pause between two slices, in which the member serves its clients. */
 const SLICE_INTERVAL_MS = 2;
 
-/** Less than a millisecond of work. */
-const SLICE_BYTES = 1024 * 1024;
+/** About a millisecond of work. With less, the timers between the slices are a noticeable part of the cost. */
+const SLICE_BYTES = 2 * 1024 * 1024;
 
 /** After a long step, a member hashes up to this many slices at once. Otherwise a busy one would not finish before the next round. */
-const SLICES_PER_STEP_MAX = 8;
+const SLICES_PER_STEP_MAX = 4;
 
 /**
  * The least interval between two rounds grows with the tree, so that hashing takes less than 2 % of a core (`make bench-tree-check`).
  * With 10 million znodes of 100 B, the interval and the hashing together stay below five minutes.
  */
-const INTERVAL_PER_ZNODE_MS = 0.02;
+const INTERVAL_PER_ZNODE_MS = 0.022;
 const INTERVAL_PER_BYTE_MS = 0.000_04;
 
 /** A new leader waits for this part of the interval, in which its learners join. */
