@@ -14,16 +14,32 @@ export const SEMI_SPACE_BYTES_MAX = 4 * 1024 * 1024;
  */
 const HEAP_GROWING_PERCENT = 150;
 
+/**
+ * Large values fill that room within milliseconds, because each is a buffer. So the room doubles while full collections follow each other
+ * closely, and halves when they are rare. It then holds no more than the garbage of about half a second.
+ */
+const DOUBLE_BELOW_MS = 150;
+const HALVE_ABOVE_MS = 600;
+const DOUBLINGS_MAX = 3;
+
+/** @param sinceLastMs The time between the last two full collections. */
+export function nextDoublings(doublings: number, sinceLastMs: number): number {
+  if (sinceLastMs < DOUBLE_BELOW_MS) return Math.min(doublings + 1, DOUBLINGS_MAX);
+  return Math.max(0, doublings - Math.floor(sinceLastMs / HALVE_ABOVE_MS));
+}
+
 /** Limits the growth of V8's heap. A flag of the user for the same purpose wins. */
 export class HeapLimits {
   readonly #limitsSemiSpace: boolean;
+  readonly #limitsOldSpace: boolean;
   #growthFactor: number | undefined;
+  #doublings = 0;
+  #lastFullCollectionMs = -Infinity;
 
   /** @param nodeFlags The flags with which Node was started. */
   constructor(nodeFlags: string) {
-    if (!/--heap[-_]growing[-_]percent/.test(nodeFlags)) {
-      changeV8Flag('heap-growing-percent', HEAP_GROWING_PERCENT);
-    }
+    this.#limitsOldSpace = !/--heap[-_]growing[-_]percent/.test(nodeFlags);
+    if (this.#limitsOldSpace) changeV8Flag('heap-growing-percent', HEAP_GROWING_PERCENT);
     this.#limitsSemiSpace = !/--(m(in|ax)[-_])?semi[-_]space/.test(nodeFlags);
     // The recovery does not return to the event loop, so nothing could stop the growth during it.
     this.#setGrowthFactor(1);
@@ -36,6 +52,14 @@ export class HeapLimits {
   afterCollection(): void {
     // The sizes are powers of 2, and the headers of pages take a little of each.
     this.#setGrowthFactor(semiSpaceBytes() > SEMI_SPACE_BYTES_MAX / 2 ? 1 : 2);
+  }
+
+  afterFullCollection(atMs: number): void {
+    const doublings = nextDoublings(this.#doublings, atMs - this.#lastFullCollectionMs);
+    this.#lastFullCollectionMs = atMs;
+    if (!this.#limitsOldSpace || doublings === this.#doublings) return;
+    this.#doublings = doublings;
+    changeV8Flag('heap-growing-percent', HEAP_GROWING_PERCENT * 2 ** doublings);
   }
 
   #setGrowthFactor(factor: number): void {

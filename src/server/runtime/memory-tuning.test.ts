@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { SEMI_SPACE_BYTES_MAX } from './heap-limits.ts';
+import { nextDoublings, SEMI_SPACE_BYTES_MAX } from './heap-limits.ts';
 
 const PRELUDE = `
   import { constants } from 'node:perf_hooks';
@@ -30,6 +30,15 @@ async function run(script: string, flags: readonly string[] = [], nodeOptions = 
   assert.equal(stderr, '');
   return Number(stdout);
 }
+
+it('the old generation gets more room while full collections follow each other closely, and loses it in a rest', () => {
+  let doublings = 0;
+  const gapsMs = [Infinity, 50, 50, 300, 50, 50, 700, 300, 50, 10_000];
+  assert.deepEqual(
+    gapsMs.map((gapMs) => (doublings = nextDoublings(doublings, gapMs))),
+    [0, 1, 2, 2, 3, 3, 2, 2, 3, 0],
+  );
+});
 
 describe('the memory of the process', { concurrency: true }, () => {
   const afterBurst = 'await burst(); console.log(semiSpaceBytes());';

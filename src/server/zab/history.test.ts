@@ -37,7 +37,7 @@ test('fewer entries stay in memory if they are large, also after a restart', () 
     history.deliverNext(entry.zxid);
     bytesMax = Math.max(bytesMax, history.between(history.baseZxid, history.lastLoggedZxid).length * 1024 * 1024);
   }
-  assert.ok(bytesMax <= 2 * HISTORY_BYTES_MAX, `${bytesMax} bytes were kept`);
+  assert.ok(bytesMax <= 1.125 * HISTORY_BYTES_MAX, `${bytesMax} bytes were kept`);
   assert.ok(history.between(history.baseZxid, history.lastLoggedZxid).length >= 32);
   assert.equal(history.baseZxid, z(1, 300) - history.between(0, z(1, 300)).length);
   const started = new History(500, z(1, 300), entries);

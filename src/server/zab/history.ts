@@ -20,6 +20,9 @@ export function isContiguous(previous: Zxid, next: Zxid): boolean {
  */
 export const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
 
+/** Entries are dropped in groups, so a little more stays. */
+const TRIM_ABOVE_BYTES = HISTORY_BYTES_MAX * 1.125;
+
 /** The newest `count` entries, or fewer if they would exceed {@link HISTORY_BYTES_MAX}. */
 export function newestEntries(entries: readonly LogEntry[], count: number): LogEntry[] {
   let first = entries.length;
@@ -162,7 +165,7 @@ export class History {
     this.#nextOffset = 0;
     this.#deliveredCount += countOf(segment);
     this.#deliveredBytes += bytesOf(segment);
-    if (this.#deliveredCount > this.#entriesMin * 2 || this.#deliveredBytes > HISTORY_BYTES_MAX * 2) this.#trim();
+    if (this.#deliveredCount > this.#entriesMin * 2 || this.#deliveredBytes > TRIM_ABOVE_BYTES) this.#trim();
   }
 
   #trim(): void {

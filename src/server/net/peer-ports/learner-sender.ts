@@ -27,7 +27,7 @@ export interface LearnerSenderEvents {
 export class LearnerSender {
   readonly #socket: Socket;
   readonly #writer: DirectWriter;
-  readonly #packets = new PacketWriter((bytes) => this.#write(bytes));
+  readonly #packets = new PacketWriter((bytes, isImmutable) => this.#write(bytes, isImmutable));
   readonly #events: LearnerSenderEvents;
   readonly #unsentBytesMax: number;
   /** The snapshot that is being sent, followed by everything that waits for it. Empty if no snapshot is being sent. */
@@ -74,12 +74,13 @@ export class LearnerSender {
     this.#queue = [];
   }
 
-  #write(bytes: Uint8Array): void {
+  #write(bytes: Uint8Array, isImmutable: boolean): void {
     if (this.#stopped) return;
     if (this.#queue.length === 0) {
-      this.#writer.write(bytes);
+      if (isImmutable) this.#writer.writeImmutable(bytes);
+      else this.#writer.write(bytes);
     } else {
-      this.#queue.push(bytes.slice());
+      this.#queue.push(isImmutable ? bytes : bytes.slice());
       this.#queuedBytes += bytes.length;
     }
     const { unsentBytes } = this;

@@ -3,6 +3,7 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
 import { until } from '../../../common/testing/until.ts';
 import { DirectWriter, readDirectly } from './direct-io.ts';
 import { listen, portOf } from './listen.ts';
@@ -83,6 +84,25 @@ test("Node's private fields still let a write bypass the stream", async (t) => {
   new DirectWriter(accepted).write(Buffer.from('a'));
   assert.equal(String((await once(remote, 'data'))[0]), 'a');
   assert.equal(write.mock.callCount(), 0);
+});
+
+test('long writes that wait in the stream do not overwrite each other', async (t) => {
+  const { accepted, remote } = await socketPair(t);
+  const writer = new DirectWriter(accepted);
+  // As with TLS, where everything passes through the stream.
+  t.mock.method(writer, 'tryWrite', () => 0);
+  const received = remote.toArray();
+  const sent = randomBytes(16_000_000);
+  const reused = new Uint8Array(400_000);
+  for (let at = 0, count = 1; at < sent.length; count++) {
+    const length = sent.copy(reused, 0, at, at + 100_000 * (1 + (count % 4)));
+    if (count % 5 === 0) writer.writeImmutable(sent.subarray(at, at + length));
+    else writer.write(reused.subarray(0, length));
+    at += length;
+    if (count % 3 === 0) await setImmediate();
+  }
+  accepted.end();
+  assert.ok(Buffer.concat(await received).equals(sent));
 });
 
 test('what a full socket does not take arrives later, in order, although its memory was reused', async (t) => {

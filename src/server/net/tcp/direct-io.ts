@@ -18,6 +18,10 @@ interface Handle {
 /** All sockets read into it. Node reads a socket up to 32 times in a turn, so a larger one lets one client delay the others more. */
 const READ_BUFFER = new Uint8Array(64 * 1024);
 
+/** Copies of this size reuse their memory. A new buffer for each would cause several full collections a second. */
+const SPARE_BYTES_MIN = 64 * 1024;
+const SPARE_BYTES_MAX = 2 * 1024 * 1024;
+
 function handleOf(socket: Socket): Handle | undefined {
   return (Reflect.get(socket, '_handle') as Handle | null | undefined) ?? undefined;
 }
@@ -75,6 +79,8 @@ export class DirectWriter {
   readonly #socket: Socket;
   /** Negative with TLS, which only the stream applies, and on Windows. */
   readonly #descriptor: number;
+  /** The memory of a completed long write, until the next full collection. */
+  #spare: WeakRef<Uint8Array> | undefined;
 
   constructor(socket: Socket) {
     this.#socket = socket;
@@ -86,8 +92,15 @@ export class DirectWriter {
     const written = this.tryWrite(bytes);
     if (written === bytes.length) return;
     const rest = bytes.subarray(written);
+    if (rest.length >= SPARE_BYTES_MIN && rest.length <= SPARE_BYTES_MAX) return this.#writeThroughSpare(rest);
     // A Buffer comes from Node's pool, and would keep its slab alive if it had to wait for a slow reader.
     this.#socket.write(this.#socket.writableLength === 0 ? Buffer.from(rest) : new Uint8Array(rest));
+  }
+
+  /** For bytes that never change again, which need no copy. */
+  writeImmutable(bytes: Uint8Array): void {
+    const written = this.tryWrite(bytes);
+    if (written < bytes.length) this.#socket.write(bytes.subarray(written));
   }
 
   /** Returns how many bytes the kernel has taken. */
@@ -101,5 +114,15 @@ export class DirectWriter {
       // The stream waits if the socket is full, and reports any other error.
       return 0;
     }
+  }
+
+  #writeThroughSpare(bytes: Uint8Array): void {
+    const spare = this.#spare?.deref();
+    const memory = spare !== undefined && spare.length >= bytes.length ? spare : new Uint8Array(bytes.length);
+    this.#spare = undefined;
+    memory.set(bytes);
+    this.#socket.write(memory.subarray(0, bytes.length), () => {
+      if (memory.length >= (this.#spare?.deref()?.length ?? 0)) this.#spare = new WeakRef(memory);
+    });
   }
 }
