@@ -116,6 +116,8 @@ export interface AdminStatus {
   readonly outstandingRequests: number;
   /** The clients that it slows because they take more than their share. */
   readonly greedyClients?: readonly GreedyClient[] | undefined;
+  /** False if it accepts session passwords without a secret. Absent in releases without tenants. */
+  readonly enforcesTenants?: boolean | undefined;
   /** A client of the command `snapshot` is downloading one. */
   readonly streamingSnapshot: boolean;
   readonly uptimeMs: number;

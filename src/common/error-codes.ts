@@ -51,6 +51,27 @@ export const ERROR_CODES = {
       'A write exceeds a limit of a quota. It is rejected if the limit is a hard one and `enforceQuota` is `true`. There is one log line every 10 seconds at most.',
     remedy: 'Delete znodes below the path of the quota, or raise the limit with `zabctl set-quota`.',
   },
+  ZK_TENANT_BOUNDARY: {
+    meaning:
+      'A tenant sent a request for a path outside its root, or another client one for a path inside. The request fails with NoAuth. There is one log line a minute for each tenant at most.',
+    remedy:
+      'Check that the client logs in as the tenant, and that its connect string ends with the root of the tenant.',
+  },
+  ZK_TENANT_LIMIT: {
+    meaning: 'A tenant has reached its limit for znodes, bytes or watches. Requests that would add more fail.',
+    remedy: 'Delete znodes or remove watches of the tenant, or raise its limit.',
+  },
+  ZK_TENANT_CONFLICT: {
+    meaning:
+      'A tenant cannot be created or changed: its name or its root is taken, its root has data, or it does not exist. Nothing is changed.',
+    remedy: 'Compare with `zabctl tenant list`, and do what the message says.',
+  },
+  ZK_TENANTS_UNSUPPORTED: {
+    meaning:
+      'A member would not protect tenants: it is Apache ZooKeeper, an earlier release, or accepts session passwords without a secret. The first tenant also needs every voter to be connected.',
+    remedy:
+      'Complete the upgrade or the take-over. Set `sessionPassword.secretFile` on every member, without `sessionPassword.apache`.',
+  },
   ZK_PEER_NOT_AUTHENTICATED: {
     meaning: 'TLS or the SASL login between two members failed. The connection is closed, and the members try again.',
     remedy:

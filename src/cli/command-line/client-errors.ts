@@ -34,7 +34,7 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
     remedy: 'Start the new members, wait until they are in sync, and try again.',
   },
   noAuth: {
-    meaning: 'The access control list does not permit this operation.',
+    meaning: 'The access control list does not permit this operation, or it crosses the boundary of a tenant.',
     remedy: 'Log in with --auth as a user who has the permission.',
   },
   noChildrenForEphemerals: {
@@ -67,7 +67,7 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
       'Check --server and the --tls options, and that a quorum of the members is running. Members without a quorum accept no clients, or only those with --read-only.',
   },
   quotaExceeded: {
-    meaning: 'The write exceeds a quota, or the limit for all data of the ensemble.',
+    meaning: 'The write exceeds a quota, a limit of its tenant, or the limit for all data of the ensemble.',
     remedy: 'Delete znodes, or raise the limit that the log of the leader names.',
   },
   reconfigDisabled: {

@@ -27,6 +27,10 @@ export function depthOption(): Option {
   return new Option('-d, --depth <levels>', 'how many levels to print (default: all)');
 }
 
+export function tenantOption(): Option {
+  return new Option('--tenant <name>', 'the path is relative to the root of this tenant');
+}
+
 /** How a plan of writes treats differences, and whether it is carried out. */
 export function planOptions(): Option[] {
   return [
@@ -76,6 +80,7 @@ export const UNDO: LookBackCommand = {
   options: () => [
     pointOption('--to', 'the last good point: a time with its zone, -10m, a zxid, or latest').makeOptionMandatory(),
     pointOption('--until', 'revert the changes up to this point, also of data and ACLs, and no later ones'),
+    tenantOption(),
     ...planOptions(),
     new Option('-y, --yes', 'do not ask'),
   ],

@@ -16,6 +16,7 @@ import { addLookBackCommands } from './commands/look-back-commands.ts';
 import { pastReader } from './commands/past.ts';
 import { addQuotaCommands } from './commands/quota-commands.ts';
 import { runShell } from './commands/shell.ts';
+import { addTenantCommands } from './commands/tenant-commands.ts';
 import { addZnodeCommands } from './commands/znode-commands.ts';
 
 const EXIT_STATUS = `
@@ -58,6 +59,8 @@ ${EXIT_STATUS}`,
   addAccessCommands(program);
   program.commandsGroup('Quotas:');
   addQuotaCommands(program, context);
+  program.commandsGroup('Tenants:');
+  addTenantCommands(program, context);
   program.commandsGroup('Backups:');
   addBackupCommands(program);
   addArchiveCommands(program);

@@ -64,7 +64,8 @@ export function readKeeperOperations(reader: JuteReader, type: number): KeeperOp
     : [readKeeperOperation(reader, type)];
 }
 
-function readKeeperOperation(reader: JuteReader, type: number): KeeperOperation {
+/** Reads the body of one operation of a keeperMulti. */
+export function readKeeperOperation(reader: JuteReader, type: number): KeeperOperation {
   switch (type) {
     case OpCode.checkNotExists:
       return { type, ...requests.readPathVersionRequest(reader) };

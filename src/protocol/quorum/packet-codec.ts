@@ -86,15 +86,23 @@ export interface EpochAck {
   readonly acceptsCumulativeCommits: boolean;
   /** Present if the learner understands heartbeats, see `Verdict`. An extension of zabkeeper too. */
   readonly acceptsHeartbeats?: true;
+  /** Present if the learner enforces the boundaries of tenants. An extension of zabkeeper too. */
+  readonly enforcesTenants?: true;
 }
 
 export function encodeEpochAck(ack: EpochAck): Uint8Array {
-  const { currentEpoch, snapshotZxid, acceptsCumulativeCommits, acceptsHeartbeats = false } = ack;
+  const {
+    currentEpoch,
+    snapshotZxid,
+    acceptsCumulativeCommits,
+    acceptsHeartbeats = false,
+    enforcesTenants = false,
+  } = ack;
   return encode(() => {
     scratch.writeInt(currentEpoch);
     scratch.writeExactLong(snapshotZxid);
-    if (acceptsCumulativeCommits || acceptsHeartbeats) scratch.writeBoolean(acceptsCumulativeCommits);
-    if (acceptsHeartbeats) scratch.writeBoolean(true);
+    const features = [acceptsCumulativeCommits, acceptsHeartbeats, enforcesTenants];
+    for (const feature of features.slice(0, features.lastIndexOf(true) + 1)) scratch.writeBoolean(feature);
   });
 }
 
@@ -105,6 +113,7 @@ export function decodeEpochAck(data: Uint8Array): EpochAck {
     snapshotZxid: reader.remaining >= 8 ? reader.readExactLong() : 0,
     acceptsCumulativeCommits: reader.remaining > 0 && reader.readBoolean(),
     ...(reader.remaining > 0 && reader.readBoolean() && { acceptsHeartbeats: true }),
+    ...(reader.remaining > 0 && reader.readBoolean() && { enforcesTenants: true }),
   };
 }
 

@@ -19,7 +19,11 @@ export const CLIENT_LOGIN_TARGET: Target = { service: 'zookeeper', host: 'zk-sas
 export interface DigestMd5ServerOptions extends Target {
   /** Returns undefined for an unknown user. */
   readonly passwordOf: (user: string) => string | undefined;
+  readonly hashesOf?: PasswordHashes | undefined;
 }
+
+/** Further passwords of a user, each as the MD5 of `user:realm:password` in hexadecimal. */
+export type PasswordHashes = (user: string) => readonly string[];
 
 /** The options of a {@link DigestMd5Client}. */
 export interface DigestMd5ClientOptions extends Target {
@@ -29,9 +33,6 @@ export interface DigestMd5ClientOptions extends Target {
 
 /** The values from which both sides compute their proofs. */
 interface Exchange {
-  readonly user: string;
-  readonly password: string;
-  readonly realm: string;
   readonly uri: string;
   readonly nonce: string;
   readonly cnonce: string;
@@ -80,15 +81,22 @@ export class DigestMd5Server implements SaslMechanism {
     }
     const expectedUri = uriOf(this.#options);
     if (uri !== expectedUri) return failed(`the login is for the service '${uri}' instead of '${expectedUri}'`);
+    const exchange = { uri, nonce, cnonce, authzid };
+    const hashes = this.#options.hashesOf?.(user) ?? [];
+    for (const passwordHash of hashes) {
+      const { client, server } = computeProofs(Uint8Array.fromHex(passwordHash), exchange, this.#crypto);
+      if (equalsInConstantTime(response, client))
+        return { state: 'done', token: encodeUtf8(`rspauth=${server}`), user, passwordHash };
+    }
     const password = this.#options.passwordOf(user);
     // Also computed for an unknown user, so that the duration does not tell which users exist.
-    const exchange = { user, password: password ?? '', realm, uri, nonce, cnonce, authzid };
+    const credentials = [user, realm, password ?? ''];
     // Python's pure-sasl always hashes UTF-8.
     const proofs = [encodeCredential, encodeUtf8]
-      .map((encode) => computeProofs(exchange, encode, this.#crypto))
+      .map((encode) => computeProofs(secretOf(credentials, encode, this.#crypto), exchange, this.#crypto))
       .find(({ client }) => equalsInConstantTime(response, client));
-    if (password === undefined) return failed(`user '${user}' is unknown`);
-    if (proofs === undefined) return failed(`the password of user '${user}' is wrong`);
+    if (password === undefined && hashes.length === 0) return failed(`user '${user}' is unknown`);
+    if (password === undefined || proofs === undefined) return failed(`the password of user '${user}' is wrong`);
     // As in ZooKeeper, a client cannot act as another user (authzid).
     return { state: 'done', token: encodeUtf8(`rspauth=${proofs.server}`), user };
   }
@@ -122,7 +130,8 @@ export class DigestMd5Client implements SaslMechanism {
     const realm = challenge?.get('realm') ?? host;
     const uri = uriOf(this.#options);
     const cnonce = this.#crypto.nonce();
-    const proofs = computeProofs({ user, password, realm, uri, nonce, cnonce }, encodeCredential, this.#crypto);
+    const secret = secretOf([user, realm, password], encodeCredential, this.#crypto);
+    const proofs = computeProofs(secret, { uri, nonce, cnonce }, this.#crypto);
     this.#serverProof = proofs.server;
     const response =
       `charset=utf-8,username=${quote(user)},realm=${quote(realm)},nonce=${quote(nonce)},nc=${NONCE_COUNT},` +
@@ -138,15 +147,26 @@ export class DigestMd5Client implements SaslMechanism {
   }
 }
 
-/** `response` and `rspauth` (RFC 2831, sections 2.1.2.1 and 2.1.3). */
-function computeProofs(
-  { user, password, realm, uri, nonce, cnonce, authzid }: Exchange,
+/** The hash of user, realm and password. Each of them is encoded by itself. */
+function secretOf(
+  credentials: readonly string[],
   encode: (text: string) => Uint8Array,
   crypto: SaslCrypto,
+): Uint8Array {
+  return crypto.md5(concat(credentials.map((text, index) => encode(index === 0 ? text : `:${text}`))));
+}
+
+function concat(parts: readonly Uint8Array[]): Uint8Array {
+  return Uint8Array.from(parts.flatMap((part) => Array.from(part)));
+}
+
+/** `response` and `rspauth` (RFC 2831, sections 2.1.2.1 and 2.1.3). */
+function computeProofs(
+  secret: Uint8Array,
+  { uri, nonce, cnonce, authzid }: Exchange,
+  crypto: SaslCrypto,
 ): { readonly client: string; readonly server: string } {
-  const hash = (...parts: Uint8Array[]): Uint8Array =>
-    crypto.md5(Uint8Array.from(parts.flatMap((part) => Array.from(part))));
-  const secret = hash(encode(`${user}:`), encode(`${realm}:`), encode(password));
+  const hash = (...parts: Uint8Array[]): Uint8Array => crypto.md5(concat(parts));
   const a1 = hash(secret, encodeUtf8(`:${nonce}:${cnonce}${authzid === undefined ? '' : `:${authzid}`}`)).toHex();
   const proof = (method: string): string => {
     const a2 = hash(encodeUtf8(`${method}:${uri}`)).toHex();

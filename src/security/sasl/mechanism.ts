@@ -14,7 +14,8 @@ export type KerberosFailure =
 /** The result of one step of a SASL exchange. `token` is for the other side, and may be empty. */
 export type SaslStep =
   | { readonly state: 'continue'; readonly token: Uint8Array }
-  | { readonly state: 'done'; readonly token: Uint8Array | null; readonly user: string }
+  /** `passwordHash` is present if the client has proved the password of a stored hash. */
+  | { readonly state: 'done'; readonly token: Uint8Array | null; readonly user: string; readonly passwordHash?: string }
   /** The reason is for the log. The other side must not receive it: it tells which users exist. */
   | { readonly state: 'failed'; readonly reason: string; readonly code?: KerberosFailure };
 

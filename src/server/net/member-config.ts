@@ -1,5 +1,6 @@
 import { hash } from 'node:crypto';
 import type { Logger } from '../../common/types.ts';
+import { SASL_CRYPTO } from '../../security/sasl-crypto.ts';
 import { membershipOf } from '../config/membership.ts';
 import type { OwnServer } from '../config/own-server.ts';
 import { changeMembership, readMembership } from '../config/reconfiguration.ts';
@@ -63,6 +64,7 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
     sizeBytesMax:
       config.sizeBytesMax === 0 ? undefined : (config.sizeBytesMax ?? Math.floor(memoryBytes() * DATA_MEMORY_FRACTION)),
     logins: { ...config.logins, users: loadUsers(config, logger) },
+    saslCrypto: SASL_CRYPTO,
     sessionPasswords: config.sessionPasswords && loadSessionPasswords(config.sessionPasswords),
     trustsRootAcl: config.admin.trustsRootAcl,
     skipAcl: config.skipAcl,

@@ -30,6 +30,8 @@ export type CloseCode =
   | 'authenticationFailed'
   | KerberosFailure
   | 'authenticationRequired'
+  | 'tenantLoginEnded'
+  | 'tooManyTenantConnections'
   | 'tooManyWatches'
   | 'tooManyConnect'
   | 'tooManyLargeRequests'

@@ -1,3 +1,4 @@
+import type { SaslCrypto } from '../../security/sasl/mechanism.ts';
 import type { ZabConfig } from '../zab/types.ts';
 import type { DigestAuth } from './auth/authenticate.ts';
 import type { LoginSettings } from './auth/login-settings.ts';
@@ -9,8 +10,8 @@ import type { SessionPasswords } from './sessions/session-password.ts';
 
 /** The configuration of a member. */
 export interface MemberConfig {
-  /** `mayVote` is part of the `start` input, and `comparesTrees` follows from {@link treeCheck}. */
-  readonly zab: Omit<ZabConfig, 'mayVote' | 'comparesTrees'>;
+  /** `mayVote` is part of the `start` input, `comparesTrees` follows from {@link treeCheck}, and `tenants` from {@link sessionPasswords}. */
+  readonly zab: Omit<ZabConfig, 'mayVote' | 'comparesTrees' | 'tenants'>;
   /** Limits of the session timeout. Timeouts requested by clients are adjusted to this range. */
   readonly minSessionTimeoutMs: number;
   readonly maxSessionTimeoutMs: number;
@@ -46,6 +47,8 @@ export interface MemberConfig {
   readonly skipAcl: boolean;
   /** By default, there is no SASL and no login is required. */
   readonly logins?: LoginSettings;
+  /** Verifies the passwords of tenants. Without it, none can log in. */
+  readonly saslCrypto?: SaslCrypto;
   /** By default, ZooKeeper's passwords. */
   readonly sessionPasswords?: SessionPasswords | undefined;
   /** Whether the ACL of `/` names further administrators (`admin.trustRootAcl`). Default: false. */

@@ -3,6 +3,7 @@ import { readTimeline } from '../../state/database/timeline-znode.ts';
 import type { ClientId } from './client-connection.ts';
 import type { MemberParts } from './member-parts.ts';
 import type { Inspection, MemberStatus } from './member-status.ts';
+import { enforcesTenants } from './tenant-support.ts';
 
 /** The state and the counts of a member, for `/status` and metrics. */
 export function memberStatus(
@@ -29,6 +30,8 @@ export function memberStatus(
     clients: clients.count,
     outstandingRequests: clients.outstandingRequests,
     greedyClients: clients.listGreedy(),
+    hasTenants: database.tenants.exist,
+    enforcesTenants: enforcesTenants(config),
     connectionDropProbability: clients.connectionDropProbability,
     pendingSyncs: role.leader?.pendingSyncs ?? 0,
     packetsReceived: clients.framesReceived,
@@ -56,5 +59,6 @@ export function inspectMember({ database, clients, role }: MemberParts): Inspect
     sessionExpiries: () => role.leader?.sessionExpiries(),
     sessionOrigins: (after) => role.origins.after(after),
     quotas: () => database.quotas(),
+    tenants: () => clients.tenants.list(),
   };
 }

@@ -52,7 +52,7 @@ export function createMemberParts(config: MemberConfig, random: Random, callback
     keepDigest: config.digestEnabled ?? false,
     hashSeed: Math.floor(random.next() * 2 ** 32),
   });
-  const watchQuota = new WatchQuota(database.watches, config.watchBytesMax ?? Infinity, step);
+  const watchQuota = new WatchQuota(database.watches, config.watchBytesMax ?? Infinity, step, () => clients.tenants);
   const watchRequests = new WatchRequests(database, access, replies, watchQuota);
   const reads = new ReadResponder(
     database,
@@ -60,6 +60,7 @@ export function createMemberParts(config: MemberConfig, random: Random, callback
     replies,
     watchRequests,
     new KeeperReads(database, access, watchRequests, () => role.offeredDialect, observer),
+    () => clients.tenants,
     (client, reason) => clients.close(client, reason),
     observer,
   );

@@ -23,6 +23,7 @@ import { LocalSessions } from './sessions/local-sessions.ts';
 import { SessionOrigins } from './sessions/session-origins.ts';
 import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { Step } from './step.ts';
+import { TenantSupport } from './tenant-support.ts';
 import type { TreeCheck } from './tree-check/tree-check.ts';
 import type { MemberConfig } from './member-config.ts';
 import type { MemberObserver, WriteAuditor } from './member-observer.ts';
@@ -59,11 +60,13 @@ export class MemberRole {
   #learner: LearnerService | undefined;
   /** They continue after an election, if their clients return to this member. */
   readonly #localSessions: LocalSessions;
+  readonly #tenants: TenantSupport;
 
   constructor(dependencies: MemberRoleDependencies) {
     this.#dependencies = dependencies;
     this.#membership = dependencies.config.zab.membership;
     this.#localSessions = new LocalSessions(dependencies.config.zab.tickTimeMs);
+    this.#tenants = new TenantSupport(dependencies);
   }
 
   get current(): ZabRole {
@@ -126,6 +129,7 @@ export class MemberRole {
     const ephemerals = hasClients ? this.#endingEphemerals(header) : [];
     const framesBefore = clients.framesSent;
     const result = database.apply(header, txn);
+    this.#tenants.update();
     if (committed) digests?.record(entry.zxid, database);
     if (!hasClients) return;
     if (isServed) {
@@ -198,9 +202,14 @@ export class MemberRole {
     observer?.onServing?.();
     const { text, version } = this.#membership;
     if (text !== '') database.setConfig(text, version, step.wallMs);
+    this.#tenants.update();
     let service: QuorumService;
     if (role.state === 'leading') {
-      this.#leader = new LeaderService(role.epoch, config, this.#reconfigContext(), database, access, clients, step);
+      const ensemble = {
+        reconfig: this.#reconfigContext(),
+        canCreateTenant: () => this.#tenants.canCreate(this.#membership),
+      };
+      this.#leader = new LeaderService(role.epoch, config, ensemble, database, access, clients, step);
       service = this.#withLocalSessions(this.#leader);
     } else {
       this.#learner = new LearnerService(clients, step);

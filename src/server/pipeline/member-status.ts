@@ -1,6 +1,7 @@
 import type { GreedyClient, Sickness, SyncedLearner } from '../../common/admin-api.ts';
 import type { SessionOrigin } from '../../common/change-stream.ts';
 import type { Greed } from '../../common/greed.ts';
+import type { TenantLimits, TenantUsage } from '../../common/tenants.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
@@ -36,6 +37,9 @@ export interface MemberStatus {
   readonly clients: number;
   readonly outstandingRequests: number;
   readonly greedyClients: readonly GreedyClient[];
+  readonly hasTenants: boolean;
+  /** False if its session passwords have no secret. */
+  readonly enforcesTenants: boolean;
   /** How likely a client that connects is rejected at random (`connectionFreezeTime`). */
   readonly connectionDropProbability: number;
   /** On a serving leader: sync requests that wait for their reply. */
@@ -107,6 +111,24 @@ export interface MemberCounts {
   readonly quotaRejections: Map<string, number>;
 }
 
+/** A tenant as one member sees it. */
+export interface TenantStatus {
+  readonly name: string;
+  readonly limits: TenantLimits;
+  readonly usage: TenantUsage;
+  readonly counts: Readonly<TenantCounts>;
+}
+
+/** Counters of one tenant on this member. `tenant-metrics.ts` describes them. */
+export interface TenantCounts {
+  requests: number;
+  requestsDelayed: number;
+  requestsDenied: number;
+  writesRejected: number;
+  connectionsRejected: number;
+  watchesRejected: number;
+}
+
 /** The digest of the data tree after one transaction. It is the same on all servers. */
 export interface ZxidDigest {
   readonly zxid: Zxid;
@@ -138,4 +160,5 @@ export interface Inspection {
   /** Who sent the transactions after a zxid, as far as they came from clients of this member and are recent. */
   readonly sessionOrigins: (after: Zxid) => readonly SessionOrigin[];
   readonly quotas: () => Iterable<Quota>;
+  readonly tenants: () => readonly TenantStatus[];
 }

@@ -20,6 +20,7 @@ import { IncomingSnapshot } from './snapshots/incoming-snapshot.ts';
 import { readStoredConfig, Recovery } from './snapshots/recovery.ts';
 import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { Step } from './step.ts';
+import { enforcesTenants } from './tenant-support.ts';
 import type { MemberConfig } from './member-config.ts';
 import type { MemberObserver, WriteAuditor } from './member-observer.ts';
 import type { ClientInfo, Inspection, EnsembleStatus, MemberStatus, ZxidDigest } from './member-status.ts';
@@ -245,7 +246,8 @@ class ZabMember implements Member {
     const recovered = { acceptedEpoch, currentEpoch, timeline, timelineEpoch, ...this.#recovery.takeRecovered() };
     this.#readOnlyMode.recover(currentEpoch);
     const comparesTrees = this.#config.treeCheck !== undefined;
-    this.#zab = createZabPeer({ ...this.#config.zab, mayVote, comparesTrees }, recovered);
+    const tenants = enforcesTenants(this.#config) ? { exist: () => this.#database.tenants.exist } : undefined;
+    this.#zab = createZabPeer({ ...this.#config.zab, mayVote, comparesTrees, tenants }, recovered);
     this.#clients.stopServing();
     this.#stepZab({ type: 'start' });
   }

@@ -14,6 +14,8 @@ interface AppendOutput {
 
 /** The time and the outputs of the current step, shared by all parts of a member. */
 export class Step {
+  /** Counts the steps. */
+  number = 0;
   nowMs = 0;
   wallMs = 0;
   outputs: MemberOutput[] = [];
@@ -40,6 +42,7 @@ export class Step {
   #lastAppend: AppendOutput | undefined;
 
   begin(now: Now): void {
+    this.number++;
     this.nowMs = now.monotonicMs;
     this.wallMs = now.wallMs;
     this.outputs = [];

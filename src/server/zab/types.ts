@@ -80,6 +80,11 @@ export interface ZabConfig {
   /** Whether to offer learners the comparison of trees. Its packets pass through `fromLearner` and `fromLeader`. */
   readonly comparesTrees?: boolean;
   /**
+   * Present if this server enforces the boundaries of tenants, which it then tells its leader. While the ensemble has tenants, it rejects
+   * the learners that do not.
+   */
+  readonly tenants?: { exist(): boolean } | undefined;
+  /**
    * Whether the rules of `health/` and `StrandedVoters` apply. False in tests that imitate Apache ZooKeeper or an earlier release. A
    * leader sends heartbeats only while all its learners offer them.
    */
@@ -317,6 +322,8 @@ export interface LearnerStatus {
   readonly replicatedZxid: Zxid;
   /** Present while it must shed its clients, because it replies late. */
   readonly isLagging?: true;
+  /** Whether it enforces the boundaries of tenants. Undefined until it has accepted the epoch. */
+  readonly enforcesTenants?: boolean | undefined;
 }
 
 /** The ZAB state machine of one server. */

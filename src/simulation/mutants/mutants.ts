@@ -13,6 +13,7 @@ import { PEER_SECURITY_MUTANTS } from './peer-security-mutants.ts';
 import { QUOTA_MUTANTS } from './quota-mutants.ts';
 import { READ_ONLY_MUTANTS } from './read-only-mutants.ts';
 import { SESSION_MUTANTS } from './session-mutants.ts';
+import { TENANT_MUTANTS } from './tenant-mutants.ts';
 import { THROTTLE_MUTANTS } from './throttle-mutants.ts';
 import { TIMELINE_MUTANTS } from './timeline-mutants.ts';
 import { TREE_CHECK_MUTANTS } from './tree-check-mutants.ts';
@@ -38,4 +39,5 @@ export const MUTANTS: readonly Mutant[] = [
   ...ARCHIVE_MUTANTS,
   ...HEALTH_MUTANTS,
   ...KEPT_CLIENT_MUTANTS,
+  ...TENANT_MUTANTS,
 ];

@@ -118,8 +118,8 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/prepare/preparer.ts',
-        'if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;\n    if (!this.#sizeLimit.reserve(path, dataLength',
-        'if (!this.#sizeLimit.reserve(path, dataLength',
+        'if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;\n    if (!this.#tenantQuota.reserve(path, 0, dataLength',
+        'if (!this.#tenantQuota.reserve(path, 0, dataLength',
       ),
     ],
   },

@@ -19,6 +19,7 @@ import type {
   Quota,
   SnapshotLoader,
   StateHasher,
+  Tenants,
   WatchSink,
   Znode,
 } from './types.ts';
@@ -98,6 +99,10 @@ class TreeDatabase implements Database {
 
   get sessions(): ReadonlyMap<SessionId, number> {
     return this.#state.sessions;
+  }
+
+  get tenants(): Tenants {
+    return this.#state.tenants;
   }
 
   apply(header: TxnHeader, txn: Txn): ApplyResult {

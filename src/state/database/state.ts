@@ -3,6 +3,7 @@ import { encodeUtf8 } from '../../common/utf8.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import { Perm } from '../../protocol/opcodes.ts';
 import { Quotas } from './quotas.ts';
+import { TenantTable } from './tenant-table.ts';
 import { OPEN_ACL_UNSAFE } from './tree/acl-table.ts';
 import { DataTree, type TreeOptions } from './tree/data-tree.ts';
 import { NO_NODE } from './tree/node-records.ts';
@@ -11,6 +12,7 @@ import { NO_NODE } from './tree/node-records.ts';
 export interface State {
   readonly tree: DataTree;
   readonly quotas: Quotas;
+  readonly tenants: TenantTable;
   /** Session id -> timeout in milliseconds. */
   readonly sessions: Map<SessionId, number>;
   /** The zxid of the last applied transaction. */
@@ -41,7 +43,7 @@ export function initialState(options: TreeOptions): State {
 /** A state without system znodes, to load a snapshot into. */
 export function emptyState(options: TreeOptions): State {
   const tree = new DataTree(options);
-  return { tree, quotas: new Quotas(tree), sessions: new Map(), lastZxid: 0 };
+  return { tree, quotas: new Quotas(tree), tenants: new TenantTable(tree), sessions: new Map(), lastZxid: 0 };
 }
 
 /**

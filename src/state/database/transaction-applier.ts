@@ -4,6 +4,7 @@ import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import type { Stat } from '../../protocol/records.ts';
 import type { Txn, TxnHeader } from '../../protocol/transactions.ts';
 import type { State } from './state.ts';
+import { aclTextBytes } from './tenant-table.ts';
 import type { NewNode } from './tree/data-tree.ts';
 import { CONTAINER_OWNER, ownerHigh, ownerLow, ttlOwner } from './tree/ephemeral-owner.ts';
 import { IntField, NO_NODE } from './tree/node-records.ts';
@@ -112,6 +113,8 @@ export class TransactionApplier {
     // In a multi, a `create` can stand for a create2 request.
     const stat = header.type === OpCode.create ? undefined : statOf(tree, id);
     quotas.onCreate(path, txn.data?.length ?? 0);
+    if (state.tenants.concerns(path))
+      state.tenants.onChange(path, 1, key.length + (txn.data?.length ?? 0) + aclTextBytes(txn.acl));
     if (this.#watches.count > 0) {
       const parentAcl = tree.aclOf(tree.records.int(id, IntField.parent));
       this.#watches.fireCreated(key, path, header.zxid, tree.aclOf(id), parentAcl);
@@ -145,6 +148,7 @@ export class TransactionApplier {
     const error = tree.delete(id, key, header.zxid);
     if (error !== ReplyCode.ok) return error;
     quotas.onDelete(path, dataLength);
+    if (state.tenants.concerns(path)) state.tenants.onChange(path, -1, -(key.length + dataLength + aclTextBytes(acl)));
     if (this.#watches.count > 0) this.#watches.fireDeleted(key, path, header.zxid, acl, parentAcl);
     return ReplyCode.ok;
   }
@@ -158,7 +162,9 @@ export class TransactionApplier {
     const previousLength = Math.max(0, tree.records.int(id, IntField.dataLength));
     tree.setData(id, key, txn.data, txn.version, header.zxid, header.timeMs);
     const stat = statOf(tree, id);
-    quotas.onSetData(txn.path, (txn.data?.length ?? 0) - previousLength);
+    const addedBytes = (txn.data?.length ?? 0) - previousLength;
+    quotas.onSetData(txn.path, addedBytes);
+    if (state.tenants.concerns(txn.path)) state.tenants.onChange(txn.path, 0, addedBytes);
     if (this.#watches.count > 0) this.#watches.fireDataChanged(key, txn.path, header.zxid, tree.aclOf(id));
     return resultOf(txn.type, ReplyCode.ok, txn.path, stat);
   }
@@ -168,7 +174,9 @@ export class TransactionApplier {
     this.#key.set(txn.path);
     const id = tree.paths.find(this.#key);
     if (id === NO_NODE) return resultOf(txn.type, ReplyCode.noNode, txn.path);
+    const addedBytes = aclTextBytes(txn.acl) - aclTextBytes(tree.aclOf(id));
     tree.setAcl(id, txn.acl, txn.version);
+    if (state.tenants.concerns(txn.path)) state.tenants.onChange(txn.path, 0, addedBytes);
     return resultOf(txn.type, ReplyCode.ok, txn.path, statOf(tree, id));
   }
 

@@ -1,3 +1,4 @@
+import type { TenantRecord } from '../../common/tenants.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import type { JuteWriter } from '../../protocol/jute-writer.ts';
@@ -29,6 +30,8 @@ export interface Database {
   /** Session id -> negotiated timeout in milliseconds. */
   readonly sessions: ReadonlyMap<SessionId, number>;
   readonly watches: Watches;
+  /** Another object after the whole state was replaced. */
+  readonly tenants: Tenants;
   /** See `DatabaseOptions`. Other tables of paths can use it too. */
   readonly hashSeed: number;
 
@@ -146,6 +149,23 @@ export interface Quota {
 export interface QuotaAmount {
   readonly znodes: number;
   readonly bytes: number;
+}
+
+/** The table of tenants. */
+export interface Tenants {
+  readonly exist: boolean;
+  /** Replaced by another map whenever a record changes. */
+  readonly byName: ReadonlyMap<string, Tenant>;
+  /** The tenant whose root is at or above a path. */
+  containing(path: string): Tenant | undefined;
+}
+
+export interface Tenant extends TenantRecord {
+  readonly name: string;
+  /** The root in UTF-8. */
+  readonly rootBytes: Uint8Array;
+  /** The znodes at and below the root, and the bytes of their paths, data and ACLs. It follows the tree. */
+  readonly usage: QuotaAmount;
 }
 
 /** The result of a transaction, from which the reply to the client is made (ZooKeeper's ProcessTxnResult). */

@@ -8,7 +8,10 @@ import { ArchiveService } from '../../history/archiver/archive-service.ts';
 import { archiverMetrics } from '../../history/archiver/status-server.ts';
 import { DirectoryObjects } from '../../history/stores/directory-objects.ts';
 import { probeServer } from '../../client/probe.ts';
+import { createTenant } from '../../client/tenants.ts';
 import { ZooKeeper } from '../../client/zookeeper.ts';
+import { digestIdentity } from '../../common/digest-hashes.ts';
+import { TENANT_LIMITS } from '../../common/tenants.ts';
 import { addGauges } from '../../operator/controllers/gauges.ts';
 import { Metrics } from '../../operator/kube/metrics.ts';
 import { createAuthority } from '../../security/certificates/issue.ts';
@@ -20,6 +23,7 @@ import { until } from '../../common/testing/until.ts';
 
 const HOST = '127.0.0.1';
 const IDS = [1, 2, 3];
+const SUPER_USER = 'super:metrics';
 
 /** The id of a member, and its ports. */
 type Member = Readonly<Record<'id' | 'client' | 'quorum' | 'election' | 'metrics', number>>;
@@ -39,6 +43,7 @@ export async function readExportedMetrics(): Promise<ExportedMetrics> {
   try {
     const members = await Promise.all(IDS.map(withFreePorts));
     const store = await writeKeyStore(directory);
+    await writeFile(join(directory, 'secret'), 'only for these metrics');
     for (const member of members) servers.push(await startServer(zooCfg(member, members, directory, store), member.id));
     return {
       leader: await readLeader(members),
@@ -51,7 +56,7 @@ export async function readExportedMetrics(): Promise<ExportedMetrics> {
   }
 }
 
-/** Some metrics exist only with a separate directory for the log, with quotas, or with a certificate. No connection uses TLS. */
+/** Some metrics exist only with a separate directory for the log, with quotas, with tenants, or with a certificate. No connection uses TLS. */
 function zooCfg({ id, metrics }: Member, members: readonly Member[], directory: string, store: string): string {
   return [
     `dataDir=${directory}/data-${id}`,
@@ -60,6 +65,8 @@ function zooCfg({ id, metrics }: Member, members: readonly Member[], directory: 
     'syncLimit=5',
     'admin.enableServer=false',
     'enforceQuota=true',
+    `sessionPassword.secretFile=${directory}/secret`,
+    `DigestAuthenticationProvider.superDigest=${digestIdentity(SUPER_USER, 'SHA-1')}`,
     'portUnification=true',
     `ssl.quorum.keyStore.location=${store}`,
     `ssl.quorum.trustStore.location=${store}`,
@@ -94,6 +101,7 @@ async function readLeader(members: readonly Member[]): Promise<string> {
     await client.create(`/written-${id}`, new Uint8Array(1));
     await client.get(`/written-${id}`);
     if (id === 1) await exceedQuota(client);
+    if (id === IDS.length) await addTenant(client);
     await client.close();
   }
   return until('the leader exports ack_latency', async () => {
@@ -112,6 +120,12 @@ async function exceedQuota(client: ZooKeeper): Promise<void> {
   await client.create(`${quota}/zookeeper_limits`, new TextEncoder().encode('count=-1,bytes=-1=;countHardLimit=0'));
   await client.create(`${quota}/zookeeper_stats`, new Uint8Array(0));
   await client.create('/limited', new Uint8Array(0)).catch(() => undefined);
+}
+
+function addTenant(client: ZooKeeper): Promise<void> {
+  client.addAuth('digest', SUPER_USER);
+  const limits = Object.fromEntries(TENANT_LIMITS.map((name) => [name, 100]));
+  return createTenant(client, 'shop', { root: '/shop', passwordHashes: [], limits }, false);
 }
 
 /** An archiver has all its metrics before it runs. */

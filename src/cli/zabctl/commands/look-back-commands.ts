@@ -19,6 +19,7 @@ import { changeLine, differenceLine } from './change-report.ts';
 import { singleCommandContext } from './command-context.ts';
 import { addSourceOptions, Past, type SourceArguments } from './past.ts';
 import { readSubtree, writeSubtree, type PlanArguments } from './subtree-writes.ts';
+import { livePath, type TenantArguments } from './tenant-lookup.ts';
 
 interface Arguments extends SourceArguments, OutputArguments {
   readonly until?: string;
@@ -58,6 +59,7 @@ export function addLookBackCommands(program: Command): void {
     UNDO,
     'zabctl undo /app --from s3://backups/archive/ --to 2026-03-01T14:02:00Z',
     'zabctl undo /app/config --from /data --to 0x300000005 --overwrite --yes',
+    'zabctl undo / --tenant shop --from s3://backups/archive/ --to -10m',
     'zabctl undo /app --from backup.gz --to latest --dry-run',
   ).action(action(undo));
 }
@@ -171,10 +173,19 @@ async function history(
 }
 
 async function undo(
-  root: string,
-  options: Arguments & PlanArguments & { to: string; yes?: boolean },
+  path: string,
+  options: Arguments & PlanArguments & TenantArguments & { to: string; yes?: boolean },
   caller: Caller,
 ): Promise<void> {
+  const context = singleCommandContext(() => caller.options);
+  let root = path;
+  // The tenant must exist now. Otherwise its znodes would come back without its boundary.
+  if (options.tenant !== undefined) {
+    await context.run(async (zk) => {
+      root = await livePath(zk, path, options);
+      return '';
+    });
+  }
   const past = await Past.open(options, caller.options);
   const to = await past.resolve(options.to);
   const until = options.until === undefined ? undefined : await past.resolve(options.until, to.timeline);
@@ -190,7 +201,5 @@ async function undo(
   const mistake = until && (await past.treeAt(until));
   const fields = { zxid: formatZxid(to.zxid), timeline: to.timeline };
   const confirm = options.yes === true ? undefined : () => caller.confirm();
-  await singleCommandContext(() => caller.options).run((zk, signal) =>
-    writeSubtree(zk, { root, wanted, mistake, fields, confirm }, options, signal),
-  );
+  await context.run((zk, signal) => writeSubtree(zk, { root, wanted, mistake, fields, confirm }, options, signal));
 }

@@ -15,10 +15,11 @@ import {
 import { isSystemPath, SYSTEM_PATH, type LiveZnode } from '../../../history/changes/write-plan.ts';
 import { invalidArgument, parsePath } from '../../command-line/arguments.ts';
 import { examples } from '../../command-line/help.ts';
-import { planOptions } from '../../command-line/look-back-options.ts';
+import { planOptions, tenantOption } from '../../command-line/look-back-options.ts';
 import { asLines, outputOption, print, printLines, printWarning } from '../../command-line/output.ts';
 import type { CommandContext } from './command-context.ts';
 import { loginSchemes, readSubtree, writeSubtree, type PlanArguments, type SubtreeWrite } from './subtree-writes.ts';
+import { livePath, pastPath, type TenantArguments } from './tenant-lookup.ts';
 
 /** Loaded on demand, because its schemas would delay the start of every command. */
 const exportFile = () => import('./export-file.ts');
@@ -65,18 +66,29 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
     .description(
       `Write a subtree with its ACLs and sequence counters as JSON lines, to a new file or to stdout. ${ABOUT_SOURCES}`,
     )
-    .addHelpText('after', examples('zabctl export /app app.jsonl', 'zabctl export /app --from backup.gz > app.jsonl'))
-    .action(async (path: string, file: string | undefined, _: unknown, command: Command) => {
-      const root = parsePath(path);
-      const write = async (tree: Source): Promise<''> => {
+    .addOption(tenantOption())
+    .addHelpText(
+      'after',
+      examples(
+        'zabctl export /app app.jsonl',
+        'zabctl export /app --from backup.gz > app.jsonl',
+        'zabctl export / --tenant shop shop.jsonl',
+      ),
+    )
+    .action(async (path: string, file: string | undefined, options: TenantArguments, command: Command) => {
+      parsePath(path);
+      const write = async (tree: Source, root: string): Promise<''> => {
         const lines = (await exportFile()).exportLines(root, transferable(tree, root));
         if (file === undefined || file === '-') return await printLines(lines);
         await writeNewFile(file, lines);
         return '';
       };
       const past = await context.past?.open(command);
-      if (past !== undefined) await print(await write(past));
-      else await context.run(async (zk: ZooKeeper, signal) => await write(await readSource(zk, root, signal)));
+      if (past !== undefined) return await print(await write(past, pastPath(past, past.chroot, path, options)));
+      await context.run(async (zk: ZooKeeper, signal) => {
+        const root = await livePath(zk, path, options);
+        return await write(await readSource(zk, root, signal), root);
+      });
     });
 
   withPlan(program.command('import <file> [path]'))

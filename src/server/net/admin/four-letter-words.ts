@@ -52,6 +52,9 @@ const WHILE_SERVING: Readonly<Record<string, Command>> = {
   hash: digestLines,
 };
 
+/** These show paths or sessions, and a four-letter word has no login. */
+const REVEALS_TENANTS: ReadonlySet<string> = new Set(['cons', 'dump', 'wchc', 'wchp']);
+
 /**
  * Answers a four-letter word in exactly the format of Apache ZooKeeper, because monitoring tools parse it. Returns undefined for an
  * unknown word. Except for `srvr`, only the words in `4lw.commands.whitelist` are answered; and `isro` if read-only mode is enabled,
@@ -63,6 +66,9 @@ export function answerFourLetterWord(word: string, argument: Uint8Array, view: S
   if (always === undefined && whileServing === undefined) return undefined;
   if (!isWhitelisted(word, view)) {
     return `${word} is not executed because it is not in the whitelist.\n`;
+  }
+  if (REVEALS_TENANTS.has(word) && view.status().hasTenants) {
+    return `${word} is not executed because the ensemble has tenants. Use /commands/${word} at the admin port.\n`;
   }
   if (always !== undefined) return always(view, argument);
   return whileServing !== undefined && answersCommand(word, view) ? whileServing(view, argument) : `${NOT_SERVING}\n`;

@@ -48,6 +48,7 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     clients: view.connections.count,
     outstandingRequests: status.outstandingRequests,
     greedyClients: status.greedyClients,
+    enforcesTenants: status.enforcesTenants,
     streamingSnapshot: view.snapshotRequests.streaming,
     uptimeMs: Date.now() - view.startedAtMs,
     logRetention: logRetentionOf(view.config),

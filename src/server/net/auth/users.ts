@@ -4,7 +4,7 @@ import type { Logger } from '../../../common/types.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { ZooConfig } from '../../config/zoo-cfg.ts';
 import type { Users } from '../../pipeline/auth/login-settings.ts';
-import { CLIENT_LOGIN_TARGET, DigestMd5Server } from '../../../security/sasl/digest-md5.ts';
+import { CLIENT_LOGIN_TARGET, DigestMd5Server, type PasswordHashes } from '../../../security/sasl/digest-md5.ts';
 import { isGssapiToken } from '../../../security/sasl/gssapi.ts';
 import { usersOf, type JaasSection } from '../../../security/sasl/jaas.ts';
 import type { SaslMechanism } from '../../../security/sasl/mechanism.ts';
@@ -59,11 +59,15 @@ class FileUsers implements Users {
     return this.#currentPasswords().get(user);
   }
 
-  beginSasl(token: Uint8Array): SaslMechanism {
-    if (this.#kerberos !== undefined && (isGssapiToken(token) || this.#currentPasswords().size === 0)) {
+  beginSasl(token: Uint8Array, hashesOf?: PasswordHashes): SaslMechanism {
+    const hasPasswords = hashesOf !== undefined || this.#currentPasswords().size > 0;
+    if (this.#kerberos !== undefined && (isGssapiToken(token) || !hasPasswords)) {
       return this.#kerberos.begin();
     }
-    return new DigestMd5Server({ ...CLIENT_LOGIN_TARGET, passwordOf: (user) => this.passwordOf(user) }, SASL_CRYPTO);
+    return new DigestMd5Server(
+      { ...CLIENT_LOGIN_TARGET, passwordOf: (user) => this.passwordOf(user), hashesOf },
+      SASL_CRYPTO,
+    );
   }
 
   #currentPasswords(): Passwords {

@@ -7,6 +7,7 @@ import { fileDescriptors } from '../process-limits.ts';
 import { isServing, serverState } from '../server-view.ts';
 import type { ServerView } from '../server-view.ts';
 import { MetricList, type Metric } from './metric.ts';
+import { addTenants } from './tenant-metrics.ts';
 import { addTls } from './tls-metrics.ts';
 
 /**
@@ -88,6 +89,7 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
   );
   list.summary('zabkeeper_turn_time', meter.turnMs, 'Processing time of an event loop turn, in ms');
   list.summary('zabkeeper_turn_inputs', meter.turnInputs, 'Inputs processed together in an event loop turn');
+  addTenants(view.inspect().tenants(), list);
   addTls(view.tls, list);
   return list.metrics;
 }

@@ -1,3 +1,4 @@
+import type { PasswordHashes } from '../../../security/sasl/digest-md5.ts';
 import type { SaslMechanism } from '../../../security/sasl/mechanism.ts';
 
 /**
@@ -10,8 +11,8 @@ export type LoginMethod = 'ip' | 'digest' | 'password' | 'sasl' | 'x509' | 'supe
 export interface Users {
   /** Returns undefined for an unknown user. */
   passwordOf(user: string): string | undefined;
-  /** ZooKeeper's protocol does not name the mechanism, so the first token decides. */
-  beginSasl(token: Uint8Array): SaslMechanism;
+  /** ZooKeeper's protocol does not name the mechanism, so the first token decides. @param hashesOf Present if there are tenants. */
+  beginSasl(token: Uint8Array, hashesOf?: PasswordHashes): SaslMechanism;
 }
 
 /** How clients log in, at all ports. */

@@ -112,7 +112,7 @@ export class ClientBackpressure {
 
   /** Whether the next request of the client waits until {@link admitWaiting} lets it in. */
   #waitsForTurn(client: Client): boolean {
-    return this.#throttle.waiting.has(client) || this.#shares.waiting.has(client);
+    return this.#throttle.waiting.has(client) || this.#shares.isWaiting(client);
   }
 
   /** True if {@link admitWaiting} can let a request in. */

@@ -2,7 +2,7 @@ import { Fifo } from '../../../common/fifo.ts';
 import type { Greed, GreedCause } from '../../../common/greed.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { ApplyResult } from '../../../state/database/types.ts';
+import type { ApplyResult, Tenant } from '../../../state/database/types.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { Identity } from '../../../protocol/records.ts';
 import type { SaslMechanism } from '../../../security/sasl/mechanism.ts';
@@ -10,7 +10,7 @@ import type { Expirable } from '../sessions/expiry-queue.ts';
 import type { RecordedOrigin } from '../sessions/session-origins.ts';
 import type { TrackedSession } from '../sessions/session-tracker.ts';
 import type { ClientId, CloseReason } from '../client-connection.ts';
-import type { ClientInfo } from '../member-status.ts';
+import type { ClientInfo, TenantCounts } from '../member-status.ts';
 import type { Dialect } from './dialect.ts';
 
 /**
@@ -36,6 +36,8 @@ export class Client implements Expirable {
   identities: readonly Identity[];
   /** The client is not served until it has logged in with one method of each of these lists. */
   missingLogins: readonly (readonly string[])[] = NO_LOGINS;
+  /** Set by the login of a tenant, for as long as the connection lasts. */
+  tenant: ConnectedTenant | undefined;
   /** The subject of the client's verified certificate. */
   subject: string | undefined;
   /** A connection has at most one SASL exchange. */
@@ -115,6 +117,38 @@ export class Client implements Expirable {
     this.id = id;
     this.address = address;
     this.identities = [{ scheme: 'ip', id: address }];
+  }
+}
+
+/** What all connections of one tenant to this member share. */
+export class ConnectedTenant {
+  record: Tenant;
+  /** Each with the hash of the password that it has proved. */
+  readonly connections = new Map<Client, string>();
+  /** The connections whose next request waits for the tenant's share, in the order of their turns. */
+  readonly waiting = new Set<Client>();
+  /** The pending requests of all connections. */
+  outstanding = 0;
+  /** Not lowered when a watch ends. The watches are counted again when this reaches the limit. */
+  watchesAtMost = 0;
+  /** The step to which the following four fields belong. */
+  stepNumber = -1;
+  requestsInStep = 0;
+  replyBytesInStep = 0;
+  /** The requests that `requestsPerSecond` allows now, and when they were last added. */
+  tokens = 0;
+  filledMs = -Infinity;
+  readonly counts: TenantCounts = {
+    requests: 0,
+    requestsDelayed: 0,
+    requestsDenied: 0,
+    writesRejected: 0,
+    connectionsRejected: 0,
+    watchesRejected: 0,
+  };
+
+  constructor(record: Tenant) {
+    this.record = record;
   }
 }
 

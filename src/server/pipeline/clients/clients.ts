@@ -26,6 +26,7 @@ import type { ReadService, RequestService } from './request-service.ts';
 import { RequestThrottle } from './request-throttle.ts';
 import { SessionAdmission } from './session-admission.ts';
 import { SessionOpener } from './session-opener.ts';
+import { TenantConnections } from './tenant-connections.ts';
 import type { WriteResponder } from './write-responder.ts';
 
 const SHUTTING_DOWN: CloseReason = { code: 'stopping', text: 'this server is stopping' };
@@ -35,6 +36,7 @@ const SHUTTING_DOWN: CloseReason = { code: 'stopping', text: 'this server is sto
  * A frame goes through {@link ClientBackpressure} to the {@link RequestRouter}.
  */
 export class Clients {
+  readonly tenants: TenantConnections;
   #isShuttingDown = false;
   readonly #clients = new Map<ClientId, Client>();
   readonly #config: MemberConfig;
@@ -73,7 +75,8 @@ export class Clients {
     const expiry = new ExpiryQueue<Client>(config.zab.tickTimeMs);
     const heavyWrites = new HeavyWrites(config.heavyBytesMax ?? HEAVY_BYTES_MAX);
     this.#order = new RequestOrder(readService, writeResponder, close, heavyWrites, config.largeRequests);
-    this.#logins = new Logins(config, replies, step.counts, close);
+    this.tenants = new TenantConnections(database, this.#order, limitLog, close);
+    this.#logins = new Logins(config, replies, step.counts, this.tenants, close);
     this.#throttle = new RequestThrottle(config.requestThrottle, this.#order, step, limitLog);
     this.#greedy = new GreedyClients(step, limitLog);
     this.#shares = new FairShares(config.outstandingRequestsMax, this.#order, this.#greedy, step);
@@ -89,6 +92,7 @@ export class Clients {
       order: this.#order,
       throttle: this.#throttle,
       shares: this.#shares,
+      tenants: this.tenants,
       expiry,
       replies,
       limitLog,
@@ -301,7 +305,12 @@ export class Clients {
   }
 
   nextDeadlineMs(): number {
-    return Math.min(this.#timeouts.nextDeadlineMs(), this.#opener.nextDeadlineMs, this.#throttle.nextCheckMs);
+    return Math.min(
+      this.#timeouts.nextDeadlineMs(),
+      this.#opener.nextDeadlineMs,
+      this.#throttle.nextCheckMs,
+      this.#shares.tenants.nextDeadlineMs,
+    );
   }
 
   /** True if {@link admitWaiting} can let a request in. */
@@ -331,5 +340,6 @@ export class Clients {
     this.#timeouts.remove(client);
     this.#database.watches.removeWatcher(client.id);
     this.#order.removeClient(client);
+    client.tenant?.connections.delete(client);
   }
 }

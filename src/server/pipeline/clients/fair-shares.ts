@@ -1,8 +1,9 @@
 import { requestKind } from '../request-types.ts';
 import type { Step } from '../step.ts';
-import { readRequestType, type Client } from './client.ts';
+import { readRequestType, type Client, type ConnectedTenant } from './client.ts';
 import type { GreedyClients } from './greedy-clients.ts';
 import type { HeavyWrites } from './heavy-writes.ts';
+import { TenantShares } from './tenant-shares.ts';
 
 /**
  * The heavy writes that a member has in progress. Every write of the ensemble waits behind them: a disk or link of 100 MB/s needs 10 ms for
@@ -12,6 +13,9 @@ export const HEAVY_BYTES_MAX = 1024 * 1024;
 
 /** The reads of a client in one step. A limit in bytes alone would let short reads delay the others for tens of milliseconds. */
 const READS_PER_STEP = 1000;
+
+/** The replies to all connections of a tenant in one step. */
+const TENANT_REPLY_BYTES_PER_STEP = 1024 * 1024;
 
 /** The limits are this many times higher for a client that is alone, which then also fills a slow disk or a long link. */
 const ALONE_FACTOR = 8;
@@ -35,9 +39,10 @@ interface Load {
  * - While the heavy writes are at their limit, further ones wait, and the clients take turns.
  *
  * So a read or a light write of a client without outstanding requests never waits for the pipeline. Reads share only the time of a step.
- * `ClientBackpressure` keeps the waiting frames.
+ * `ClientBackpressure` keeps the waiting frames. All connections of a tenant count as one, see {@link TenantShares}.
  */
 export class FairShares {
+  readonly tenants: TenantShares;
   readonly #outstandingMax: number;
   readonly #load: Load;
   readonly #greedy: GreedyClients;
@@ -46,6 +51,7 @@ export class FairShares {
   /** The client that may submit one heavy write ahead of those that wait. */
   #turn: Client | undefined;
   #lastClientId = -1;
+  #lastTenant: ConnectedTenant | undefined;
   #lastRequestMs = -Infinity;
   /** The last request that came from another client than the latest one of this member. */
   #otherRequestMs = -Infinity;
@@ -55,12 +61,21 @@ export class FairShares {
     this.#load = load;
     this.#greedy = greedy;
     this.#step = step;
+    this.tenants = new TenantShares(
+      {
+        hasAllOutstanding: (own) => this.#hasAllOutstanding(own),
+        hasAllOfStep: (requests, replyBytes) =>
+          Math.max(requests / READS_PER_STEP, replyBytes / TENANT_REPLY_BYTES_PER_STEP) >= this.#factor,
+      },
+      step,
+    );
   }
 
   /** A client of this member has sent a request other than a ping. */
-  noteRequest({ id }: Client): void {
-    if (id !== this.#lastClientId) {
+  noteRequest({ id, tenant }: Client): void {
+    if (id !== this.#lastClientId && (tenant === undefined || tenant !== this.#lastTenant)) {
       this.#lastClientId = id;
+      this.#lastTenant = tenant;
       if (this.#lastRequestMs > this.#otherRequestMs) this.#otherRequestMs = this.#lastRequestMs;
     }
     this.#lastRequestMs = this.#step.nowMs;
@@ -71,27 +86,28 @@ export class FairShares {
     this.#otherRequestMs = this.#step.nowMs;
   }
 
-  /** The clients whose next request is a heavy write that waits, in the order of their turns. */
-  get waiting(): ReadonlySet<Client> {
-    return this.#waiting;
+  /** Whether the next request of a client waits for {@link admitWaiting}: as a heavy write, or for the share of its tenant. */
+  isWaiting(client: Client): boolean {
+    return this.#waiting.has(client) || client.tenant?.waiting.has(client) === true;
   }
 
   /** True if {@link admitWaiting} can let a write in. */
   get canAdmitWaiting(): boolean {
-    return this.#waiting.size > 0 && this.#hasRoomForHeavyWrite;
+    return (this.#waiting.size > 0 && this.#hasRoomForHeavyWrite) || this.tenants.canAdmitWaiting;
   }
 
   /**
-   * Whether the next frame of a client may be processed now. If not, the client either is {@link waiting}, or has an outstanding request,
+   * Whether the next frame of a client may be processed now. If not, the client either {@link isWaiting}, or has an outstanding request,
    * and should ask again after its reply.
    */
   admit(client: Client, frame: Uint8Array): boolean {
-    const { outstanding, busyClients, heavyWrites } = this.#load;
+    if (client.tenant !== undefined) return this.#admitTenant(client, client.tenant, frame);
+    const { outstanding, heavyWrites } = this.#load;
     // A disconnected client gets no reply after which it could ask again.
     if (outstanding >= this.#outstandingMax && !client.isDisconnected) {
       const own = client.pendingRequests.length;
-      const limit = this.#outstandingMax * this.#factor;
-      if (own > 0 && outstanding >= limit && own * busyClients >= limit) {
+      if (this.#hasAllOutstanding(own)) {
+        const limit = this.#outstandingMax * this.#factor;
         this.#step.counts.requestsDelayed++;
         if (this.#isContended) this.#greedy.beginWait(client, 'requests', own, limit);
         return false;
@@ -102,9 +118,11 @@ export class FairShares {
 
   /** Gives the waiting clients a turn each, as long as there is room. A client with a further heavy write then waits behind the others. */
   admitWaiting(proceed: (client: Client) => void): void {
+    this.tenants.admitWaiting(proceed);
     for (const client of this.#waiting) {
       if (!this.#hasRoomForHeavyWrite) return;
       this.#waiting.delete(client);
+      if (client.tenant !== undefined) this.#moveToEnd(client.tenant);
       this.#turn = client;
       proceed(client);
       this.#turn = undefined;
@@ -124,6 +142,28 @@ export class FairShares {
 
   remove(client: Client): void {
     this.#waiting.delete(client);
+    if (client.tenant !== undefined) this.tenants.remove(client, client.tenant);
+  }
+
+  #hasAllOutstanding(own: number): boolean {
+    const { outstanding, busyClients } = this.#load;
+    const limit = this.#outstandingMax * this.#factor;
+    return own > 0 && outstanding >= limit && own * busyClients >= limit;
+  }
+
+  #admitTenant(client: Client, tenant: ConnectedTenant, frame: Uint8Array): boolean {
+    const isHeavy = this.#load.heavyWrites.isHeavy(client, frame);
+    // A heavy write whose turn has come has passed the tenant's queue before. Sent back, it could wait in the two queues forever.
+    if (!(isHeavy && client === this.#turn) && !this.tenants.admit(client, tenant, frame)) return false;
+    return !isHeavy || this.#admitHeavy(client, frame);
+  }
+
+  /** A tenant has had its turn for a heavy write, so its other connections wait behind all others too. */
+  #moveToEnd(tenant: ConnectedTenant): void {
+    for (const client of [...this.#waiting].filter((each) => each.tenant === tenant)) {
+      this.#waiting.delete(client);
+      this.#waiting.add(client);
+    }
   }
 
   #admitHeavy(client: Client, frame: Uint8Array): boolean {

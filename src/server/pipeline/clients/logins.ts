@@ -4,13 +4,15 @@ import { readAuthPacket, readSaslToken, writeSaslToken, type AuthPacket } from '
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { Identity } from '../../../protocol/records.ts';
-import type { SaslStep } from '../../../security/sasl/mechanism.ts';
+import { CLIENT_LOGIN_TARGET, DigestMd5Server } from '../../../security/sasl/digest-md5.ts';
+import type { SaslMechanism, SaslStep } from '../../../security/sasl/mechanism.ts';
 import { authenticate, certificateIdentities, isUserPassword, saslIdentities } from '../auth/authenticate.ts';
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
 import type { MemberConfig } from '../member-config.ts';
 import type { MemberCounts } from '../member-status.ts';
 import { REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
 import type { ReplyBuffer } from './reply-buffer.ts';
+import type { TenantConnections, TenantLogin } from './tenant-connections.ts';
 
 /** Maximum size of a client's identities. Every write carries them, and `auth` in an ACL expands to them. */
 const IDENTITY_BYTES_MAX = 16 * 1024;
@@ -23,12 +25,20 @@ export class Logins {
   readonly #config: MemberConfig;
   readonly #replies: ReplyBuffer;
   readonly #counts: MemberCounts;
+  readonly #tenants: TenantConnections;
   readonly #close: CloseClient;
 
-  constructor(config: MemberConfig, replies: ReplyBuffer, counts: MemberCounts, close: CloseClient) {
+  constructor(
+    config: MemberConfig,
+    replies: ReplyBuffer,
+    counts: MemberCounts,
+    tenants: TenantConnections,
+    close: CloseClient,
+  ) {
     this.#config = config;
     this.#replies = replies;
     this.#counts = counts;
+    this.#tenants = tenants;
     this.#close = close;
   }
 
@@ -77,11 +87,46 @@ export class Logins {
     } else if (maxBytesOf([...client.identities, ...newIdentities(client, proved)]) > IDENTITY_BYTES_MAX) {
       this.#failAuthPacket(client, xid, `the identities of the client exceed ${IDENTITY_BYTES_MAX} bytes`);
     } else {
+      const tenant = this.#verifyTenant(packet);
+      if (tenant !== undefined && !this.#joinTenant(client, xid, tenant, 'password')) return;
       addIdentities(client, proved);
       // Other credentials are no error: clients also send those that only ACLs refer to, in any order.
       if (client.missingLogins.length > 0 && isUserPassword(packet, this.#config)) recordLogin(client, 'password');
       this.#replies.replyHeader(client, xid, 0, ReplyCode.ok);
     }
+  }
+
+  #verifyTenant({ scheme, auth }: AuthPacket): TenantLogin | undefined {
+    const { saslCrypto } = this.#config;
+    if (scheme !== 'digest' || auth === null || saslCrypto === undefined || !this.#tenants.boundary.isActive)
+      return undefined;
+    return this.#tenants.verify(decodeUtf8(auth), saslCrypto);
+  }
+
+  /** Returns false if the connection is closed instead. */
+  #joinTenant(client: Client, xid: number, login: TenantLogin, method: 'password' | 'sasl'): boolean {
+    const rejection = this.#tenants.join(client, login);
+    if (rejection === undefined) {
+      // Also after a `digest` packet: unlike that identity, `sasl` outlasts a rotation in the ACLs that `auth` expands to. The scheme
+      // `tenant` matches no ACL, and shows the tenant in whoAmI, logs and histories.
+      const identities = ['tenant', 'sasl'].map((scheme) => ({ scheme, id: detached(login.name) }));
+      client.identities = [...client.identities, ...newIdentities(client, identities)];
+      recordLogin(client, method);
+    } else if (rejection.code === 'authenticationFailed') {
+      this.#failAuthPacket(client, xid, rejection.text);
+    } else {
+      // No reply: after AuthFailed a client gives up, but this one should try its next server.
+      this.#close(client, rejection);
+    }
+    return rejection === undefined;
+  }
+
+  #beginSasl(token: Uint8Array): SaslMechanism | undefined {
+    const { logins, saslCrypto } = this.#config;
+    if (!this.#tenants.boundary.isActive || saslCrypto === undefined) return logins?.users?.beginSasl(token);
+    const hashesOf = (user: string): readonly string[] => this.#tenants.passwordHashesOf(user);
+    const options = { ...CLIENT_LOGIN_TARGET, passwordOf: () => undefined, hashesOf };
+    return logins?.users?.beginSasl(token, hashesOf) ?? new DigestMd5Server(options, saslCrypto);
   }
 
   #failAuthPacket(client: Client, xid: number, text: string): void {
@@ -107,13 +152,18 @@ export class Logins {
   }
 
   #handleSaslToken(client: Client, xid: number, token: Uint8Array): void {
-    client.sasl ??= this.#config.logins?.users?.beginSasl(token);
+    client.sasl ??= this.#beginSasl(token);
     const step = client.sasl?.step(token);
     if (step?.state === 'failed') {
       this.#failSasl(client, xid, step);
       return;
     }
-    if (step?.state === 'done') addIdentities(client, saslIdentities(step.user, this.#config));
+    if (step?.state === 'done') {
+      const { user: name, passwordHash } = step;
+      // A tenant with the name of a super user must not become one.
+      if (passwordHash === undefined) addIdentities(client, saslIdentities(name, this.#config));
+      else if (!this.#joinTenant(client, xid, { name, passwordHash }, 'sasl')) return;
+    }
     // Without SASL, ZooKeeper reports success without a token, and a Java client reports AuthFailed. After an error, it
     // would reconnect and try again, forever.
     this.#replySasl(client, xid, ReplyCode.ok, step?.token);

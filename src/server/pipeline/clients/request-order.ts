@@ -2,7 +2,7 @@ import type { ApplyResult } from '../../../state/database/types.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { CloseReason } from '../client-connection.ts';
 import { REPLY_BYTES_PER_STEP } from './client-backpressure.ts';
-import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
+import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient, type ConnectedTenant } from './client.ts';
 import type { HeavyWrites } from './heavy-writes.ts';
 import { QUEUED_READ_COST_MAX, readCost, requestKind } from '../request-types.ts';
 import type { ReadService, RequestService } from './request-service.ts';
@@ -65,7 +65,7 @@ export class RequestOrder {
     return this.#outstanding;
   }
 
-  /** The clients with outstanding requests. */
+  /** The clients with outstanding requests. All connections of a tenant count as one. */
   get busyClients(): number {
     return this.#busyClients;
   }
@@ -125,7 +125,8 @@ export class RequestOrder {
     for (let next = pendingRequests.peek(); next?.isReady === true; next = pendingRequests.peek()) {
       pendingRequests.shift();
       this.#outstanding--;
-      if (pendingRequests.length === 0) this.#busyClients--;
+      const { tenant } = client;
+      if ((tenant === undefined ? pendingRequests.length : --tenant.outstanding) === 0) this.#busyClients--;
       this.#releaseLarge(next);
       if (next.type === OpCode.sync) client.pendingSyncs--;
       this.#respond(client, next);
@@ -134,11 +135,20 @@ export class RequestOrder {
     if (service !== undefined) this.#submitRequestsBehindSync(client, service);
   }
 
+  /** From now on, the requests of a connection count as those of a tenant. */
+  joinTenant(client: Client, tenant: ConnectedTenant): void {
+    const { length } = client.pendingRequests;
+    if (length > 0 && tenant.outstanding > 0) this.#busyClients--;
+    tenant.outstanding += length;
+    client.tenant = tenant;
+  }
+
   /** Drops the requests of a closed connection. */
   removeClient(client: Client): void {
-    const { pendingRequests } = client;
+    const { pendingRequests, tenant } = client;
     this.#outstanding -= pendingRequests.length;
-    if (pendingRequests.length > 0) this.#busyClients--;
+    if (tenant !== undefined) tenant.outstanding -= pendingRequests.length;
+    if (pendingRequests.length > 0 && (tenant?.outstanding ?? 0) === 0) this.#busyClients--;
     if (this.#largeBytes > 0) {
       for (let next = pendingRequests.shift(); next !== undefined; next = pendingRequests.shift()) {
         this.#releaseLarge(next);
@@ -151,7 +161,8 @@ export class RequestOrder {
 
   #enqueue(client: Client, xid: number, type: number, frame: Uint8Array, isReady: boolean): PendingRequest {
     const request = new PendingRequest(client, xid, type, frame, REQUEST_HEADER_BYTES, isReady);
-    if (client.pendingRequests.length === 0) this.#busyClients++;
+    const { tenant } = client;
+    if ((tenant === undefined ? client.pendingRequests.length : tenant.outstanding++) === 0) this.#busyClients++;
     client.pendingRequests.push(request);
     this.#outstanding++;
     if (frame.length > this.#largeRequests.thresholdBytes) this.#largeBytes += frame.length;

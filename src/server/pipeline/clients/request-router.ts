@@ -22,6 +22,7 @@ import type { RequestOrder } from './request-order.ts';
 import type { RequestService } from './request-service.ts';
 import type { RequestThrottle } from './request-throttle.ts';
 import type { SessionOpener } from './session-opener.ts';
+import type { TenantConnections } from './tenant-connections.ts';
 
 /** Where a {@link RequestRouter} passes frames, and what it needs to reject them. */
 export interface RequestRouterDependencies {
@@ -30,6 +31,7 @@ export interface RequestRouterDependencies {
   readonly order: RequestOrder;
   readonly throttle: RequestThrottle;
   readonly shares: FairShares;
+  readonly tenants: TenantConnections;
   readonly expiry: ExpiryQueue<Client>;
   readonly replies: ReplyBuffer;
   readonly limitLog: LimitLog;
@@ -50,6 +52,7 @@ export class RequestRouter implements FrameHandler {
   readonly #order: RequestOrder;
   readonly #throttle: RequestThrottle;
   readonly #shares: FairShares;
+  readonly #tenants: TenantConnections;
   readonly #expiry: ExpiryQueue<Client>;
   readonly #replies: ReplyBuffer;
   readonly #limitLog: LimitLog;
@@ -63,6 +66,7 @@ export class RequestRouter implements FrameHandler {
     this.#order = dependencies.order;
     this.#throttle = dependencies.throttle;
     this.#shares = dependencies.shares;
+    this.#tenants = dependencies.tenants;
     this.#expiry = dependencies.expiry;
     this.#replies = dependencies.replies;
     this.#limitLog = dependencies.limitLog;
@@ -73,8 +77,11 @@ export class RequestRouter implements FrameHandler {
 
   process(client: Client, frame: Uint8Array): void {
     const { service } = this;
+    const { tenant, replyBytes } = client;
     if (client.phase === 'open' && service !== undefined) this.#processRequest(client, frame, service);
     else if (client.phase !== 'closed') this.#opener.handleFrame(client, frame, service);
+    if (tenant !== undefined)
+      this.#shares.tenants.charge(tenant, readRequestType(frame), client.replyBytes - replyBytes);
   }
 
   /** Processes a frame that had to wait because its client was paused. */
@@ -117,7 +124,10 @@ export class RequestRouter implements FrameHandler {
     }
     const xid = readRequestXid(frame);
     const type = readRequestType(frame);
-    this.#expiry.touch(client, this.#step.nowMs, client.timeoutMs);
+    const hasTenants = this.#tenants.boundary.isActive;
+    // A connection without its login counts against no tenant's limit, so it gets only one timeout to log in.
+    if (!hasTenants || client.missingLogins.length === 0)
+      this.#expiry.touch(client, this.#step.nowMs, client.timeoutMs);
     if (type === OpCode.auth || type === OpCode.sasl) {
       this.#logins.handleRequest(client, xid, type, frame);
       return;
@@ -134,7 +144,13 @@ export class RequestRouter implements FrameHandler {
     }
     if (type !== OpCode.ping) this.#shares.noteRequest(client);
     const acceptedType = typeInDialect(type, client.dialect);
-    switch (requestKind(acceptedType)) {
+    const kind = requestKind(acceptedType);
+    const code = hasTenants && kind !== 'unknown' ? this.#tenants.check(client, acceptedType, frame) : ReplyCode.ok;
+    if (code !== ReplyCode.ok) {
+      this.#order.reject(client, xid, frame, code);
+      return;
+    }
+    switch (kind) {
       case 'read':
         this.#order.handleRead(client, xid, acceptedType, frame);
         break;

@@ -9,6 +9,7 @@ import type { Txn } from '../../../protocol/transactions.ts';
 import type { Membership } from '../../zab/types.ts';
 import type { DataSizeSettings } from './data-size-limit.ts';
 import type { QuotaSettings } from './quota-check.ts';
+import type { OnTenantFull } from './tenant-quota.ts';
 
 /** Properties of the request that is being prepared. */
 export interface PrepareContext {
@@ -51,6 +52,9 @@ export interface PrepareSettings extends QuotaSettings {
   readonly dataSize?: DataSizeSettings | undefined;
   /** Undefined if reconfiguration is disabled (`reconfigEnabled=false`). */
   readonly reconfig?: ReconfigContext | undefined;
+  /** Whether all members enforce the boundaries of tenants. */
+  readonly canCreateTenant: () => boolean;
+  readonly onTenantFull: OnTenantFull;
 }
 
 /**

@@ -1,4 +1,5 @@
-import { utf8LengthMax } from '../../../common/utf8.ts';
+import { encodeUtf8, utf8LengthMax } from '../../../common/utf8.ts';
+import { aclTextBytes } from '../../../state/database/tenant-table.ts';
 import { CONTAINER_OWNER, TTL_MAX_MS, ttlOwner } from '../../../state/database/tree/ephemeral-owner.ts';
 import { aclBytes, ZNODE_BYTES } from '../../../state/database/tree/size-estimate.ts';
 import type { CreateRequest, CreateTtlRequest } from '../../../protocol/client/requests.ts';
@@ -13,6 +14,7 @@ import { isValidPath } from '../../../protocol/valid-path.ts';
 import { parentPath, sequentialPath } from './paths.ts';
 import { isEphemeralOwner, type Prepared, type PrepareContext, type PrepareSettings } from './prepare-context.ts';
 import type { QuotaCheck } from './quota-check.ts';
+import type { TenantQuota } from './tenant-quota.ts';
 
 /** The four requests that create a znode. */
 export type AnyCreateRequest =
@@ -33,6 +35,7 @@ export function prepareCreate(
   settings: PrepareSettings,
   quotas: QuotaCheck,
   sizeLimit: DataSizeLimit,
+  tenantQuota: TenantQuota,
 ): Prepared {
   const { flags, data } = request;
   const modeCode = checkMode(request, settings.extendedTypesEnabled);
@@ -53,6 +56,12 @@ export function prepareCreate(
   }
   const dataLength = data?.length ?? 0;
   if (!quotas.allows(path, { znodes: 1, bytes: dataLength })) return ReplyCode.quotaExceeded;
+  if (
+    tenantQuota.isActive &&
+    !tenantQuota.reserve(path, 1, encodeUtf8(path).length + dataLength + aclTextBytes(acl), context.zxid)
+  ) {
+    return ReplyCode.quotaExceeded;
+  }
   const bytes = ZNODE_BYTES + utf8LengthMax(path) + dataLength + aclBytes(acl);
   if (!sizeLimit.reserve(path, bytes, context.zxid)) return ReplyCode.quotaExceeded;
 

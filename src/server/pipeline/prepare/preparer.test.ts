@@ -39,6 +39,8 @@ class Leader {
       maxFrameBytes: 0xfffff,
       enforceQuota: true,
       onQuotaExceeded: () => undefined,
+      canCreateTenant: () => false,
+      onTenantFull: () => undefined,
     };
     setQuota(this.#database, '/a', 'count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=3');
     this.#preparer = new Preparer(

@@ -1,6 +1,8 @@
+import { isTenantsAcl } from '../../../common/tenants.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { CONFIG_PATH, CONFIG_VERSION } from '../../../state/database/state.ts';
+import { aclTextBytes } from '../../../state/database/tenant-table.ts';
 import { TIMELINE_PATH } from '../../../state/database/timeline-znode.ts';
 import { aclBytes } from '../../../state/database/tree/size-estimate.ts';
 import type { Database } from '../../../state/database/types.ts';
@@ -9,7 +11,7 @@ import { readMultiRequest, type MultiOperation } from '../../../protocol/client/
 import * as requests from '../../../protocol/client/requests.ts';
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { CreateMode, OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
-import type { Acl, Identity } from '../../../protocol/records.ts';
+import type { Identity } from '../../../protocol/records.ts';
 import type { Txn } from '../../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
 import type { WriteOpCode } from '../request-types.ts';
@@ -29,6 +31,8 @@ import {
 import { isEphemeral, prepareCreate, type AnyCreateRequest } from './prepare-create.ts';
 import { prepareReconfig } from './prepare-reconfig.ts';
 import { QuotaCheck } from './quota-check.ts';
+import { TenantQuota } from './tenant-quota.ts';
+import { TABLE_ACCESS, TenantWrites } from './tenant-writes.ts';
 
 /**
  * Maximum length of all paths in a closeSession transaction, in characters. With more, the transaction has no list,
@@ -70,6 +74,8 @@ export class Preparer {
   readonly #database: Database;
   readonly #quotas: QuotaCheck;
   readonly #sizeLimit: DataSizeLimit;
+  readonly #tenantQuota: TenantQuota;
+  readonly #tenantWrites: TenantWrites;
   /** The last reconfiguration that this leader has proposed. */
   #lastReconfig: { readonly zxid: Zxid; readonly data: Uint8Array | null } = { zxid: 0, data: null };
 
@@ -81,6 +87,8 @@ export class Preparer {
     this.#database = database;
     this.#quotas = new QuotaCheck(database, this.changes.quotaUsage, settings);
     this.#sizeLimit = new DataSizeLimit(database, settings.dataSize);
+    this.#tenantQuota = new TenantQuota(database, settings.onTenantFull);
+    this.#tenantWrites = new TenantWrites(database, this.changes, settings.canCreateTenant);
   }
 
   /**
@@ -184,7 +192,20 @@ export class Preparer {
     if (isEphemeral(request.flags) && !this.#sessions.canOwnEphemerals(context.sessionId)) {
       return ReplyCode.sessionExpired;
     }
-    return prepareCreate(request, context, this.changes, this.#access, this.#settings, this.#quotas, this.#sizeLimit);
+    const isInTable = context.sessionCode === ReplyCode.ok && this.#tenantWrites.isInTable(request);
+    const tableCode = isInTable ? this.#tenantWrites.checkCreate(request, context) : ReplyCode.ok;
+    if (tableCode !== ReplyCode.ok) return tableCode;
+    const access = isInTable ? TABLE_ACCESS : this.#access;
+    return prepareCreate(
+      request,
+      context,
+      this.changes,
+      access,
+      this.#settings,
+      this.#quotas,
+      this.#sizeLimit,
+      this.#tenantQuota,
+    );
   }
 
   #delete(request: requests.PathVersionRequest, context: PrepareContext): Prepared {
@@ -199,6 +220,8 @@ export class Preparer {
     if (record === undefined) return ReplyCode.noNode;
     if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;
     if (record.childCount > 0) return ReplyCode.notEmpty;
+    const tableCode = this.#tenantWrites.checkDelete(record, context);
+    if (tableCode !== ReplyCode.ok) return tableCode;
     this.changes.recordChange(parentRecord, context.zxid);
     parentRecord.childCount--;
     this.changes.recordDelete(record, context.zxid);
@@ -228,6 +251,10 @@ export class Preparer {
     if (record === undefined) return ReplyCode.noNode;
     if (path === TIMELINE_PATH) return ReplyCode.noAuth;
     if (!this.#access.allows(record.acl, Perm.write, context.identities)) return ReplyCode.noAuth;
+    const tableCode = isTenantsAcl(record.acl)
+      ? this.#tenantWrites.checkSetData(record, request.data, context)
+      : ReplyCode.ok;
+    if (tableCode !== ReplyCode.ok) return tableCode;
     // Members read the ensemble's configuration from this znode when they start. So a write of the super user triggers
     // the watches, but keeps the content. ZooKeeper replaces it, and restores it at the next start.
     const configuration = path === CONFIG_PATH ? this.#configuration() : undefined;
@@ -237,6 +264,8 @@ export class Preparer {
       return ReplyCode.quotaExceeded;
     }
     if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;
+    if (!this.#tenantQuota.reserve(path, 0, dataLength - record.dataLength, context.zxid))
+      return ReplyCode.quotaExceeded;
     if (!this.#sizeLimit.reserve(path, dataLength - record.dataLength, context.zxid)) return ReplyCode.quotaExceeded;
     const version = configuration === undefined ? nextVersion(record.version) : CONFIG_VERSION;
     this.changes.recordSetData(record, context.zxid, version, dataLength);
@@ -252,7 +281,10 @@ export class Preparer {
     const record = this.changes.get(path);
     if (record === undefined) return ReplyCode.noNode;
     if (!this.#access.allows(record.acl, Perm.admin, context.identities)) return ReplyCode.noAuth;
+    if (isTenantsAcl(record.acl)) return ReplyCode.noAuth;
     if (!versionMatches(record.aversion, request.version)) return ReplyCode.badVersion;
+    const addedBytes = aclTextBytes(acl) - aclTextBytes(record.acl);
+    if (!this.#tenantQuota.reserve(path, 0, addedBytes, context.zxid)) return ReplyCode.quotaExceeded;
     if (!this.#sizeLimit.reserve(path, aclBytes(acl), context.zxid)) return ReplyCode.quotaExceeded;
     const version = nextVersion(record.aversion);
     this.changes.recordChange(record, context.zxid);
@@ -302,7 +334,7 @@ export class Preparer {
         continue;
       }
       let prepared = prepare(operation);
-      if (typeof prepared !== 'number' && 'acl' in prepared) aclLength += aclTextLength(prepared.acl);
+      if (typeof prepared !== 'number' && 'acl' in prepared) aclLength += aclTextBytes(prepared.acl);
       if (aclLength > MULTI_ACL_LENGTH_MAX) prepared = ReplyCode.marshallingError;
       failed = typeof prepared === 'number';
       parts.push(typeof prepared === 'number' ? { type: OpCode.error, error: prepared } : prepared);
@@ -349,10 +381,6 @@ function isMultiWrite<T extends KeeperOperation>(operation: T): operation is Ext
     default:
       return true;
   }
-}
-
-function aclTextLength(acl: readonly Acl[]): number {
-  return acl.reduce((sum, { scheme, id }) => sum + scheme.length + id.length, 0);
 }
 
 /** The expected version -1 matches every version. */

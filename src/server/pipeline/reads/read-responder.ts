@@ -18,10 +18,12 @@ import { REPLY_BYTES_PER_STEP } from '../clients/client-backpressure.ts';
 import type { Client, CloseClient } from '../clients/client.ts';
 import type { ReplyBuffer } from '../clients/reply-buffer.ts';
 import type { ReadService } from '../clients/request-service.ts';
+import type { TenantConnections } from '../clients/tenant-connections.ts';
 import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { KeeperReads, ReadOutcome } from './keeper-reads.ts';
 import { MULTI_READ_BYTES_MAX, VISITED_ZNODE_BYTES } from './read-limits.ts';
+import { readTenantUsage } from './tenant-usage.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
 /** Length prefix of each child name in a reply. */
@@ -36,6 +38,7 @@ export class ReadResponder implements ReadService {
   readonly #replies: ReplyBuffer;
   readonly #watchRequests: WatchRequests;
   readonly #keeperReads: KeeperReads;
+  readonly #tenants: () => TenantConnections;
   readonly #close: CloseClient;
   readonly #observer: ReadObserver | undefined;
 
@@ -45,6 +48,7 @@ export class ReadResponder implements ReadService {
     replies: ReplyBuffer,
     watchRequests: WatchRequests,
     keeperReads: KeeperReads,
+    tenants: () => TenantConnections,
     close: CloseClient,
     observer: ReadObserver | undefined,
   ) {
@@ -53,6 +57,7 @@ export class ReadResponder implements ReadService {
     this.#replies = replies;
     this.#watchRequests = watchRequests;
     this.#keeperReads = keeperReads;
+    this.#tenants = tenants;
     this.#close = close;
     this.#observer = observer;
   }
@@ -147,7 +152,12 @@ export class ReadResponder implements ReadService {
     const path = reader.readString();
     const watch = reader.readBoolean();
     const znode = this.#database.znode(path);
-    if (znode === undefined) return this.#reply(client, xid, this.#keeperReads.discover(client, path));
+    if (znode === undefined)
+      return this.#reply(
+        client,
+        xid,
+        readTenantUsage(this.#tenants(), path) ?? this.#keeperReads.discover(client, path),
+      );
     if (!this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noAuth;
     if (watch && !this.#watchRequests.set(client, 'data', path)) return ReplyCode.systemError;
     const writer = this.#begin(client, xid);
@@ -264,9 +274,11 @@ export class ReadResponder implements ReadService {
     request: requests.SetWatchesRequest,
     identities: readonly Identity[],
   ): number {
-    if (this.#watchRequests.restore(client, request, identities)) return this.#replyHeader(client, xid);
+    const allowed = this.#tenants().boundary.filterWatches(client, request);
+    if (this.#watchRequests.restore(client, allowed, identities)) return this.#replyHeader(client, xid);
     const text =
-      'there is not enough memory to restore the watches of this reconnected client: raise watchMebibytesMax';
+      'there is not enough memory to restore the watches of this reconnected client: raise watchMebibytesMax' +
+      (client.tenant === undefined ? '' : `, or the limit for watches of tenant ${client.tenant.record.name}`);
     this.#close(client, { code: 'tooManyWatches', text });
     return ReplyCode.ok;
   }

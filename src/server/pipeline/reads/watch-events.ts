@@ -11,7 +11,7 @@ import type { MemberObserver } from '../member-observer.ts';
 /**
  * Sends watch events to clients. Events are written while the transaction is applied, before any reply that could show
  * its effect: a client sees the event before it sees the change. Each event is serialized once for all watchers.
- * Clients without read permission on the znode get no event (CVE-2024-23944).
+ * Clients without read permission on the znode get no event (CVE-2024-23944), and no event crosses the boundary of a tenant.
  */
 export class WatchEvents {
   readonly #access: Access;
@@ -38,10 +38,13 @@ export class WatchEvents {
     writeWatcherEvent(writer, { type: event.type, state: KeeperState.syncConnected, path: event.path });
     writer.endLength(start);
     const end = writer.length;
+    const { boundary } = this.#clients.tenants;
+    const hasTenants = boundary.isActive;
     let notified = 0;
     for (const watcher of watchers) {
       const client = this.#clients.get(watcher);
       if (client === undefined || !this.#access.allows(acl, Perm.read, client.identities)) continue;
+      if (hasTenants && !boundary.mayWatch(client, event.path)) continue;
       this.#replies.sendFrame(client, start, end);
       notified++;
     }

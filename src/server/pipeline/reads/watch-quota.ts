@@ -2,6 +2,7 @@ import { formatSessionId } from '../../../common/session-id.ts';
 import type { ErrorCode } from '../../../common/error-codes.ts';
 import type { Watches } from '../../../state/database/types.ts';
 import type { Client } from '../clients/client.ts';
+import type { TenantConnections } from '../clients/tenant-connections.ts';
 import type { Step } from '../step.ts';
 
 /** Above this multiple of the quota no client gets another watch. */
@@ -31,8 +32,10 @@ export class WatchQuota {
   readonly #watches: Watches;
   readonly #bytesMax: number;
   readonly #step: Step;
+  readonly #tenants: () => TenantConnections;
 
-  constructor(watches: Watches, bytesMax: number, step: Step) {
+  constructor(watches: Watches, bytesMax: number, step: Step, tenants: () => TenantConnections) {
+    this.#tenants = tenants;
     this.#watches = watches;
     this.#bytesMax = bytesMax;
     this.#step = step;
@@ -42,6 +45,7 @@ export class WatchQuota {
   allowNew(client: Client, path: string): boolean {
     const watches = this.#watches;
     const bytes = watches.bytesIfAdded(path, client.id);
+    if (!this.#isWithinTenantLimit(client, bytes, 1)) return false;
     if (bytes === 0 || watches.bytes + bytes <= this.#bytesMax) return true;
     const own = watches.bytesOf(client.id);
     const sharers = watches.watcherCount + (own === 0 ? 1 : 0);
@@ -54,7 +58,12 @@ export class WatchQuota {
 
   /** True if a reconnected client may restore a watch on this path. */
   allowRestored(client: Client, path: string): boolean {
-    return this.#isWithinReserve(this.#watches.bytesIfAdded(path, client.id));
+    const bytes = this.#watches.bytesIfAdded(path, client.id);
+    return this.#isWithinTenantLimit(client, bytes, RESERVE_FACTOR) && this.#isWithinReserve(bytes);
+  }
+
+  #isWithinTenantLimit({ tenant }: Client, bytes: number, factor: number): boolean {
+    return tenant === undefined || bytes === 0 || this.#tenants().reserveWatch(tenant, factor);
   }
 
   #isWithinReserve(bytes: number): boolean {

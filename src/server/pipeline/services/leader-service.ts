@@ -20,7 +20,7 @@ import type { Clients } from '../clients/clients.ts';
 import { requestKind } from '../request-types.ts';
 import { SESSION_MOVED } from '../clients/request-order.ts';
 import type { QuorumService } from '../clients/request-service.ts';
-import type { ReconfigContext } from '../prepare/prepare-context.ts';
+import type { PrepareSettings } from '../prepare/prepare-context.ts';
 import { Preparer, type WriteRequest } from '../prepare/preparer.ts';
 import { LOCAL_OWNER, SessionTracker, type SessionOwner } from '../sessions/session-tracker.ts';
 import type { Step } from '../step.ts';
@@ -28,7 +28,7 @@ import type { MemberConfig } from '../member-config.ts';
 import { BatchPacer, DEFAULT_BATCH_DELAY } from './batch-pacer.ts';
 import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS } from './container-reaper.ts';
 import { EntryBatch } from './entry-batch.ts';
-import { QuotaReporter, reportedDataSizeLimit } from './quota-reporter.ts';
+import { QuotaReporter, reportedDataSizeLimit, reportFullTenants } from './quota-reporter.ts';
 import { claimSession } from './session-claims.ts';
 import { SyncQueue } from './sync-queue.ts';
 
@@ -93,11 +93,10 @@ export class LeaderService implements QuorumService {
    */
   #expiryPausedUntilMs = -Infinity;
 
-  /** @param reconfig Undefined if reconfiguration is disabled. */
   constructor(
     epoch: number,
     config: MemberConfig,
-    reconfig: ReconfigContext | undefined,
+    ensemble: Pick<PrepareSettings, 'reconfig' | 'canCreateTenant'>,
     database: Database,
     access: Access,
     clients: Clients,
@@ -120,7 +119,8 @@ export class LeaderService implements QuorumService {
     this.#preparer = new Preparer(database, this.#sessions, access, {
       extendedTypesEnabled,
       maxFrameBytes,
-      reconfig,
+      ...ensemble,
+      onTenantFull: reportFullTenants(clients.tenants, step),
       dataSize: sizeBytesMax === undefined ? undefined : reportedDataSizeLimit(sizeBytesMax, step),
       enforceQuota,
       onQuotaExceeded: (excess) => quotaReporter.report(excess),

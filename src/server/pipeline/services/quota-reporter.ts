@@ -1,9 +1,11 @@
 import type { ErrorCode } from '../../../common/error-codes.ts';
 import { detached, shorten } from '../../../common/text.ts';
 import { LimitLog } from '../clients/limit-log.ts';
+import type { TenantConnections } from '../clients/tenant-connections.ts';
 import { namespaceOf } from './namespaces.ts';
 import type { DataSizeSettings } from '../prepare/data-size-limit.ts';
 import type { QuotaExcess } from '../prepare/quota-check.ts';
+import type { OnTenantFull } from '../prepare/tenant-quota.ts';
 import type { Step } from '../step.ts';
 
 /** Time between two log lines about the same quota. */
@@ -65,5 +67,17 @@ export function reportedDataSizeLimit(bytesMax: number, step: Step): DataSizeSet
       step.counts.dataSizeRejections++;
       log.report('dataMebibytesMax', message, { path, bytesMax });
     },
+  };
+}
+
+/** Counts and logs the writes that the limits of tenants reject. */
+export function reportFullTenants(tenants: TenantConnections, step: Step): OnTenantFull {
+  const log = new LimitLog(step);
+  const message =
+    'writes fail with QuotaExceeded because a tenant has reached a limit: delete znodes, or raise the limit';
+  const code = 'ZK_TENANT_LIMIT' satisfies ErrorCode;
+  return ({ name, limits }, unit) => {
+    tenants.noteRejectedWrite(name);
+    log.report(`${unit} ${name}`, message, { code, tenant: name, limit: limits[unit] });
   };
 }

@@ -93,9 +93,13 @@ export class Ensemble {
     for (const id of this.#nodes.keys()) this.start(id);
   }
 
-  start(id: ServerId): void {
+  /** @param changes Settings in which this member differs from the others. */
+  start(id: ServerId, changes: EnsembleConfig = {}): void {
     const node = this.#node(id);
-    const member = createMember(memberConfig(this.#config, this.#nodes.size, id, node.configuration), this.#random);
+    const member = createMember(
+      memberConfig({ ...this.#config, ...changes }, this.#nodes.size, id, node.configuration),
+      this.#random,
+    );
     node.member = member;
     node.inbox = [];
     const { acceptedEpoch, currentEpoch } = this.#recover(node);

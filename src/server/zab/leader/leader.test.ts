@@ -91,7 +91,15 @@ test('a leader keeps leading while its followers answer pings', () => {
   advanceHalfTicks(peer, 60, [12]);
   assert.ok(!hasLine(peer.trace, 'closes learner'));
   assert.deepEqual(peer.learners, [
-    { connection: 12, serverId: 2, isObserver: false, isVoter: true, serving: true, replicatedZxid: 0 },
+    {
+      connection: 12,
+      serverId: 2,
+      isObserver: false,
+      isVoter: true,
+      serving: true,
+      replicatedZxid: 0,
+      enforcesTenants: false,
+    },
   ]);
 });
 

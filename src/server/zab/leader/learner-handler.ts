@@ -32,6 +32,8 @@ export class LearnerHandler {
   /** Whether one COMMIT stands for all proposals up to its zxid. */
   isCommitCumulative = false;
   acceptsHeartbeats = false;
+  /** Undefined before its ACKEPOCH. */
+  enforcesTenants: boolean | undefined;
   /** Set while it serves and gets heartbeats. */
   link: LearnerLink | undefined;
   stage: LearnerStage = 'connected';

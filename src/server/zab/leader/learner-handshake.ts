@@ -14,6 +14,10 @@ import type { LearnerHandler } from './learner-handler.ts';
  * another packet or an invalid one.
  */
 
+/** Why a server may not be in an ensemble with tenants, and the remedy. */
+export const UNFIT_FOR_TENANTS =
+  'is Apache ZooKeeper, is an earlier release, or accepts session passwords without a secret; upgrade it, and set sessionPassword.secretFile without sessionPassword.apache';
+
 /** Reads FOLLOWERINFO or OBSERVERINFO, and records the learner's role and configuration version in its handler. */
 export function readLearnerInfo(
   handler: LearnerHandler,
@@ -55,7 +59,12 @@ export function readEpochAck(
   context: PeerContext,
 ): number {
   if (type !== PacketType.ackEpoch || data === null) throwViolation(`received packet type ${type} instead of ACKEPOCH`);
-  const { currentEpoch, snapshotZxid, acceptsCumulativeCommits, acceptsHeartbeats } = decodeEpochAck(data);
+  const { currentEpoch, snapshotZxid, acceptsCumulativeCommits, acceptsHeartbeats, enforcesTenants } =
+    decodeEpochAck(data);
+  handler.enforcesTenants = enforcesTenants === true;
+  if (!handler.enforcesTenants && context.config.tenants?.exist() === true) {
+    throwViolation(`the ensemble has tenants, and learner ${handler.serverId} ${UNFIT_FOR_TENANTS}`);
+  }
   context.fence.checkLearner(handler.serverId, dataEpoch(currentEpoch, zxid));
   handler.lastZxid = zxid;
   handler.snapshotZxid = snapshotZxid;

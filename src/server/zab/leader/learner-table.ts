@@ -184,9 +184,18 @@ export class LearnerTable {
 
   statuses(): readonly LearnerStatus[] {
     const statuses: LearnerStatus[] = [];
-    for (const { connection, serverId, isObserver, isVoter, stage, replicatedZxid, link } of this.#handlers.values()) {
+    for (const handler of this.#handlers.values()) {
+      const { connection, serverId, isObserver, isVoter, stage, replicatedZxid, link, enforcesTenants } = handler;
       if (serverId === undefined) continue;
-      const status = { connection, serverId, isObserver, isVoter, serving: stage === 'serving', replicatedZxid };
+      const status = {
+        connection,
+        serverId,
+        isObserver,
+        isVoter,
+        serving: stage === 'serving',
+        replicatedZxid,
+        enforcesTenants,
+      };
       statuses.push(link?.isLagging === true ? { ...status, isLagging: true } : status);
     }
     return statuses;

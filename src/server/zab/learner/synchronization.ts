@@ -163,7 +163,12 @@ export class Synchronization {
     const lastZxid = this.#isLogUsable ? history.lastLoggedZxid : NON_VOTING_ZXID;
     // An observer of Apache ZooKeeper needs the answer to a sync between the commits around it, also through its master.
     const acceptsCumulativeCommits = config.offersCumulativePackets === true && config.hasObserverMasters !== true;
-    const ack = { currentEpoch: this.#epochToReport, snapshotZxid, acceptsCumulativeCommits };
+    const ack = {
+      currentEpoch: this.#epochToReport,
+      snapshotZxid,
+      acceptsCumulativeCommits,
+      ...(config.tenants && { enforcesTenants: true as const }),
+    };
     this.#send(ackEpochPacket(lastZxid, this.#context.health.isEnabled ? { ...ack, acceptsHeartbeats: true } : ack));
   }
 

@@ -63,6 +63,7 @@ class StateBuilder implements SnapshotVisitor {
     if (!this.#hasRoot) throwCorrupt('it has no root');
     this.#state.tree.acls.purgeUnused();
     this.#state.quotas.rebuild();
+    this.#state.tenants.rebuild();
     return this.#state;
   }
 

@@ -1,0 +1,53 @@
+import assert from 'node:assert/strict';
+import { mkdtemp, rm, writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { after, test } from 'node:test';
+import { digestMd5Login } from '../../../client/sasl.ts';
+import { createTenant, deleteTenantWithData, readTenant } from '../../../client/tenants.ts';
+import { ZooKeeper } from '../../../client/zookeeper.ts';
+import { serverForTests, SUPER_USER } from './testing.ts';
+
+const secrets = await mkdtemp(join(tmpdir(), 'zabctl-secret-'));
+after(() => rm(secrets, { recursive: true }));
+await writeFile(join(secrets, 'secret'), 'the secret of the sessions');
+const { directory, address, zk, zabctl } = await serverForTests(`sessionPassword.secretFile=${secrets}/secret`);
+
+async function asSuper(...args: string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await zabctl(['--auth', SUPER_USER, ...args]);
+  assert.equal(exitCode, 0, stderr);
+  return stdout;
+}
+
+test('a tenant is created, exported, brought back and deleted', async (t) => {
+  const created = await asSuper('tenant', 'create', 'shop', '--znodes', '10', '-o', 'json');
+  const { root, user, password } = JSON.parse(created) as Record<'root' | 'user' | 'password', string>;
+  const shop = new ZooKeeper(`${address}${root}`, { sasl: digestMd5Login(user, password) });
+  t.after(() => shop.close());
+  const { stat } = await shop.create('/cart');
+  await shop.delete('/cart');
+  await asSuper('undo', '/', '--tenant', 'shop', '--from', directory, '--to', `0x${stat.czxid.toString(16)}`, '--yes');
+  assert.deepEqual((await shop.children('/')).children, ['cart']);
+  const [exported, listed] = await Promise.all([asSuper('export', '/', '--tenant', 'shop'), asSuper('tenant', 'list')]);
+  assert.match(exported, /"\/tenants\/shop"[^]*cart/);
+  assert.match(
+    listed,
+    /^shop {2}root: \/tenants\/shop {2}passwords: 1 {2}usage: znodes=2 .* connections=1 .*limits: znodes=10\n$/,
+  );
+  await shop.close();
+  await asSuper('tenant', 'delete', 'shop');
+  assert.deepEqual((await readTenant(zk, 'shop'))?.passwordHashes, []);
+  assert.notEqual(await zk.exists(`${root}/cart`), undefined);
+});
+
+test('a name or a root that is taken is rejected, and data is adopted and deleted only on request', async () => {
+  const create = (name: string, root: string, adopts = false) =>
+    createTenant(zk, name, { root, passwordHashes: [], limits: {} }, adopts);
+  for (const path of ['/old', '/old/a', '/old/a/b', '/old/c']) await zk.create(path);
+  await assert.rejects(create('old', '/old'), { code: 'ZK_TENANT_CONFLICT', message: /exists already; adopt/ });
+  await create('old', '/old', true);
+  await assert.rejects(create('old', '/other'), { code: 'ZK_TENANT_CONFLICT', message: /tenant old exists/ });
+  await assert.rejects(create('inner', '/old/a', true), { code: 'ZK_TENANT_CONFLICT', message: /overlaps/ });
+  await deleteTenantWithData(zk, (await readTenant(zk, 'old')) ?? assert.fail());
+  assert.deepEqual([await zk.exists('/old'), await readTenant(zk, 'old')], [undefined, undefined]);
+});

@@ -1,0 +1,157 @@
+import { equalsInConstantTime } from '../../../common/constant-time.ts';
+import type { ErrorCode } from '../../../common/error-codes.ts';
+import { formatSessionId } from '../../../common/session-id.ts';
+import { hashTenantPassword, type TenantUsage } from '../../../common/tenants.ts';
+import type { Database, Tenant } from '../../../state/database/types.ts';
+import { ReplyCode } from '../../../protocol/opcodes.ts';
+import type { SaslCrypto } from '../../../security/sasl/mechanism.ts';
+import { Boundary } from '../auth/boundary.ts';
+import type { CloseReason } from '../client-connection.ts';
+import type { TenantStatus } from '../member-status.ts';
+import { usersOf } from '../sessions/session-origins.ts';
+import { ConnectedTenant, REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
+import type { LimitLog } from './limit-log.ts';
+import type { RequestOrder } from './request-order.ts';
+
+/** A tenant whose password a client has proved. */
+export interface TenantLogin {
+  readonly name: string;
+  readonly passwordHash: string;
+}
+
+/** Which connections of this member belong to which tenant, and their limits for connections and watches. */
+export class TenantConnections {
+  readonly boundary: Boundary;
+  readonly #database: Database;
+  readonly #order: RequestOrder;
+  readonly #limitLog: LimitLog;
+  readonly #close: CloseClient;
+  /** Has an entry for each tenant of {@link #table}. */
+  readonly #byName = new Map<string, ConnectedTenant>();
+  #table: ReadonlyMap<string, Tenant> | undefined;
+
+  constructor(database: Database, order: RequestOrder, limitLog: LimitLog, close: CloseClient) {
+    this.boundary = new Boundary(database);
+    this.#database = database;
+    this.#order = order;
+    this.#limitLog = limitLog;
+    this.#close = close;
+  }
+
+  /** Follows a change of the table, and closes the connections whose password has ended. Returns whether there was a change. */
+  update(): boolean {
+    const table = this.#database.tenants.byName;
+    if (table === this.#table) return false;
+    this.#table = table;
+    for (const [name, tenant] of this.#byName) {
+      const record = table.get(name);
+      const hashes = record?.root === tenant.record.root ? record.passwordHashes : [];
+      for (const [client, hash] of tenant.connections) {
+        if (hashes.includes(hash)) continue;
+        const text = `the password with which the client has logged in as tenant ${name} is no longer valid`;
+        this.#close(client, { code: 'tenantLoginEnded', text });
+      }
+      if (record === undefined) this.#byName.delete(name);
+      else tenant.record = record;
+    }
+    for (const [name, record] of table)
+      if (!this.#byName.has(name)) this.#byName.set(name, new ConnectedTenant(record));
+    return true;
+  }
+
+  passwordHashesOf(name: string): readonly string[] {
+    return this.#database.tenants.byName.get(name)?.passwordHashes ?? [];
+  }
+
+  /** @param credentials `user:password` of the scheme `digest`. Undefined unless they are those of a tenant. */
+  verify(credentials: string, crypto: SaslCrypto): TenantLogin | undefined {
+    const [name = ''] = credentials.split(':', 1);
+    const given = hashTenantPassword(name, credentials.slice(name.length + 1), (bytes) => crypto.md5(bytes));
+    const passwordHash = this.passwordHashesOf(name).find((hash) => equalsInConstantTime(given, hash));
+    return passwordHash === undefined ? undefined : { name, passwordHash };
+  }
+
+  /** Confines a connection to a tenant for as long as it lasts. Returns why it has to be closed instead. */
+  join(client: Client, { name, passwordHash }: TenantLogin): CloseReason | undefined {
+    const tenant = this.#get(name);
+    if (tenant === undefined || (client.tenant ?? tenant) !== tenant) {
+      return { code: 'authenticationFailed', text: `the client has logged in as another tenant before ${name}` };
+    }
+    if (client.tenant === undefined) {
+      const { connections = Infinity } = tenant.record.limits;
+      if (tenant.connections.size >= connections) {
+        tenant.counts.connectionsRejected++;
+        const text = `tenant ${name} has reached its limit of ${connections} connections to this member: close some, or raise the limit`;
+        return { code: 'tooManyTenantConnections', text };
+      }
+      this.#order.joinTenant(client, tenant);
+      tenant.watchesAtMost += this.#database.watches.pathCountOf(client.id);
+    }
+    tenant.connections.set(client, passwordHash);
+    return undefined;
+  }
+
+  /** Checks a request at the boundary. Returns `ok`, or the code of its reply. */
+  check(client: Client, type: number, frame: Uint8Array): number {
+    const code = this.boundary.check(client, type, frame, REQUEST_HEADER_BYTES);
+    if (code !== ReplyCode.noAuth) return code;
+    if (client.tenant !== undefined) client.tenant.counts.requestsDenied++;
+    const message =
+      'a request fails with NoAuth because it crosses the boundary of a tenant: check the login and the chroot of the client';
+    this.#limitLog.report(`boundary ${client.tenant?.record.name ?? ''}`.trim(), message, {
+      code: 'ZK_TENANT_BOUNDARY' satisfies ErrorCode,
+      address: client.address,
+      session: formatSessionId(client.sessionId),
+      users: usersOf(client.identities),
+      type,
+    });
+    return code;
+  }
+
+  /** Whether a tenant may watch another path on this member, with `factor` times its limit. */
+  reserveWatch(tenant: ConnectedTenant, factor: number): boolean {
+    const { name, limits } = tenant.record;
+    const limit = (limits.watches ?? Infinity) * factor;
+    if (tenant.watchesAtMost >= limit) tenant.watchesAtMost = this.#countWatches(tenant);
+    if (tenant.watchesAtMost < limit) {
+      tenant.watchesAtMost++;
+      return true;
+    }
+    tenant.counts.watchesRejected++;
+    const message = 'a tenant has reached its limit of watches on this member: remove watches, or raise the limit';
+    const code = 'ZK_TENANT_LIMIT' satisfies ErrorCode;
+    this.#limitLog.report(`watches ${name}`, message, { code, tenant: name, limit: limits.watches });
+    return false;
+  }
+
+  usageOf(name: string): TenantUsage | undefined {
+    const record = this.#database.tenants.byName.get(name);
+    const tenant = this.#byName.get(name);
+    const watches = tenant === undefined ? 0 : this.#countWatches(tenant);
+    return record && { ...record.usage, connections: tenant?.connections.size ?? 0, watches };
+  }
+
+  /** Counts a write that this member has rejected as the leader. */
+  noteRejectedWrite(name: string): void {
+    const tenant = this.#byName.get(name);
+    if (tenant !== undefined) tenant.counts.writesRejected++;
+  }
+
+  list(): TenantStatus[] {
+    return [...this.#byName].flatMap(([name, { record, counts }]) => {
+      const usage = this.usageOf(name);
+      return usage === undefined ? [] : [{ name, limits: record.limits, usage, counts }];
+    });
+  }
+
+  #get(name: string): ConnectedTenant | undefined {
+    this.update();
+    return this.#byName.get(name);
+  }
+
+  #countWatches({ connections }: ConnectedTenant): number {
+    let count = 0;
+    for (const { id } of connections.keys()) count += this.#database.watches.pathCountOf(id);
+    return count;
+  }
+}
