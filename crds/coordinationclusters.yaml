@@ -3677,8 +3677,7 @@ spec:
                       type: string
                       maxLength: 4096
                 clusterDomain:
-                  default: cluster.local
-                  description: "The DNS domain of the Kubernetes cluster. It is part of the addresses of the members, and cannot be changed once the ensemble is formed. Default: cluster.local."
+                  description: "The DNS domain of the Kubernetes cluster. It is part of the addresses of the members, and cannot be changed once the ensemble is formed. Default: the domain that the operator detects in its own pod, which status.clusterDomain shows."
                   x-kubernetes-validations:
                     - rule: self.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$')
                       message: clusterDomain must be a DNS domain such as cluster.local
@@ -4693,6 +4692,10 @@ spec:
                 version:
                   description: The version of the leader's server.
                   type: string
+                clusterDomain:
+                  description: "The DNS domain in the addresses of the members: spec.clusterDomain, or the one that was detected."
+                  type: string
+                  maxLength: 200
                 unsupportedImage:
                   description: An image that members have run and that is too old for this operator. It is refused as spec.image.
                   type: string
@@ -5626,8 +5629,8 @@ spec:
             - rule: "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed' || has(self.spec.storage.storageClassName) == has(oldSelf.spec.storage.storageClassName) && (!has(self.spec.storage.storageClassName) || self.spec.storage.storageClassName == oldSelf.spec.storage.storageClassName)"
               message: "storage.storageClassName cannot be changed: existing volumes stay in their class; create a new cluster for another one"
               fieldPath: .spec.storage.storageClassName
-            - rule: "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed' || self.spec.clusterDomain == oldSelf.spec.clusterDomain"
-              message: "clusterDomain cannot be changed: it is part of the addresses of the members; create a new cluster"
+            - rule: "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed' || (has(self.spec.clusterDomain) ? self.spec.clusterDomain : has(self.status.clusterDomain) ? self.status.clusterDomain : 'cluster.local') == (has(oldSelf.spec.clusterDomain) ? oldSelf.spec.clusterDomain : has(self.status.clusterDomain) ? self.status.clusterDomain : 'cluster.local')"
+              message: "clusterDomain cannot be changed: it is part of the addresses of the members; keep the value of status.clusterDomain, or create a new cluster"
               fieldPath: .spec.clusterDomain
             - rule: "!has(oldSelf.spec.storage.transactionLog) || has(self.spec.storage.transactionLog)"
               message: "storage.transactionLog cannot be removed: its volumes have the newest writes; restore a backup into a new cluster"
@@ -5677,7 +5680,7 @@ spec:
             - rule: self.spec.?bootstrap.?takeOver.?statefulSet.orValue('') != self.metadata.name
               message: "the cluster needs another name than the StatefulSet that it takes over: both exist at the same time"
               fieldPath: .spec.bootstrap
-            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue() || self.spec.?bootstrap.?takeOver.?goal.orValue('') != '' && (!has(oldSelf.spec.bootstrap.takeOver.statefulSet) || has(self.spec.bootstrap.takeOver.statefulSet) && self.spec.bootstrap.takeOver.statefulSet == oldSelf.spec.bootstrap.takeOver.statefulSet) && (!has(oldSelf.spec.bootstrap.takeOver.servers) || has(self.spec.bootstrap.takeOver.servers) && self.spec.bootstrap.takeOver.servers == oldSelf.spec.bootstrap.takeOver.servers) && self.spec.clusterDomain == oldSelf.spec.clusterDomain"
+            - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue() || self.spec.?bootstrap.?takeOver.?goal.orValue('') != '' && (!has(oldSelf.spec.bootstrap.takeOver.statefulSet) || has(self.spec.bootstrap.takeOver.statefulSet) && self.spec.bootstrap.takeOver.statefulSet == oldSelf.spec.bootstrap.takeOver.statefulSet) && (!has(oldSelf.spec.bootstrap.takeOver.servers) || has(self.spec.bootstrap.takeOver.servers) && self.spec.bootstrap.takeOver.servers == oldSelf.spec.bootstrap.takeOver.servers) && (has(self.spec.clusterDomain) ? self.spec.clusterDomain : has(self.status.clusterDomain) ? self.status.clusterDomain : 'cluster.local') == (has(oldSelf.spec.clusterDomain) ? oldSelf.spec.clusterDomain : has(self.status.clusterDomain) ? self.status.clusterDomain : 'cluster.local')"
               message: "the source and clusterDomain cannot be changed during a take-over: set goal to Revert first"
               fieldPath: .spec.bootstrap
             - rule: "!has(self.status) || !has(self.status.takeOver) || self.status.takeOver.stage == 'Reverted' || !oldSelf.spec.?bootstrap.?takeOver.hasValue() || self.status.takeOver.stage == 'Completed' && !self.spec.?bootstrap.?takeOver.hasValue() || !(self.status.takeOver.stage in ['Moving', 'Retiring', 'Securing', 'Completed']) || self.spec.?bootstrap.?takeOver.?goal.orValue('') == 'Complete'"

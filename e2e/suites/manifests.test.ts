@@ -95,3 +95,31 @@ test('the API server rejects changes of fields that cannot change once the ensem
   ];
   for (const [spec, message] of changes) await assert.rejects(apply(cluster.manifest(spec)), message);
 });
+
+test('the detected DNS domain is recorded, and the manifest may name only that one', async () => {
+  const run = (...args: string[]): Promise<string> => kubectl(['-n', cluster.namespace, ...args]);
+  const patch = (change: object, ...options: string[]): Promise<string> =>
+    run('patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify(change), ...options);
+  const setDomain = (clusterDomain: string | null): Promise<string> => patch({ spec: { clusterDomain } });
+  const domains = (): Promise<string> =>
+    run('get', 'cc', cluster.name, '-o', 'jsonpath={.spec.clusterDomain}/{.status.clusterDomain}');
+  const podUids = (): Promise<string> => run('get', 'pods', '-o', 'jsonpath={.items[*].metadata.uid}');
+  const uids = await podUids();
+  assert.equal(await domains(), '/cluster.local');
+
+  // Earlier releases stored the default in the manifest.
+  await setDomain('cluster.local');
+  await assert.rejects(setDomain('example.org'), /clusterDomain cannot be changed/);
+  await setDomain(null);
+  await cluster.waitUntilReady();
+  assert.equal(await podUids(), uids);
+
+  // The cluster as another Kubernetes cluster would have recorded it. The pause keeps the members as they are.
+  await patch({ spec: { paused: true } });
+  await cluster.waitForCondition('Ready', { reason: 'Paused' });
+  await patch({ status: { clusterDomain: 'corp.example' } }, '--subresource=status');
+  await assert.rejects(setDomain('cluster.local'), /keep the value of status\.clusterDomain/);
+  await setDomain('corp.example');
+  await setDomain(null);
+  assert.equal(await domains(), '/corp.example');
+});

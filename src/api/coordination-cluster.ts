@@ -2,6 +2,7 @@ import { z } from 'zod';
 import { archiveSpec, archiveStatus } from './archive.ts';
 import { bootstrap } from './bootstrap.ts';
 import { rule, validated } from './cel.ts';
+import { clusterDomain } from './cluster-domain.ts';
 import { conditionList, uniqueItems, objectName, quantity, timestamp } from './common-schemas.ts';
 import { clientAuthentication, listeners } from './listeners.ts';
 import { maintenanceWindow, pendingUpdateStatus } from './maintenance.ts';
@@ -40,9 +41,6 @@ export const SERVER_ID_MAX = 254;
 
 /** Pod names consist of this name, an ordinal and a revision hash, and must fit into a DNS label of 63 characters. */
 export const CLUSTER_NAME_LENGTH_MAX = 40;
-
-/** A member's address is `<cluster>-observer-<3 digits>.<cluster>-peers.<namespace>.svc.<domain>`, with up to 63 characters of namespace. */
-const CLUSTER_DOMAIN_LENGTH_MAX = 84;
 
 const replicas = z
   .int()
@@ -220,25 +218,7 @@ export const coordinationClusterSpec = z.object({
   podAnnotations,
   ...podExtensions,
   jobs: jobsSpec,
-  clusterDomain: z
-    .string()
-    .max(200)
-    .default('cluster.local')
-    .describe(
-      'The DNS domain of the Kubernetes cluster. It is part of the addresses of the members, and cannot be changed once the ensemble is formed.',
-    )
-    .meta(
-      validated(
-        rule(
-          "self.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$')",
-          'clusterDomain must be a DNS domain such as cluster.local',
-        ),
-        rule(
-          `size(self) <= ${CLUSTER_DOMAIN_LENGTH_MAX}`,
-          `clusterDomain must have ${CLUSTER_DOMAIN_LENGTH_MAX} characters or fewer: the addresses of members end with it, and DNS has no names of more than 253`,
-        ),
-      ),
-    ),
+  clusterDomain,
   hibernated: z
     .boolean()
     .default(false)
@@ -363,6 +343,11 @@ export const coordinationClusterStatus = z
     selector: z.string().optional().describe("The label selector of the members' pods, for the scale subresource."),
     leader: z.string().optional().describe('The pod of the leader.'),
     version: z.string().optional().describe("The version of the leader's server."),
+    clusterDomain: z
+      .string()
+      .max(200)
+      .optional()
+      .describe('The DNS domain in the addresses of the members: spec.clusterDomain, or the one that was detected.'),
     unsupportedImage: z
       .string()
       .optional()
@@ -451,7 +436,7 @@ const validatedParts = z.object({
 });
 
 /** Fields that cannot be derived again from what is observed. */
-const PERMANENT_FIELDS = ['bootstrap', 'membership', 'takeOver', 'recovery', 'replacements'] as const;
+const PERMANENT_FIELDS = ['bootstrap', 'membership', 'takeOver', 'recovery', 'replacements', 'clusterDomain'] as const;
 
 /** One of {@link PERMANENT_FIELDS}. */
 export type PermanentField = (typeof PERMANENT_FIELDS)[number];

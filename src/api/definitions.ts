@@ -1,4 +1,5 @@
 import { rule } from './cel.ts';
+import { KEEPS_CLUSTER_DOMAIN } from './cluster-domain.ts';
 import {
   CLUSTER_NAME_LENGTH_MAX,
   COORDINATION_CLUSTER,
@@ -77,8 +78,8 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
         '.spec.storage.storageClassName',
       ),
       rule(
-        `${NOT_FORMED} || self.spec.clusterDomain == oldSelf.spec.clusterDomain`,
-        'clusterDomain cannot be changed: it is part of the addresses of the members; create a new cluster',
+        `${NOT_FORMED} || ${KEEPS_CLUSTER_DOMAIN}`,
+        'clusterDomain cannot be changed: it is part of the addresses of the members; keep the value of status.clusterDomain, or create a new cluster',
         '.spec.clusterDomain',
       ),
       rule(

@@ -4,7 +4,7 @@ export const EVENT_REASONS = {
   ClientsRedirected:
     'A member does not answer, although Kubernetes counts its pod as ready, for instance because its node is frozen. The client Service forwards only to the others until it answers again; then a second Event says so.',
   ClusterDomainDiffers:
-    "spec.clusterDomain is not the DNS domain of the operator's pod. If the members do not find each other, correct it.",
+    "spec.clusterDomain is not the DNS domain of the operator's pod. If the members do not find each other, remove the field, and the operator uses the domain of its pod.",
   GreedyClient:
     'A member slows clients that take more than their share. See the runbook of the alert ZabkeeperGreedyClient.',
   LeaderChanged: 'Another member leads the ensemble.',

@@ -1,5 +1,6 @@
 import { z } from 'zod';
 import { celList, exactlyOneOf, rule, validated, type ValidationRule } from './cel.ts';
+import { KEEPS_CLUSTER_DOMAIN } from './cluster-domain.ts';
 import { objectName, timestamp } from './common-schemas.ts';
 import { DEFAULT_CLIENT_PORT } from './ports.ts';
 
@@ -253,7 +254,7 @@ export const TAKE_OVER_RULES: readonly ValidationRule[] = [
     '.spec.bootstrap',
   ),
   rule(
-    `${NOT_ACTIVE} || ${GOAL} != '' && ${unchanged('statefulSet')} && ${unchanged('servers')} && self.spec.clusterDomain == oldSelf.spec.clusterDomain`,
+    `${NOT_ACTIVE} || ${GOAL} != '' && ${unchanged('statefulSet')} && ${unchanged('servers')} && ${KEEPS_CLUSTER_DOMAIN}`,
     'the source and clusterDomain cannot be changed during a take-over: set goal to Revert first',
     '.spec.bootstrap',
   ),

@@ -1,3 +1,4 @@
+import { DEFAULT_CLUSTER_DOMAIN } from '../../api/cluster-domain.ts';
 import { OBSERVERS_MAX, VOTERS_MAX, type CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../api/objects.ts';
 import type { Listener } from '../../api/listeners.ts';
@@ -182,7 +183,12 @@ export function namespaceOf({ metadata }: Pick<KubeObject, 'metadata'>): string 
 
 /** The DNS name of a member. */
 export function memberAddress(cluster: CoordinationCluster, podName: string): string {
-  return `${podName}.${peerServiceName(cluster)}.${namespaceOf(cluster)}.svc.${cluster.spec.clusterDomain}`;
+  return `${podName}.${peerServiceName(cluster)}.${namespaceOf(cluster)}.svc.${clusterDomainOf(cluster)}`;
+}
+
+/** The DNS domain of the Kubernetes cluster, as the members use it. */
+export function clusterDomainOf({ spec, status }: CoordinationCluster): string {
+  return spec.clusterDomain ?? status?.clusterDomain ?? DEFAULT_CLUSTER_DOMAIN;
 }
 
 /** The identity of a member. Its ordinal, pod name, volume claim and server id never change. */

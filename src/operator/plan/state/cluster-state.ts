@@ -18,6 +18,7 @@ import { isTerminating } from '../shared/objects.ts';
 import { isOfEarlierCluster, isOrphaned, isOwnedBy } from '../shared/ownership.ts';
 import { planCertificates, type CertificatePlan } from '../tls/certificates.ts';
 import { bootstrapChange, decideBootstrap, voterClaims, type BootstrapDecision } from './bootstrap-decision.ts';
+import { withClusterDomain } from './cluster-domain.ts';
 import { observeMembers, reportedMembers, type Member, type Members } from './members.ts';
 import type { Membership } from './membership.ts';
 import { operatorIdentity, pendingUpdate } from './pending-update.ts';
@@ -49,7 +50,7 @@ import { separateSetAside } from './wanted-members.ts';
 /** Everything that the duties decide on, derived once from the manifest and from what was observed. */
 export interface ClusterState extends Members {
   readonly stage: Stage;
-  /** In the stages of a take-over, with TLS turned off. */
+  /** With the DNS domain in use. In the stages of a take-over, with TLS turned off. */
   readonly cluster: CoordinationCluster;
   readonly observed: Observed;
   /** The replaced members that have left the configuration and have a pod. They are missing in `members`. */
@@ -133,7 +134,8 @@ export function isIn<S extends Stage>(state: ClusterState, stages: readonly S[])
 }
 
 /** The first part of the plan. */
-export function deriveState(resource: CoordinationCluster, all: Observed, settings: PlanSettings): ClusterState {
+export function deriveState(stored: CoordinationCluster, all: Observed, settings: PlanSettings): ClusterState {
+  const resource = withClusterDomain(stored, settings.clusterDomain);
   const stage = stageOf(resource);
   const { observed, foreignObserverSet } = separateForeignSet(resource, all);
   const source = isOneOf(TAKE_OVER_STAGES, stage) ? deriveSource(resource, observed) : undefined;

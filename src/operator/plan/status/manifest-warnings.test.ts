@@ -24,9 +24,9 @@ test('a clusterDomain other than that of the operator gets a warning with the ri
     clusterDomain: 'corp.example',
   };
   const plan = (cluster: FakeCluster): Plan => planCluster(cluster.resource, cluster.observe(), settings);
-  const { events, status } = plan(new FakeCluster());
-  assert.match(events[0]?.message ?? '', /^spec\.clusterDomain is cluster\.local, .* set it to corp\.example$/);
-  assert.match(status?.message ?? '', /set it to corp\.example$/);
-  for (const cluster of [new FakeCluster({ clusterDomain: 'corp.example' }), readyCluster()])
+  const { events, status } = plan(new FakeCluster({ clusterDomain: 'cluster.local' }));
+  assert.match(events[0]?.message ?? '', /^The members use the DNS domain cluster\.local, .* to corp\.example$/);
+  assert.match(status?.message ?? '', /set spec\.clusterDomain to corp\.example$/);
+  for (const cluster of [new FakeCluster({ clusterDomain: 'corp.example' }), new FakeCluster(), readyCluster()])
     assert.doesNotMatch(JSON.stringify([plan(cluster).events, plan(cluster).status]), /spec\.clusterDomain/);
 });

@@ -1,5 +1,6 @@
 import type { PlannedEvent } from '../model/report.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { FORMED_STAGES, isOneOf } from '../state/stage.ts';
 
 /** Warnings about a valid manifest that is probably not what its author wants. Events expire, so the condition Accepted has them too. */
 export function manifestWarnings(state: ClusterState): readonly PlannedEvent[] {
@@ -17,6 +18,7 @@ export function manifestWarnings(state: ClusterState): readonly PlannedEvent[] {
 
 /** Why the members may not find each other. Once they have, the domain works, and cannot be changed. */
 export function explainClusterDomain({ cluster: { spec }, stage, operatorDomain }: ClusterState): string | undefined {
-  if (stage === 'Running' || operatorDomain === undefined || operatorDomain === spec.clusterDomain) return undefined;
-  return `spec.clusterDomain is ${spec.clusterDomain}, but pods here have the DNS domain ${operatorDomain}. If the members do not find each other, set it to ${operatorDomain}`;
+  if (isOneOf(FORMED_STAGES, stage) || operatorDomain === undefined || operatorDomain === spec.clusterDomain)
+    return undefined;
+  return `The members use the DNS domain ${spec.clusterDomain}, but the operator's pod has the domain ${operatorDomain}. If the members do not find each other, set spec.clusterDomain to ${operatorDomain}`;
 }

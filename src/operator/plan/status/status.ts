@@ -65,6 +65,7 @@ export function clusterStatus(
     takeOver: takeOverRecord(cluster),
     recovery: recoveryRecord(cluster),
     replacements: previous?.replacements,
+    clusterDomain: cluster.spec.clusterDomain,
   };
   const next = mergeFields([summary, ...contributions, permanent]);
   return previous !== undefined && isUnchanged(previous, next, now) ? previous : next;

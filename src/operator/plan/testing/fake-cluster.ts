@@ -48,6 +48,8 @@ export class FakeCluster extends FaultyCluster {
   readonly requests: MemberRequest[] = [];
   /** The image that came with the operator. */
   operatorImage = 'zabkeeper:test';
+  /** The DNS domain that the operator has detected. */
+  operatorDomain: string | undefined;
   /** Stands for the key from which the operator derives secrets. */
   operatorKey = 'the first key';
   /** What the installer allows. */
@@ -207,6 +209,7 @@ export class FakeCluster extends FaultyCluster {
     return planCluster(this.resource, observed, {
       defaultImage: this.operatorImage,
       operatorNamespace: 'zabkeeper-system',
+      clusterDomain: this.operatorDomain,
       restrictions: this.restrictions,
     });
   }

@@ -3,7 +3,7 @@ import type { Listener } from '../../../api/listeners.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { ownedMetadata, type Ensemble } from '../ensemble.ts';
 import type { ConfigMap } from '../kubernetes.ts';
-import { clientServiceName, memberSlots, namespaceOf } from '../names.ts';
+import { clientServiceName, clusterDomainOf, memberSlots, namespaceOf } from '../names.ts';
 import { externalAddress, externalEndpoints } from './external-services.ts';
 
 /**
@@ -36,5 +36,5 @@ export function connectionDetails(
 }
 
 function connectString(cluster: CoordinationCluster, { port }: Listener): string {
-  return `${clientServiceName(cluster)}.${namespaceOf(cluster)}.svc.${cluster.spec.clusterDomain}:${port}`;
+  return `${clientServiceName(cluster)}.${namespaceOf(cluster)}.svc.${clusterDomainOf(cluster)}:${port}`;
 }

@@ -1,6 +1,6 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { advertisedTlsHosts } from '../listeners/external-services.ts';
-import { allMemberSlots, clientServiceName, memberAddress, namespaceOf } from '../names.ts';
+import { allMemberSlots, clientServiceName, clusterDomainOf, memberAddress, namespaceOf } from '../names.ts';
 
 /** What certificates are for: members among each other, clients of the admin port, and the client ports. */
 export const PURPOSES = ['members', 'admin', 'server'] as const;
@@ -49,12 +49,12 @@ export function identities(cluster: CoordinationCluster): Identity[] {
 
 /** The name that opens the admin port. The CA alone is not enough, because an issuer may sign for other workloads too. */
 export function adminName(cluster: CoordinationCluster): string {
-  return `${cluster.metadata.name}-admin.${namespaceOf(cluster)}.svc.${cluster.spec.clusterDomain}`;
+  return `${cluster.metadata.name}-admin.${namespaceOf(cluster)}.svc.${clusterDomainOf(cluster)}`;
 }
 
 /** The names and addresses by which clients reach members. */
 function serverNames(cluster: CoordinationCluster): string[] {
-  const labels = [clientServiceName(cluster), namespaceOf(cluster), 'svc', cluster.spec.clusterDomain];
+  const labels = [clientServiceName(cluster), namespaceOf(cluster), 'svc', clusterDomainOf(cluster)];
   return [
     ...labels.map((_, index) => labels.slice(0, index + 1).join('.')),
     memberAddress(cluster, '*'),
