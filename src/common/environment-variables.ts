@@ -25,6 +25,9 @@ export const REJECT_LINKS_VARIABLE = 'ZABKEEPER_REJECT_LINKS';
 /** `true` lets a member that cannot read its files rename them, and synchronize from the leader. */
 export const REBUILD_VARIABLE = 'ZABKEEPER_REBUILD';
 
+/** The mount paths of a member's volumes, separated by colons. If none has a file `myid`, the member takes its id from zoo.cfg. */
+export const VOLUMES_VARIABLE = 'ZABKEEPER_VOLUMES';
+
 /** The client port of this host that zabctl connects to without `--server`. */
 export const CLIENT_PORT_VARIABLE = 'ZABCTL_CLIENT_PORT';
 

@@ -1,4 +1,5 @@
 import { existsSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { parseArgs } from 'node:util';
 import {
   hasImageVariables,
@@ -7,6 +8,7 @@ import {
   REJECT_LINKS_VARIABLE,
   STOP_DELAY_VARIABLE,
   TIMELINE_EPOCH_VARIABLE,
+  VOLUMES_VARIABLE,
 } from '../common/environment-variables.ts';
 import { SERVER_EXIT_CODES } from '../common/exit-codes.ts';
 import { CodedError } from '../common/errors.ts';
@@ -28,6 +30,7 @@ import { prepareDirectories, readServerId, rejectLinks } from './net/data-direct
 import { applyDynamicConfiguration } from './net/dynamic-configuration.ts';
 import { AuditLog } from './net/audit/audit-log.ts';
 import { createLogs } from './net/logger.ts';
+import { restoreServerId } from './net/lost-server-id.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
@@ -135,15 +138,18 @@ async function main(): Promise<void> {
   if (process.env[REJECT_LINKS_VARIABLE] === 'true') rejectLinks(configured);
   const timelineEpoch = await prepareTimeline(configured, parseTimelineEpoch(process.env[TIMELINE_EPOCH_VARIABLE]));
   await prepareSeparateLog(configured, flags['move-log']);
+  if (process.env[REBUILD_VARIABLE] === 'true') rebuildable = configured;
   prepareDirectories(configured);
   const idConflict = image && initializeVolume(image);
-  const id = readServerId(configured.dataDir, flags['my-id-from-hostname']);
+  const storedId = readServerId(configured.dataDir, flags['my-id-from-hostname']);
+  const volumes = process.env[VOLUMES_VARIABLE];
+  const id = storedId ?? (volumes ? restoreServerId(configured, volumes.split(':'), hostname()) : undefined);
   const { config, own } = applyDynamicConfiguration(configured, id, file);
-  if (process.env[REBUILD_VARIABLE] === 'true') rebuildable = config;
   const { logger, writeAudit } = createLogs(process.env['LOG_LEVEL'] || (image?.logLevel ?? 'info'), own.id);
   if (config.auditEnabled) auditLog = new AuditLog(writeAudit);
   for (const warning of warnings) logger.warn(warning);
   if (idConflict !== undefined) logger.warn(idConflict);
+  if (id !== storedId) logger.warn('myid was lost with the volume and is restored; synchronizing from the leader');
   const isBootstrapped = isMarkedBootstrapped(process.env);
   const denial = initialize ? permitBootstrap(config, isBootstrapped) : undefined;
   if (denial !== undefined) logger.warn(denial);

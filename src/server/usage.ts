@@ -5,6 +5,7 @@ import {
   REJECT_LINKS_VARIABLE,
   STOP_DELAY_VARIABLE,
   TIMELINE_EPOCH_VARIABLE,
+  VOLUMES_VARIABLE,
 } from '../common/environment-variables.ts';
 
 const VARIABLES: Readonly<Record<string, string>> = {
@@ -14,6 +15,7 @@ const VARIABLES: Readonly<Record<string, string>> = {
   [STOP_DELAY_VARIABLE]: 'how long to serve after SIGTERM (default 0)',
   [REJECT_LINKS_VARIABLE]: 'true: no symbolic links in the data directories',
   [REBUILD_VARIABLE]: 'true: set unreadable files aside (needs db.autocreate=false)',
+  [VOLUMES_VARIABLE]: 'DIR:DIR: if none has myid, find the id by the host name (needs db.autocreate=false)',
   JVMFLAGS: 'settings as -Dzookeeper.KEY=VALUE, as for Java',
   SERVER_JVMFLAGS: 'the same',
   'ZOO_*': "without <zoo.cfg>: as in ZooKeeper's images",

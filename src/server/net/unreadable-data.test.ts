@@ -10,19 +10,22 @@ import { SERVER_EXIT_CODES } from '../../common/exit-codes.ts';
 import { freePorts } from '../../common/testing/free-ports.ts';
 import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import { until } from '../../common/testing/until.ts';
+import { MEMBER_FILE } from '../../state/storage/formats/file-names.ts';
 
 const PROGRAM = fileURLToPath(new URL('../../zabkeeper.ts', import.meta.url));
 
-/** Starts one member of three, with a damaged snapshot. */
-async function startDamaged(t: TestContext, rebuild: string, autocreate: boolean) {
+/** Starts one member of three, with a damaged snapshot. @param hasLostLog Its log has a volume of its own, which is empty. */
+async function startDamaged(t: TestContext, rebuild: string, autocreate: boolean, hasLostLog = false) {
   const dataDir = await temporaryDirectory(t);
   mkdirSync(join(dataDir, 'version-2'));
   const files = { myid: '1', 'version-2/currentEpoch': '1', 'version-2/snapshot.100000001': 'damaged' };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dataDir, name), text);
+  if (hasLostLog) writeFileSync(join(dataDir, MEMBER_FILE), '');
   const [clientPort, ...ports] = await freePorts(7);
   const servers = [1, 2, 3].map((id) => `server.${id}=127.0.0.1:${ports.pop()}:${ports.pop()}`);
   const settings = {
     dataDir,
+    dataLogDir: hasLostLog ? await temporaryDirectory(t) : dataDir,
     clientPort,
     clientPortAddress: '127.0.0.1',
     initLimit: 10,
@@ -41,8 +44,8 @@ async function startDamaged(t: TestContext, rebuild: string, autocreate: boolean
   return { dataDir, child, exit, output: () => output };
 }
 
-test('on request, a member keeps its unreadable files under another name, and runs without a vote', async (t) => {
-  const { dataDir, child, exit, output } = await startDamaged(t, 'true', false);
+async function assertRebuilds(t: TestContext, hasLostLog: boolean): Promise<void> {
+  const { dataDir, child, exit, output } = await startDamaged(t, 'true', false, hasLostLog);
   try {
     await until('the server listens or has ended', () => output().includes('"listening"') || child.exitCode !== null);
     assert.equal(child.exitCode, null, output());
@@ -53,7 +56,12 @@ test('on request, a member keeps its unreadable files under another name, and ru
   const kept = readdirSync(dataDir).find((name) => name.startsWith('unreadable.')) ?? '';
   assert.ok(existsSync(join(dataDir, kept, 'snapshot.100000001')));
   assert.ok(!existsSync(join(dataDir, 'version-2', 'currentEpoch')));
-});
+}
+
+test('on request, a member keeps its unreadable files under another name, and runs without a vote', (t) =>
+  assertRebuilds(t, false));
+
+test('the request also rebuilds a member that has lost the volume of its log', (t) => assertRebuilds(t, true));
 
 test('the files stay without the request, and on a member that would vote with an empty disk', async (t) => {
   for (const { dataDir, exit } of await Promise.all([startDamaged(t, '', false), startDamaged(t, 'true', true)])) {

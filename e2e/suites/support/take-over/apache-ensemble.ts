@@ -8,7 +8,7 @@ export const APACHE_IMAGE = 'zabkeeper-e2e-apache:dev';
 export const SOURCE_PODS = ['zookeeper-0', 'zookeeper-1', 'zookeeper-2'];
 
 /** Not the default, so that the ids do not follow from the names of the pods. */
-const MIN_SERVER_ID = 4;
+export const MIN_SERVER_ID = 4;
 
 const labels = {
   'app.kubernetes.io/name': 'zookeeper',

@@ -8,6 +8,7 @@ const STEPS = {
   Trial: ['migrate/statefulset.md', 'Trial'],
   Logins: ['migrate/statefulset.md', 'Logins'],
   'Pause or go back': ['migrate/statefulset.md', 'Pause or go back'],
+  'If a pod loses its volume': ['migrate/statefulset.md', 'If a pod loses its volume'],
   Complete: ['migrate/statefulset.md', 'Complete'],
   'Clean up': ['migrate/statefulset.md', 'Clean up'],
   'An ensemble elsewhere': ['migrate/elsewhere.md', 'Start'],

@@ -1,7 +1,7 @@
 import type { ObjectMeta } from '../../../api/objects.ts';
 import type { SourceLayout, TakeOverStatus } from '../../../api/take-over.ts';
 import { CONFIGURABLE_KEYS, KEYS_WITH_A_FIELD, SUPER_DIGEST_KEY } from '../../../api/zoo-cfg-keys.ts';
-import { REBUILD_VARIABLE, STOP_DELAY_VARIABLE } from '../../../common/environment-variables.ts';
+import { REBUILD_VARIABLE, STOP_DELAY_VARIABLE, VOLUMES_VARIABLE } from '../../../common/environment-variables.ts';
 import type { Ensemble } from '../ensemble.ts';
 import { fingerprint } from '../fingerprint.ts';
 import type { ConfigMap, Probe } from '../kubernetes.ts';
@@ -123,14 +123,16 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
     mountFiles(replacementSecurity(cluster, layout).files),
     ...(sourceCredentials(cluster).quorumTls === undefined ? [] : [memberCaMount(cluster)]),
   ];
+  const persistent = persistentMounts(source, predecessor);
   const successor = {
     ...server,
     // With another name, `kubectl apply` of the old manifest would add a second server on the same volume.
     name,
-    // The id comes from the file myid. So a server does not start in a directory that was detected wrongly.
+    // The id comes from the file myid, unless no volume has one. So a server does not start in a directory that was detected wrongly.
     args: ['server', `${CONFIG_DIRECTORY}/zoo.cfg`],
     env: [
       { name: STOP_DELAY_VARIABLE, value: String(STOP_DELAY_MS) },
+      { name: VOLUMES_VARIABLE, value: persistent.map(({ mountPath }) => mountPath).join(':') },
       {
         name: REBUILD_VARIABLE,
         valueFrom: { fieldRef: { fieldPath: `metadata.annotations['${REBUILD_ANNOTATION}']` } },
@@ -147,7 +149,7 @@ function podSpec(ensemble: Ensemble, source: SourceSet, layout: SourceLayout, co
       runAsNonRoot: runAsUser !== 0,
     },
     volumeMounts: [
-      ...persistentMounts(source, predecessor),
+      ...persistent,
       ...credentialMounts(cluster),
       { name: CONFIG_VOLUME, mountPath: CONFIG_DIRECTORY },
       ...secrets.flatMap(({ volumeMounts }) => volumeMounts),
