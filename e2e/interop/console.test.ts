@@ -162,7 +162,10 @@ describe('zabkeeper', () => {
     const cardOf = ({ clientPort }: Member) => marked.card(`:${clientPort}`);
     await marked.open('');
     await marked.shows(/Degraded .*2 of 3 members serve/);
-    await marked.shows(/follower sick it replied 900 ms late\. It has shed its clients.* Lag \d/, cardOf(sick));
+    await marked.shows(
+      /follower sick it replied 900 ms late\. The member has disconnected its clients.* Lag \d/,
+      cardOf(sick),
+    );
     await marked.shows(
       /follower diverged On .*UTC, .*at zxid 0x5, server 1 has hash a1, server 2 has hash b2/,
       cardOf(diverged),

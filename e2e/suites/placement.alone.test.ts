@@ -91,7 +91,7 @@ test('Kubernetes gets the hints that keep clients in their zone', async () => {
 test('a new operator restarts no member until the maintenance window opens', async () => {
   const uids = await podUids();
   await changeOperator('set', 'env', `SERVER_IMAGE=${PREVIOUS_IMAGE}`);
-  await cluster.waitForCondition('Updated', { reason: 'UpdateScheduled', message: /It opens at 2\d{3}-/ });
+  await cluster.waitForCondition('Updated', { reason: 'UpdateScheduled', message: /The window opens at 2\d{3}-/ });
   await edit({ maintenanceWindow: windowIn(11) });
   await cluster.waitForCondition('Updated', { reason: 'UpdateScheduled' });
   await cluster.waitUntilReady();

@@ -93,7 +93,7 @@ test('a user who names an image, a ServiceAccount and a Secret gets no pod', asy
   await cluster.waitForCondition('Accepted', {
     status: 'False',
     reason: 'NotAllowed',
-    message: /own code with the credential payroll/,
+    message: /code that the manifest chooses, with access to the credential payroll/,
   });
   assert.deepEqual(await list(namespace, 'pods,jobs,statefulsets'), []);
 });

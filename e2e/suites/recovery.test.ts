@@ -54,7 +54,10 @@ test('after the loss of two volumes of three, clients are served within two minu
   const writer = await Writer.start(client, address, '/written');
   await loseTwoVolumes();
   const zxid = await survivorZxid();
-  await assert.rejects(follow('Confirm the recovery'), new RegExp(`example-0 is at ${zxid}, not ${EXAMPLE_ZXID}`));
+  await assert.rejects(
+    follow('Confirm the recovery'),
+    new RegExp(`example-0 is at zxid ${zxid}, but the request names ${EXAMPLE_ZXID}`),
+  );
   await onVolume(namespace, 'example-0', 'sha256sum version-2/snapshot.* | cut -c1-64 > checksums');
 
   const confirmedMs = performance.now();
@@ -106,7 +109,11 @@ test('a request in the manifest can be cancelled, is carried out once, and does 
   await apply(
     cluster.manifest({ ...spec, ...(await request()), initContainers: [{ name: 'stuck', image: 'missing:1' }] }),
   );
-  await cluster.waitForCondition('Progressing', { reason: 'RecoveryBlocked', message: /remove the request/ }, 180_000);
+  await cluster.waitForCondition(
+    'Progressing',
+    { reason: 'RecoveryBlocked', message: /To return to the old data, remove spec\.restore or spec\.recover/ },
+    180_000,
+  );
   await apply(cluster.manifest(spec));
   await inPhase('Cancelled');
   await waitFor(
@@ -126,7 +133,10 @@ test('a request in the manifest can be cancelled, is carried out once, and does 
   });
   await follow('A deleted CoordinationCluster', { 'example.yaml': `- <<'END'\n${JSON.stringify(manifest)}\nEND` });
   await cluster.waitForCondition('Available', { status: 'True' });
-  await cluster.waitForCondition('Accepted', { reason: 'RecoveryRejected', message: /not the present token/ });
+  await cluster.waitForCondition('Accepted', {
+    reason: 'RecoveryRejected',
+    message: /differs from status\.confirmationToken/,
+  });
   await shell('kubectl exec svc/example-client -- zabctl stat /kept');
 });
 

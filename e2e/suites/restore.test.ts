@@ -180,7 +180,10 @@ test('after the loss of all volumes, at most 5 s of writes are missing', async (
   await writer.stop();
   await Promise.all(pods.map(({ metadata }) => wipeVolume(namespace, metadata.name, { isPaused: true })));
   await cluster.waitForCondition('StorageHealthy', { reason: 'MajorityLostData' });
-  assert.match(await shell('kubectl zab recover'), /No voter that answers has data[^]*restore example --to latest/);
+  assert.match(
+    await shell('kubectl zab recover'),
+    /None of the voters that answer has data[^]*restore example --to latest/,
+  );
   await shell('kubectl zab restore example --to latest --yes');
   const missingMs = await writer.missingMs();
   t.diagnostic(`${missingMs} ms of writes are missing`);

@@ -128,7 +128,7 @@ test('scaling waits while a change would endanger the quorum', async () => {
       [5, 'Adding zoo-3'],
     ] as const) {
       await scale(replicas);
-      const message = new RegExp(`^${step} would endanger the quorum .*: zoo-0 \\(.*\\)\\. Bring them back`);
+      const message = new RegExp(`^${step} would endanger the quorum .*: zoo-0 \\(.*\\)\\. Bring these members back`);
       await cluster.waitForCondition('AtDesiredScale', { reason: 'QuorumEndangered', message }, 30_000);
     }
     assert.equal(await countVoters(), 3);
@@ -136,7 +136,7 @@ test('scaling waits while a change would endanger the quorum', async () => {
     await scale(3);
     await waitForScale(3);
   });
-  assert.match(await eventMessages(cluster.namespace, 'QuorumEndangered'), /Bring them back/);
+  assert.match(await eventMessages(cluster.namespace, 'QuorumEndangered'), /Bring these members back/);
 });
 
 test('the status explains why a new member cannot join', async () => {

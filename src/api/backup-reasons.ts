@@ -4,7 +4,7 @@ export const BACKUP_REASONS = {
   ClusterNotFound:
     'spec.clusterRef names no CoordinationCluster of this namespace. Create it, or correct the name in a new backup.',
   ClusterUnsupported:
-    'The cluster does not match the schema of this operator. Install operator and CRDs of the same version.',
+    'The cluster does not match the schema of this operator. Install the same version of the operator and its CRDs.',
   ClusterHibernated:
     'A snapshot needs a running member. The backup starts when spec.hibernated of the cluster is false.',
   ClusterNotAvailable: 'The cluster has no quorum. The backup starts when it is available.',
@@ -62,9 +62,9 @@ export type BackupEventReason = keyof typeof BACKUP_EVENT_REASONS;
 /** Reasons of Events that any of the three kinds can have. */
 export const RESOURCE_EVENT_REASONS = {
   UnsupportedSchema:
-    'The resource does not match the schema of this operator. Install operator and CRDs of the same version.',
+    'The resource does not match the schema of this operator. Install the same version of the operator and its CRDs.',
   StatusRejected:
-    'The API server rejected the status, so the status shown is stale. Install operator and CRDs of the same version.',
+    'The API server rejected the status, so the status shown is stale. Install the same version of the operator and its CRDs.',
 } as const;
 
 /** A key of {@link RESOURCE_EVENT_REASONS}. */

@@ -226,7 +226,7 @@ export const CLUSTER_REASONS = {
     'A member has not been ready for over a minute. `kubectl describe pod POD` and `kubectl logs POD` show why.',
   ),
   MemberSick: degraded(
-    'A member runs, but its disk, CPU or network is too slow. It has shed its clients, and returns by itself. If this lasts, see the runbook of the alert ZabkeeperMemberSick.',
+    'A member runs, but its disk, CPU or network is too slow. The member has disconnected its clients, and returns by itself. If this lasts, see the runbook of the alert ZabkeeperMemberSick.',
   ),
   MembersNotReady: degraded('A member is absent; usually it restarts and returns by itself.'),
   WakingUp: working(
@@ -389,7 +389,7 @@ export const CLUSTER_REASONS = {
   ),
   CheckingRestore: working('Updating', 'A Job reads the source of spec.restore. The ensemble keeps serving meanwhile.'),
   RecoveryAccepted: working('Recovering', 'The operator has recorded the request, and stops all members next.'),
-  StoppingMembers: working('Recovering', 'All members end, so that none continues the old timeline.'),
+  StoppingMembers: working('Recovering', 'All members stop, so that none continues the old timeline.'),
   WaitingForSessions: waiting(
     'Recovering',
     'No member runs. The operator waits for maxSessionTimeout, so that no client still relies on a lock of the old timeline.',

@@ -1,6 +1,6 @@
 /** Reasons of Events that belong to no condition: single actions of the operator. */
 export const EVENT_REASONS = {
-  BootstrapRetried: 'The ensemble could not be formed; its members and empty volumes are deleted and created anew.',
+  BootstrapRetried: 'The ensemble could not be formed; its members and empty volumes are deleted and created again.',
   ClientsRedirected:
     'A member does not answer, although Kubernetes counts its pod as ready, for instance because its node is frozen. The client Service forwards only to the others until it answers again; then a second Event says so.',
   ClusterDomainDiffers:
@@ -19,14 +19,15 @@ export const EVENT_REASONS = {
   MemberRestarting: 'A member is restarted to match the manifest.',
   MemberSetAside: 'A stand-in has taken the place of a member. The member returns by itself once it works again.',
   MembersOrphaned: 'The cluster was deleted with --cascade=orphan: its members keep running without the operator.',
-  MovingClients: 'Members with more than their share of the clients disconnect a few at a time. The sessions continue.',
-  MovingLeader: 'The leader is asked to hand over to a voter in a zone that spec.placement.leaderZones prefers.',
+  MovingClients:
+    'Members with more than their share of the clients disconnect a few clients at a time. These clients keep their sessions.',
+  MovingLeader: 'The leader transfers the leadership to a voter in a zone that spec.placement.leaderZones prefers.',
   NoMemoryLimit: 'spec.resources replaces all defaults, and has no memory limit. Set spec.resources.limits.memory.',
   NoVoterInLeaderZones: 'No voter runs in a zone of spec.placement.leaderZones. Correct the names, or spec.scheduling.',
   VotersConcentrated:
     'One node or zone has a majority of the voters although there are others. Its failure would stop the ensemble.',
   TreesDiffer:
-    'The trees of the members differ, and no quorum agrees on one, so all keep serving. See the runbook of the alert ZabkeeperTreesDiffer.',
+    'The trees of the members differ, and no quorum has the same tree, so all members keep serving. See the runbook of the alert ZabkeeperTreesDiffer.',
   VolumeDeleted: 'A volume is deleted, as the manifest asks.',
   VolumesRetained:
     'The cluster is gone and its volumes stay; a new cluster of the same name continues with them. As a warning: they should have been deleted, but may belong to something else.',

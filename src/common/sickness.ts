@@ -10,19 +10,19 @@ interface SicknessText {
 const TEXTS: Readonly<Record<Sickness['cause'], SicknessText>> = {
   slowDisk: {
     symptom: 'its disk does not complete writes in time',
-    reaction: 'It has shed its clients and left the ensemble, and returns when its disk has caught up',
+    reaction: 'The member has disconnected its clients and left the ensemble, and returns when its disk has caught up',
     remedy: 'If this lasts, check its volume and its node',
   },
   slowReplies: {
-    symptom: 'it replies late while a quorum is punctual',
-    reaction: 'It has shed its clients, and accepts them again when it replies in time',
+    symptom: 'it replies late while a quorum replies in time',
+    reaction: 'The member has disconnected its clients, and accepts clients again when it replies in time',
     remedy: 'If this lasts, check its CPU limit and the network of its node',
   },
 };
 
 const UNKNOWN: SicknessText = {
   symptom: 'it cannot do its work in time',
-  reaction: 'It has shed its clients, and returns by itself',
+  reaction: 'The member has disconnected its clients, and returns by itself',
   remedy: 'If this lasts, read its log',
 };
 

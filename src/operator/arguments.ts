@@ -57,12 +57,18 @@ export function createProgram(): Command {
         .default('zabkeeper:dev'),
     )
     .addOption(
-      new Option('--restrictions <json>', 'what manifests may name, like the value restrictions of the Helm chart')
+      new Option(
+        '--restrictions <json>',
+        'the images, Secrets and endpoints that manifests may name, in the form of the Helm value restrictions',
+      )
         .env('RESTRICTIONS')
         .argParser(parseRestrictions),
     )
     .addOption(
-      new Option('--concurrent-updates <count>', 'how many ensembles a new operator updates at a time')
+      new Option(
+        '--concurrent-updates <count>',
+        'how many ensembles the operator updates at a time after its own upgrade',
+      )
         .env('CONCURRENT_UPDATES')
         .argParser(parseCount)
         .default(5),

@@ -9,16 +9,18 @@ import {
 } from '../common/environment-variables.ts';
 
 const VARIABLES: Readonly<Record<string, string>> = {
-  [BOOTSTRAPPED_VARIABLE]: 'true: the ensemble exists, ignore --initialize',
-  [FORMED_VARIABLE]: 'the same, under its earlier name',
-  [TIMELINE_EPOCH_VARIABLE]: 'first epoch of the timeline: older data is rejected',
-  [STOP_DELAY_VARIABLE]: 'how long to serve after SIGTERM (default 0)',
-  [REJECT_LINKS_VARIABLE]: 'true: no symbolic links in the data directories',
-  [REBUILD_VARIABLE]: 'true: set unreadable files aside (needs db.autocreate=false)',
-  [VOLUMES_VARIABLE]: 'DIR:DIR: if none has myid, find the id by the host name (needs db.autocreate=false)',
+  [BOOTSTRAPPED_VARIABLE]: 'if true, the ensemble exists already, so --initialize is ignored',
+  [FORMED_VARIABLE]: `the earlier name of ${BOOTSTRAPPED_VARIABLE}`,
+  [TIMELINE_EPOCH_VARIABLE]: 'the first epoch of the timeline; the server rejects older data',
+  [STOP_DELAY_VARIABLE]: 'how many milliseconds to keep serving after SIGTERM (default 0)',
+  [REJECT_LINKS_VARIABLE]: 'if true, the server rejects symbolic links in its data directories',
+  [REBUILD_VARIABLE]:
+    'if true, the server sets unreadable files aside, and copies the\ndata from the leader; needs db.autocreate=false',
+  [VOLUMES_VARIABLE]:
+    'the mount paths of all volumes, separated by colons; if no volume\nhas a file myid, the server takes the id of the server.N line\nwith its host name; needs db.autocreate=false',
   JVMFLAGS: 'settings as -Dzookeeper.KEY=VALUE, as for Java',
-  SERVER_JVMFLAGS: 'the same',
-  'ZOO_*': "without <zoo.cfg>: as in ZooKeeper's images",
+  SERVER_JVMFLAGS: 'the same as JVMFLAGS',
+  'ZOO_*': "the variables of ZooKeeper's images; used if no <zoo.cfg> is given",
   LOG_LEVEL: 'debug, info (default), warn or error',
 };
 
@@ -32,12 +34,12 @@ export const USAGE = `usage: zabkeeper server [options] <zoo.cfg>
                          bootstrap an ensemble, unless it has or had data
   --move-log             move a transaction log that is still in dataDir
                          to dataLogDir; safe to interrupt and to repeat
-  --as-zkserver          find <zoo.cfg> and Java's flags as zkServer.sh does:
-                         also in java.env and JAVA_TOOL_OPTIONS
+  --as-zkserver          find <zoo.cfg> as zkServer.sh does, and read Java's
+                         flags from java.env and JAVA_TOOL_OPTIONS too
   --version              print the version and exit
 
 Environment variables:
 
 ${Object.entries(VARIABLES)
-  .map(([name, meaning]) => `  ${name.padEnd(26)}${meaning}\n`)
+  .map(([name, meaning]) => `  ${name.padEnd(26)}${meaning.replaceAll('\n', `\n${' '.repeat(28)}`)}\n`)
   .join('')}`;

@@ -84,9 +84,9 @@ export class ScheduleUnderTest {
         .filter((found) => found !== undefined)
         .toSorted();
     return {
-      BackupScheduled: subjects('BackupScheduled', /^Created \S+ for (\S+)$/),
+      BackupScheduled: subjects('BackupScheduled', /^Created the backup \S+, which was due at (\S+)$/),
       BackupSkipped: subjects('BackupSkipped', /^The backup of (\S+) was skipped/),
-      BackupExpired: subjects('BackupExpired', /^Deleting (\S+):/),
+      BackupExpired: subjects('BackupExpired', /^Deleting the backup (\S+),/),
       SnapshotRemoved: subjects('SnapshotRemoved', new RegExp(`/(${this.name}-\\d+)-[^/]*$`)),
     };
   }

@@ -20,7 +20,10 @@ function pointOption(flag: string, description: string): Option {
 }
 
 export function atOption(): Option {
-  return pointOption('--at', 'read the past: a time with its zone, -10m, a zxid, or latest');
+  return pointOption(
+    '--at',
+    'read the state at this point: a time with its zone, a relative time such as -10m, a zxid, or latest',
+  );
 }
 
 export function depthOption(): Option {
@@ -78,10 +81,13 @@ export const UNDO: LookBackCommand = {
   description:
     'Create the znodes of a subtree that existed at a point and are missing now, with their ACLs and sequence counters. Znodes that differ are reported and kept, unless an option says otherwise. The plan is shown first. After an interruption, run the same command again.',
   options: () => [
-    pointOption('--to', 'the last good point: a time with its zone, -10m, a zxid, or latest').makeOptionMandatory(),
-    pointOption('--until', 'revert the changes up to this point, also of data and ACLs, and no later ones'),
+    pointOption(
+      '--to',
+      'the last good point: a time with its zone, a relative time such as -10m, a zxid, or latest',
+    ).makeOptionMandatory(),
+    pointOption('--until', 'revert only the changes between --to and this point, including changes of data and ACLs'),
     tenantOption(),
     ...planOptions(),
-    new Option('-y, --yes', 'do not ask'),
+    new Option('-y, --yes', 'do not ask for confirmation'),
   ],
 };

@@ -18,11 +18,16 @@ export function addTlsOptions(program: Command): void {
     .option('--tls', 'connect with TLS; each other --tls option implies it')
     .addOption(new Option('--tls-ca <file>', 'certificate authorities to trust, in PEM').env('ZABCTL_TLS_CA'))
     .addOption(new Option('--tls-cert <file>', 'the certificate of this client, in PEM').env('ZABCTL_TLS_CERT'))
-    .addOption(new Option('--tls-key <file>', 'its key, unless the same file has it').env('ZABCTL_TLS_KEY'))
     .addOption(
-      new Option('--tls-server-name <name>', "the name in the members' certificates, if --server has another").env(
-        'ZABCTL_TLS_SERVER_NAME',
+      new Option('--tls-key <file>', 'the key of that certificate, unless the file of --tls-cert contains the key').env(
+        'ZABCTL_TLS_KEY',
       ),
+    )
+    .addOption(
+      new Option(
+        '--tls-server-name <name>',
+        "the name in the members' certificates, if it differs from the hosts of --server",
+      ).env('ZABCTL_TLS_SERVER_NAME'),
     );
 }
 

@@ -28,7 +28,7 @@ export function addLookBackCommands(program: Command): void {
   };
   const read = (what: string, ...more: Option[]): LookBackCommand => ({
     summary: `print ${what} at a point`,
-    description: `Print ${what} as of a point in the past. Without --at, it is the latest one that the source has.`,
+    description: `Print ${what} as of a point in the past. Without --at, the command reads the latest state that the source has.`,
     options: () => [atOption(), ...more],
   });
   add('get <path>', read('the data of a znode'), 'get /app/config --at 2026-05-04T14:02:00Z');

@@ -26,7 +26,7 @@ import { Kubectl, type KubectlOptions } from './kubectl.ts';
 import { addLookBackCommands } from './look-back-program.ts';
 
 const NOTES = `
-A cluster need not be named if its namespace has only one. A member is named by its pod.
+You can leave out the name of the cluster if its namespace has only one cluster. Name a member by its pod.
 `;
 
 /** All commands of `kubectl zab` with their help. Has no effect until it is given arguments to parse. */
@@ -85,9 +85,14 @@ function addInspectionCommands(program: Command): void {
     .description('Print the logs of all members, merged by time.')
     .option('-f, --follow', 'keep printing new lines, also after a member has restarted')
     .addOption(new Option('-p, --previous', 'print the logs of containers that have crashed').conflicts('follow'))
-    .option('--since <duration|time>', 'only lines that are newer, such as 10m, 2h or a time with its zone')
-    .option('--tail <lines>', `lines of each member (default: ${DEFAULT_TAIL}; all with --since)`, (text) =>
-      parseCount('--tail', text),
+    .option(
+      '--since <duration|time>',
+      'print only lines that are newer than this duration or time, such as 10m, 2h, or a time with its zone',
+    )
+    .option(
+      '--tail <lines>',
+      `how many lines to print of each member (default: ${DEFAULT_TAIL}; all with --since)`,
+      (text) => parseCount('--tail', text),
     )
     .addOption(outputOption())
     .addHelpText(
@@ -104,7 +109,7 @@ function addInspectionCommands(program: Command): void {
     )
     .option('--member <name>', 'the member to connect to (default: a ready one)')
     .addOption(authOption())
-    .option('--super-user', 'log in as the super user instead, which ACLs do not restrict')
+    .option('--super-user', 'log in as the super user, to whom no ACL applies')
     .addOption(timeoutOption(10))
     .addHelpText('after', examples('kubectl zab connect', "echo 'tree /brokers' | kubectl zab connect"))
     .action(action(findCluster, connect));
@@ -123,7 +128,7 @@ function addInspectionCommands(program: Command): void {
     .command('report [cluster]')
     .summary('write an archive for a support request')
     .description(
-      'Write an archive with the manifests, Events and logs of a cluster and the logs of the operator. It has no Secrets and no data of znodes.',
+      'Write an archive with the manifests, Events and logs of a cluster and the logs of the operator. The archive contains no Secrets and no data of znodes.',
     )
     .option('--file <file>', 'the archive, which must not exist (default: CLUSTER-report-TIME.tar.gz)')
     .addOption(outputOption())
@@ -150,7 +155,7 @@ function addOperationCommands(program: Command): void {
   operation('fence <member>', 60)
     .summary('take the clients away from a member')
     .description(
-      'Take a member out of the client Service, and move its clients and its leadership to other members. It keeps running and voting.',
+      'Take a member out of the client Service, and move its clients and its leadership to other members. The member keeps running and voting.',
     )
     .action(action(findMember, fence));
 
@@ -165,7 +170,7 @@ function addOperationCommands(program: Command): void {
       'Make the operator put a stand-in in the place of a member. Once all voters are in sync, the volume of the member is deleted, and the member returns with a new one.',
     )
     .option('--no-wait', 'return when the replacement is requested')
-    .option('--cancel', 'withdraw the request; a volume that is deleted already does not return')
+    .option('--cancel', 'withdraw the request; this does not bring back a volume that is already deleted')
     .action(action(findMember, replace));
 
   operation('backup [cluster]', 3600)
@@ -185,10 +190,14 @@ function addOperationCommands(program: Command): void {
     .description(
       'Replace all data of a cluster, which keeps its name, Services and CA. The source is checked first. Then all members stop, and all sessions expire.',
     )
-    .option('--to <point>', 'a point of the archive: a time with its zone, -10m, a zxid, or latest', fixedPoint)
+    .option(
+      '--to <point>',
+      'the point of the archive to restore: a time with its zone, a relative time such as -10m, a zxid, or latest',
+      fixedPoint,
+    )
     .option('--timeline <id>', 'the timeline of the archive (default: the one that was archived last)')
     .addOption(new Option('--backup <name>', 'a complete CoordinationBackup').conflicts(['to', 'timeline']))
-    .option('-y, --yes', 'do not ask')
+    .option('-y, --yes', 'do not ask for confirmation')
     .option('--no-wait', 'return when the restore is requested')
     .addHelpText(
       'after',
@@ -202,7 +211,7 @@ function addOperationCommands(program: Command): void {
       'Show what each volume and the archive have, and what may be lost. With --survivor and --zxid, form a new ensemble from that volume.',
     )
     .option('--survivor <member>', 'the voter with the newest data')
-    .option('--zxid <zxid>', 'its last transaction, as the plan shows it')
+    .option('--zxid <zxid>', 'the last zxid of the survivor, as this command prints it without options')
     .option('--foreign-servers-are-off', 'confirm that all servers outside this cluster are stopped for good')
     .option('--no-wait', 'return when the recovery is requested')
     .addHelpText(

@@ -162,7 +162,8 @@ export function requiredSchemes({
 
 /** All reasons against a take-over. @param probes All servers of the ensemble by name; undefined for one that did not answer. */
 export function findSourceProblems(probes: ReadonlyMap<string, ServerProbe | undefined>): SourceProblem[] {
-  if (probes.size === 0) return [{ reason: 'SourceUnavailable', message: 'The source has no servers. Start them' }];
+  if (probes.size === 0)
+    return [{ reason: 'SourceUnavailable', message: 'The source has no servers. Start its servers' }];
   const problems = [...serverProblems(probes), ...ensembleProblems(probes)];
   const hasLeader = [...probes.values()].some((probe) => probe?.mode === 'leader');
   // Any other problem may be the cause of it.
@@ -193,7 +194,7 @@ function serverProblems(probes: ReadonlyMap<string, ServerProbe | undefined>): S
   });
   return [...Map.groupBy(found, ({ message }) => message).values()].flatMap(([first, ...others]) => {
     if (first === undefined) return [];
-    const like = others.length === 0 ? '' : ` (like ${others.map(({ name }) => name).join(', ')})`;
+    const like = others.length === 0 ? '' : ` (and also ${others.map(({ name }) => name).join(', ')})`;
     return [{ reason: first.reason, message: `${first.name}${like} ${first.message}` }];
   });
 }
@@ -213,13 +214,14 @@ function ensembleProblems(probes: ReadonlyMap<string, ServerProbe | undefined>):
   }
   const problems: SourceProblem[] = [];
   if (serving.some(({ isZabkeeper }) => isZabkeeper !== first.isZabkeeper)) {
-    const message = 'Some servers run zabkeeper already, so another take-over is in progress. Complete or revert it';
+    const message =
+      'Some servers run zabkeeper already, so another take-over is in progress. Complete or revert that take-over first';
     problems.push({ reason: 'SourceClaimed', message });
   }
   const { servers, otherLines } = first.configuration;
   // A standalone server lists none, and a line that was not understood may be that of a server.
   if (servers.length > 0 && otherLines.length === 0 && servers.length !== probes.size) {
-    const message = `The ensemble has ${servers.length} servers (${servers.map(({ host }) => host).join(', ')}), but ${probes.size} are named. Name each of them once. If some belong to another take-over, complete or revert that first`;
+    const message = `The ensemble has ${servers.length} servers (${servers.map(({ host }) => host).join(', ')}), but ${probes.size} are named. Name each server exactly once. If some servers belong to another take-over, complete or revert that take-over first`;
     problems.push({ reason: 'SourceInconsistent', message });
   }
   return problems;
@@ -232,20 +234,20 @@ export function whyNotServing(name: string, probe: ServerProbe | undefined): str
 
 function notServing(probe: ServerProbe | undefined): string {
   if (probe === undefined)
-    return 'does not answer on its client port. It must run, and its name must resolve and be reachable from other namespaces too. A port with TLS needs takeOver.clientTls and a listener with TLS, or the options --tls-* of zabctl';
+    return 'does not answer on its client port. Check that the server runs, and that its name resolves and is reachable from other namespaces too. If the port has TLS, set takeOver.clientTls and a listener with TLS, or give zabctl the options --tls-*';
   if (probe.tlsError !== undefined)
     return `cannot be reached with TLS (${probe.tlsError}). The port must have TLS, and both ends must trust the certificate of the other`;
   if (probe.isLoginRejected === true)
-    return 'does not accept the SASL login. It must know the first user of usersSecret. Without that Secret, the keytab of clientAuthentication.kerberos must have the principal of the server, with its current key';
+    return 'does not accept the SASL login. The server must accept the first user of usersSecret. If the manifest has no usersSecret, the keytab of clientAuthentication.kerberos must have the principal of the server, with its current key';
   return probe.mode === undefined
-    ? 'has no leader. It must reach the quorum and election ports of the other servers, also through NetworkPolicies'
-    : 'opens no session. It must have a quorum. If it requires SASL, set authentication of the listener on port 2181 to [sasl] alone, or give zabctl the option --auth';
+    ? 'has no leader. The server must reach the quorum and election ports of the other servers, also through NetworkPolicies'
+    : 'opens no session. Check that the server has a quorum. If the server requires SASL, set authentication of the listener on port 2181 to [sasl] alone, or give zabctl the option --auth';
 }
 
 function unsupportedFeatures({ version, mode, configuration }: ServerProbe): string[] {
   const found: string[] = [];
   if (version !== undefined && !/^3\.[5-9]\./.test(version)) {
-    found.push(`runs ZooKeeper ${version}. Change it to a version from 3.5 to 3.9 first`);
+    found.push(`runs ZooKeeper ${version}. Change the server to a version from 3.5 to 3.9 first`);
   }
   const [otherLine] = configuration?.otherLines ?? [];
   if (otherLine !== undefined) {
@@ -255,10 +257,14 @@ function unsupportedFeatures({ version, mode, configuration }: ServerProbe): str
   const voters =
     otherLine === undefined ? configuration?.servers.filter(({ role }) => role === 'participant') : undefined;
   if (mode === 'standalone' || (voters !== undefined && voters.length < SOURCE_VOTERS_MIN)) {
-    found.push(`has fewer than ${SOURCE_VOTERS_MIN} voters. Add servers first, or stop it and restore its snapshot`);
+    found.push(
+      `has fewer than ${SOURCE_VOTERS_MIN} voters. Add servers first, or stop the source and restore its snapshot`,
+    );
   }
   if (configuration?.servers.some(({ host }) => host === WILDCARD) === true) {
-    found.push(`lists itself as ${WILDCARD}. Write its host name there, and set quorumListenOnAllIPs=true`);
+    found.push(
+      `lists itself as ${WILDCARD}. Write its host name into its server.N line, and set quorumListenOnAllIPs=true`,
+    );
   }
   const unusable = configuration?.servers.find(({ id }) => id < 1 || id > SOURCE_ID_MAX);
   if (unusable !== undefined) {

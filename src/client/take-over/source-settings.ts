@@ -66,13 +66,16 @@ const REVOCATION_KEY = /^ssl\.(quorum\.)?(crl|ocsp)$/;
 
 /** The features that need credentials, by the field of the manifest that names them. */
 const SECURITY_FEATURES = {
-  quorumTls: { keys: /^sslQuorum$/, remedy: 'Name its stores in takeOver.quorumTls' },
+  quorumTls: { keys: /^sslQuorum$/, remedy: 'Name its key store and trust store in takeOver.quorumTls' },
   quorumJaas: {
     // With enableSasl alone, servers accept logins and make none.
     keys: /^quorum\.auth\.learnerRequireSasl$/,
     remedy: 'Name its JAAS file in takeOver.quorumJaas, or for Kerberos its keytab in takeOver.quorumKerberos',
   },
-  clientTls: { keys: /^(secureClientPort|client\.portUnification)$/, remedy: 'Name its stores in takeOver.clientTls' },
+  clientTls: {
+    keys: /^(secureClientPort|client\.portUnification)$/,
+    remedy: 'Name its key store and trust store in takeOver.clientTls',
+  },
   kerberos: {
     keys: /^(kerberos|java\.security\.krb5)\./,
     remedy: 'Name its keytab in spec.clientAuthentication.kerberos',
@@ -91,14 +94,14 @@ export function usesSasl(settings: Readonly<Record<string, string>>): boolean {
 export function explainUnsupportedSettings(settings: Readonly<Record<string, string>>): string | undefined {
   const keys = keysInUse(settings, UNSUPPORTED_KEY);
   if (keys.length === 0) return undefined;
-  return `The source uses ${keys.join(', ')}, which a take-over does not support. Switch that off until it is complete, or stop the clients and move a copy of the data`;
+  return `The source uses ${keys.join(', ')}, which a take-over does not support. Switch that off until the take-over is complete, or stop the clients and move a copy of the data`;
 }
 
 /** Says that certificates which the source rejects as revoked would be accepted; undefined if it checks none. */
 export function explainRevocation(settings: Readonly<Record<string, string>>): string | undefined {
   const keys = keysInUse(settings, REVOCATION_KEY);
   if (keys.length === 0) return undefined;
-  return `The source uses ${keys.join(', ')}, but the members would accept revoked certificates. Replace each CA that has revoked one, and then switch that off`;
+  return `The source uses ${keys.join(', ')}, but the members would accept revoked certificates. Replace each CA that has revoked a certificate, and then switch the check off in the source`;
 }
 
 /** Says where the manifest demands more of the servers of a source than they demand of each other, so that they could not connect. */
@@ -114,7 +117,7 @@ export function explainStricterPeers(
   const ignoresNames = settings['ssl.quorum.hostnameVerification']?.toLowerCase() === 'false';
   if (quorumTls !== undefined && ignoresNames && quorumTls.hostnameVerification === undefined) {
     found.push(
-      'The source does not verify the names in the certificates of its servers. Set takeOver.quorumTls.hostnameVerification to false, or to true if each is valid for the host of its server.N line',
+      'The source does not verify the names in the certificates of its servers. Set takeOver.quorumTls.hostnameVerification to false, or to true if each certificate is valid for the host of its server.N line',
     );
   }
   const makesNoLogins = 'quorum.auth.enableSasl' in settings && !isOn(settings['quorum.auth.learnerRequireSasl']);

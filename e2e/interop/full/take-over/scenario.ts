@@ -21,7 +21,10 @@ export function rejectionSteps(version: string, servers: MixedEnsemble): Steps {
     async 'zabctl assess rejects the version'() {
       const { exitCode, output } = await startAndAssess(servers);
       assert.notEqual(exitCode, 0, output);
-      assert.ok(output.includes(`runs ZooKeeper ${version}. Change it to a version from 3.5 to 3.9 first`), output);
+      assert.ok(
+        output.includes(`runs ZooKeeper ${version}. Change the server to a version from 3.5 to 3.9 first`),
+        output,
+      );
     },
   };
 }

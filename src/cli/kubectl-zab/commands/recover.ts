@@ -111,7 +111,7 @@ function advice({ name, members, foreignServers, archive, survivor }: RecoveryPl
   const archived = archive?.ranges.at(-1)?.toZxid;
   if (survivor === undefined) {
     const command = archived === undefined ? `  kubectl zab restore ${name} --backup NAME` : fromArchive;
-    return ['No voter that answers has data. Bring a volume back, or restore:', command];
+    return ['None of the voters that answer has data. Bring a volume back, or restore:', command];
   }
   const isAhead = (zxid = '0'): boolean => Number(zxid) > Number(survivor.zxid);
   if (isAhead(archived))

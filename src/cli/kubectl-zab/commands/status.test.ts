@@ -61,7 +61,7 @@ test('a sick member and greedy clients are named, with the evidence and the reac
   const busy = { ...MEMBER, name: 'zoo-1', greedyClients: Array.from({ length: 5 }, () => client) };
   const text = stripVTControlCharacters(formatOverview(overviewWith({ members: [sick, busy] }), 0));
   assert.match(text, /zoo-0 .* not ready, sick /);
-  assert.match(text, /^zoo-0 is sick: no write for 5012 ms\. It has shed its clients/m);
+  assert.match(text, /^zoo-0 is sick: no write for 5012 ms\. The member has disconnected its clients/m);
   assert.match(
     text,
     /^zoo-1 slows the greedy client 10\.0\.3\.7\S+: 1000 reads at once \(limit 1000\)\nzoo-1 slows 2 more/m,

@@ -28,7 +28,7 @@ export function addAclCommands(program: Command, context: CommandContext): void 
     .alias('getAcl')
     .summary('print the ACL of a znode')
     .description(
-      'Print the ACL of a znode as set-acl takes it. Without the admin permission, the hashes of digests are x.',
+      'Print the ACL of a znode in the form that set-acl accepts. If you lack the admin permission, the hash of each digest is printed as x.',
     )
     .option('-R, --recursive', 'print a line with path and ACL for each znode of the subtree')
     .addHelpText('after', examples('zabctl get-acl /app', 'zabctl get-acl -R /app -o json'))
@@ -44,8 +44,8 @@ export function addAclCommands(program: Command, context: CommandContext): void 
   addStatOption(program.command('set-acl <path> <acl>'), context)
     .alias('setAcl')
     .summary('replace the ACL of a znode')
-    .description('Replace the ACL of a znode. It does not apply to the children.')
-    .option('-R, --recursive', `also of all descendants, except for ${SYSTEM_PATH}`)
+    .description('Replace the ACL of a znode. The ACL of a znode does not apply to its children.')
+    .option('-R, --recursive', `also replace the ACLs of all descendants, except for ${SYSTEM_PATH}`)
     .addOption(versionOption('aclVersion'))
     .addHelpText(
       'after',

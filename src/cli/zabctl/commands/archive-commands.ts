@@ -38,7 +38,7 @@ export function addArchiveCommands(program: Command): void {
 
 function addRunCommand(program: Command, archive: Command): void {
   const description =
-    'Archive the committed transactions of an ensemble, with base snapshots, until it is stopped. No failure of the store or of the members ends it. It logs to stdout.';
+    'Archive the committed transactions of an ensemble, with base snapshots, until it is stopped. The archiver keeps running if the store or the members fail, and logs to stdout.';
   storeCommand(archive, 'run <location>', 'archive an ensemble continuously', description)
     .configureHelp({ showGlobalOptions: true })
     .option('--retention <duration>', 'how far back every point in time stays restorable', '7d')
@@ -81,7 +81,7 @@ ${examples(
 
 function addStatusCommand(archive: Command): void {
   const description =
-    'Print the ranges that an archive can restore, its gaps, and what it has lost. It needs no running archiver.';
+    'Print the ranges that an archive can restore, its gaps, and its lost objects. The command needs no running archiver.';
   storeCommand(archive, 'status [location]', 'print what an archive can restore', description)
     .addHelpText(
       'after',

@@ -60,7 +60,10 @@ function addBackupCommand(program: Command): void {
     'Take a backup: stream a snapshot from a member, or build one from a data directory; store and verify it. An existing backup is never replaced.';
   storeCommand(program, 'backup <location>', summary, description)
     .configureHelp({ showGlobalOptions: true })
-    .option('--resume', 'accept a complete backup of an earlier attempt, and remove what a killed attempt left')
+    .option(
+      '--resume',
+      'succeed if an earlier attempt has stored the complete backup, and remove the parts that a killed attempt left',
+    )
     .option(
       '--wait <seconds>',
       'how long to wait for the rate limit: by default, a member returns one snapshot in five minutes',
@@ -79,7 +82,7 @@ function addBackupCommand(program: Command): void {
 The backup is compressed if the location ends in .gz.
 --server needs the admin port of the members, which is 8080 by default.
 --auth needs the super user. For Apache ZooKeeper, all permissions on / are enough.
---from-dir changes no file, and the server may be running. --data-log-dir and --to belong to it.
+--from-dir changes no file, and the server may be running. --data-log-dir and --to need --from-dir.
 ${examples(
   'export ZABCTL_AUTH=digest:super:password',
   'zabctl backup --server zoo1:8080,zoo2:8080,zoo3:8080 today.gz',

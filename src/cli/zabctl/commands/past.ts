@@ -24,7 +24,7 @@ export interface SourceArguments extends S3Arguments {
 export const FROM_VARIABLE = 'ZABCTL_FROM';
 
 export function addSourceOptions(command: Command): Command {
-  const from = `an archive, a backup or a data directory (default: ${FROM_VARIABLE})`;
+  const from = `read from this archive, backup or data directory (default: ${FROM_VARIABLE})`;
   command.addOption(new Option('--from <location>', from)).addOption(timelineOption()).addOption(dataLogDirOption());
   return addS3Options(command);
 }

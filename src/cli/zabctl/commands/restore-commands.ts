@@ -73,8 +73,9 @@ function addRestoreCommand(program: Command): void {
       'after',
       `
 A restore never overwrites data. It leaves out sessions and ephemeral znodes.
-Give all members the same --epoch if they are Apache ZooKeeper without myid, or if the backup is read-only and was restored before.
-An archive grows: give every member the zxid and nextEpoch of one zabctl inspect.
+Pass the same --epoch on all members in two cases: the members run Apache ZooKeeper and have no myid,
+or the backup is read-only and was restored before.
+An archive keeps growing, so run zabctl inspect once, and pass its zxid as --to and its nextEpoch as --epoch on every member.
 ${examples(
   'zabctl restore today.gz /data         # on every member',
   'zabctl restore s3://backups/today.gz /data --data-log-dir /datalog',
@@ -100,21 +101,29 @@ ${examples(
 function addRecoverCommand(program: Command): void {
   const summary = 'continue from one member after the quorum is lost';
   const description =
-    "Continue from the data of one member after the quorum is lost for good, in a new timeline. Without --epoch, print what a member's directory has.";
+    "Continue from the data of one member after the quorum is lost for good, in a new timeline. Without --epoch, print the epoch and the last zxid that a member's directory has.";
   localCommand(program, 'recover <dataDir>', summary, description)
     .addOption(dataLogDirOption())
     .addOption(epochOption('first epoch of the new timeline, the same on every member; use the highest nextEpoch'))
     .addOption(newTimelineOption())
-    .option('--zxid <zxid>', 'this member is the survivor, and this is its last zxid', parseZxid)
-    .addOption(new Option('--empty', 'this member gets its data from the survivor').conflicts(['zxid', 'survivor']))
-    .option('--survivor <name>', 'with --member and --zxid, the same command for all: the name of the survivor')
-    .option('--member <name>', 'the name of this member')
+    .option('--zxid <zxid>', 'on the survivor: its last zxid', parseZxid)
+    .addOption(
+      new Option('--empty', 'on each other member: start without data, and copy the data from the survivor').conflicts([
+        'zxid',
+        'survivor',
+      ]),
+    )
+    .option(
+      '--survivor <name>',
+      'the name of the survivor; with --member and --zxid, every member can run the same command',
+    )
+    .option('--member <name>', 'the name of this member, which is compared with --survivor')
     .addOption(resultFileOption())
     .addHelpText(
       'after',
       `
-Stop all members first. The survivor is the one with the highest epoch, and then zxid.
-Writes that it did not receive are lost, and writes that were never acknowledged can appear.
+Stop all members first. The survivor is the member with the highest epoch, and among those the highest zxid.
+Writes that the survivor did not receive are lost, and writes that were never acknowledged can appear.
 The old files are set aside; zabctl reinstate puts them back. With ${BOOTSTRAPPED_VARIABLE}=true, nothing changes.
 ${examples(
   'zabctl recover /data                                      # on every member that is left',
@@ -159,10 +168,10 @@ async function recover(dataDir: string, options: RecoverArguments, signal: Abort
 function addReinstateCommand(program: Command): void {
   const summary = 'undo a restore in place or a recovery';
   const description =
-    'Put back the data that restore --replace or recover has set aside. Once the member has served the new timeline, it fails without --force.';
+    'Put back the data that restore --replace or recover has set aside. Once the member has served the new timeline, the command fails without --force.';
   localCommand(program, 'reinstate <dataDir>', summary, description)
     .addOption(dataLogDirOption())
-    .addOption(epochOption('--epoch of the last attempt'))
+    .addOption(epochOption('the --epoch that the last restore or recovery was given'))
     .option(
       '--force',
       'put back the data from before --epoch even if the member has served; later writes are discarded',

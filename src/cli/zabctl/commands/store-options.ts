@@ -50,7 +50,7 @@ export function addS3Options(command: Command): Command {
   return command
     .option('--s3-endpoint <url>', 'URL of the S3 server (default: AWS)')
     .option('--s3-region <name>', 'region of the bucket')
-    .option('--s3-path-style', 'put the bucket into the path, as most servers other than AWS need it');
+    .option('--s3-path-style', 'put the bucket into the path of URLs, which most servers other than AWS require');
 }
 
 /** From the command line, or else from the environment. */
@@ -69,15 +69,21 @@ function nonEmpty(value: string | undefined): string | undefined {
 }
 
 export function targetOption(): Option {
-  return new Option('--to <time|zxid>', 'a time, a zxid, or latest (the default)').argParser(parsePoint);
+  return new Option(
+    '--to <time|zxid>',
+    'the point up to which to read: a time, a zxid, or latest (the default)',
+  ).argParser(parsePoint);
 }
 
 export function timelineOption(): Option {
-  return new Option('--timeline <id>', 'the timeline of an archive (default: the newest that has the point)');
+  return new Option(
+    '--timeline <id>',
+    'the timeline of an archive (default: the newest timeline that contains the point)',
+  );
 }
 
 export function dataLogDirOption(): Option {
-  return new Option('--data-log-dir <directory>', 'dataLogDir of zoo.cfg, if it is set');
+  return new Option('--data-log-dir <directory>', 'the directory of the transaction log, if zoo.cfg sets dataLogDir');
 }
 
 /** For Jobs: the operator reads the result from the termination message of the pod, which Kubernetes limits to 4,096 bytes. */

@@ -40,7 +40,7 @@ export function withSecretAccess(
       await untilAllowed(async () => await bindRole(client, cluster));
     } catch (error) {
       if (!isPermanent(error)) throw error;
-      const message = `The operator has no access to Secrets here, and cannot bind ClusterRole ${SECRETS_ROLE}: ${error.serverMessage}. Apply its manifests again`;
+      const message = `The operator has no access to the Secrets of this namespace, and cannot bind ClusterRole ${SECRETS_ROLE}: ${error.serverMessage}. Apply the manifests of the operator again`;
       await events.record(COORDINATION_CLUSTER, cluster, { type: 'Warning', reason: 'StepRejected', message });
       throw error;
     }

@@ -208,7 +208,7 @@ function reconfigurationFailure(
     case 'timedOut': {
       const message =
         `The leader did not answer several attempts at ${describe(step)} (${outcome.why}). Allow the operator to connect to port ` +
-        `${PORTS.operator} of the pods; it keeps trying`;
+        `${PORTS.operator} of the pods. The operator keeps trying`;
       return { reason: 'ReconfigTimedOut', message, stopsPlan: true };
     }
     case 'rejected':

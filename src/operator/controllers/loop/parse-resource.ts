@@ -17,7 +17,7 @@ export async function parseOrReport<Resource>(
 ): Promise<Resource | undefined> {
   const result = parseResource(object, parse);
   if ('resource' in result) return result.resource;
-  const message = `This resource does not match the schema of the operator (${result.schemaErrors}). Install operator and CRDs of the same version`;
+  const message = `This resource does not match the schema of the operator (${result.schemaErrors}). Install the same version of the operator and its CRDs`;
   await events.record(type, object, { type: 'Warning', reason: 'UnsupportedSchema', message });
   return undefined;
 }

@@ -22,7 +22,10 @@ async function eventsAfter(httpStatus: number): Promise<readonly EventContent[]>
 test('a status that is rejected for good is reported by an Event', async () => {
   const [event, ...others] = await eventsAfter(422);
   assert.deepEqual([event?.reason, others], ['StatusRejected', []]);
-  assert.match(event?.message ?? '', /\(storage\.size cannot shrink\).*Install operator, CRDs and permissions/);
+  assert.match(
+    event?.message ?? '',
+    /\(storage\.size cannot shrink\).*Install the same version of the operator, its CRDs and its permissions/,
+  );
 });
 
 test('a conflict or an overloaded API server is not reported, since the next attempt may succeed', async () => {

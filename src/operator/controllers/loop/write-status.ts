@@ -19,8 +19,8 @@ export async function writeStatus(
   } catch (error) {
     if (isPermanent(error)) {
       const message =
-        `Status update rejected by the API server (${error.serverMessage}); the status shown is stale. Install operator, CRDs and ` +
-        'permissions of the same version';
+        `Status update rejected by the API server (${error.serverMessage}); the status shown is stale. Install the same version of the ` +
+        'operator, its CRDs and its permissions';
       await events.record(type, object, { type: 'Warning', reason: 'StatusRejected', message });
     }
     throw error;

@@ -41,7 +41,7 @@ export class OperatorKey {
     if (key.length >= KEY_BYTES) return key;
     throw new CodedError(
       'ZK_OPERATOR_KEY_INVALID',
-      `Secret ${this.#namespace}/${SECRET_NAME} has no entry "key" of ${KEY_BYTES} bytes or more. Delete it; the operator creates a new one`,
+      `Secret ${this.#namespace}/${SECRET_NAME} has no entry "key" of ${KEY_BYTES} bytes or more. Delete the Secret, and the operator creates a new one`,
     );
   }
 

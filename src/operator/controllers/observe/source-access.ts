@@ -88,7 +88,7 @@ async function readStores(
   } catch (error) {
     const cause = error instanceof Error ? error.message : String(error);
     return {
-      problem: `The stores of takeOver.clientTls cannot be used (${cause}). Check their passwords, and that they are JKS, PKCS12 or PEM`,
+      problem: `The stores of takeOver.clientTls cannot be used (${cause}). Check the passwords of the stores, and that their format is JKS, PKCS12 or PEM`,
     };
   }
 }

@@ -43,7 +43,7 @@ export function planRemoval(
       return removing(backup, now, { reason: 'NotAllowed', message: `${violation}, or ${KEEP_SNAPSHOT}` });
     const object = removalJob(backup, settings);
     return {
-      ...removing(backup, now, { message: 'A Job removes the stored snapshot', isExpected: true }, [
+      ...removing(backup, now, { message: 'A Job is removing the stored snapshot', isExpected: true }, [
         { do: 'create', kind: 'Job', object },
       ]),
       statusIfRejected: (error) =>
@@ -73,7 +73,7 @@ export function planRemoval(
       }
       const failures = describeFailures(removal, pods);
       return removing(backup, now, {
-        message: `A Job removes the stored snapshot${failures === '' ? '' : `. ${failures}`}`,
+        message: `A Job is removing the stored snapshot${failures === '' ? '' : `. ${failures}`}`,
         isExpected: failures === '',
       });
     }
@@ -81,7 +81,7 @@ export function planRemoval(
 }
 
 function waitingForJob(): Pick<BackupFinding, 'message' | 'isExpected'> {
-  return { message: 'Waiting for the Job that takes the backup to end', isExpected: true };
+  return { message: 'Waiting until the Job of the backup has ended', isExpected: true };
 }
 
 function stillNeeded(backup: CoordinationBackup, clusters: ObservedBackup['restoringClusters']): string | undefined {
@@ -89,7 +89,7 @@ function stillNeeded(backup: CoordinationBackup, clusters: ObservedBackup['resto
   const cluster = clusterBootstrappingFrom(backup, clusters);
   if (cluster === undefined) return undefined;
   return (
-    `The stored snapshot is not removed yet, as ${qualifiedName(cluster)} is being bootstrapped from it. Wait until that is done, delete ` +
+    `The stored snapshot is not removed yet, because ${qualifiedName(cluster)} is being bootstrapped from it. Wait for the end of that bootstrap, delete ` +
     `the cluster, or ${KEEP_SNAPSHOT}`
   );
 }

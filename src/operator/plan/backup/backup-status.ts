@@ -40,7 +40,7 @@ export function backupStatus(
 }
 
 /** Always with the same message: repeated after a crash for the same version of the resource, it is the same Event. */
-const STARTED: PlannedEvent = { type: 'Normal', reason: 'BackupStarted', message: 'A Job takes the snapshot' };
+const STARTED: PlannedEvent = { type: 'Normal', reason: 'BackupStarted', message: 'A Job is taking the snapshot' };
 
 const EVENT_REASONS: Readonly<Partial<Record<BackupReason, BackupEventReason>>> = {
   Running: 'BackupResumed',

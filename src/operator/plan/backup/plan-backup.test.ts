@@ -67,7 +67,7 @@ describe('a backup', () => {
     assert.equal(cluster.status.phase, 'Pending');
     assert.match(
       cluster.message,
-      /\(spec\.replicas: expected number\)\. Install operator and CRDs of the same version$/,
+      /\(spec\.replicas: expected number\)\. Install the same version of the operator and its CRDs$/,
     );
     assert.deepEqual(cluster.eventReasons, ['Warning ClusterUnsupported']);
     cluster.clusterSchemaErrors = undefined;
@@ -83,12 +83,12 @@ describe('a backup', () => {
     const cluster = new FakeBackupCluster();
     cluster.run(2, 'fails');
     cluster.reconcile();
-    assert.match(cluster.status.message ?? '', /2 attempts failed, the last one with: /);
+    assert.match(cluster.status.message ?? '', /2 attempts failed, and the last error was: /);
     cluster.reconcile();
     assert.equal(cluster.status.phase, 'Running');
     assert.match(
       cluster.message,
-      /2 attempts failed, the last one with: ZK_BACKUP_FAILED: no answer; Kubernetes tries again/,
+      /2 attempts failed, and the last error was: ZK_BACKUP_FAILED: no answer; Kubernetes tries again/,
     );
     cluster.run(8, 'fails');
     assert.equal(cluster.status.phase, 'Failed');
@@ -107,7 +107,10 @@ describe('a backup', () => {
     cluster.exceedDeadline();
     cluster.reconcile();
     assert.equal(cluster.status.phase, 'Failed');
-    assert.match(cluster.message, /\(60 s\), as its pod could not start: .*"keys" not found.*, then create another/);
+    assert.match(
+      cluster.message,
+      /\(60 s\), because its pod could not start: .*"keys" not found.*, then create another/,
+    );
     assert.equal(cluster.eventReasons.at(-1), 'Warning BackupFailed');
   });
 });
@@ -196,7 +199,7 @@ describe('the pod that takes a backup', () => {
     cluster.reconcile();
     cluster.podCreationError = 'forbidden: exceeded quota';
     cluster.reconcile();
-    assert.match(cluster.message, /^The pod cannot start: .*\(forbidden: exceeded quota\)\. Correct what prevents it/);
+    assert.match(cluster.message, /^The pod cannot start: .*\(forbidden: exceeded quota\)\. Correct the cause/);
   });
 });
 
@@ -300,13 +303,16 @@ describe('a deleted backup', () => {
     assert.equal(cluster.stored.isPresent, true);
     assert.match(
       cluster.message,
-      /as CoordinationCluster other\/copy is being bootstrapped from it\. Wait until that is done/,
+      /because CoordinationCluster other\/copy is being bootstrapped from it\. Wait for the end/,
     );
     assert.equal(cluster.events.filter(({ reason }) => reason === 'StillNeeded').length, 1);
     cluster.restoringClusters = undefined;
     cluster.run();
     assert.equal(cluster.stored.isPresent, true);
-    assert.match(cluster.message, /does not match the schema .* Install operator and CRDs of the same version$/);
+    assert.match(
+      cluster.message,
+      /does not match the schema .* Install the same version of the operator and its CRDs$/,
+    );
     cluster.restoringClusters = [copy('Completed')];
     cluster.run();
     assert.deepEqual([cluster.isGone, cluster.stored.isPresent], [true, false]);
@@ -404,7 +410,7 @@ describe('with an injected sidecar that never ends, a backup', () => {
     cluster.jobs.hasSidecar = true;
     cluster.run(8, 'fails');
     assert.deepEqual([cluster.status.phase, cluster.job], ['Failed', undefined]);
-    assert.match(cluster.message, /1 attempt failed, the last one with: ZK_BACKUP_FAILED/);
+    assert.match(cluster.message, /1 attempt failed, and the last error was: ZK_BACKUP_FAILED/);
   });
 });
 

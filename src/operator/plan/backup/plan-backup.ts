@@ -72,7 +72,7 @@ function startJob(backup: CoordinationBackup, observed: ObservedBackup, settings
 const RUNNING = {
   phase: 'Running',
   reason: 'Running',
-  message: 'A Job takes the snapshot',
+  message: 'A Job is taking the snapshot',
   isExpected: true,
 } as const;
 
@@ -90,7 +90,7 @@ function clusterProblem(
   if (clusterSchemaErrors !== undefined) {
     return pending(
       'ClusterUnsupported',
-      `${name} does not match the schema of this operator (${clusterSchemaErrors}). Install operator and CRDs of the same version`,
+      `${name} does not match the schema of this operator (${clusterSchemaErrors}). Install the same version of the operator and its CRDs`,
     );
   }
   if (cluster === undefined) {
@@ -107,7 +107,7 @@ function clusterProblem(
   if (available?.status === 'True') return undefined;
   return pending(
     'ClusterNotAvailable',
-    `${name} is not available. ${available?.message ?? 'It has not been formed yet'}`,
+    `${name} is not available. ${available?.message ?? 'Its ensemble has not been formed yet'}`,
   );
 }
 
@@ -121,7 +121,8 @@ function followJob(backup: CoordinationBackup, job: Job, observed: ObservedBacku
     case 'complete': {
       const result = jobResult(job, pods);
       if (result === undefined) {
-        const message = 'The result of the Job is lost. Another Job verifies what it stored';
+        const message =
+          'The pod of the Job was deleted before the operator read its result. Another Job is verifying the stored snapshot';
         return replaceJob(backup, job, now, { phase: 'Running', reason: 'ResultLost', message });
       }
       // Not the cluster at the start: a later attempt may have reached its successor.
@@ -151,7 +152,7 @@ function followJob(backup: CoordinationBackup, job: Job, observed: ObservedBacku
 }
 
 function verified({ zxid, znodes, bytes }: SnapshotResult): BackupFinding {
-  const message = `${znodes} znodes at zxid ${zxid}, stored in ${bytes} bytes and verified`;
+  const message = `The snapshot is stored and verified. It has ${znodes} znodes at zxid ${zxid}, in ${bytes} bytes`;
   return { phase: 'Complete', reason: 'Verified', message, isExpected: true };
 }
 
@@ -167,7 +168,7 @@ function failed(backup: CoordinationBackup, job: Job, { pods }: ObservedBackup):
   const message =
     lastProblem === undefined
       ? `${deadline}${failures === '' ? '' : `: ${failures}`}. ${remedy}`
-      : `${deadline}, as its pod could not start: ${explain(lastProblem, targetOf(job))}, then create another CoordinationBackup`;
+      : `${deadline}, because its pod could not start: ${explain(lastProblem, targetOf(job))}, then create another CoordinationBackup`;
   return { phase: 'Failed', reason: 'DeadlineExceeded', message };
 }
 
@@ -192,7 +193,7 @@ function waitForPod(
   const { cluster, pods, now } = observed;
   const finding = { phase: 'Running', reason: 'PodCannotStart', podProblem: problem } as const;
   if (cluster !== undefined && !hasSameTemplate(job, backupJob(backup, cluster, podSettings(observed, settings)))) {
-    const message = `The pod could not start: ${explainBriefly(problem)}. The manifest of the cluster has changed: another Job is created from it`;
+    const message = `The pod could not start: ${explainBriefly(problem)}. The manifest of the cluster has changed since, so the operator creates another Job`;
     return replaceJob(backup, job, now, { ...finding, message });
   }
   const failures = describeFailures(job, pods);

@@ -170,7 +170,7 @@ describe('a schedule', () => {
     assert.deepEqual([created(next), deleted(next), next.status?.backups], [['nightly-202603010010'], ['b0'], 3]);
     assert.match(
       next.status?.conditions?.[0]?.message ?? '',
-      /newer does not match the schema .* Install operator and CRDs/,
+      /newer does not match the schema .* Install the same version of the operator and its CRDs/,
     );
     const itself = { backups, unsupportedBackups: ['nightly-202603010010'] };
     assert.deepEqual(created(plan(limited, minutes(10, 3), itself)), [], 'it exists already');
@@ -308,7 +308,7 @@ describe('a schedule whose cluster was deleted and created again', () => {
       result.events.map(({ type, reason }) => [type, reason]),
       [['Warning', 'EarlierBackupsKept']],
     );
-    assert.match(result.status?.message ?? '', /created again after b2, which may have the only copy/);
+    assert.match(result.status?.message ?? '', /created again after the backup b2, which may have the only copy/);
   });
 
   test('assigns backups without the UID of a cluster by their time', () => {

@@ -158,8 +158,8 @@ function earlierBackupsWarning(
   const newest = spec.retention && cluster && newestOfEarlierCluster(backups, cluster);
   if (newest === undefined) return [];
   const message =
-    `CoordinationCluster ${newest.spec.clusterRef.name} was created again after ${newest.metadata.name}, which may have the only copy of ` +
-    'the earlier data. Retention keeps that backup, and counts those of the earlier cluster separately';
+    `CoordinationCluster ${newest.spec.clusterRef.name} was deleted and created again after the backup ${newest.metadata.name}, which may have the only copy of ` +
+    'the earlier data. Retention keeps that backup, and counts the backups of the earlier cluster separately';
   return [{ type: 'Warning', reason: 'EarlierBackupsKept', message, isUnique: true }];
 }
 
@@ -202,7 +202,7 @@ function decide(
 ): Decision {
   const { spec } = schedule;
   const name = scheduledName(schedule, due);
-  const message = `Created ${name} for ${due}`;
+  const message = `Created the backup ${name}, which was due at ${due}`;
   const event: PlannedEvent = { type: 'Normal', reason: 'BackupScheduled', message, isUnique: true };
   // An operator created it and crashed before it recorded the time.
   if ([...backups.map(({ metadata }) => metadata.name), ...unsupportedBackups].includes(name))
@@ -250,7 +250,7 @@ function createBackup(schedule: CoordinationBackupSchedule, due: string): Step {
 }
 
 function deleteExpired(backup: CoordinationBackup): readonly Step[] {
-  const message = `Deleting ${backup.metadata.name}: it exceeds spec.retention`;
+  const message = `Deleting the backup ${backup.metadata.name}, because spec.retention no longer keeps it`;
   return deleteIfUnchanged('CoordinationBackup', backup, {
     type: 'Normal',
     reason: 'BackupExpired',
@@ -282,7 +282,7 @@ function scheduleStatus(
 }
 
 function unsupportedMessage(name: string): string {
-  return `${name} does not match the schema of this operator and is left alone. Install operator and CRDs of the same version`;
+  return `${name} does not match the schema of this operator, so the operator ignores it. Install the same version of the operator and its CRDs`;
 }
 
 function inactive(reason: ScheduleReason, message: string): ConditionValue {

@@ -138,5 +138,5 @@ describe('an expired backup is kept while a cluster', () => {
 test('no backup is deleted while a restoring cluster does not match the schema of the operator', () => {
   const { expired, kept } = applyRetention({ maxCount: 1 }, fiveBackups, undefined, minutes(5));
   assert.deepEqual(expired, []);
-  assert.match(kept.join(), /^No backup is deleted: .* Install operator and CRDs of the same version$/);
+  assert.match(kept.join(), /^No backup is deleted: .* Install the same version of the operator and its CRDs$/);
 });

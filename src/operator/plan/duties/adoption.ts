@@ -31,7 +31,7 @@ export function adopt({ cluster, stage, operation }: ClusterState, objects: read
     records: { operation },
     report: {
       reason: 'AdoptingObjects',
-      message: `Adopting what an earlier cluster of this name has left: ${listNames(objects)}`,
+      message: `Adopting the objects of an earlier cluster of this name: ${listNames(objects)}`,
     },
   };
 }

@@ -57,7 +57,7 @@ test('a fault of the bucket is reported once it lasts, and the restorable range 
   assert.equal(cluster.status.phase, 'Ready');
   report(cluster, { ranges: [RANGE], lagMs: 31_000, failure });
   assert.equal(cluster.status.phase, 'Degraded');
-  assert.match(cluster.condition('ArchiveHealthy').message, /since 2026-01-01T00:00:09.000Z: .*the bucket is full/);
+  assert.match(cluster.condition('ArchiveHealthy').message, /since 2026-01-01T00:00:09.000Z \(.*the bucket is full/);
   report(cluster, undefined);
   assert.deepEqual(cluster.status.archive?.ranges, [RANGE]);
 });
@@ -97,7 +97,7 @@ test('a base snapshot that keeps failing raises the condition, although the arch
   report(cluster, { ranges: [RANGE], lagMs: 900, failure });
   assert.match(
     cluster.condition('ArchiveHealthy').message,
-    /^A task of the archiver fails since 2020.*no member returns one/,
+    /^A task of the archiver has been failing since 2020.*no member returns one/,
   );
 });
 

@@ -84,23 +84,23 @@ function archiverProblem({ cluster, observed, now }: ClusterState): Report | und
   }
   if (failure !== undefined && (lagMs >= LAG_MAX_MS || ranges.length === 0)) {
     return failing(
-      `Nothing is archived since ${failure.since}: ${failure.code}: ${failure.message}. The archiver keeps trying, and clients are not affected`,
+      `Nothing has been archived since ${failure.since} (${failure.code}: ${failure.message}). The archiver keeps trying, and clients are not affected`,
     );
   }
   if (warning !== undefined) {
-    const message = `The archiver warns since ${warning.since}: ${warning.code}: ${warning.message}. Clients are not affected`;
+    const message = `The archiver has reported a problem since ${warning.since} (${warning.code}: ${warning.message}). Clients are not affected`;
     return { reason: WARNING_REASONS.get(warning.code) ?? 'ArchiveFailing', message };
   }
   if (failure !== undefined && elapsedMs(failure.since, now) >= FAILURE_MAX_MS) {
     return failing(
-      `A task of the archiver fails since ${failure.since}: ${failure.code}: ${failure.message}. Transactions are still archived`,
+      `A task of the archiver has been failing since ${failure.since} (${failure.code}: ${failure.message}). Transactions are still archived`,
     );
   }
   if (ranges.length === 0) return starting;
   return lagMs < LAG_MAX_MS
     ? undefined
     : failing(
-        `The archive is more than ${LAG_MAX_MS / 1000} s behind the ensemble. If it does not catch up, raise spec.archive.resources, and see kubectl logs deployment/${name}`,
+        `The archive is more than ${LAG_MAX_MS / 1000} s behind the ensemble. If the archiver does not catch up, raise spec.archive.resources, and see kubectl logs deployment/${name}`,
       );
 }
 

@@ -102,7 +102,7 @@ describe('a bootstrap that is stuck', () => {
     assert.equal(cluster.status.bootstrap?.replicas, 5, 'the member may just need time');
     const { reason, message } = cluster.condition('AtDesiredScale');
     assert.equal(reason, 'WaitingForBootstrap');
-    assert.match(message, /formed with 5 voters.* retried with 3$/);
+    assert.match(message, /formed with 5 voters.* retried with 3 voters$/);
     cluster.run(80);
     assert.equal(cluster.status.phase, 'Ready');
     assert.deepEqual([...cluster.claims.keys()], ['data-test-0', 'data-test-1', 'data-test-2']);
@@ -240,7 +240,7 @@ describe('a person must decide about a bootstrap that cannot succeed', () => {
     const unreachable = { ...observed, reports: new Map() };
     assert.match(
       blockedMessage(cluster, unreachable),
-      /test-0 serves, .*Allow the operator to connect to its port 8080$/,
+      /test-0 serves, .*Allow the operator to connect to port 8080 of the pod$/,
     );
 
     // While the StatefulSet is deleted already, nothing new is created beside the data of that member.

@@ -78,7 +78,7 @@ function hasRetryBegun(
 
 function announced([first, ...others]: readonly Deletion[], why: string): Deletion[] {
   if (first === undefined) return [];
-  const message = `The ensemble could not be formed (${why}). Its members and their empty volumes are deleted and created anew`;
+  const message = `The ensemble could not be formed (${why}). Its members and their empty volumes are deleted and created again`;
   const announce: PlannedEvent = { type: 'Warning', reason: 'BootstrapRetried', message };
   return [{ ...first, announce }, ...others];
 }
@@ -124,7 +124,7 @@ function unknownData(state: StateIn<'Forming'>, volumes: readonly PersistentVolu
   }
   const silent = members.find(isReadyButSilent);
   if (silent !== undefined) {
-    return `${silent.slot.podName} serves, but the operator cannot ask what data it has. Allow the operator to connect to its port ${PORTS.admin}`;
+    return `${silent.slot.podName} serves, but the operator cannot check whether that member has data. Allow the operator to connect to port ${PORTS.admin} of the pod`;
   }
   const written = members.find(({ report }) => report !== undefined && isWrittenTo(latch, report));
   if (staying.length === 0 || written === undefined) return undefined;

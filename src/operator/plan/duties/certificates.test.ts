@@ -267,7 +267,7 @@ test('a quorum that is lost because of TLS is reported with the certificate', ()
   for (const type of ['Ready', 'Available', 'TlsHealthy'] as const) {
     assert.match(
       cluster.condition(type).message,
-      /Secret test-tls\) and test-1 fails: .*lacks its name \(it is for other/,
+      /Secret test-tls\) and test-1 fails: .*lacks the peer's host name \(it is for other/,
     );
   }
 });

@@ -51,7 +51,7 @@ function loading(state: ClusterState, isChanging: boolean): Report | undefined {
   for (const { slot, report } of behind) {
     const error = report?.tls?.stores.quorum?.reloadError ?? report?.tls?.stores.client?.reloadError;
     if (error === undefined) continue;
-    const message = `${slot.podName} rejects Secret ${secret} and keeps its certificate (${error}). Check the issuer and the clock of its node`;
+    const message = `${slot.podName} rejects Secret ${secret} and keeps its previous certificate (${error}). Check the issuer of the certificate, and the clock on the node of that member`;
     return { reason: 'CertificateInvalid', message };
   }
   return behind.length === 0
@@ -72,8 +72,8 @@ function overdueRenewal({ cluster, observed, now }: ClusterState): Report | unde
 function changingMode({ cluster, observed, tlsMode }: ClusterState): Report | undefined {
   const target = targetMode(cluster);
   if ([tlsMode, ...observed.pods.map(tlsModeOf)].every((mode) => mode === target)) return undefined;
-  const rest = tlsMode === target ? '' : `, on the way to ${target}`;
-  return { reason: 'ChangingTlsMode', message: `Members restart in TLS mode ${tlsMode}${rest}` };
+  const rest = tlsMode === target ? '' : `, as a step towards the mode ${target}`;
+  return { reason: 'ChangingTlsMode', message: `The members are restarting in TLS mode ${tlsMode}${rest}` };
 }
 
 /** The mode of the members, and the certificates in use. */

@@ -62,17 +62,17 @@ function admitClients(member: Member, { cluster }: ClusterState): readonly Step[
   if (trafficLabel(member) === undefined) return setTraffic(member, 'true');
   const { podName } = member.slot;
   if (isFenced(cluster, podName)) {
-    const message = `${podName} is fenced, but receives clients until a member without a fence is ready`;
+    const message = `${podName} is fenced, but still receives clients, because no member without a fence is ready`;
     return setTraffic(member, 'true', { type: 'Warning', reason: 'MemberFenced', message });
   }
-  const message = `${podName} answers again, or its fence was removed: the client Service forwards to it`;
+  const message = `${podName} answers again, or its fence was removed. The client Service forwards clients to this member again`;
   return setTraffic(member, 'true', { type: 'Normal', reason: 'ClientsRedirected', message });
 }
 
 function redirectClients(member: Member): readonly Step[] {
   const message =
     `${member.slot.podName} does not answer, although Kubernetes counts its pod as ready. The client Service forwards only to the other ` +
-    'members until it answers again';
+    'members until this member answers again';
   return setTraffic(member, 'false', { type: 'Warning', reason: 'ClientsRedirected', message });
 }
 

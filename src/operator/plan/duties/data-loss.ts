@@ -18,8 +18,8 @@ export function checkDataLoss({ members, membership, hasQuorum, observed }: Clus
   }
   const claims = others.map(({ slot }) => slot.claimName).join(', ');
   const message =
-    `The data of ${listPods(lost)} are lost, and the other voters are no majority. Do not delete ${claims}: only ${listPods(others)} may ` +
-    'still have the data. Bring a lost volume back, or continue with what is left: see kubectl zab recover';
+    `The data of ${listPods(lost)} are lost, and the other voters are not a majority. Do not delete ${claims}: only ${listPods(others)} may ` +
+    'still have the data. Bring a lost volume back, or run kubectl zab recover to see how to continue with the remaining data';
   return { report: { reason: 'MajorityLostData', message } };
 }
 

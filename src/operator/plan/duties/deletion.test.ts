@@ -60,7 +60,7 @@ describe('the deletion of a cluster', () => {
       events.map(({ type, reason }) => `${type} ${reason}`),
       ['Warning VolumesRetained'],
     );
-    assert.match(events[0]?.message ?? '', /^Retained data-test-0, data-test-1, data-test-2, which would have been/);
+    assert.match(events[0]?.message ?? '', /^Retained data-test-0, data-test-1, data-test-2 instead of deleting them/);
   });
 
   test('completes beside a running cluster whose StatefulSet has the name of its observers', () => {

@@ -28,8 +28,8 @@ export function planDeletion(state: ClusterState): DutyResult {
   // Kubernetes removes its own finalizer once all owner references are gone: after that, only the missing owners show that objects were orphaned.
   if (finalizers.includes(ORPHAN_FINALIZER) || observed.existing.some((object) => isOrphaned(cluster, object))) {
     const message =
-      `The cluster was deleted with --cascade=orphan: ${listNames([...sets, ...claims])} and the objects around them stay and keep running ` +
-      'without the operator. A new cluster of the same name adopts them';
+      `The cluster was deleted with --cascade=orphan: ${listNames([...sets, ...claims])} and the other objects of the cluster stay, and the members keep running ` +
+      'without the operator. A new cluster of the same name adopts these objects';
     return releaseResource(finalizers, { type: 'Normal', reason: 'MembersOrphaned', message });
   }
 
@@ -58,7 +58,7 @@ export function planDeletion(state: ClusterState): DutyResult {
     cluster.spec.storage.whenDeleted === 'Delete'
       ? 'spec.storage.whenDeleted is Delete'
       : 'the ensemble was never formed, so the volume holds no data';
-  const message = `Waiting for the volumes to be deleted: ${listNames(deletable)}. See kubectl describe pvc for what still uses one`;
+  const message = `Waiting for the volumes to be deleted: ${listNames(deletable)}. Run kubectl describe pvc to see which pod still uses a volume`;
   return { report: { reason: 'Deleting', message }, steps: deletable.flatMap((claim) => deleteVolume(claim, why)) };
 }
 
@@ -120,7 +120,7 @@ function ambiguous(
   ];
   if (names.length === 0) return undefined;
   const message =
-    `Retained ${names.join(', ')}, which would have been deleted: these volumes may belong to something else that has the same names. Delete ` +
+    `Retained ${names.join(', ')} instead of deleting them, because these volumes may belong to another workload that uses the same names. Delete ` +
     'them by hand if nothing needs them';
   return { type: 'Warning', reason: 'VolumesRetained', message };
 }

@@ -31,6 +31,7 @@ function unsupportedImage({ cluster, members }: ClusterState): string | undefine
 /** Reports the time between the passes that introduce the session secret, see `state/session-passwords.ts`. */
 export function awaitSecretPasswords({ apachePasswords }: ClusterState): DutyResult {
   if (apachePasswords === undefined) return NOTHING_TO_DO;
-  const message = 'Waiting until all clients have a secret session password. Then the members restart again';
+  const message =
+    'Waiting until all clients have reconnected and received a secret session password. Then the members restart again';
   return { report: { reason: 'SecuringSessions', message } };
 }

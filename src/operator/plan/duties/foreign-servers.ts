@@ -21,7 +21,7 @@ const LEAVE_TIMEOUT_MS = 120_000;
 export function checkForeignServers({ absentForeignVoters, isHibernated }: ClusterState): DutyResult {
   if (absentForeignVoters.length === 0 || isHibernated) return NOTHING_TO_DO;
   const message =
-    `Voters outside this cluster do not serve: ${listForeign(absentForeignVoters)}. Check their cluster and the network to it. Updates ` +
+    `Voters outside this cluster do not serve: ${listForeign(absentForeignVoters)}. Check the cluster of these voters, and the network between the clusters. Updates ` +
     'and scaling wait until they are back';
   return { report: { reason: 'ForeignVotersAbsent', message } };
 }
@@ -34,7 +34,7 @@ export function serverIdConflict(state: ClusterState): Report | undefined {
   const count = VOTERS_MAX + OBSERVERS_MAX;
   const message =
     `The server ids ${serverIdOffset + 1} to ${serverIdOffset + count} of this cluster overlap with ${listForeign(servers)}. Create the newer ` +
-    `part again with a serverIdOffset at least ${count} away from all others, and list only servers of other parts in bootstrap.join`;
+    `of the two clusters again, with a serverIdOffset that differs from all others by at least ${count}. List only servers of other clusters in bootstrap.join`;
   return { reason: 'ServerIdConflict', message };
 }
 

@@ -13,7 +13,7 @@ export function planHibernation(state: ClusterState): DutyResult {
     return { ...busy, report: { reason: 'Hibernating', message } };
   }
   const message =
-    'spec.hibernated is true: no member runs, and all volumes are kept. Set it to false to start the members again';
+    'spec.hibernated is true: no member runs, and all volumes are kept. Set spec.hibernated to false to start the members again';
   return { ...busy, report: { reason: 'Hibernated', message } };
 }
 
@@ -26,6 +26,6 @@ function wakeUp({ isHibernated, isComplete, members, operation }: ClusterState):
   if (absent.some(({ diagnosis }) => diagnosis !== undefined)) return { records };
   // If the hibernation has only just begun, all members still serve, although their StatefulSet has no replicas.
   const awaited = isComplete ? 'the StatefulSet to have replicas again' : listAbsent(absent);
-  const message = `The members start with their volumes. Waiting for ${awaited}`;
+  const message = `The members are starting with their existing volumes. Waiting for ${awaited}`;
   return { records, report: { reason: 'WakingUp', message } };
 }

@@ -82,7 +82,7 @@ test('a new member without a pod is reported with the message of Kubernetes', ()
   cluster.edit({ replicas: 5 });
   const [event] = warnings(cluster.run());
   assert.equal(event?.reason, 'JoinBlocked');
-  assert.match(event.message, /exceeded quota: small\)\. Correct what prevents it, such as a ResourceQuota/);
+  assert.match(event.message, /exceeded quota: small\)\. Correct the cause, such as a ResourceQuota/);
 });
 
 test('after a join is called off, the cluster is not ready while Kubernetes may still create the pod', () => {

@@ -10,14 +10,14 @@ import { sourceSecretProblem } from './take-over/credentials.ts';
 export function checkClientSecrets(state: ClusterState): DutyResult {
   const problem = state.cluster.spec.hibernated ? undefined : (secretProblem(state) ?? sourceSecretProblem(state));
   if (problem === undefined) return NOTHING_TO_DO;
-  const message = `${problem}. Running members keep serving, and none is restarted until then`;
+  const message = `${problem}. Running members keep serving, and no member is restarted until the Secret is correct`;
   return { report: { reason: 'ClientSecretUnusable', message }, occupiesMembers: true };
 }
 
 function secretProblem({ cluster, observed: { clientSecrets } }: ClusterState): string | undefined {
   const { usersSecret, caSecret, kerberos } = cluster.spec.clientAuthentication;
   if (usersSecret !== undefined && clientSecrets?.hasUsers !== true) {
-    return `Secret ${usersSecret.name} of spec.clientAuthentication.usersSecret is missing or empty. Create it with a key for each user and the password as its value`;
+    return `Secret ${usersSecret.name} of spec.clientAuthentication.usersSecret is missing or empty. Create the Secret with one key for each user, whose value is the password`;
   }
   if (caSecret !== undefined && clientSecrets?.hasCa !== true) {
     return `Secret ${caSecret.name} of spec.clientAuthentication.caSecret is missing or has no PEM certificate in ${CLIENT_CA_KEY}. Create it with the CA of the clients`;
@@ -58,6 +58,6 @@ export function checkExternalAddresses({ cluster, observed, currentSizes }: Clus
     )
     .map(({ service }) => service?.metadata.name);
   if (pending.length === 0) return NOTHING_TO_DO;
-  const message = `Waiting for an external address of Service ${pending.join(', ')}. If this lasts, see kubectl describe service; a cluster without load balancers needs type NodePort`;
+  const message = `Waiting for an external address of Service ${pending.join(', ')}. If this lasts, run kubectl describe service. If the Kubernetes cluster has no load balancers, use the type NodePort`;
   return { report: { reason: 'WaitingForAddress', message } };
 }

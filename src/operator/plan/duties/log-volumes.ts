@@ -22,7 +22,7 @@ export function replaceSetsForLog({ cluster, observed }: ClusterState): DutyResu
   if (outdated.length === 0) return NOTHING_TO_DO;
   const foreign = [...(observed.foreignClaims ?? [])].filter((name) => name.startsWith(`${LOG_CLAIM}-`));
   if (foreign.length > 0) {
-    const message = `The claims ${foreign.join(', ')} have the names of the log volumes, and do not belong to this cluster. Delete them if nothing needs them`;
+    const message = `The claims ${foreign.join(', ')} have the names that the log volumes need, but do not belong to this cluster. Delete these claims if nothing needs them`;
     return { report: { reason: 'NameConflict', message } };
   }
   const message = `Replacing StatefulSet ${listNames(outdated)} for spec.storage.transactionLog. The pods keep running`;

@@ -5,8 +5,9 @@ import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 export function planPause({ cluster, isComplete, operation, source, takeOver }: ClusterState): DutyResult {
   if (!cluster.spec.paused) return NOTHING_TO_DO;
   const isSourceOrphaned = takeOver?.record.statefulSet !== undefined && source?.set === undefined;
-  const danger = '. Do so soon: the old pods have no StatefulSet at the moment, so a lost one is not replaced';
-  const message = `spec.paused is true: the operator observes this cluster and changes nothing. Set it to false to continue${isSourceOrphaned ? danger : ''}`;
+  const danger =
+    '. Continue soon: the pods of the source have no StatefulSet at the moment, so Kubernetes does not replace a lost pod';
+  const message = `spec.paused is true: the operator observes this cluster and changes nothing. Set spec.paused to false to continue${isSourceOrphaned ? danger : ''}`;
   // Members that it was restarting return by themselves.
   return { report: { reason: 'Paused', message }, records: { operation: isComplete ? undefined : operation } };
 }

@@ -97,5 +97,5 @@ test('a Secret without a password is not overwritten, and no member is restarted
   assert.deepEqual(cluster.plan().steps, []);
   cluster.reconcile();
   assert.equal(cluster.condition('Accepted').reason, 'SecretDamaged');
-  assert.match(cluster.condition('Accepted').message, /^Secret test-operator has no password\. Delete it/);
+  assert.match(cluster.condition('Accepted').message, /^Secret test-operator has no password\. Delete the Secret/);
 });

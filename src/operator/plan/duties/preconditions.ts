@@ -43,6 +43,6 @@ function damagedSecret({ cluster, observed }: ClusterState): Report | undefined 
   const name = operatorSecretName(cluster);
   const exists = observed.existing.some(({ kind, metadata }) => kind === 'Secret' && metadata.name === name);
   if (!exists || observed.superUser !== undefined) return undefined;
-  const message = `Secret ${name} has no password. Delete it: the operator creates it again`;
+  const message = `Secret ${name} has no password. Delete the Secret, and the operator creates it again`;
   return { reason: 'SecretDamaged', message };
 }

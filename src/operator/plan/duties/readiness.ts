@@ -46,5 +46,5 @@ function mixedTimelines(members: readonly Member[]): string | undefined {
   );
   if (new Set(found.map(({ id }) => id)).size <= 1) return undefined;
   const list = found.map(({ name, id }) => `${name} (${id === undefined ? 'never restored' : `timeline ${id}`})`);
-  return `The members have data of different timelines, and cannot all serve: ${list.join(', ')}. If a majority serves the data that you want, delete the volume claims and pods of the others. Otherwise use kubectl zab restore`;
+  return `The members have data of different timelines, and cannot all serve: ${list.join(', ')}. If a majority serves the data that you want, delete the volume claims and pods of the other members. Otherwise use kubectl zab restore`;
 }

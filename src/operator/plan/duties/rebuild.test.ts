@@ -60,7 +60,7 @@ for (const [what, lose] of Object.entries(losses)) {
       assert.equal(reason, 'RebuildBlocked');
       assert.match(
         message,
-        /it is the only voter\. Restore its volume, or restore a backup or the archive with kubectl zab restore$/,
+        /the member is the only voter\. Restore its volume, or restore a backup or the archive with kubectl zab restore$/,
       );
       assert.equal(cluster.claims.size, 1);
     });
@@ -132,7 +132,7 @@ test('a volume that no present node can use is kept until a person deletes its c
   assert.equal(claimUid(cluster, 1), before);
   const { reason, message } = cluster.condition('MembersHealthy');
   assert.equal(reason, 'VolumeUnreachable');
-  assert.match(message, /^No node can use the volume data-test-1 of test-1\. Add .* kubectl delete pvc data-test-1 /);
+  assert.match(message, /^No node can use the volume data-test-1 of test-1\. Add .* kubectl delete pvc data-test-1\. /);
   cluster.deleteClaim('data-test-1');
   cluster.overrideObserved();
   cluster.runUnderWrites(30);

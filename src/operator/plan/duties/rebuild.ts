@@ -31,10 +31,10 @@ export function planRebuild(state: ClusterState): DutyResult {
   const giveUp =
     membership.voters.length === 1
       ? ''
-      : `, or give up the volume: after kubectl delete pvc ${claimName} the member is rebuilt from the others`;
+      : `, or give up the volume with kubectl delete pvc ${claimName}. The operator then rebuilds the member from the others`;
   return blocked(
     'VolumeUnreachable',
-    `No node can use the volume ${claimName} of ${podName}. Add a node that can${giveUp}`,
+    `No node can use the volume ${claimName} of ${podName}. Add a node that can use the volume${giveUp}`,
   );
 }
 
@@ -75,7 +75,10 @@ export function rebuild(
   if (!membership.isCurrent) {
     const [why, remedy] =
       membership.voters.length === 1
-        ? ['it is the only voter', 'Restore its volume, or restore a backup or the archive with kubectl zab restore']
+        ? [
+            'the member is the only voter',
+            'Restore its volume, or restore a backup or the archive with kubectl zab restore',
+          ]
         : [
             'no leader has a quorum',
             `Bring ${takeOver === undefined ? 'another member' : 'the servers of the source'} back`,

@@ -368,7 +368,7 @@ describe('spec.bootstrap.restore', () => {
     'has another schema': [
       own,
       { restoreBackupSchemaErrors: 'spec.destination: expected object' },
-      /schema of this operator \(spec\.destination: .*\)\. Install operator and CRDs/,
+      /schema of this operator \(spec\.destination: .*\)\. Install the same version of the operator and its CRDs/,
     ],
     failed: [
       own,
@@ -378,7 +378,7 @@ describe('spec.bootstrap.restore', () => {
     'is being deleted': [
       own,
       { restoreBackup: backup({ deletionTimestamp: '2026-01-01T00:00:00Z' }) },
-      /is being deleted\. Name another one/,
+      /is being deleted\. Name another backup/,
     ],
     'is in another namespace that does not allow it': [
       foreign,

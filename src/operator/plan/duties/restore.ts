@@ -20,7 +20,7 @@ export function planRestore(state: ClusterState): DutyResult {
     if (archive !== undefined && to === 'latest' && Object.keys(other).length === 0) return NOTHING_TO_DO;
     const message =
       'Volumes of an earlier cluster of this name exist, and a restore never replaces data. Remove spec.bootstrap.restore to continue with ' +
-      'them: they may have the only copy of what was written after the snapshot. To see the snapshot, restore it under another name';
+      'these volumes, which may have the only copy of what was written after the snapshot. To see the snapshot, restore it into a cluster with another name';
     return { report: { reason: 'RestoreSourceUnavailable', message } };
   }
   return checkSource(state);
@@ -39,11 +39,11 @@ export function checkSource({ restore, snapshotCheck, snapshotProblem, observed 
     snapshotProblem === undefined
       ? ({
           reason: restore.field === 'spec.restore' ? 'CheckingRestore' : 'CheckingSnapshot',
-          message: `A Job reads ${url} before any member restores it`,
+          message: `A Job is checking ${url} before any member restores it`,
         } as const)
       : ({
           reason: 'SnapshotUnusable',
-          message: `${url} cannot be restored: ${snapshotProblem}. Correct ${restore.field} or what it names; it is checked again every minute`,
+          message: `${url} cannot be restored: ${snapshotProblem}. Correct ${restore.field}, or the snapshot that the field names. The operator checks the snapshot again every minute`,
         } as const);
   return { report, steps: [...cleanUp, ...(result.is === 'unchecked' ? startCheck() : endFailedCheck())] };
 

@@ -120,7 +120,7 @@ describe('an update of an ensemble with one voter', () => {
     assert.equal(cluster.status.phase, 'Ready');
     const [warning, ...others] = events.filter(({ type }) => type === 'Warning');
     assert.equal(warning?.reason, 'MemberRestarting');
-    assert.match(warning.message, /there is no quorum: clients wait until it is back$/);
+    assert.match(warning.message, /no quorum without this member, so clients wait until the member is back$/);
     assert.deepEqual(others, [], 'the expected interruption is no outage');
   });
 

@@ -23,7 +23,7 @@ import { listForeign } from '../state/foreign-servers.ts';
 const QUEUED: DutyResult = {
   report: {
     reason: 'UpdateQueued',
-    message: `The operator is new, and updates other ensembles first. To begin now, annotate the cluster with ${RESTART_ANNOTATION}`,
+    message: `The operator was upgraded, and is updating other ensembles first. To update this ensemble now, annotate the cluster with ${RESTART_ANNOTATION}`,
   },
 };
 
@@ -82,7 +82,10 @@ function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResu
   const delay = takeOver && dnsDelay(takeOver, next.slot.podName, now);
   if (delay !== undefined) return act(state, delay);
   if (next.isVoter && !isTurnToRestart(state))
-    return act(state, `${next.slot.podName} is restarted next: the clusters of the ensemble take turns`);
+    return act(
+      state,
+      `${next.slot.podName} is restarted next. The Kubernetes clusters of the ensemble take turns, so that only one member restarts at a time`,
+    );
   const successors = ownSuccessors(state.observed, next.slot);
   const steps = deleteIfUnchanged('Pod', next.pod, restarting(state, next));
   return act(
@@ -146,7 +149,7 @@ function restarting({ members, membership }: ClusterState, next: Member): Planne
   return {
     type: 'Warning',
     reason: 'MemberRestarting',
-    message: `${message}. Without it there is no quorum: clients wait until it is back`,
+    message: `${message}. The ensemble has no quorum without this member, so clients wait until the member is back`,
   };
 }
 

@@ -198,7 +198,7 @@ describe('a change that would endanger the quorum', () => {
       assert.equal(reason, 'QuorumEndangered');
       assert.match(
         message,
-        /while other members are not in sync: test-0 \(.*\)\. Bring them back, or set spec\.replicas back to 3$/,
+        /while other members are not in sync: test-0 \(.*\)\. Bring these members back, or set spec\.replicas back to 3$/,
       );
       assert.equal(events.filter((event) => event.reason === 'QuorumEndangered').length, 1);
       cluster.killPod('test-0');

@@ -73,8 +73,8 @@ export function keptSizes({ currentSizes, requiredSizes }: ClusterState): SetSiz
 export function postponeScaling({ cluster: { spec }, latch }: StateIn<'Forming'>): DutyResult {
   if (spec.replicas === latch.replicas) return NOTHING_TO_DO;
   const message =
-    `The ensemble is being formed with ${latch.replicas} voters. Once that is done it is scaled to ${spec.replicas}; if it cannot be formed, ` +
-    `the bootstrap is retried with ${spec.replicas}`;
+    `The ensemble is being formed with ${latch.replicas} voters. The operator scales the ensemble to ${spec.replicas} afterwards. If the ensemble cannot be formed, ` +
+    `the bootstrap is retried with ${spec.replicas} voters`;
   return { report: { reason: 'WaitingForBootstrap', message } };
 }
 
@@ -93,8 +93,8 @@ function waitForLeader(state: ClusterState): Report {
   const reported = leader?.report?.configuration.version;
   const message =
     hasQuorum && reported !== undefined && reported !== membership.version
-      ? `Waiting for a leader with the newest configuration (${membership.version}); ${leader?.slot.podName} has ${reported}`
-      : 'Waiting for a leader with a quorum: only it can add or remove members';
+      ? `Waiting for a leader with the newest configuration (version ${membership.version}). The leader ${leader?.slot.podName} has version ${reported}`
+      : 'Waiting for a leader with a quorum, because only a leader can add or remove members';
   return changing(message);
 }
 
@@ -283,7 +283,7 @@ function quorumEndangered(state: ClusterState, what: string, absent: readonly Me
     return changing(`${what}: waiting for ${listAbsent(absent)}`);
   const { length } = members.filter(({ isVoter }) => isVoter);
   const undo = length % 2 === 1 && length !== cluster.spec.replicas ? `, or set spec.replicas back to ${length}` : '';
-  const message = `${what} would endanger the quorum while other members are not in sync: ${listAbsent(absent)}. Bring them back${undo}`;
+  const message = `${what} would endanger the quorum while other members are not in sync: ${listAbsent(absent)}. Bring these members back${undo}`;
   return { reason: 'QuorumEndangered', message };
 }
 
@@ -302,7 +302,7 @@ export function leftoverVolume(
   const isObsolete = claim?.metadata.deletionTimestamp !== undefined || cluster.spec.storage.whenScaled === 'Delete';
   if (claim === undefined || !isObsolete) return undefined;
   return changing(
-    `Adding ${podName}: waiting for the volume ${claimName} of its predecessor to be deleted. See kubectl describe pvc for what still uses it`,
+    `Adding ${podName}: waiting for the volume ${claimName} of a former member to be deleted. Run kubectl describe pvc to see which pod still uses the volume`,
   );
 }
 

@@ -26,7 +26,7 @@ test('the status names a sick member before its readiness probe fails, and until
   cluster.reportChanges.set('test-1', SLOW_REPLIES);
   const [event, ...others] = cluster.run(5);
   assert.deepEqual([event?.type, event?.reason, others], ['Warning', 'MemberSick', []]);
-  assert.match(event?.message ?? '', /^test-1 is sick: it replies late.*shed its clients.*CPU limit/);
+  assert.match(event?.message ?? '', /^test-1 is sick: it replies late.*disconnected its clients.*CPU limit/);
   const { phase, readiness } = cluster.resource.status ?? {};
   assert.deepEqual([phase, readiness, cluster.condition('Available').status], ['Degraded', '2/3', 'True']);
 

@@ -134,7 +134,7 @@ test('data near their limit degrade the cluster with one Event, until there is r
   };
   assert.deepEqual([runWith(890), runWith(999), runWith(890)], [[], ['Warning DataNearLimit'], []]);
   assert.deepEqual([cluster.status.phase, cluster.condition('StorageHealthy').status], ['Degraded', 'False']);
-  assert.match(cluster.status.message ?? '', /every create fails.* Raise spec\.resources\.limits\.memory/);
+  assert.match(cluster.status.message ?? '', /clients cannot create znodes.* Raise spec\.resources\.limits\.memory/);
   runWith(800);
   assert.equal(cluster.status.phase, 'Ready');
 });

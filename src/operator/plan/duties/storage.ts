@@ -74,7 +74,7 @@ function dataNearLimit({ cluster, members }: ClusterState): Report | undefined {
     cluster.spec.config['dataMebibytesMax'] === undefined
       ? 'spec.resources.limits.memory'
       : 'dataMebibytesMax in spec.config';
-  const message = `The znodes have nearly reached their limit. At the limit every create fails, also that of a lock. Raise ${limit}, or delete znodes that are not needed`;
+  const message = `The znodes have nearly reached their memory limit. At the limit, clients cannot create znodes, and so cannot take locks. Raise ${limit}, or delete znodes that are not needed`;
   return { reason: 'DataNearLimit', message };
 }
 

@@ -16,7 +16,7 @@ export function hibernationBlocker(state: ClusterState): Report | undefined {
   if (!cluster.spec.hibernated || stage !== 'Running') return undefined;
   const affected = affectedVoters(state);
   if (affected.length === 0 || isDataElsewhere(state, affected)) return undefined;
-  const message = `Hibernation would lose data, since too few other members have them. ${describeLoss(affected)}. Set spec.hibernated to false, then ${remedy(affected, state)}`;
+  const message = `Hibernation would lose data, because too few members with permanent volumes have the data. ${describeLoss(affected)}. Set spec.hibernated to false, then ${remedy(affected, state)}`;
   return { reason: 'HibernationBlocked', message };
 }
 
@@ -61,8 +61,8 @@ function describeLoss(affected: readonly Member[]): string {
 function remedy(affected: readonly Member[], { membership }: ClusterState): string {
   const podName = affected[0]?.slot.podName ?? '';
   return membership.voters.length < 3
-    ? `take a backup and set spec.replicas to 3, so that others have the data before ${podName} ends`
-    : `delete pod ${podName} while all members serve: the operator rebuilds the member from the others`;
+    ? `take a backup and set spec.replicas to 3, so that other members have the data before the pod ${podName} stops`
+    : `delete pod ${podName} while all members serve. The operator then rebuilds the member from the others`;
 }
 
 /** Whether a quorum without these members has everything that was ever acknowledged. */

@@ -105,7 +105,7 @@ function exposedCredential(
   const code = ownCode(cluster, settings);
   if (credential === undefined || code === undefined) return undefined;
   return (
-    `${code} could run the manifest's own code with the credential ${credential.name} of ${credential.field}. Remove one of the two, or ask ` +
+    `${code} could run code that the manifest chooses, with access to the credential ${credential.name} of ${credential.field}. Remove the code or the credential, or ask ` +
     'the administrator of the operator for an entry in restrictions.trustedImages (spec.image only) or restrictions.trustedNamespaces'
   );
 }

@@ -78,7 +78,7 @@ export function describeFailures(job: Job, pods: readonly Pod[]): string {
   if (failed === 0) return '';
   const count = `${failed} attempt${failed === 1 ? '' : 's'} failed`;
   const last = lastFailure(job, pods);
-  return last === undefined ? count : `${count}, the last one with: ${last}`;
+  return last === undefined ? count : `${count}, and the last error was: ${last}`;
 }
 
 /** Why the last attempt failed; undefined if none has, or its pod is gone. */

@@ -19,7 +19,7 @@ export function nameConflict(cluster: CoordinationCluster, existing: readonly Ku
   // What has an owner is in use there.
   const remedy = foreign.some((object) => ownerOf(object) !== undefined)
     ? 'Create this cluster again under another name'
-    : 'Delete it if nothing needs it, or create this cluster again under another name';
+    : 'Delete that object if nothing needs it, or create this cluster again under another name';
   const message = `${names} already exists and does not belong to this cluster. ${remedy}`;
   return { reason: 'NameConflict', message };
 }

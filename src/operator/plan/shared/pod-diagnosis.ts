@@ -27,7 +27,7 @@ const CLAUSES: Readonly<Record<PodProblem, string>> = {
 
 /** What a person can do about it, as one instruction. @param target The argument for kubectl, such as `pod/zoo-1`. */
 const REMEDIES: Readonly<Record<PodProblem, (target: string) => string>> = {
-  PodRejected: () => 'Correct what prevents it, such as a ResourceQuota or an admission policy',
+  PodRejected: () => 'Correct the cause, such as a ResourceQuota or an admission policy',
   PodStuckTerminating: () => 'Bring the node back, or remove it with kubectl delete node',
   Unschedulable: (target) =>
     target.startsWith('job/')
@@ -36,7 +36,7 @@ const REMEDIES: Readonly<Record<PodProblem, (target: string) => string>> = {
   ImageUnavailable: () => 'Correct spec.image or spec.imagePullSecrets, or give the nodes access to the registry',
   PodConfigInvalid: () => 'Create the missing Secret, ConfigMap or key',
   ServerConfigInvalid: () => 'Correct spec.config or spec.image',
-  DataCorrupt: () => 'Bring the other members back: the operator then rebuilds this one from them',
+  DataCorrupt: () => 'Bring the other members back. The operator then rebuilds this member from them',
   DiskFull: () => 'Raise spec.storage.size (the StorageClass must allow expansion)',
   OutOfMemory: (target) => `Raise spec.${target.startsWith('job/') ? 'jobs.' : ''}resources.limits.memory`,
   MountFailed: () => 'Create the missing Secret or ConfigMap, or check the storage driver',

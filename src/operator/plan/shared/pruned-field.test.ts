@@ -5,7 +5,7 @@ import { clusterReferencing } from '../backup/backup-references.ts';
 import { planBackup } from '../backup/plan-backup.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
-const REMEDY = /Install operator and CRDs of the same version/;
+const REMEDY = /Install the same version of the operator and its CRDs/;
 
 function backupTo(destination: object): CoordinationBackup {
   const manifest = {

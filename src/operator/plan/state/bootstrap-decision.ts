@@ -29,8 +29,8 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
   const terminating = claims.map(({ claim }) => claim).filter(isTerminating);
   if (terminating.length > 0) {
     const message =
-      `Waiting for the volumes of an earlier cluster of this name to be deleted: ${listNames(terminating)}. If that takes long, see kubectl ` +
-      'describe pvc for the pod that still uses one';
+      `Waiting for the volumes of an earlier cluster of this name to be deleted: ${listNames(terminating)}. If that takes long, run kubectl ` +
+      'describe pvc to see which pod still uses a volume';
     return { problem: { reason: 'WaitingForVolumeDeletion', message } };
   }
   const bootstrap = { id: cluster.metadata.uid ?? '', replicas, startedAt: observed.now };
@@ -46,8 +46,8 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
     return others.length === 0
       ? { latch: { phase: 'Started', origin: 'Fresh', ...bootstrap } }
       : unusable(
-          `Of an earlier cluster of this name, only volumes of observers or logs exist (${listNames(others)})`,
-          'Restore the volumes of the voters',
+          `An earlier cluster of this name has left volumes of observers or logs, but no data volume of a voter (${listNames(others)})`,
+          'Otherwise restore the volumes of the voters',
         );
   }
 
@@ -57,13 +57,13 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
   if (members > VOTERS_MAX || claims.some(({ index }) => index < 0)) {
     return unusable(
       `The volumes ${names} belong to an earlier cluster of this name with another serverIdOffset`,
-      'Delete this cluster (the volumes stay) and create it with the former serverIdOffset',
+      'Otherwise delete this cluster (the volumes stay) and create it with the former serverIdOffset',
     );
   }
   if (claims.length < majorityOf(members)) {
     return unusable(
       `The volumes ${names} of an earlier cluster of this name are fewer than a majority of ${members} voters`,
-      'Set spec.replicas to the former number, or restore the missing volumes',
+      'Otherwise set spec.replicas to the former number, or restore the missing volumes',
     );
   }
   const completed = { phase: 'Completed', origin: 'ExistingVolumes', completedAt: observed.now } as const;
@@ -74,11 +74,12 @@ function foreignVolumes(cluster: CoordinationCluster, names: readonly string[]):
   const labels = Object.entries(selectorLabels(cluster)).map(([key, value]) => `${key}=${value}`);
   return unusable(
     `The volumes ${names.join(', ')} have the names of this cluster's volumes, but not their labels`,
-    `If they hold the data of an earlier ensemble, use them: kubectl label pvc ${names.join(' ')} ${labels.join(' ')}`,
+    `To continue with the data on these volumes, run: kubectl label pvc ${names.join(' ')} ${labels.join(' ')}`,
   );
 }
 
-const KEEP_VOLUMES = 'They may have the only copy of their data, so choose another name if you want an empty ensemble';
+const KEEP_VOLUMES =
+  'These volumes may have the only copy of their data. If you want an empty ensemble, give this cluster another name';
 
 function unusable(problem: string, remedy: string): BootstrapDecision {
   return { problem: { reason: 'ExistingVolumesUnusable', message: `${problem}. ${KEEP_VOLUMES}. ${remedy}` } };

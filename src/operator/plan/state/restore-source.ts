@@ -59,7 +59,7 @@ function fromBackup(
   const shown = `CoordinationBackup ${namespace}/${name}`;
   if (isRestoreBackupForbidden === true) {
     return unavailable(
-      `The operator has no permission to read ${shown}. If it watches a single namespace, name the location of the snapshot in ` +
+      `The operator has no permission to read ${shown}. If the operator watches only some namespaces, name the location of the snapshot in ` +
         `${field}.${DESTINATION_KINDS.join(' or .')} instead`,
     );
   }
@@ -73,7 +73,7 @@ function fromBackup(
   }
   if (schemaErrors !== undefined) {
     return unavailable(
-      `${shown} does not match the schema of this operator (${schemaErrors}). Install operator and CRDs of the same version`,
+      `${shown} does not match the schema of this operator (${schemaErrors}). Install the same version of the operator and its CRDs`,
     );
   }
   if (backup === undefined) {
@@ -81,11 +81,11 @@ function fromBackup(
   }
   const { status } = backup;
   if (status?.phase === 'Failed') {
-    return unavailable(`${shown} failed and has no snapshot. Name another one in ${field}.backup`);
+    return unavailable(`${shown} failed and has no snapshot. Name another backup in ${field}.backup`);
   }
   if (isTerminating(backup)) {
     return unavailable(
-      `${shown} is being deleted. Name another one, or, if its snapshot is retained, the location of the snapshot`,
+      `${shown} is being deleted. Name another backup. If the snapshot of this backup is retained, you can name its location instead`,
     );
   }
   if (status?.phase !== 'Complete') {

@@ -200,5 +200,5 @@ export function dnsDelay({ leader, listed }: SharedEnsemble, name: string, now: 
     return startedAt !== undefined && elapsedMs(startedAt, now) < DNS_CACHE_MS;
   };
   if (name !== leader?.name || !listed.some((server) => server !== leader && isNew(server))) return undefined;
-  return `The leader ${name} is next, once DNS caches have the addresses of the new pods`;
+  return `The leader ${name} is stopped next, once DNS caches have the addresses of the new pods`;
 }

@@ -15,7 +15,7 @@ const CLAUSES: Readonly<Record<string, string>> = {
   certificateNotYetValid: "the peer's certificate is not valid yet",
   certificateUntrusted: "no trusted CA has signed the peer's certificate",
   certificateMissing: 'the peer sent no certificate',
-  wrongName: "the peer's certificate lacks its name",
+  wrongName: "the peer's certificate lacks the peer's host name",
   rejectedByPeer: "the peer rejected this member's certificate",
   plaintext: 'the peer does not use TLS',
 } satisfies Partial<Record<TlsFailureReason, string>>;

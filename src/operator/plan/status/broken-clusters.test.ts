@@ -73,7 +73,7 @@ const brokenClusters: Readonly<Record<string, BrokenCluster>> = {
     phase: 'Degraded',
     reason: 'PodStuckTerminating',
     message:
-      'test-1 is not ready: the pod does not terminate, probably because its node is lost (node-1). Bring the node back, or remove it with kubectl delete node. To replace the member, run kubectl zab replace test-1. With spec.replacement the operator does that by itself',
+      'test-1 is not ready: the pod does not terminate, probably because its node is lost (node-1). Bring the node back, or remove it with kubectl delete node. To replace the member, run kubectl zab replace test-1. If you set spec.replacement, the operator replaces failed members by itself',
   },
   'a deleted volume claim': {
     breakIt: () => {
@@ -84,7 +84,7 @@ const brokenClusters: Readonly<Record<string, BrokenCluster>> = {
     phase: 'Degraded',
     reason: 'VolumeTerminating',
     message:
-      'Volume claim data-test-1 was deleted: its data are lost when the pod ends. Delete pod test-1 while all members serve: the operator rebuilds the member from the others',
+      'Volume claim data-test-1 was deleted: its data are lost when the pod ends. Delete pod test-1 while all members serve. The operator then rebuilds the member from the others',
   },
   'an exceeded quota': {
     breakIt: () => {
@@ -97,7 +97,7 @@ const brokenClusters: Readonly<Record<string, BrokenCluster>> = {
     phase: 'Degraded',
     reason: 'PodRejected',
     message:
-      'test-1 is not ready: Kubernetes does not create the pod (pods "test-1" is forbidden: exceeded quota: compute). Correct what prevents it, such as a ResourceQuota or an admission policy',
+      'test-1 is not ready: Kubernetes does not create the pod (pods "test-1" is forbidden: exceeded quota: compute). Correct the cause, such as a ResourceQuota or an admission policy',
   },
   'a configuration that the server rejects': {
     breakIt: () => {
@@ -141,7 +141,7 @@ const brokenClusters: Readonly<Record<string, BrokenCluster>> = {
     phase: 'Blocked',
     reason: 'HibernationBlocked',
     message:
-      'Hibernation would lose data, since too few other members have them. Volume claims data-test-0, data-test-1 were deleted: their data are lost when the pods end. Set spec.hibernated to false, then delete pod test-0 while all members serve: the operator rebuilds the member from the others',
+      'Hibernation would lose data, because too few members with permanent volumes have the data. Volume claims data-test-0, data-test-1 were deleted: their data are lost when the pods end. Set spec.hibernated to false, then delete pod test-0 while all members serve. The operator then rebuilds the member from the others',
   },
 };
 

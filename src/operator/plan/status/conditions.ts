@@ -67,7 +67,7 @@ const STOPPED_MESSAGES: Readonly<Record<Stopped, string>> = {
 
 const EXPECTED_OUTAGES = {
   WakingUp: 'The members are starting. Clients are served once a majority is ready',
-  JoiningEnsemble: 'Clients are served here once the first member has synchronized with the running ensemble',
+  JoiningEnsemble: 'This cluster serves clients once the first member has synchronized with the running ensemble',
   RestartingOnlyVoter: 'The only voter is restarting: clients wait until it is back',
   ElectingLeader: ELECTING.message,
 } as const;
@@ -111,7 +111,11 @@ function dutyCondition(type: DutyCondition, state: ClusterState, findings: reado
   const { reason, needsMembers, checkedIn } = QUIET[type];
   if (isIn(state, TAKE_OVER_STAGES)) {
     if (checkedIn.includes(state.stage) && state.observed.statefulSet !== undefined) return healthy(reason);
-    return { status: 'Unknown', reason: 'NotBootstrapped', message: 'Not checked in this stage of the take-over' };
+    return {
+      status: 'Unknown',
+      reason: 'NotBootstrapped',
+      message: 'The operator does not check this condition in this stage of the take-over',
+    };
   }
   const stopped = needsMembers ? whyStopped(state) : undefined;
   if (stopped !== undefined) return { status: 'Unknown', reason: stopped, message: STOPPED_MESSAGES[stopped] };
@@ -130,7 +134,7 @@ function withRemarks(value: ConditionValue, state: ClusterState): ConditionValue
 function withSchedule(value: ConditionValue, { pendingUpdate }: ClusterState): ConditionValue {
   if (value.status !== 'True' || pendingUpdate?.notBefore === undefined) return value;
   const scheduled = healthy('UpdateScheduled');
-  const message = `${scheduled.message}. It opens at ${pendingUpdate.notBefore}. To begin now, annotate the cluster with ${RESTART_ANNOTATION}`;
+  const message = `${scheduled.message}. The window opens at ${pendingUpdate.notBefore}. To update the members now, annotate the cluster with ${RESTART_ANNOTATION}`;
   return { ...scheduled, message };
 }
 
@@ -163,7 +167,7 @@ export function available(state: ClusterState): Availability {
   const { stage, hasQuorum, servingVoters, membership, members } = state;
   const voters = membership.voters.length;
   if (stage === 'Running' && hasQuorum) {
-    const message = `A majority of ${voters} voters serves under leader ${leaderName(state) ?? ''}`;
+    const message = `A majority of the ${voters} voters serves, and the leader is ${leaderName(state) ?? ''}`;
     return { status: 'True', reason: 'QuorumServes', message };
   }
   const stopped = whyStopped(state);
@@ -173,7 +177,7 @@ export function available(state: ClusterState): Availability {
   const absent = members.filter(({ isVoter, isServing }) => isVoter && !isServing);
   const foreign = foreignVoters(membership);
   const elsewhere = foreign.length === 0 ? '' : `. Check the voters outside this cluster too: ${listForeign(foreign)}`;
-  const message = `${servingVoters} of ${voters} voters serve, which is no majority. Absent: ${listAbsent(absent)}${elsewhere}`;
+  const message = `${servingVoters} of ${voters} voters serve, which is not a majority. Absent: ${listAbsent(absent)}${elsewhere}`;
   return {
     status: 'False',
     reason: 'NoQuorum',

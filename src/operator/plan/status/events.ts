@@ -44,6 +44,8 @@ function leaderChange(
 ): readonly PlannedEvent[] {
   if (leader === undefined || previous?.leader === leader) return [];
   const message =
-    previous?.leader === undefined ? `${leader} is the leader` : `${leader} is the leader, after ${previous.leader}`;
+    previous?.leader === undefined
+      ? `${leader} is the leader`
+      : `${leader} is the leader. The previous leader was ${previous.leader}`;
   return [{ type: 'Normal', reason: 'LeaderChanged', message }];
 }

@@ -19,7 +19,7 @@ export function greedyClientEvents(state: ClusterState): readonly PlannedEvent[]
   return describeGreedyClients(state).map((sentence) => ({
     type: 'Warning',
     reason: 'GreedyClient',
-    message: `${sentence}. Other clients go first. Check whether this load is intended; kubectl zab status has the numbers`,
+    message: `${sentence}. The requests of other clients have priority. Check whether this load is intended; kubectl zab status shows the numbers`,
   }));
 }
 

@@ -8,8 +8,8 @@ export function manifestWarnings(state: ClusterState): readonly PlannedEvent[] {
   const warnings: PlannedEvent[] = [];
   if (spec.resources.limits?.['memory'] === undefined) {
     const message =
-      'spec.resources replaces all defaults, and has no limits.memory. Unless a LimitRange adds one, members size their limits for data and ' +
-      'watches by the memory of the node. Set spec.resources.limits.memory';
+      'spec.resources replaces all defaults, and has no limits.memory. Unless a LimitRange adds a limit, the members derive their limits for data and ' +
+      'watches from the memory of the node. Set spec.resources.limits.memory';
     warnings.push({ type: 'Warning', reason: 'NoMemoryLimit', message });
   }
   const message = explainClusterDomain(state);

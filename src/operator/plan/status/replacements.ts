@@ -25,5 +25,5 @@ export function replacementEvents(
 }
 
 function setAside({ member, cause }: Replacement): string {
-  return `${member} is set aside (${CAUSES[cause]}), and a stand-in has its place until it works again`;
+  return `${member} is set aside (${CAUSES[cause]}), and a stand-in has its place until ${member} works again`;
 }

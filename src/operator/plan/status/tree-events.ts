@@ -24,7 +24,7 @@ function divergenceEvents({ slot, report }: Member, nowMs: number): readonly Pla
 function undecidedEvents({ slot, report }: Member): readonly PlannedEvent[] {
   if (report?.state !== 'leader' || report.treeComparison?.outcome !== 'undecided') return [];
   const message =
-    'The trees of the members differ, and no quorum agrees on one, so all keep serving. ' +
+    'The trees of the members differ, and no quorum has the same tree, so all members keep serving. ' +
     `Bring absent members back. The log of ${slot.podName} has the hashes`;
   return [{ type: 'Warning', reason: 'TreesDiffer', message }];
 }

@@ -47,7 +47,7 @@ export function balanceSessions(state: ClusterState): DutyResult {
       : { missingClients: lacking, futileMoves: 0 };
   const moves = loads.filter((load) => surplus(load) > 0);
   if (moves.length === 0 || futileMoves >= FUTILE_MOVES_PER_MEMBER_MAX * loads.length) return NOTHING_TO_DO;
-  const message = `Spreading the clients over the members: ${moves.map(({ podName }) => podName).join(', ')} will disconnect a few at a time. Their sessions continue`;
+  const message = `Spreading the clients over the members: ${moves.map(({ podName }) => podName).join(', ')} will disconnect a few clients at a time. These clients keep their sessions`;
   const announce = { type: 'Normal', reason: 'MovingClients', message } as const;
   const steps = moves.map((load, index): Step => ({
     do: 'askMember',

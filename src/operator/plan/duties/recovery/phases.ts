@@ -52,11 +52,12 @@ export function advanceRecovery(state: Recovering): DutyResult {
 
 const CANCELLING = {
   reason: 'CancellingRecovery',
-  message: 'The request was removed or changed. The old data is brought back',
+  message:
+    'The restore or recovery is cancelled, because its request was removed or changed. The members are returning to their old data',
 } as const;
 
-const WAY_BACK = 'The old data is kept: to return to it, remove the request';
-const NOTHING_REPLACED = 'The request is cancelled before any data was replaced';
+const WAY_BACK = 'The old data is kept. To return to the old data, remove spec.restore or spec.recover';
+const NOTHING_REPLACED = 'The restore or recovery was cancelled before any data was replaced';
 
 /** No Service has admitted a client yet, but one that connects to the pods directly may have acknowledged writes on the new timeline. */
 function withdraw(state: Recovering): DutyResult {
@@ -68,7 +69,10 @@ function withdraw(state: Recovering): DutyResult {
   const why = isUsed
     ? 'the new timeline has committed transactions already'
     : 'the members may have deleted the old data';
-  return complete(state, `The request was removed or changed too late: ${why}. The old data is not brought back`);
+  return complete(
+    state,
+    `The request was removed or changed too late to cancel the restore or recovery: ${why}. The members keep the new data`,
+  );
 }
 
 function servesNewTimeline({ recovery, hasQuorum, leader }: Recovering): boolean {
@@ -81,13 +85,13 @@ function awaitStop({ members, observed }: Recovering): DutyResult | undefined {
   const stuck = remaining.find(({ diagnosis }) => diagnosis?.problem === 'PodStuckTerminating');
   if (stuck !== undefined) {
     const node = stuck.pod?.spec?.nodeName ?? 'NAME';
-    const message = `${stuck.slot.podName} does not terminate, and may still serve the old data. Bring its node back, or switch it off and confirm that with kubectl delete node ${node}`;
+    const message = `${stuck.slot.podName} does not terminate, and may still serve the old data. Bring its node back, or switch the node off and confirm that with kubectl delete node ${node}`;
     return { report: { reason: 'RecoveryBlocked', message } };
   }
   const sets = [observed.statefulSet, observed.observerSet].filter((set) => set !== undefined);
   if (remaining.length === 0 && sets.every((set) => set.spec.replicas === 0 && isObservedByKubernetes(set)))
     return undefined;
-  const message = `Waiting for the members to end${remaining.length === 0 ? '' : `: ${listRemaining(remaining)}`}`;
+  const message = `Waiting for the members to stop${remaining.length === 0 ? '' : `: ${listRemaining(remaining)}`}`;
   return { report: { reason: 'StoppingMembers', message } };
 }
 
@@ -97,10 +101,14 @@ function awaitSessions(state: Recovering): DutyResult {
   const { stoppedAt = now } = recovery;
   const timeoutMs = sessionTimeoutMaxMs(cluster);
   if (elapsedMs(stoppedAt, now) < timeoutMs) {
-    const message = `All members have ended. Waiting ${timeoutMs / 1000} s, until the longest session has timed out and its client has given up its locks`;
+    const message = `All members have stopped. Waiting ${timeoutMs / 1000} s, the longest session timeout, so that no client still relies on a lock`;
     return enter(state, { stoppedAt }, { reason: 'WaitingForSessions', message });
   }
-  const started = enter(state, { phase: 'Starting' }, { reason: 'StartingTimeline', message: 'The members start' });
+  const started = enter(
+    state,
+    { phase: 'Starting' },
+    { reason: 'StartingTimeline', message: 'The members are starting' },
+  );
   // Neither the old membership nor a pending reconfiguration is part of the new timeline.
   return {
     ...started,
@@ -114,15 +122,15 @@ function awaitQuorum(state: Recovering): DutyResult {
   if (awaitsReader(recovery)) return awaitReader(state);
   const holdsSource = members.some(({ pod }) => pod !== undefined && mountsRestoreSource(pod));
   if (servesNewTimeline(state) && !holdsSource)
-    return complete(state, 'A majority serves on the new timeline. Clients are admitted now');
+    return complete(state, 'A majority of the voters serves the new timeline. Clients are admitted now');
   const survivor = members.find(({ slot }) => slot.podName === recovery.survivor?.name);
   const loss = survivor && survivorLoss(survivor, observed);
   if (loss !== undefined) {
-    const message = `${recovery.survivor?.name} cannot start: ${loss}. Remove the request, and restore a backup or the archive`;
+    const message = `${recovery.survivor?.name} cannot start: ${loss}. Remove spec.recover or spec.restore, and restore a backup or the archive`;
     return { report: { reason: 'RecoveryBlocked', message } };
   }
   const absent = members.filter(({ isServing }) => !isServing);
-  const message = `The members start on a new timeline. Waiting for ${absent.length === 0 ? 'a leader' : listAbsent(absent)}`;
+  const message = `The members are starting on a new timeline. Waiting for ${absent.length === 0 ? 'a leader' : listAbsent(absent)}`;
   const unreachable = unreachableMajority(state);
   const blocked: Report | undefined =
     unreachable === undefined
@@ -144,12 +152,12 @@ function awaitReader(state: Recovering): DutyResult {
   const name = readers.find(isPrepared)?.slot.podName;
   if (name !== undefined) {
     const survivor = { name, zxid: recovery.restoreFrom?.checked?.zxid ?? '' };
-    const message = `${name} has restored the data. The other members start, and synchronize from it`;
+    const message = `${name} has restored the data. The other members are starting, and synchronize from that member`;
     return enter(state, { survivor }, { reason: 'StartingTimeline', message });
   }
   // While a voter lacks a node, the next one tries.
   const failed = readers.filter((member) => readers.length >= recovery.replicas || !lacksNode(member));
-  const message = `One member restores the data from the volume${readers.length === 0 ? '' : `. Waiting for ${listAbsent(readers)}`}`;
+  const message = `One member is restoring the data from the volume${readers.length === 0 ? '' : `. Waiting for ${listAbsent(readers)}`}`;
   return { steps: repair(state), report: failure(failed, state, WAY_BACK) ?? { reason: 'StartingTimeline', message } };
 }
 
@@ -163,15 +171,16 @@ function awaitOldData(state: Recovering): DutyResult {
   const awaited = pending.filter((member) => !lacksNode(member) || isReplaced(member, observed));
   if (awaited.length > 0) {
     const message = `${CANCELLING.message}. Waiting for ${listAbsent(awaited)}`;
-    const wayOut = 'Every member must start once, or its volume claim must be deleted';
+    const wayOut =
+      'The cancellation ends when every member has started once. If a member cannot start, delete its volume claim';
     return { steps: repair(state), report: failure(awaited, state, wayOut) ?? { ...CANCELLING, message } };
   }
   const { toReinstate, ...record } = recovery;
   const isOutside = (name: string): boolean => !members.some(({ slot }) => slot.podName === name);
   const left = [...pending.map(({ slot }) => slot.podName), ...(toReinstate?.members.filter(isOutside) ?? [])];
   if (left.length === 0)
-    return end(state, record, 'Cancelled', 'The request is cancelled. Every member has its old data again');
-  const message = `The request is cancelled. ${left.join(', ')} cannot start now, and will return to the old data before starting`;
+    return end(state, record, 'Cancelled', 'The restore or recovery is cancelled. Every member has its old data again');
+  const message = `The restore or recovery is cancelled. ${left.join(', ')} cannot start now, and will return to the old data before starting`;
   return end(state, { ...record, toReinstate: { epoch, members: left } }, 'Cancelled', message);
 }
 

@@ -104,7 +104,7 @@ test('the member that has read the volume is named if it loses the data before t
   cluster.run(5);
   assert.match(
     cluster.status.message ?? '',
-    /^test-0 cannot start: its volume data-test-0 is empty\. Remove the request/,
+    /^test-0 cannot start: its volume data-test-0 is empty\. Remove spec\.recover/,
   );
 });
 
@@ -131,7 +131,10 @@ test('a manifest with a request does nothing to a new cluster on the same volume
   cluster.run(30);
   assert.deepEqual(cluster.lastWrites, [20, 20, 20]);
   assert.equal(cluster.condition('Accepted').reason, 'RecoveryRejected');
-  assert.match(cluster.status.message ?? '', new RegExp(`the request is ignored.*set it to ${token(cluster)}`));
+  assert.match(
+    cluster.status.message ?? '',
+    new RegExp(`the request is ignored.*set spec.restore.confirm to ${token(cluster)}`),
+  );
 });
 
 test('volumes of different timelines, as a cluster that is deleted during a restore leaves them, are named', () => {
@@ -206,11 +209,15 @@ test('a lost quorum is never recovered by itself, and continues from the survivo
 });
 
 for (const [what, change, message] of [
-  ['another zxid', { zxid: '0x13' }, /test-1 is at 0x14, not 0x13\. The newest data is on test-1, at 0x14/],
+  [
+    'another zxid',
+    { zxid: '0x13' },
+    /test-1 is at zxid 0x14, but the request names 0x13\. The newest data is on test-1, at zxid 0x14/,
+  ],
   ['an empty member', { survivor: 'test-2', zxid: '0x0' }, /test-2 does not have the newest data\. .* on test-1/],
   ['a member that is down', { survivor: 'test-0' }, /test-0 does not answer/],
   ['no member', { survivor: 'other-1' }, /other-1 is not a voter of this cluster/],
-  ['a stale token', { confirm: 't0' }, /confirm is not the present token/],
+  ['a stale token', { confirm: 't0' }, /confirm differs from status\.confirmationToken/],
 ] as const) {
   test(`a confirmation that names ${what} is rejected`, () => {
     const cluster = withLostQuorum();
@@ -240,7 +247,7 @@ test('the survivor is the voter with the highest epoch, even if another one has 
   cluster.run(1);
   assert.match(
     cluster.status.message ?? '',
-    /test-1 does not have the newest data\. The newest data is on test-2, at 0x13/,
+    /test-1 does not have the newest data\. The newest data is on test-2, at zxid 0x13/,
   );
 });
 
@@ -273,7 +280,7 @@ test('a survivor whose volume is lost during the recovery is named, and no empty
   cluster.run(30);
   assert.match(
     cluster.status.message ?? '',
-    /^test-1 cannot start: the PersistentVolume .* is gone\. Remove the request/,
+    /^test-1 cannot start: the PersistentVolume .* is gone\. Remove spec\.recover/,
   );
   assert.equal(cluster.leader, undefined);
 });

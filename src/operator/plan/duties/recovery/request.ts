@@ -29,10 +29,11 @@ export function acceptRequest(state: ClusterState): DutyResult {
   const token = confirmationToken(cluster);
   if (confirm !== token) {
     return rejected(
-      `${field}.confirm is not the present token, so the request is ignored. To replace the data that the ensemble has now, set it to ${token}. Otherwise remove ${field}`,
+      `${field}.confirm differs from status.confirmationToken, so the request is ignored. To replace the data that the ensemble has now, set ${field}.confirm to ${token}. Otherwise remove ${field}`,
     );
   }
-  if (hibernated) return reject(state, 'the ensemble is hibernated. Set spec.hibernated to false, and ask again');
+  if (hibernated)
+    return reject(state, 'the ensemble is hibernated. Set spec.hibernated to false, and repeat the request');
   return recover === undefined ? acceptRestore(state) : acceptRecovery(state, recover);
 }
 
@@ -50,11 +51,11 @@ function acceptRestore(state: ClusterState): DutyResult {
     );
   }
   const unreachable = unreachableMajority(state);
-  if (unreachable !== undefined) return reject(state, `${unreachable}, and ask again`);
+  if (unreachable !== undefined) return reject(state, `${unreachable}. Then repeat the request`);
   if (snapshotCheck?.result.is !== 'valid') return checkSource(state);
   const { source } = snapshotCheck.result;
   if (source.checked === undefined) {
-    return reject(state, "the members' image cannot restore in place. Remove spec.image or set a newer one");
+    return reject(state, "the members' image cannot restore in place. Remove spec.image, or set a newer image");
   }
   const epoch = Math.max(source.checked.epoch, nextEpoch(state));
   const restoreFrom = { ...source, checked: { ...source.checked, epoch } };
@@ -73,38 +74,38 @@ function acceptRecovery(
 ): DutyResult {
   const { members, hasQuorum, foreignServers } = state;
   if (hasQuorum)
-    return reject(state, 'the ensemble has a quorum, and nothing needs to be recovered. Remove the request');
+    return reject(state, 'the ensemble has a quorum, and nothing needs to be recovered. Remove spec.recover');
   const voters = members.filter(({ isVoter }) => isVoter);
   const best = chooseSurvivor(
     voters.flatMap(({ slot, report }) => (report ? [{ ...report, name: slot.podName }] : [])),
   );
   const advice =
     best === undefined
-      ? 'No voter that answers has data: restore a backup or the archive instead'
-      : `The newest data is on ${best.name}, at ${best.lastZxid}: see kubectl zab recover`;
+      ? 'None of the voters that answer has data. Restore a backup or the archive instead'
+      : `The newest data is on ${best.name}, at zxid ${best.lastZxid}. Run kubectl zab recover to compare the members`;
   const member = voters.find(({ slot }) => slot.podName === name);
   if (member === undefined) return reject(state, `${name} is not a voter of this cluster. ${advice}`);
   const { report, losesVolumeWithPod } = member;
   if (report === undefined) return reject(state, `${name} does not answer (${notReadyReason(member)}). ${advice}`);
   if (Number(report.lastZxid) !== Number(zxid))
-    return reject(state, `${name} is at ${report.lastZxid}, not ${zxid}. ${advice}`);
+    return reject(state, `${name} is at zxid ${report.lastZxid}, but the request names ${zxid}. ${advice}`);
   if (best?.lastZxid !== report.lastZxid || reportedEpoch(best) !== reportedEpoch(report)) {
     return reject(state, `${name} does not have the newest data. ${advice}`);
   }
   if (losesVolumeWithPod) {
     return reject(
       state,
-      `the volume of ${name} is marked for deletion, and would end with its pod. Copy its data with zabctl backup --from-dir, and restore that`,
+      `the volume of ${name} is marked for deletion, and would be deleted when the pod stops. Copy the data with zabctl backup --from-dir, and restore that backup`,
     );
   }
   if (foreignServers.length > 0 && foreignServersAreOff !== true) {
     return reject(
       state,
-      `${listForeign(foreignServers)} could form a quorum with the old data. Stop them for good, and confirm that with foreignServersAreOff`,
+      `${listForeign(foreignServers)} could form a quorum with the old data. Stop these servers for good, and confirm that with spec.recover.foreignServersAreOff`,
     );
   }
   const unreachable = unreachableMajority(state);
-  if (unreachable !== undefined) return reject(state, `${unreachable}, and ask again`);
+  if (unreachable !== undefined) return reject(state, `${unreachable}. Then repeat the request`);
   const survivor = { name, zxid: report.lastZxid };
   return accept(state, { epoch: nextEpoch(state), survivor }, `Recovering from ${name} at ${survivor.zxid}`);
 }
@@ -131,7 +132,7 @@ function accept(
 ): DutyResult {
   return {
     records: { recovery: { ...newRecord(state), ...plan, phase: 'Stopping' } },
-    report: { reason: 'RecoveryAccepted', message: `${what}. All members are stopped next` },
+    report: { reason: 'RecoveryAccepted', message: `${what}. The operator stops all members next` },
     occupiesMembers: true,
   };
 }

@@ -17,5 +17,5 @@ export function unreachableMajority({ members, setAside, observed, currentSizes 
   });
   if (currentSizes.participant - stuck.length >= majorityOf(currentSizes.participant)) return undefined;
   const names = stuck.flatMap(({ claims }) => claims).join(' ');
-  return `no node can use the volumes of ${listPods(stuck)}, and the other voters are no majority. Add nodes that can, or give up these volumes for good with kubectl delete pvc ${names}`;
+  return `no node can use the volumes of ${listPods(stuck)}, and the other voters are not a majority. Add nodes that can use these volumes, or give up the volumes for good with kubectl delete pvc ${names}`;
 }

@@ -11,12 +11,12 @@ type Cause = Replacement['cause'];
 /** Why a member is replaced, as a clause. */
 export const CAUSES: Readonly<Record<Cause, string>> = {
   Unresponsive: 'its node or its process does not answer the leader',
-  Unschedulable: 'no node can run it with its volume',
+  Unschedulable: 'no node can run its pod with its volume',
   Slow: 'it replies late',
   DataDiffers: 'its data differed from those of the others, and it does not serve',
   VolumeHangs: 'its volume hangs',
   MountFailed: 'its volume cannot be mounted',
-  Requested: 'kubectl zab replace asked for it',
+  Requested: 'the replacement was requested with kubectl zab replace',
 };
 
 /** A fault that a member with another node and volume would not have. */

@@ -87,7 +87,7 @@ test('without spec.replacement nothing is replaced, and the status names the fie
   cluster.kubernetes.nowMs += 3_600_000;
   cluster.run(5);
   assert.deepEqual([cluster.condition('MembersHealthy').reason, cluster.pods.size], ['PodStuckTerminating', 3]);
-  assert.match(cluster.status.message ?? '', /kubectl zab replace test-1\. With spec\.replacement/);
+  assert.match(cluster.status.message ?? '', /kubectl zab replace test-1\. If you set spec\.replacement/);
 });
 
 test('a hanging volume is deleted only after the stand-in votes, and the member returns with a new one', () => {

@@ -81,7 +81,7 @@ export function swapMembers(subject: Subject, state: ClusterState): DutyResult {
   if (next !== undefined && standIn?.isInSync !== true) {
     const detail = standIn === undefined ? 'no pod yet' : notReadyReason(standIn);
     const report =
-      diagnoseJoin(next, state, `repair ${slot.podName}, for which it stands in`) ??
+      diagnoseJoin(next, state, `repair ${slot.podName}, so that no stand-in is needed`) ??
       progress(`waiting until ${next.podName} has synchronized (${detail})`);
     // The quorum has no voter to spare for an update. But an update or a rebuild may be what the stand-in needs.
     const needsRepair = standIn?.isOutdated === true || standIn?.diagnosis !== undefined;
@@ -116,7 +116,7 @@ function memberIn({ podName }: MemberSlot, { members }: ClusterState): Member | 
 }
 
 function leave({ podName, serverId }: MemberSlot): Change {
-  const message = `Removing ${podName} from the ensemble: its server id ${serverId} counts in no quorum, even if its pod still runs`;
+  const message = `Removing ${podName} from the ensemble. Its server id ${serverId} no longer counts for the quorum, even if its pod still runs`;
   return { leaving: serverId, announce: { type: 'Normal', reason: 'MemberLeaving', message } };
 }
 

@@ -71,8 +71,8 @@ export function replacementOutlook(member: Member, state: ClusterState): string 
   if (!isPossible || !member.isListed || failureOf(member, state) === undefined) return '';
   const { replacement } = state.cluster.spec;
   return replacement === undefined
-    ? `. To replace the member, run kubectl zab replace ${member.slot.podName}. With spec.replacement the operator does that by itself`
-    : `. spec.replacement replaces the member after ${replacement.afterSeconds} seconds`;
+    ? `. To replace the member, run kubectl zab replace ${member.slot.podName}. If you set spec.replacement, the operator replaces failed members by itself`
+    : `. The operator replaces the member after ${replacement.afterSeconds} seconds, as spec.replacement asks`;
 }
 
 /** Failed members come first: a request for a healthy one would have to wait for them. Scaling removes a member that is not wanted. */
@@ -101,18 +101,18 @@ function obstacleTo(
     return 'the ensemble spans several clusters, where a stand-in may have no address or free server id. Repair the member';
   }
   if (isAmong(wantedSlots(cluster, slot.role, [...replacedPods(cluster), slot.podName]), slot)) {
-    return 'no server id is left for a stand-in. Repair the member, or one that is set aside';
+    return 'no server id is left for a stand-in. Repair this member, or a member that is set aside';
   }
   // An observer that has failed with the same node must not delay the repair of the quorum.
   const absent = members.filter(
     (other) => other !== member && other.isListed && !other.isInSync && (other.isVoter || !member.isVoter),
   );
   if (absent.length > 0) {
-    return `other members are not in sync either, which points to a zone or the network: ${listAbsent(absent)}. Bring them back`;
+    return `other members are not in sync either, so a zone or the network may have failed: ${listAbsent(absent)}. Bring these members back`;
   }
   const started = startedToday(records, now);
   if (cause !== 'Requested' && started >= (cluster.spec.replacement?.perDayMax ?? 0)) {
-    return `spec.replacement.perDayMax is reached, with ${started} in the last 24 hours. Find out why members fail, and run kubectl zab replace ${slot.podName}`;
+    return `spec.replacement.perDayMax is reached, with ${started} replacement${started === 1 ? '' : 's'} in the last 24 hours. Find out why members fail, and run kubectl zab replace ${slot.podName}`;
   }
   return undefined;
 }

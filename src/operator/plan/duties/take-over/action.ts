@@ -51,7 +51,7 @@ function stageInProgress({ stage, takeOver: { record } }: TakeOverState): TakeOv
 export function onTrial(what: string): Action {
   return hold(
     'OnTrial',
-    `${what}. Set goal to Revert, or to Complete once no client uses the host names of the old servers`,
+    `${what}. To finish, set takeOver.goal to Complete once no client uses the host names of the old servers. To go back, set it to Revert`,
   );
 }
 
@@ -63,21 +63,21 @@ export function awaitServing(
   const absent = servers.filter(({ isServing }) => !isServing);
   // On the way back, no earlier duty reports why no server is probed.
   if (absent.length > 0 && source.storeProblem !== undefined) return hold('ClientSecretUnusable', source.storeProblem);
-  const remedy = isFinal(record) ? 'Correct that' : 'Correct that, or change the goal';
+  const remedy = isFinal(record) ? 'Correct the cause' : 'Correct the cause, or change takeOver.goal';
   for (const { name, diagnosis, probe, pod, isOwn } of absent) {
     if (diagnosis === undefined || probe !== undefined) continue;
-    const problem = `${name}: ${explainBriefly(diagnosis)}`;
+    const problem = `${name} does not serve: ${explainBriefly(diagnosis)}`;
     const isRebuildable = diagnosis.problem === 'DataCorrupt' && !isOwn && leader !== undefined;
     if (isRebuildable && pod?.metadata.annotations?.[REBUILD_ANNOTATION] === 'true') {
       return hold(
         'TakeOverStalled',
-        `${problem}. An image of version 0.4 or later rebuilds it when Kubernetes starts its container again, within five minutes`,
+        `${problem}. The pod is rebuilt when Kubernetes starts its container again, within five minutes. That needs an image of version 0.4 or later`,
       );
     }
-    const offer = `. To keep its files and rebuild it from the others, run: kubectl annotate pod ${name} ${REBUILD_ANNOTATION}=true`;
+    const offer = `. To set the files of the pod aside and rebuild it from the others, run: kubectl annotate pod ${name} ${REBUILD_ANNOTATION}=true`;
     return hold(
       'TakeOverStalled',
-      `${problem}. ${remedy}; no other server is changed meanwhile${isRebuildable ? offer : ''}`,
+      `${problem}. ${remedy}. The operator changes no other server meanwhile${isRebuildable ? offer : ''}`,
     );
   }
   // A server elsewhere has no pod that would show it to be starting.

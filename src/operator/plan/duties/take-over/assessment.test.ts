@@ -181,9 +181,9 @@ it('all obstacles of a StatefulSet are reported at once, and each of them once',
     /kubectl annotate/,
     /patch service zk-headless .*publishNotReadyAddresses/,
     /secureClientPort/,
-    /^zk-0 \(like zk-1, zk-2\) runs ZooKeeper 3.10.0/,
+    /^zk-0 \(and also zk-1, zk-2\) runs ZooKeeper 3.10.0/,
     /spec.config.4lw.commands.whitelist to "srvr, stat"/,
-    /Set takeOver.directories/,
+    /Copy dataDir and dataLogDir .* to takeOver.directories/,
     /runAsUser/,
   ]);
 });

@@ -78,7 +78,7 @@ function preparations(state: Assessing): Action[] {
   if (request.servers === undefined || request.goal === 'Attach') return [];
   const { configuration } = representative(probes.values());
   const restarts =
-    'The source does not allow reconfiguration. Plan one restart of each server, with two lines for zoo.cfg that this message shows once the other obstacles are removed';
+    'The source does not allow reconfiguration. Plan one restart of each server, to add two lines to its zoo.cfg. This message shows the lines once the other obstacles are removed';
   return [
     ...(credentials === undefined ? [missingCredentials(state)] : []),
     ...(configuration === undefined || isDynamic(configuration) ? [] : [hold('SourceNeedsConfiguration', restarts)]),
@@ -96,7 +96,7 @@ function assessStatefulSet(state: Assessing): Assessment {
   }
   const consent = set.metadata.annotations?.[CONSENT_ANNOTATION] ?? name;
   if (consent !== name || [set, ...pods].some((object) => revisionOf(object) !== undefined)) {
-    const message = `${shown} belongs to another take-over. Complete or revert that one, and see its annotation ${CONSENT_ANNOTATION}`;
+    const message = `${shown} belongs to another take-over. Complete or revert that take-over. The annotation ${CONSENT_ANNOTATION} of the StatefulSet names its cluster`;
     return { obstacles: [hold('SourceClaimed', message)] };
   }
   const { obstacles, ...rest } = assessPods(state, set);
@@ -123,7 +123,8 @@ function assessPods(state: Assessing, set: SourceSet): Assessment {
   const shown = `StatefulSet ${set.metadata.name}`;
   const unsupported = (problem: string): Action => hold('SourceUnsupported', `${shown} ${problem}`);
   const server = findServer(set.spec.template.spec);
-  if (server === undefined) return { obstacles: [unsupported('has no container port named client. Add it')] };
+  if (server === undefined)
+    return { obstacles: [unsupported('has no container port named client. Give that name to its client port')] };
   const { container, clientPort } = server;
   const declared = declaredSettings(container, files);
   const { obstacles, start } = assessServers(state, podNames(set), declared, clientPort);

@@ -61,7 +61,7 @@ export function checkOtherServices(state: TakeOverState): Action | undefined {
   if (name === undefined) return undefined;
   return hold(
     'TakeOverStalled',
-    `Service ${name} would end with the old pods, and the operator may not change it. Delete it or redirect it, which a Revert does not undo. To redirect it, give it the targetPort ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(state.cluster)}`,
+    `Service ${name} would lose its endpoints when the old pods stop, and the operator has no permission to change it. Delete the Service, or redirect it to the new members. The goal Revert undoes neither. To redirect the Service, set its targetPort to ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(state.cluster)}`,
   );
 }
 
@@ -90,8 +90,8 @@ export function repairRedirectedServices(state: ClusterState): DutyResult {
   const { name } = first.metadata;
   const message =
     `Service ${name} no longer selects the members, so its clients cannot reconnect, and no member is restarted. Stop applying the old manifest. ` +
-    `If the operator cannot repair the Service, give it the targetPort ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(cluster)}. ` +
-    'If it has another purpose now, remove spec.bootstrap';
+    `If the operator cannot repair the Service, set its targetPort to ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(cluster)}. ` +
+    'If the Service has another purpose now, remove spec.bootstrap';
   const result = { report: { reason: 'ClientServiceDiverted', message }, occupiesMembers: true } as const;
   const steps = isRecent ? [] : diverted.flatMap((service) => repair(state, service, record));
   if (steps.length === 0) return result;
@@ -105,7 +105,7 @@ function repair(state: ClusterState, service: SourceService, { statefulSet }: Ta
     return /^(tcp-)?client$/.test(target) ? statefulSet?.clientPort : port;
   });
   if (clientPorts.length === 0) return [];
-  const message = `Redirecting Service ${service.metadata.name} to the members again. Remove it from the old manifest`;
+  const message = `Redirecting Service ${service.metadata.name} to the members again. Remove the Service from the old manifest`;
   return [redirect(state, { service, clientPorts }, { type: 'Warning', reason: 'ClientServiceDiverted', message })];
 }
 

@@ -13,7 +13,7 @@ import { deleteConfigMaps } from './revert.ts';
 /** The deletion may have been meant as the way back, and must not end the only servers with the data. */
 const DELETED_TOO_LATE = hold(
   'TakeOverStalled',
-  'This cluster was deleted after the way back had closed, and only its members have the data. Remove its finalizer to stop them and keep their volumes. The same manifest without spec.bootstrap then starts them again',
+  'This cluster was deleted when the take-over could no longer be reverted, and only its members have the data. To stop the members and keep their volumes, remove the finalizer of the cluster. To start the members again afterwards, apply the same manifest without spec.bootstrap',
 );
 
 /**

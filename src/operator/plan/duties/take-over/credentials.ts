@@ -18,7 +18,7 @@ export function sourceSecretProblem(state: ClusterState): string | undefined {
   );
   const missing = needed.find(({ secret, key }) => observed.sourceSecrets?.files.has(`${secret}/${key}`) !== true);
   if (missing === undefined) return source?.storeProblem ?? keytabProblem(state);
-  return `Secret ${missing.secret} of spec.bootstrap.takeOver is missing or has no key ${missing.key}. Create it, or correct the manifest`;
+  return `Secret ${missing.secret} of spec.bootstrap.takeOver is missing or has no key ${missing.key}. Create the Secret with that key, or correct the manifest`;
 }
 
 /** The pods whose names replace `{pod}`. */

@@ -11,11 +11,13 @@ export function hasOriginalData({ takeOver: { leader, record } }: TakeOverState)
 export function checkIdentity(state: TakeOverState): Action | undefined {
   const { record, leader, configuration, listed, oldServers } = state.takeOver;
   if (configuration === undefined) return undefined;
-  const remedy = isFinal(record) ? 'Undo that' : 'Undo that, or set goal to Revert and start again';
+  const remedy = isFinal(record)
+    ? 'Undo that change'
+    : 'Undo that change, or set takeOver.goal to Revert and start again';
   if (!hasOriginalData(state)) {
     return hold(
       'SourceInconsistent',
-      `${leader?.name} has an earlier zxid than at the start (${record.zxid}), so its data was replaced. ${remedy}`,
+      `${leader?.name} has an earlier zxid than at the start of the take-over (${record.zxid}), so its data was replaced. ${remedy}`,
     );
   }
   const stranger = configuration.servers.find(({ id }) => !listed.some((server) => server.id === id));

@@ -66,7 +66,7 @@ function enableReconfiguration(state: TakeOverState, outdated: readonly Server[]
   const pods = outdated.map(({ name }) => name).join(' ');
   return hold(
     'TakeOverStalled',
-    `${action.report.message}. Only if its node or volume is lost for good, accept a short outage and run: kubectl delete pod ${pods}`,
+    `${action.report.message}. If the node or the volume of that server is lost for good, and only then, accept a short outage and run: kubectl delete pod ${pods}`,
   );
 }
 
@@ -114,10 +114,11 @@ function withManifest(
   if (layout === undefined) return undefined;
   const manifest = findManifest(source.configMaps, layout.manifestSha256);
   if (manifest !== undefined) return act(manifest, layout);
-  const wayBack = '. Or delete the StatefulSet with --cascade=orphan, install it again, and set goal to Revert';
+  const wayBack =
+    '. If you cannot, delete the StatefulSet with --cascade=orphan, install the original StatefulSet again, and set takeOver.goal to Revert';
   return hold(
     'TakeOverStalled',
-    `ConfigMap ${takeOverPrefix(cluster)}source-* with the original manifest is missing or was changed. Restore it${isFinal(record) ? '' : wayBack}`,
+    `ConfigMap ${takeOverPrefix(cluster)}source-* with the original manifest is missing or was changed. Restore the ConfigMap${isFinal(record) ? '' : wayBack}`,
   );
 }
 
@@ -145,7 +146,7 @@ function exchangeSet(
     const danger = isFinal(record) ? ' Act at once: its servers would form a second ensemble with outdated data.' : '';
     return hold(
       'SourceRecreated',
-      `Something else has changed or created StatefulSet ${name}.${danger} Suspend the operator or GitOps tool that manages it, then run: kubectl delete statefulset ${name} --cascade=orphan`,
+      `Something else has changed or created StatefulSet ${name}.${danger} Suspend the operator or GitOps tool that manages the StatefulSet, then run: kubectl delete statefulset ${name} --cascade=orphan`,
     );
   }
   if (revisionOf(set) === revisionOf(wanted)) return isObservedByKubernetes(set) ? undefined : exchanging([]);

@@ -54,7 +54,7 @@ describe('the take-over of a source with Kerberos between its servers does not s
     world.cluster.edit({ bootstrap: { takeOver: { statefulSet: 'zk', goal: 'Trial', quorumJaas: 'jaas/conf' } } });
     const sourceSecrets = { files: new Set(['jaas/conf']), hasClientLogins: false, hasKerberosPeers: true };
     world.cluster.overrideObserved((observed) => ({ ...observed, sourceSecrets }));
-    assert.match(obstacleOf(world), /^ManifestUnlikeSource.*Replace takeOver.quorumJaas by takeOver.quorumKerberos/);
+    assert.match(obstacleOf(world), /^ManifestUnlikeSource.*Replace takeOver.quorumJaas with takeOver.quorumKerberos/);
   });
 
   it('with another service principal', () => {
@@ -69,7 +69,7 @@ describe('the take-over of a source with Kerberos between its servers does not s
 
   it('with a principal for logins that has the host of no server', () => {
     const world = withKerberos('servers', { servicePrincipal: 'zk/localhost' });
-    assert.match(obstacleOf(world), /would reject zk\/localhost@A.*learnerPrincipal/);
+    assert.match(obstacleOf(world), /would reject the principal zk\/localhost@A.*learnerPrincipal/);
   });
 
   it('without the key of an old pod', () => {

@@ -19,11 +19,16 @@ export function checkKerberos(
   const { quorumKerberos: kerberos } = sourceCredentials(state.cluster);
   if (kerberos === undefined) {
     if (state.observed.sourceSecrets?.hasKerberosPeers !== true) return [];
-    return [hold('ManifestUnlikeSource', `The JAAS file has Kerberos. Replace takeOver.quorumJaas by ${FIELD}`)];
+    return [
+      hold(
+        'ManifestUnlikeSource',
+        `The JAAS file of the source uses Kerberos. Replace takeOver.quorumJaas with ${FIELD}`,
+      ),
+    ];
   }
   const obstacles: Action[] = [];
   if (settings['kerberos.canonicalizeHostNames'] === 'true') {
-    const message = `The source uses kerberos.canonicalizeHostNames, but members use the hosts of the server.N lines in principals. Write the canonical names there, and switch it off`;
+    const message = `The source uses kerberos.canonicalizeHostNames, but members use the hosts of the server.N lines in principals. Write the canonical names into these lines, and switch that setting off`;
     obstacles.push(hold('SourceUnsupported', message));
   }
   const expected = settings['quorum.auth.kerberos.servicePrincipal']?.replace(/@.*/, '') ?? kerberos.servicePrincipal;
@@ -57,7 +62,7 @@ function principalProblem(
   ];
   const stranger = learners.find((learner) => !servers.some(({ host }) => learner.includes(`/${host}@`)));
   if (stranger !== undefined) {
-    return `The source would reject ${stranger}, which has the host of no server.N line. Set ${FIELD}.learnerPrincipal to the principal of its JAAS section QuorumLearner`;
+    return `The source would reject the principal ${stranger}, because no server.N line of the source has its host. Set ${FIELD}.learnerPrincipal to the principal in the section QuorumLearner of the JAAS file of the source`;
   }
   const isTrialInPlace = replaced.length > 0 && bootstrap?.takeOver?.goal !== 'Complete';
   const participant = isTrialInPlace ? 0 : Math.max(replicas, takeOverRecord(cluster)?.replicas ?? 0);
@@ -65,5 +70,5 @@ function principalProblem(
   const needed = new Set([...learners, ...hosts.map((host) => servicePrincipalAt(kerberos, host))]);
   const missing = [...needed].filter((principal) => observed.sourceSecrets?.principals?.includes(principal) !== true);
   if (missing.length === 0) return undefined;
-  return `The keytab ${kerberos.keytab} has no key for ${missing.join(', ')}. Add these keys, without changing those that the source uses`;
+  return `The keytab ${kerberos.keytab} has no key for ${missing.join(', ')}. Add these keys, and do not change the keys that the source uses`;
 }

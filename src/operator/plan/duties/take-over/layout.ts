@@ -117,7 +117,7 @@ interface DirectoryEvidence {
   readonly given: TakeOver['directories'];
 }
 
-const NAME_DIRECTORIES = 'Set takeOver.directories to dataDir and dataLogDir of its zoo.cfg';
+const NAME_DIRECTORIES = 'Copy dataDir and dataLogDir from the zoo.cfg of a running pod to takeOver.directories';
 
 /**
  * Where the servers keep their data and which user owns it, or why that is not certain.
@@ -133,7 +133,7 @@ export function detectStorage(
   const directories = detectDirectories(set, container, evidence);
   const runAsUser = userOf(running, container);
   if ('problem' in directories || runAsUser === undefined) {
-    const noUser = 'does not show the user of its servers. Set securityContext.runAsUser in it';
+    const noUser = 'does not show the user of its servers. Set securityContext.runAsUser in its pod template';
     return {
       problems: [
         ...('problem' in directories ? [directories.problem] : []),

@@ -23,7 +23,7 @@ export function checkIds({ spec }: CoordinationCluster, servers: readonly Source
   if (servers.every(({ id }) => id <= spec.serverIdOffset)) return undefined;
   return hold(
     'ManifestUnlikeSource',
-    `The new members need ids above those of the source, and up to ${SERVER_ID_MAX}. Set spec.serverIdOffset to ${freeIdOffset(servers)}`,
+    `The new members need server ids that are higher than those of the source, and at most ${SERVER_ID_MAX}. Set spec.serverIdOffset to ${freeIdOffset(servers)}`,
   );
 }
 
@@ -80,12 +80,14 @@ function openListeners({ spec }: CoordinationCluster, leader: ServerProbe): stri
   if (second !== undefined) {
     return reachable.map(
       ({ name }) =>
-        `allowFrom of the listener ${name} (it cannot require both a certificate and a login, as the source does)`,
+        `allowFrom of the listener ${name} (a listener cannot require both a certificate and a login, as the source does)`,
     );
   }
   return reachable
     .filter(({ authentication }) => authentication.length === 0)
-    .map(({ name }) => `authentication of the listener ${name} to [${scheme}], or its allowFrom`);
+    .map(
+      ({ name }) => `authentication of the listener ${name} to [${scheme}] (or restrict that listener with allowFrom)`,
+    );
 }
 
 /** What the listeners lack for the clients that use TLS. The one on port 2181 stands for the client port of the pods. */

@@ -66,7 +66,7 @@ function prepareSource(state: TakeOverState): Action | undefined {
   return isDynamic(configuration)
     ? hold(
         'CredentialsRejected',
-        `${next.name} does not let the user of credentialsSecret reconfigure. Correct the Secret, or set ${lines} in its zoo.cfg and restart it`,
+        `${next.name} does not allow the user of takeOver.credentialsSecret to reconfigure the ensemble. Correct the Secret, or set ${lines} in the zoo.cfg of that server and restart the server`,
       )
     : hold(
         'SourceNeedsConfiguration',

@@ -15,7 +15,7 @@ import { removeMembers } from './own-members.ts';
 
 const REVERTED = hold(
   'TakeOverReverted',
-  'The source is as it was. Delete this CoordinationCluster, or set another goal',
+  'The take-over is reverted, and the source runs as before. Delete this CoordinationCluster, or change takeOver.goal to start again',
 );
 
 /** Removes the members from the configuration of an ensemble elsewhere. No other source lists them while the way back is open. */

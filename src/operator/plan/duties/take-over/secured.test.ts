@@ -97,14 +97,20 @@ describe('the take-over of a secured source does not start', () => {
     const world = secured('statefulSet');
     world.answers = () => ({ requiresCertificate: true });
     world.cluster.edit({ listeners: [MUTUAL, { ...PLAIN, name: 'open', port: 2281 }] });
-    assert.match(obstacleOf(world), /Set authentication of the listener open to \[x509\], or its allowFrom$/);
+    assert.match(
+      obstacleOf(world),
+      /Set authentication of the listener open to \[x509\] \(or restrict that listener with allowFrom\)$/,
+    );
   });
 
   it('with a listener that admits clients without the login that the source requires', () => {
     const world = secured('statefulSet');
     world.answers = () => ({ requiresLogin: true });
     world.cluster.edit({ listeners: [MUTUAL, { ...PLAIN, name: 'open', port: 2281 }] });
-    assert.match(obstacleOf(world), /Set authentication of the listener open to \[sasl\], or its allowFrom$/);
+    assert.match(
+      obstacleOf(world),
+      /Set authentication of the listener open to \[sasl\] \(or restrict that listener with allowFrom\)$/,
+    );
   });
 
   it('with a listener for all peers, if the source requires both a certificate and a login', () => {

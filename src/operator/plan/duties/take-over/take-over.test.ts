@@ -230,7 +230,7 @@ describe('a StatefulSet', () => {
     world.runUntil(() => world.isFinal);
     world.cluster.delete();
     world.runUntil(() => world.stage === 'Retiring');
-    assertHolds(world, 'TakeOverStalled', /deleted after the way back had closed/);
+    assertHolds(world, 'TakeOverStalled', /deleted when the take-over could no longer be reverted/);
     assert.deepEqual(world.voters, NEW_PODS);
   });
 
