@@ -24,7 +24,7 @@ export function restoreServerId(config: ZooConfig, volumes: readonly string[], h
   );
   if (mayVoteWithoutData || standalone || own === undefined || others.length > 0) return undefined;
   const file = join(dataDir, ID_FILE);
-  const [elsewhere] = onVolumes(file, () => volumes.flatMap(findIdFiles)).filter((found) => found !== file);
+  const elsewhere = onVolumes(file, () => volumes.flatMap(findIdFiles)).find((found) => found !== file);
   if (elsewhere !== undefined) throwInvalidConfig(file, `is missing, but ${elsewhere} exists: correct dataDir`);
   onVolumes(file, () => {
     writeFileSync(`${file}.tmp`, `${own.id}\n`, { flush: true });
