@@ -38,13 +38,16 @@ export function drawCharts(axis: Axis, panels: readonly Panel[]): string {
 
 const BARS = ['#2f81f7', '#d9730d', INK];
 
-/** Draws a group of horizontal bars for each label, with one share from 0 to 1 for each name. The texts must not contain markup. */
+/** Draws a group of horizontal bars for each label, with a share from 0 to 1 and a text for each name. The texts must not contain markup. */
 export function drawBars(
   title: string,
   names: readonly string[],
-  groups: readonly { readonly label: string; readonly shares: readonly number[] }[],
+  groups: readonly {
+    readonly label: string;
+    readonly bars: readonly { readonly share: number; readonly text: string }[];
+  }[],
 ): string {
-  const [width, left, length, top, barHeight] = [2 * WIDTH, 310, 320, 52, 12];
+  const [width, left, length, top, barHeight] = [2 * WIDTH, 310, 310, 52, 12];
   const groupHeight = (names.length + 1) * barHeight;
   const height = top + groups.length * groupHeight;
   const bar = (x: number, y: number, barLength: number, series: number, label: string): string =>
@@ -53,12 +56,12 @@ export function drawBars(
     openSvg(width, height),
     `<text x="8" y="18" font-weight="bold">${title}</text>`,
     ...names.map((name, series) => bar(8 + 170 * series, 28, 16, series, name)),
-    ...groups.flatMap(({ label, shares }, group) => {
+    ...groups.flatMap(({ label, bars }, group) => {
       const y = top + group * groupHeight;
       return [
         `<text x="${left - 10}" y="${y + groupHeight / 2 - 3}" text-anchor="end">${label}</text>`,
-        ...shares.map((share, series) =>
-          bar(left, y + series * barHeight, Math.round(share * length), series, `${Math.floor(100 * share)} %`),
+        ...bars.map(({ share, text }, series) =>
+          bar(left, y + series * barHeight, Math.round(share * length), series, text),
         ),
       ];
     }),

@@ -137,7 +137,6 @@ async function measureCurve({ name, values, label, measure }: Curve): Promise<Cu
   const conditions = {
     kind: 'zabkeeper',
     directory: options.directory,
-    round: 1,
     warmUpMs,
     measureMs,
     isWanted: () => true,

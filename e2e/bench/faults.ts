@@ -98,7 +98,7 @@ async function measure(run: ScenarioRun, row: FaultRow): Promise<Outcome> {
 
 async function outcomeOf(kind: Kind, row: FaultRow): Promise<Outcome | undefined> {
   const [warmUpMs, measureMs] = [Number(options['warm-up-ms']), Number(options['measure-ms'])];
-  const runOptions = { kind, directory: tmpdir(), round: 1, warmUpMs, measureMs, isWanted: () => true };
+  const runOptions = { kind, directory: tmpdir(), warmUpMs, measureMs, isWanted: () => true };
   let outcome: Outcome | undefined;
   const record = async (run: ScenarioRun): Promise<void> => void (outcome = await measure(run, row));
   await ScenarioRun.of(record, runOptions, warmUpMs + measureMs + 180_000);
@@ -154,7 +154,9 @@ if (!options['print-only'] && rows.length === FAULT_ROWS.length && kinds.length 
   const title = 'Share of the usual writes that succeed within 250 ms';
   const groups = results.map(({ row, outcomes }) => ({
     label: row.name,
-    shares: outcomes.map((outcome) => outcome?.share ?? 0),
+    bars: outcomes
+      .map((outcome) => outcome?.share ?? 0)
+      .map((share) => ({ share, text: `${Math.floor(100 * share)} %` })),
   }));
   await writeFile(join(dirname(PERFORMANCE_PAGE), 'performance-faults.svg'), drawBars(title, names, groups));
   const method = `One run on ${machineName()}. Each fault lasts ${Number(options['measure-ms']) / 1000} s.`;

@@ -7,7 +7,6 @@ import { replaceSection } from '../support/markdown-section.ts';
 import { bundleOf } from './commit-bundle.ts';
 import { count, machineName, median, percent, PERFORMANCE_PAGE, round, table } from './figures.ts';
 import { Load, type LoadShape } from './load.ts';
-import { startCpuClock } from './process-usage.ts';
 import { log } from './scenario.ts';
 import { serverSettings, targetOf } from './servers.ts';
 
@@ -28,7 +27,6 @@ const BASE_COMMIT = 'ed63f3d2273d23fd689b9c5f34ab0754458e0c58';
 /** Twice this is more than the time after which a member takes a client to be alone. */
 const WARM_UP_MS = 2600;
 const SETTLE_MS = 200;
-const IDLE_MS = 50;
 const READER_WARM_UP_MS = 1000;
 const ALONE_WINDOW_MS = 600;
 const READ_EVERY_MS = 2;
@@ -61,7 +59,6 @@ const FLOODS: readonly Flood[] = [
 interface Side {
   readonly load: Load;
   readonly port: number;
-  readonly pids: readonly number[];
   readonly aloneRates: number[];
 }
 
@@ -76,19 +73,8 @@ async function startSide(cleanUp: AsyncDisposableStack, flood: Flood, bundle?: s
   const load = await Load.start({ ports: [port], pids }, { ...shape, sessions: 1, hasOneZnode: true });
   cleanUp.defer(() => load.stop());
   await delay(WARM_UP_MS);
-  const side = { load, port, pids, aloneRates: [] };
-  await pause(side);
-  return side;
-}
-
-/** Also waits until the members have processed the outstanding requests, which would slow the other release. */
-async function pause({ load, pids }: Side): Promise<void> {
-  load.pause();
-  for (let isBusy = true; isBusy;) {
-    const cpuMs = startCpuClock(pids);
-    await delay(IDLE_MS);
-    isBusy = cpuMs() > IDLE_MS / 5;
-  }
+  await load.pause();
+  return { load, port, aloneRates: [] };
 }
 
 /** The reader does not wait for replies. Otherwise a long pause would count as a single slow read. */
@@ -108,7 +94,7 @@ async function readP99Ms(side: Side): Promise<number> {
   await delay(Number(options['measure-ms']));
   clearInterval(timer);
   await Promise.all(reads);
-  await pause(side);
+  await side.load.pause();
   await reader.drop();
   return latenciesUs.percentile(99) / 1000;
 }
@@ -124,7 +110,7 @@ async function measure(flood: Flood, baseBundle: string): Promise<string[]> {
         side.load.resume();
         await delay(SETTLE_MS);
         side.aloneRates.push((await side.load.window(ALONE_WINDOW_MS)).operationsPerSecond);
-        await pause(side);
+        await side.load.pause();
       }
     }
     const [baseP99Ms, p99Ms] = [await readP99Ms(base), await readP99Ms(current)];

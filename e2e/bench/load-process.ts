@@ -1,7 +1,6 @@
 import { connect, type OnReadOpts, type Socket } from 'node:net';
 import { createHistogram } from 'node:perf_hooks';
 import { createInterface } from 'node:readline';
-import { connect as connectTls } from 'node:tls';
 import { JuteWriter } from '../interop/raw/jute.ts';
 import { requestFrame, type Operation } from '../interop/raw/operations.ts';
 import { worldAll } from '../interop/raw/records.ts';
@@ -18,8 +17,6 @@ const PING_XID = -2;
 const PERSISTENT_RECURSIVE = 1;
 const CONNECTING_MAX = 100;
 const SLAB_BYTES = 1024 * 1024;
-/** Length of a Stat, which the reply to a multi contains for each setData. */
-const STAT_BYTES = 68;
 
 interface SlotRequest {
   readonly frame: Buffer;
@@ -57,8 +54,6 @@ class LoadSession {
   readonly #sentMs = new Float64Array(spec.outstanding);
   /** Minimum length of the reply to each slot's outstanding request. */
   readonly #replyBytesMin = new Uint32Array(spec.outstanding);
-  /** The number of requests that each slot has sent. */
-  readonly #sentCount = new Uint32Array(spec.outstanding);
   /** The possible requests of each slot. */
   readonly #requests: (readonly SlotRequest[])[] = [];
   /** The slot of the next reply. Replies arrive in the order of the requests. */
@@ -78,7 +73,7 @@ class LoadSession {
     this.#number = number;
     const onread: OnReadOpts = { buffer: input, callback: (bytes) => this.#receive(bytes) };
     const address = { port: spec.ports[number % spec.ports.length] ?? 0, host: '127.0.0.1', onread };
-    this.#socket = spec.tls === undefined ? connect(address) : connectTls({ ...address, ...spec.tls });
+    this.#socket = connect(address);
     this.#socket.setNoDelay(true);
     this.#socket.on('close', () => {
       throw new Error('the server closed a connection under load');
@@ -134,40 +129,33 @@ class LoadSession {
     return { op: 'create', path, data, acl: worldAll, flags: sequential ? 2 : 0 };
   }
 
-  /** The requests of a slot. They are sent in order, except in a mixed workload, which chooses at random. */
+  /** The requests of a slot. A mixed workload chooses between them at random. */
   #requestsOf(slot: number): readonly SlotRequest[] {
     const { workload, payloadBytes } = spec;
     const path = this.#pathOf(slot);
-    const set = (at: number) => ({ op: 'setData', path: this.#pathOf(at), data, version: -1 }) as const;
     const request = (operation: Operation, replyBytesMin = 0): SlotRequest => ({
       frame: requestFrame(1, operation),
       replyBytesMin,
     });
     switch (workload.kind) {
       case 'mixed':
-        return [request({ op: 'getData', path, watch: false }, payloadBytes), request(set(slot))];
+        return [
+          request({ op: 'getData', path, watch: false }, payloadBytes),
+          request({ op: 'setData', path, data, version: -1 }),
+        ];
       case 'create':
         return [request(this.#creation(slot))];
-      case 'ephemeral': {
-        const ephemeral = `${path}-ephemeral`;
-        const creation: Operation = { op: 'create', path: ephemeral, data, acl: worldAll, flags: 1 };
-        return [request(creation), request({ op: 'delete', path: ephemeral, version: -1 })];
-      }
-      case 'multi': {
-        const parts = Array.from({ length: workload.parts }, (_, part) => set(slot + part));
-        return [request({ op: 'multi', parts }, workload.parts * STAT_BYTES)];
-      }
+      default:
+        throw new Error(`our generator has no workload ${workload.kind}`);
     }
   }
 
   #next(slot: number, nowMs: number): Buffer {
     const { workload } = spec;
     const requests = this.#requests[slot];
-    const index =
-      workload.kind === 'mixed' ? Number(Math.random() >= workload.readShare) : (this.#sentCount[slot] ?? 0);
-    const request = requests?.[index % requests.length];
+    const index = workload.kind === 'mixed' ? Number(Math.random() >= workload.readShare) : 0;
+    const request = requests?.[index];
     if (request === undefined) throw new RangeError(`no slot ${slot}`);
-    this.#sentCount[slot] = index + 1;
     this.#sentMs[slot] = nowMs;
     this.#replyBytesMin[slot] = request.replyBytesMin;
     return request.frame;

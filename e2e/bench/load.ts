@@ -6,16 +6,16 @@ import { RawConnection } from '../interop/raw/connection.ts';
 import { worldAll } from '../interop/raw/records.ts';
 import { killOnExit } from '../support/kill-on-exit.ts';
 import { benchPrograms, type Command } from '../support/server-programs.ts';
-import { JAVA_COMPILER_THREAD, startCpuClock } from './process-usage.ts';
+import { JAVA_COMPILER_THREAD, startCpuClock, untilIdle } from './process-usage.ts';
 
-/** The requests of a workload. The Go clients support `mixed` and `create`. */
+/** The requests of a workload. Our generator and the client of etcd support `mixed` and `create`; `go/load` describes the others. */
 export type Workload =
   /** Reads and writes of the same znodes. */
   | { readonly kind: 'mixed'; readonly readShare: number }
-  /** Creates znodes, or creates and deletes an ephemeral znode alternately. */
-  | { readonly kind: 'create' | 'ephemeral' }
+  | { readonly kind: 'create' | 'ephemeral' | 'connect' | 'locks' | 'replication' }
   /** Multis with this number of writes. */
-  | { readonly kind: 'multi'; readonly parts: number };
+  | { readonly kind: 'multi'; readonly parts: number }
+  | { readonly kind: 'list' | 'registry'; readonly children: number };
 
 export interface LoadShape {
   readonly workload: Workload;
@@ -25,12 +25,12 @@ export interface LoadShape {
   readonly outstanding: number;
   /** Whether all requests of a session use one znode, instead of one each. Only for `mixed`, with our generator. */
   readonly hasOneZnode?: boolean;
-  /** Further sessions, which only receive an event for each write. They do not ping, so they last 40 s. Only for our generator. */
+  /** Further sessions, which receive an event for each write. Those of our generator do not ping, so they last 40 s. */
   readonly watchers?: number;
 }
 
 /** Our generator, go-zookeeper, or the Go client of etcd. */
-export type Client = 'ours' | 'go-zookeeper' | 'etcd';
+type Client = 'ours' | 'go-zookeeper' | 'etcd';
 
 /** The servers under load, and how to reach them. */
 export interface LoadTarget {
@@ -40,7 +40,7 @@ export interface LoadTarget {
   readonly pids: readonly number[];
   /** Default: ours. */
   readonly client?: Client;
-  /** The certificates and the key of the sessions, in PEM. Only for our generator. */
+  /** The certificates and the key of the sessions, in PEM. Only for go-zookeeper. */
   readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
 }
 
@@ -128,9 +128,10 @@ export class Load {
     };
   }
 
-  /** Freezes the generator, for less than the timeout of its sessions. */
-  pause(): void {
+  /** Freezes the generator, for less than the timeout of its sessions. Resolves when the servers have done their remaining work. */
+  async pause(): Promise<void> {
     this.#child.kill('SIGSTOP');
+    await untilIdle(this.#pids);
   }
 
   resume(): void {

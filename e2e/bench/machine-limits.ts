@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { benchPrograms } from '../support/server-programs.ts';
 import type { LoadShape } from './load.ts';
-import { MAIN_LOADS } from './workloads.ts';
+import { SMALL_LOADS } from './workloads.ts';
 
 /** What the disk and the loopback network of this machine cost any server. */
 export interface MachineLimits {
@@ -16,7 +16,7 @@ export interface MachineLimits {
   readonly sync: SyncCost;
   /** Of a small message. */
   readonly loopback: LoopbackCost;
-  /** By the names of the main rows. */
+  /** By the names of the rows with small values. */
   readonly rows: Readonly<Record<string, RowLimit>>;
 }
 
@@ -54,7 +54,7 @@ export async function measureLimits(parent: string): Promise<MachineLimits> {
     for (let offset = 0; offset < FILE_BYTES; offset += 4096) writeSync(file, Buffer.alloc(4096));
     fdatasyncSync(file);
     const loopback = measureLoopback(OVERHEAD_BYTES);
-    const rows = Object.fromEntries(MAIN_LOADS.map((load) => [load.name, measureRow(load, file, loopback)]));
+    const rows = Object.fromEntries(SMALL_LOADS.map((load) => [load.name, measureRow(load, file, loopback)]));
     return { cores: cpus().length, busyShare, loopback, sync: measureSync(file, 256), rows };
   } finally {
     closeSync(file);

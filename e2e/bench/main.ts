@@ -1,23 +1,28 @@
+import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { replaceSection } from '../support/markdown-section.ts';
 import { machineName, PERFORMANCE_PAGE, RESULTS_PAGE } from './figures.ts';
 import { measureLimits } from './machine-limits.ts';
-import { renderResults, renderSummary, type Column, type Results, type RunResult } from './report.ts';
+import { renderResults } from './report.ts';
+import type { Column, Results, RunResult } from './results.ts';
 import { loadResults, log, saveResults, ScenarioRun, type Scenario, type ScenarioOptions } from './scenario.ts';
 import { failover } from './scenarios/failover.ts';
 import { largeTree } from './scenarios/large-tree.ts';
 import { sessions } from './scenarios/sessions.ts';
 import { start } from './scenarios/start.ts';
-import { operatorThroughput, otherThroughput, throughput, tlsThroughput } from './scenarios/throughput.ts';
+import { largeValues, smallValues, tlsClients } from './scenarios/throughput.ts';
+import { drawSummary, renderSummary, SUMMARY_PICTURE } from './summary.ts';
+import { Turns } from './turns.ts';
 
 // `node e2e/bench/main.ts` compares zabkeeper with Apache ZooKeeper and etcd in alternating runs. See README.md.
 
 const { values: options } = parseArgs({
   options: {
-    /** Default: three, but a scenario is repeated only if the time limit allows it. */
-    rounds: { type: 'string' },
-    'measure-ms': { type: 'string', default: '2500' },
+    /** Of the scenarios that are quick to repeat. A row of the main table always has five windows. */
+    rounds: { type: 'string', default: '3' },
+    'measure-ms': { type: 'string', default: '1000' },
     'warm-up-ms': { type: 'string', default: '1000' },
     /** Runs one scenario, or the rows with this text in their names. Does not update the page. */
     only: { type: 'string', default: '' },
@@ -32,22 +37,12 @@ const { values: options } = parseArgs({
   },
 });
 
-const SCENARIOS = [
-  throughput,
-  operatorThroughput,
-  otherThroughput,
-  tlsThroughput,
-  largeTree,
-  sessions,
-  failover,
-  start,
-];
-const TIME_LIMIT_MS = 19 * 60_000;
+const SCENARIOS = [smallValues, largeValues, tlsClients, largeTree, sessions, failover, start];
 
 const [warmUpMs, measureMs] = [Number(options['warm-up-ms']), Number(options['measure-ms'])];
-const rounds = Number(options.rounds ?? 3);
+const rounds = Number(options.rounds);
 /** About twice what the slowest scenario needs. */
-const runTimeoutMs = 60_000 + 100 * warmUpMs + 24 * measureMs;
+const runTimeoutMs = 120_000 + 400 * warmUpMs + 400 * measureMs;
 const isScenarioName = SCENARIOS.some(({ name }) => name === options.only);
 const isForPage = !options['print-only'] && (options.only === '' || options.render);
 const resultsName = isForPage ? 'results' : 'printed';
@@ -63,21 +58,21 @@ async function measureRound(scenario: Scenario, round: number): Promise<RunResul
     ['subject', options.subject === 'apache' ? 'apache' : 'zabkeeper'],
   ];
   if (scenario.hasEtcd === true) servers.push(['etcd', 'etcd']);
-  const runs = [];
-  for (const [column, kind] of round % 2 === 1 ? servers : servers.toReversed()) {
+  const turns = new Turns();
+  const measureWith = async ([column, kind]: (typeof servers)[number]): Promise<RunResult> => {
     log(`round ${round}, ${scenario.name}: ${kind}`);
     const { directory } = options;
-    const conditions = {
-      kind,
-      directory,
-      round,
-      warmUpMs,
-      measureMs,
-      isWanted: (row: string) => isWanted(scenario, row),
-    };
-    const { measurements, failures } = await ScenarioRun.of(scenario.measure, conditions, runTimeoutMs);
-    runs.push({ scenario: scenario.name, column, measurements, failures });
-  }
+    const conditions = { kind, directory, warmUpMs, measureMs, isWanted: (row: string) => isWanted(scenario, row) };
+    const { measurements, failures } = await ScenarioRun.of(
+      (run) => scenario.measure(run, turns),
+      conditions,
+      runTimeoutMs,
+    );
+    return { scenario: scenario.name, column, measurements, failures };
+  };
+  if (scenario.takesTurns === true) return await Promise.all(servers.map(measureWith));
+  const runs = [];
+  for (const server of round % 2 === 1 ? servers : servers.toReversed()) runs.push(await measureWith(server));
   return runs;
 }
 
@@ -86,16 +81,9 @@ async function measure(before: Results): Promise<Results> {
   const selected = SCENARIOS.filter((scenario) => scenario.rows.some((row) => isWanted(scenario, row)));
   if (selected.length === 0) throw new Error(`--only='${options.only}' matches no scenario and no row`);
   const runs = before.runs.filter(({ scenario }) => !selected.some(({ name }) => name === scenario));
-  const durationsMs = new Map<Scenario, number>();
   for (let round = 1; round <= rounds; round++) {
     for (const scenario of selected.filter(({ roundsMax }) => round <= roundsMax)) {
-      const startedMs = performance.now();
-      if (round > 1 && options.rounds === undefined && startedMs + (durationsMs.get(scenario) ?? 0) > TIME_LIMIT_MS) {
-        log(`round ${round}, ${scenario.name}: no time left`);
-        continue;
-      }
       runs.push(...(await measureRound(scenario, round)));
-      durationsMs.set(scenario, performance.now() - startedMs);
       await saveResults(resultsName, { ...before, runs });
     }
   }
@@ -128,6 +116,7 @@ const text = renderResults(obtained);
 if (isForPage) {
   await replaceSection(RESULTS_PAGE, 'results', text);
   await replaceSection(PERFORMANCE_PAGE, 'summary', renderSummary(obtained));
+  await writeFile(join(dirname(PERFORMANCE_PAGE), SUMMARY_PICTURE), drawSummary(obtained));
 }
 // A scenario that has timed out may still have timers.
 process.stdout.write(`${text}\n`, () => process.exit());

@@ -1,4 +1,5 @@
 import { readdirSync, readFileSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
 
 export const JAVA_COMPILER_THREAD = /^C[12] Compiler/;
 
@@ -11,6 +12,18 @@ export function startCpuClock(pids: readonly number[]): (threadName?: RegExp) =>
       .map(([thread, ns]) => ns - (before.get(thread) ?? 0));
     return changesNs.reduce((sum, ns) => sum + ns, 0) / 1e6;
   };
+}
+
+const IDLE_SAMPLE_MS = 50;
+const IDLE_SAMPLES_MAX = 60;
+
+/** Waits until the processes use less than a fifth of a core, so that they do not slow the next measurement. Gives up after 3 s. */
+export async function untilIdle(pids: readonly number[]): Promise<void> {
+  for (let count = 0; count < IDLE_SAMPLES_MAX; count++) {
+    const cpuMs = startCpuClock(pids);
+    await delay(IDLE_SAMPLE_MS);
+    if (cpuMs() < IDLE_SAMPLE_MS / 5) return;
+  }
 }
 
 /** The time that each thread has run, in nanoseconds. /proc/PID/stat would count only in steps of 10 ms. */

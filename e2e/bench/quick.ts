@@ -1,3 +1,4 @@
+import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -8,14 +9,15 @@ import { Load, type LoadWindow } from './load.ts';
 import { residentMib } from './process-usage.ts';
 import { median, percent, round } from './figures.ts';
 import { pidsOf, serverSettings, targetOf } from './servers.ts';
-import { MAIN_LOADS, OTHER_LOADS, type NamedLoad } from './workloads.ts';
+import { operatorSetup } from './setups.ts';
+import { CREATE_LOAD, LARGE_LOADS, SMALL_LOADS, ZOOKEEPER_LOADS, type NamedLoad } from './workloads.ts';
 
 // `node e2e/bench/quick.ts` compares the bundle in dist/ with that of a commit. See README.md.
 
 const { values: options } = parseArgs({
   options: {
     base: { type: 'string', default: 'HEAD' },
-    /** Runs the rows with one of these texts in their names, separated by `|`. Default: the rows that have a target. */
+    /** Runs the rows with one of these texts in their names, separated by `|`. Default: the first seven rows. */
     only: { type: 'string', default: '' },
     rounds: { type: 'string', default: '10' },
     'measure-ms': { type: 'string', default: '1000' },
@@ -25,7 +27,7 @@ const { values: options } = parseArgs({
 });
 
 const REPOSITORY = join(import.meta.dirname, '../..');
-/** After a change of sides, the other ensemble answers its last requests and this one fills its queues. */
+/** After a change of sides, the ensemble fills its queues. */
 const SETTLE_MS = 100;
 
 const print = (line: string): boolean => process.stdout.write(`${line}\n`);
@@ -35,17 +37,17 @@ async function alternate(ensembles: readonly Ensemble[], shape: NamedLoad): Prom
   const sides: { load: Load; windows: LoadWindow[] }[] = [];
   try {
     for (const ensemble of ensembles) {
-      const load = await Load.start(await targetOf(ensemble), shape);
+      const load = await Load.start({ ...(await targetOf(ensemble)), client: 'go-zookeeper' }, shape);
       sides.push({ load, windows: [] });
       await delay(Number(options['warm-up-ms']));
-      load.pause();
+      await load.pause();
     }
     for (let count = 0; count < Number(options.rounds); count++) {
       for (const { load, windows } of count % 2 === 0 ? sides : sides.toReversed()) {
         load.resume();
         await delay(SETTLE_MS);
         windows.push(await load.window(Number(options['measure-ms'])));
-        load.pause();
+        await load.pause();
       }
     }
     return sides.map(({ windows }) => windows);
@@ -65,17 +67,19 @@ function compare([base = [], changed = []]: LoadWindow[][], figure: keyof LoadWi
 const texts = options.only.split('|');
 const loads =
   options.only === ''
-    ? MAIN_LOADS
-    : [...MAIN_LOADS, ...OTHER_LOADS].filter(({ name }) => texts.some((text) => name.includes(text)));
+    ? [...SMALL_LOADS, CREATE_LOAD]
+    : [...SMALL_LOADS, CREATE_LOAD, ...ZOOKEEPER_LOADS, ...LARGE_LOADS].filter(({ name }) =>
+        texts.some((text) => name.includes(text)),
+      );
 if (loads.length === 0) throw new Error(`--only='${options.only}' matches no row of workloads.ts`);
 
+const directory = await mkdtemp(join(options.directory, 'zabkeeper-bench-'));
+const settings = { ...serverSettings, ...operatorSetup({ kind: 'zabkeeper', directory }).settings };
 const ensembles: Ensemble[] = [];
 const memory = (): string => ensembles.map((ensemble) => round(residentMib(pidsOf(ensemble)))).join(' -> ');
 try {
   for (const bundle of [await bundleOf(options.base), join(REPOSITORY, 'dist/server.mjs')]) {
-    ensembles.push(
-      await Ensemble.start({ kind: 'zabkeeper', bundle, settings: serverSettings, directory: options.directory }),
-    );
+    ensembles.push(await Ensemble.start({ kind: 'zabkeeper', bundle, settings, directory }));
   }
   print(
     `${options.base} -> working tree: medians of ${options.rounds} rounds, and the change within a round [lowest to highest]`,
@@ -92,4 +96,5 @@ try {
   print(`MiB of a member at the end: ${memory()}`);
 } finally {
   await Promise.all(ensembles.map((ensemble) => ensemble.stop()));
+  await rm(directory, { recursive: true, force: true });
 }

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { ServerKind } from '../support/server-programs.ts';
 import { RESULTS_FOLDER, round } from './figures.ts';
 import type { LoadWindow } from './load.ts';
+import type { Turns } from './turns.ts';
 
 /** For `ops/s`, higher is better. For all other units, lower is better. */
 export type Unit = 'ops/s' | 'ms' | 's' | 'MiB' | '% of a core';
@@ -21,8 +22,6 @@ export interface ScenarioOptions {
   readonly kind: ServerKind | 'etcd';
   /** Parent of the data directories. */
   readonly directory: string;
-  /** From 1. */
-  readonly round: number;
   /** The shortest warm-up of a workload. The other waits are multiples of it. */
   readonly warmUpMs: number;
   /** How long a workload is measured. */
@@ -39,7 +38,9 @@ export interface Scenario {
   readonly roundsMax: number;
   /** Whether it can measure etcd too. */
   readonly hasEtcd?: boolean;
-  readonly measure: (run: ScenarioRun) => Promise<void>;
+  /** Whether the runs of all servers begin together. They must then do all their work in `turns`. */
+  readonly takesTurns?: boolean;
+  readonly measure: (run: ScenarioRun, turns: Turns) => Promise<void>;
 }
 
 /** How long servers are left alone before their memory is read again, in multiples of `warmUpMs`. */
@@ -62,7 +63,11 @@ export class ScenarioRun {
   }
 
   /** Runs `measure` with a directory of its own. An error or a timeout ends in `failures`. */
-  static async of(measure: Scenario['measure'], options: ScenarioOptions, timeoutMs: number): Promise<ScenarioRun> {
+  static async of(
+    measure: (run: ScenarioRun) => Promise<void>,
+    options: ScenarioOptions,
+    timeoutMs: number,
+  ): Promise<ScenarioRun> {
     const directory = await mkdtemp(join(options.directory, 'zabkeeper-bench-'));
     const run = new ScenarioRun({ ...options, directory });
     run.cleanUp.defer(() => rm(directory, { recursive: true, force: true }));
@@ -78,13 +83,13 @@ export class ScenarioRun {
 
   record(row: string, value: number, unit: Unit): void {
     this.measurements.push({ row, value, unit });
-    log(`  ${row}: ${round(value)} ${unit}`);
+    log(`  ${this.options.kind}, ${row}: ${round(value)} ${unit}`);
   }
 
   recordRate(row: string, window: LoadWindow): void {
     this.measurements.push({ row, value: window.operationsPerSecond, unit: 'ops/s', window });
     log(
-      `  ${row}: ${round(window.operationsPerSecond)} ops/s, ${round(window.serverCpuUs)} µs, p99 ${round(window.p99Ms)} ms`,
+      `  ${this.options.kind}, ${row}: ${round(window.operationsPerSecond)} ops/s, ${round(window.serverCpuUs)} µs, p99 ${round(window.p99Ms)} ms`,
     );
   }
 

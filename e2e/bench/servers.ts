@@ -9,14 +9,14 @@ import type { ScenarioRun } from './scenario.ts';
 export const JVM_FLAGS = ['-Xmx1g', '-DLOG_LEVEL=ERROR'];
 export const serverSettings = { tickTime: 2000, snapCount: 100_000 };
 
-type Shape = Pick<EnsembleOptions, 'size' | 'settings'>;
+type Shape = Pick<EnsembleOptions, 'size' | 'settings' | 'jvm'>;
 
 /** An ensemble that lasts as long as the run. Its members are not started yet. */
 export async function prepareEnsemble({ options, cleanUp }: ScenarioRun, shape: Shape): Promise<Ensemble> {
   const { kind, directory } = options;
   if (kind === 'etcd') throw new Error("this scenario needs ZooKeeper's protocol");
   const settings = { ...serverSettings, ...shape.settings };
-  const ensemble = await Ensemble.prepare({ ...shape, kind, directory, settings, jvm: JVM_FLAGS });
+  const ensemble = await Ensemble.prepare({ jvm: JVM_FLAGS, ...shape, kind, directory, settings });
   cleanUp.defer(() => ensemble.stop());
   return ensemble;
 }

@@ -13,9 +13,14 @@ export interface Setup {
   readonly access?: Pick<LoadTarget, 'tls'>;
 }
 
+type Place = Pick<ScenarioOptions, 'kind' | 'directory'>;
+
 /** What the operator writes by default and what matters for speed, above all mutual TLS between the members. Clients use plaintext. */
-export function operatorSetup({ kind, directory }: ScenarioOptions, addresses: readonly string[] = []): Setup {
-  const { keyStore, trustStore, stores } = issueCertificates(directory, addresses);
+export function operatorSetup(place: Place, addresses: readonly string[] = []): Setup {
+  return operatorSetupWith(place, issueCertificates(place.directory, addresses));
+}
+
+function operatorSetupWith({ kind, directory }: Place, { keyStore, trustStore, stores }: Certificates): Setup {
   const secretFile = join(directory, 'session-secret');
   writeFileSync(secretFile, randomBytes(32).toString('base64'));
   return {
@@ -38,20 +43,16 @@ export function operatorSetup({ kind, directory }: ScenarioOptions, addresses: r
   };
 }
 
-/** Mutual TLS for the members and for the load generator. Both servers get the same protocol version and cipher. */
-export function tlsSetup({ directory }: ScenarioOptions): Setup {
-  const { tls, stores } = issueCertificates(directory);
-  const settingsOf = (prefix: string): Settings => ({
-    ...stores(prefix),
-    [`${prefix}.enabledProtocols`]: 'TLSv1.3',
-    [`${prefix}.ciphersuites`]: 'TLS_AES_128_GCM_SHA256',
-  });
+/** The operator's settings, and mutual TLS for the load generator. Both servers get the same protocol version and cipher. */
+export function clientTlsSetup(place: Place): Setup {
+  const certificates = issueCertificates(place.directory);
   return {
-    access: { tls },
+    access: { tls: certificates.tls },
     settings: {
-      ...settingsOf('ssl'),
-      ...settingsOf('ssl.quorum'),
-      sslQuorum: true,
+      ...operatorSetupWith(place, certificates).settings,
+      ...certificates.stores('ssl'),
+      'ssl.enabledProtocols': 'TLSv1.3',
+      'ssl.ciphersuites': 'TLS_AES_128_GCM_SHA256',
       // The connections that prepare a workload are plaintext.
       'client.portUnification': true,
       serverCnxnFactory: 'org.apache.zookeeper.server.NettyServerCnxnFactory',

@@ -7,7 +7,7 @@ import type { Scenario } from '../scenario.ts';
 import { startEnsemble } from '../servers.ts';
 
 export const FAILOVER_PAUSE = 'leader killed: time to the next acknowledged write';
-const KILLS = 3;
+const KILLS = 5;
 const PATH = '/failover';
 
 /** Retries a write through this member until it is acknowledged or `isOver`. */

@@ -23,6 +23,8 @@ const FIGURES = {
 } as const;
 export type TreeFigure = keyof typeof FIGURES;
 
+/** A pause is rare, so its window is this many times as long as that of a rate. */
+const WINDOW_FACTOR = 5;
 const CHILDREN = 1000;
 /** With this `snapCount`, writes cause one snapshot after another. */
 const SNAP_COUNT_MIN = 20_000;
@@ -71,14 +73,14 @@ export async function measureTree(run: ScenarioRun, ensemble: Ensemble, znodes: 
   const snapshotsBefore = await metric('cnt_snapshottime');
   // Without a warm-up, which would hide the start of the first snapshot.
   const [snapshotWrites, snapshotPauseMs] = await writeAndProbe(ensemble, 0, async () => {
-    do await delay(2 * measureMs);
+    do await delay(WINDOW_FACTOR * measureMs);
     while ((await metric('cnt_snapshottime')) === snapshotsBefore);
   });
   run.recordRate(treeRow(znodes, 'snapshotWrites'), snapshotWrites);
   run.record(treeRow(znodes, 'snapshotPause'), snapshotPauseMs, 'ms');
   run.record(treeRow(znodes, 'snapshot'), (await metric('max_snapshottime')) / 1000, 's');
   await restart(run, ensemble, znodes);
-  const [writes, pauseMs] = await writeAndProbe(ensemble, warmUpMs, () => delay(2 * measureMs));
+  const [writes, pauseMs] = await writeAndProbe(ensemble, warmUpMs, () => delay(WINDOW_FACTOR * measureMs));
   run.recordRate(treeRow(znodes, 'writes'), writes);
   run.record(treeRow(znodes, 'pause'), pauseMs, 'ms');
 }

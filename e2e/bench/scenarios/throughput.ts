@@ -1,112 +1,136 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { startEtcd } from '../etcd.ts';
-import { runLoad, warmUp, type Client, type LoadTarget, type LoadWindow } from '../load.ts';
-import { residentMib } from '../process-usage.ts';
-import { REST_FACTOR, type Scenario, type ScenarioRun } from '../scenario.ts';
-import { startEnsemble, targetOf } from '../servers.ts';
-import { operatorSetup, tlsSetup, type Setup } from '../setups.ts';
-import { MAIN_LOADS, OTHER_LOADS, TLS_LOADS, WARM_UP_LOADS, type NamedLoad } from '../workloads.ts';
+import { Load, runLoad, warmUp, type LoadTarget, type LoadWindow } from '../load.ts';
+import { residentMib, untilIdle } from '../process-usage.ts';
+import type { Scenario, ScenarioOptions, ScenarioRun } from '../scenario.ts';
+import { JVM_FLAGS, startEnsemble, targetOf } from '../servers.ts';
+import { clientTlsSetup, operatorSetup, type Setup } from '../setups.ts';
+import type { Turns } from '../turns.ts';
+import {
+  CREATE_LOAD,
+  LARGE_LOADS,
+  SMALL_LOADS,
+  TLS_LOADS,
+  WARM_UP_LOADS,
+  ZOOKEEPER_LOADS,
+  type NamedLoad,
+} from '../workloads.ts';
 
-/** What precedes the name of a main row in each of its variants. */
-export const VARIANTS = { plain: '', operator: 'operator: ', goZooKeeper: 'go-zookeeper: ' } as const;
+// The rows of the main table. All servers of a scenario run at once, and take turns, so that a drift of the machine hits them alike.
 
 export const IDLE_MEMORY = 'memory of an idle member';
-export const LOADED_MEMORY = 'memory of a member after the seven loads';
-const RESTED_MEMORY = 'memory of a member after the seven loads and a rest';
-const WARM_UP_TIME = 'warm-up until the rate is steady';
+export const LOADED_MEMORY = 'memory of a member after the first six loads';
+export const LARGE_MEMORY = 'memory of a member after the large values';
 
 /** In multiples of `warmUpMs`. */
 export const WARM_UP_FACTOR_MAX = 40;
+export const WINDOWS = 5;
 
-type Row = NamedLoad & { readonly client?: Client };
+/** After a change of turns, the queues of the next server fill. */
+const SETTLE_MS = 150;
 
-const prefixed = (prefix: string, loads: readonly NamedLoad[], more: Partial<Row> = {}): Row[] =>
-  loads.map((load) => ({ ...load, ...more, name: prefix + load.name }));
-const namesOf = (rows: readonly Row[]): string[] => rows.map(({ name }) => name);
+/** With the heap of `zkServer.sh`, Apache ZooKeeper runs out of memory under large writes. */
+const LARGE_JVM_FLAGS = [...JVM_FLAGS, '-Xmx4g'];
 
-/** The main rows and the memory around them, on an ensemble of three. */
-function mainScenario(name: string, prefix: string, setupOf: (run: ScenarioRun) => Setup): Scenario {
-  const rows = prefixed(prefix, MAIN_LOADS);
-  const memoryRows = [prefix + IDLE_MEMORY, prefix + LOADED_MEMORY];
-  const hasRest = prefix === VARIANTS.plain;
-  return {
-    name,
-    rows: [...namesOf(rows), ...memoryRows, ...(hasRest ? [RESTED_MEMORY] : [])],
-    roundsMax: Infinity,
-    hasEtcd: true,
-    measure: async (run) => {
-      const { warmUpMs, round, isWanted } = run.options;
-      const target = await startServers(run, setupOf(run));
-      await delay(4 * warmUpMs);
-      run.record(prefix + IDLE_MEMORY, residentMib(target.pids), 'MiB');
-      const needsAll = isWanted(prefix + LOADED_MEMORY) || (hasRest && isWanted(RESTED_MEMORY));
-      await measureRows(run, target, prefix, needsAll ? rows : rows.filter((row) => isWanted(row.name)));
-      if (!needsAll) return;
-      run.record(prefix + LOADED_MEMORY, residentMib(target.pids), 'MiB');
-      if (!hasRest || round > 1) return;
-      await delay(REST_FACTOR * warmUpMs);
-      run.record(RESTED_MEMORY, residentMib(target.pids), 'MiB');
-    },
-  };
-}
+const namesOf = (loads: readonly NamedLoad[]): string[] => loads.map(({ name }) => name);
 
-/** Rows for the servers with ZooKeeper's protocol. */
-function furtherScenario(
-  name: string,
-  prefix: string,
-  rows: readonly Row[],
-  setupOf: (run: ScenarioRun) => Setup,
-): Scenario {
-  return {
-    name,
-    rows: namesOf(rows),
-    roundsMax: 1,
-    measure: async (run) => {
-      const wanted = rows.filter((row) => run.options.isWanted(row.name));
-      await measureRows(run, await startServers(run, setupOf(run)), prefix, wanted);
-    },
-  };
-}
+export const smallValues: Scenario = {
+  name: 'small',
+  rows: [...namesOf([...SMALL_LOADS, CREATE_LOAD, ...ZOOKEEPER_LOADS]), IDLE_MEMORY, LOADED_MEMORY],
+  roundsMax: 1,
+  hasEtcd: true,
+  takesTurns: true,
+  measure: async (run, turns) => {
+    const target = await turns.take(async () => {
+      const started = await startServers(run, operatorSetup);
+      await delay(4 * run.options.warmUpMs);
+      run.record(IDLE_MEMORY, residentMib(started.pids), 'MiB');
+      return started;
+    });
+    await turns.take(() => warmUpServers(run, target));
+    await measureRows(run, turns, target, SMALL_LOADS, LOADED_MEMORY);
+    await measureRows(run, turns, target, [CREATE_LOAD, ...(run.options.kind === 'etcd' ? [] : ZOOKEEPER_LOADS)]);
+  },
+};
 
-export const throughput = mainScenario('throughput', VARIANTS.plain, () => ({}));
-export const operatorThroughput = mainScenario('operator', VARIANTS.operator, (run) => operatorSetup(run.options));
-export const tlsThroughput = furtherScenario('tls', 'TLS: ', prefixed('TLS: ', TLS_LOADS), (run) =>
-  tlsSetup(run.options),
-);
-/** The main rows with go-zookeeper share their ensemble with the other requests, to save a warm-up. */
-export const otherThroughput = furtherScenario(
-  'others',
-  VARIANTS.goZooKeeper,
-  [...OTHER_LOADS, ...prefixed(VARIANTS.goZooKeeper, MAIN_LOADS, { client: 'go-zookeeper' })],
-  () => ({}),
-);
+export const largeValues: Scenario = {
+  name: 'large',
+  rows: [...namesOf(LARGE_LOADS), LARGE_MEMORY],
+  roundsMax: 1,
+  hasEtcd: true,
+  takesTurns: true,
+  measure: async (run, turns) => {
+    const target = await turns.take(() => startServers(run, operatorSetup, LARGE_JVM_FLAGS));
+    await turns.take(() => warmUpServers(run, target));
+    await measureRows(run, turns, target, LARGE_LOADS, LARGE_MEMORY);
+  },
+};
 
-async function startServers(run: ScenarioRun, { settings = {}, etcdFlags, access }: Setup): Promise<LoadTarget> {
+export const tlsClients: Scenario = {
+  name: 'tls',
+  rows: namesOf(TLS_LOADS),
+  roundsMax: 1,
+  takesTurns: true,
+  measure: async (run, turns) => {
+    const target = await turns.take(() => startServers(run, clientTlsSetup));
+    await turns.take(() => warmUpServers(run, target));
+    await measureRows(run, turns, target, TLS_LOADS);
+  },
+};
+
+async function startServers(
+  run: ScenarioRun,
+  setupOf: (options: ScenarioOptions) => Setup,
+  jvm = JVM_FLAGS,
+): Promise<LoadTarget> {
+  const { settings = {}, etcdFlags, access } = setupOf(run.options);
   if (run.options.kind === 'etcd') return await startEtcd(run, etcdFlags);
-  return { ...(await targetOf(await startEnsemble(run, { settings }))), ...access };
+  return { ...(await targetOf(await startEnsemble(run, { settings, jvm }))), ...access, client: 'go-zookeeper' };
 }
 
-/** A row that fails does not stop the others. */
-async function measureRows(run: ScenarioRun, target: LoadTarget, prefix: string, rows: readonly Row[]): Promise<void> {
-  if (rows.length === 0) return;
-  const { warmUpMs, measureMs } = run.options;
+async function warmUpServers({ options: { warmUpMs } }: ScenarioRun, target: LoadTarget): Promise<void> {
   const cycle = async (): Promise<LoadWindow[]> => {
     const windows = [];
     for (const shape of WARM_UP_LOADS) windows.push(await runLoad(target, shape, { warmUpMs: 0, measureMs: warmUpMs }));
     return windows;
   };
-  const startedMs = performance.now();
   await warmUp(cycle, WARM_UP_FACTOR_MAX * warmUpMs);
-  run.record(prefix + WARM_UP_TIME, (performance.now() - startedMs) / 1000, 's');
-  for (const { name, client = target.client ?? 'ours', ...shape } of rows) {
+  await untilIdle(target.pids);
+}
+
+/** A row that fails does not stop the others. The memory is recorded only after all of the loads. */
+async function measureRows(
+  run: ScenarioRun,
+  turns: Turns,
+  target: LoadTarget,
+  loads: readonly NamedLoad[],
+  memoryRow?: string,
+): Promise<void> {
+  const { isWanted } = run.options;
+  const needsMemory = memoryRow !== undefined && isWanted(memoryRow);
+  for (const load of loads.filter(({ name }) => needsMemory || isWanted(name))) {
     if (run.cleanUp.disposed) return;
-    try {
-      run.recordRate(
-        name,
-        await runLoad({ ...target, client }, shape, { warmUpMs, warmUpMsMax: 4 * warmUpMs, measureMs }),
-      );
-    } catch (error) {
-      run.fail(error);
-    }
+    await measureRow(run, turns, target, load).catch((error: unknown) => run.fail(error));
   }
+  if (needsMemory) run.record(memoryRow, residentMib(target.pids), 'MiB');
+}
+
+async function measureRow(run: ScenarioRun, turns: Turns, target: LoadTarget, shape: NamedLoad): Promise<void> {
+  const { warmUpMs, measureMs } = run.options;
+  const load = await turns.take(async () => {
+    const started = await Load.start(target, shape);
+    run.cleanUp.defer(() => started.stop());
+    await warmUp(async () => [await started.window(warmUpMs / 2)], 4 * warmUpMs);
+    await started.pause();
+    return started;
+  });
+  for (let count = 0; count < WINDOWS; count++) {
+    await turns.take(async () => {
+      load.resume();
+      await delay(SETTLE_MS);
+      run.recordRate(shape.name, await load.window(measureMs));
+      await load.pause();
+    });
+  }
+  await load.stop();
 }

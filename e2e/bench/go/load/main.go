@@ -6,9 +6,7 @@ import (
 	"bufio"
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"log"
-	"math/rand/v2"
 	"os"
 	"runtime/debug"
 	"slices"
@@ -21,10 +19,13 @@ type loadSpec struct {
 	Ports    []int
 	Root     string
 	Workload struct {
-		Kind      string
-		ReadShare float64
+		Kind            string
+		ReadShare       float64
+		Parts, Children int
 	}
-	PayloadBytes, Sessions, Outstanding int
+	PayloadBytes, Sessions, Outstanding, Watchers int
+	TLS                                           *struct{ Ca, Cert, Key string }
+	value                                         []byte
 }
 
 type loadReport struct {
@@ -34,12 +35,22 @@ type loadReport struct {
 	MaxMs      float64 `json:"maxMs"`
 }
 
-// A session is one connection to one member. Each outstanding request is a goroutine.
-type session interface {
-	create(key string) error
-	set(key string) error
-	// get returns the length of the value.
-	get(key string) (int, error)
+// A step is one measured operation. A goroutine repeats it, and passes the number of its earlier calls.
+type step func(count int) error
+
+// A workload connects its sessions and creates its znodes. It returns one step for each outstanding operation.
+type workload func(spec *loadSpec) []step
+
+var workloads = map[string]workload{
+	"mixed":       mixed,
+	"create":      creates,
+	"ephemeral":   ephemerals,
+	"multi":       multis,
+	"list":        lists,
+	"connect":     connects,
+	"registry":    registry,
+	"locks":       locks,
+	"replication": replication,
 }
 
 // recorder has the latencies since the last report.
@@ -74,50 +85,26 @@ func check(err error) {
 	}
 }
 
-func request(spec *loadSpec, s session, key string, count int) error {
-	switch {
-	case spec.Workload.Kind == "create":
-		return s.create(fmt.Sprintf("%s-%010d", key, count))
-	case spec.Workload.Kind != "mixed":
-		return fmt.Errorf("the Go clients have no workload %q", spec.Workload.Kind)
-	case rand.Float64() >= spec.Workload.ReadShare:
-		return s.set(key)
-	}
-	length, err := s.get(key)
-	if err == nil && length != spec.PayloadBytes {
-		return fmt.Errorf("%s has %d bytes instead of %d", key, length, spec.PayloadBytes)
-	}
-	return err
-}
-
 func main() {
 	// The generator shares the CPU with the servers, and its heap is small.
 	debug.SetGCPercent(800)
 	var spec loadSpec
 	check(json.Unmarshal([]byte(os.Args[1]), &spec))
-	open := map[string]func(address string, value []byte) (session, error){"go-zookeeper": openZooKeeper, "etcd": openEtcd}[spec.Client]
-	value := bytes.Repeat([]byte("x"), spec.PayloadBytes)
-	latencies := recorder{since: time.Now()}
-	var prepared sync.WaitGroup
-	prepared.Add(spec.Sessions * spec.Outstanding)
-	for number := range spec.Sessions {
-		s, err := open(fmt.Sprintf("127.0.0.1:%d", spec.Ports[number%len(spec.Ports)]), value)
-		check(err)
-		for slot := range spec.Outstanding {
-			go func() {
-				key := fmt.Sprintf("%s/%d-%d", spec.Root, number, slot)
-				check(s.create(key))
-				prepared.Done()
-				prepared.Wait()
-				for count := 0; ; count++ {
-					sent := time.Now()
-					check(request(&spec, s, key, count))
-					latencies.record(time.Since(sent))
-				}
-			}()
-		}
+	spec.value = bytes.Repeat([]byte("x"), spec.PayloadBytes)
+	prepare, isKnown := workloads[spec.Workload.Kind]
+	if !isKnown {
+		log.Fatalf("the Go clients have no workload %q", spec.Workload.Kind)
 	}
-	prepared.Wait()
+	latencies := recorder{since: time.Now()}
+	for _, next := range prepare(&spec) {
+		go func() {
+			for count := 0; ; count++ {
+				sent := time.Now()
+				check(next(count))
+				latencies.record(time.Since(sent))
+			}
+		}()
+	}
 	output := json.NewEncoder(os.Stdout)
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
 		check(output.Encode(latencies.report()))

@@ -2,24 +2,75 @@ package main
 
 import (
 	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"fmt"
+	"net"
 	"time"
 
 	"github.com/go-zookeeper/zk"
 	clientv3 "go.etcd.io/etcd/client/v3"
 )
 
+var openACL = zk.WorldACL(zk.PermAll)
+
+// A session is one connection to one member, with the requests that ZooKeeper and etcd have in common.
+type session interface {
+	create(key string) error
+	set(key string) error
+	// get returns the length of the value.
+	get(key string) (int, error)
+}
+
+func (spec *loadSpec) address(number int) string {
+	return fmt.Sprintf("127.0.0.1:%d", spec.Ports[number%len(spec.Ports)])
+}
+
+func openSession(spec *loadSpec, number int) session {
+	if spec.Client != "etcd" {
+		return zooKeeperSession{connect(spec, number), spec.value}
+	}
+	client, err := clientv3.New(clientv3.Config{Endpoints: []string{spec.address(number)}})
+	check(err)
+	return etcdSession{client, string(spec.value)}
+}
+
+func connect(spec *loadSpec, number int) *zk.Conn {
+	// By default, each connection allocates 3 MiB, which would be most of the cost of a short session.
+	bufferBytes := 4096 + spec.PayloadBytes + 128*spec.Workload.Children
+	conn, _, err := zk.Connect([]string{spec.address(number)}, 40*time.Second,
+		zk.WithLogInfo(false), zk.WithDialer(spec.dial), zk.WithMaxConnBufferSize(bufferBytes), zk.WithMaxBufferSize(bufferBytes))
+	check(err)
+	return conn
+}
+
+// connectSynced returns a session whose member has all earlier writes.
+func connectSynced(spec *loadSpec, number int) *zk.Conn {
+	conn := connect(spec, number)
+	_, err := conn.Sync(spec.Root)
+	check(err)
+	return conn
+}
+
+func (spec *loadSpec) dial(network, address string, timeout time.Duration) (net.Conn, error) {
+	if spec.TLS == nil {
+		return net.DialTimeout(network, address, timeout)
+	}
+	certificate, err := tls.X509KeyPair([]byte(spec.TLS.Cert), []byte(spec.TLS.Key))
+	check(err)
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM([]byte(spec.TLS.Ca))
+	// Without the timeout: the first handshakes of a JVM take longer than the client's second.
+	return tls.Dial(network, address, &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{certificate}})
+}
+
 type zooKeeperSession struct {
 	conn  *zk.Conn
 	value []byte
 }
 
-func openZooKeeper(address string, value []byte) (session, error) {
-	conn, _, err := zk.Connect([]string{address}, 40*time.Second, zk.WithLogInfo(false))
-	return zooKeeperSession{conn, value}, err
-}
-
 func (s zooKeeperSession) create(key string) error {
-	_, err := s.conn.Create(key, s.value, 0, zk.WorldACL(zk.PermAll))
+	_, err := s.conn.Create(key, s.value, 0, openACL)
 	return err
 }
 
@@ -36,11 +87,6 @@ func (s zooKeeperSession) get(key string) (int, error) {
 type etcdSession struct {
 	client *clientv3.Client
 	value  string
-}
-
-func openEtcd(address string, value []byte) (session, error) {
-	client, err := clientv3.New(clientv3.Config{Endpoints: []string{address}})
-	return etcdSession{client, string(value)}, err
 }
 
 // A put of a new key. A transaction that checks that the key is new would be closer to ZooKeeper's create, but slower.

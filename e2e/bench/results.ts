@@ -1,0 +1,47 @@
+import { median } from './figures.ts';
+import type { MachineLimits } from './machine-limits.ts';
+import type { Measurement } from './scenario.ts';
+
+/** The subject is zabkeeper, unless Apache ZooKeeper is compared with itself. */
+export type Column = 'subject' | 'apache' | 'etcd';
+
+/** One scenario with one server in one round. */
+export interface RunResult {
+  readonly scenario: string;
+  readonly column: Column;
+  readonly measurements: readonly Measurement[];
+  readonly failures: readonly string[];
+}
+
+/** All that the page needs. */
+export interface Results {
+  readonly machine: string;
+  readonly subject: string;
+  readonly isBundle: boolean;
+  readonly warmUpMs: number;
+  readonly measureMs: number;
+  readonly limits: MachineLimits;
+  readonly runs: readonly RunResult[];
+}
+
+export type Row = Readonly<Record<Column, readonly Measurement[]>>;
+
+export const COLUMNS = ['subject', 'apache', 'etcd'] as const;
+export const PEERS = ['Apache ZooKeeper 3.9', 'etcd 3.6'];
+
+export function findRow(runs: readonly RunResult[], name: string): Row {
+  const of = (column: Column): Measurement[] =>
+    runs.flatMap((run) => (run.column === column ? run.measurements.filter(({ row }) => row === name) : []));
+  return { subject: of('subject'), apache: of('apache'), etcd: of('etcd') };
+}
+
+export const valueOf = (measurements: readonly Measurement[]): number => median(measurements.map(({ value }) => value));
+
+/** The text, unless the value is missing. */
+export const known = (value: number, text: string): string => (Number.isNaN(value) ? '' : text);
+
+/** How many times better than Apache ZooKeeper the subject is. */
+export function ratioCell({ subject, apache }: Row): string {
+  const ratio = (valueOf(subject) / valueOf(apache)) ** (subject[0]?.unit === 'ops/s' ? 1 : -1);
+  return known(ratio, ratio.toFixed(2));
+}
