@@ -36,7 +36,6 @@ import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
 import { setUnreadableDataAside } from './net/unreadable-data.ts';
 import { commandLine } from './runtime/command-line.ts';
-import { lowerCompilerThresholds } from './runtime/compiler-thresholds.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
 import { logMissingInterfacesTo } from './runtime/missing-interfaces.ts';
 import { USAGE } from './usage.ts';
@@ -155,7 +154,6 @@ async function main(): Promise<void> {
   if (denial !== undefined) logger.warn(denial);
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
   logMissingInterfacesTo(logger);
-  lowerCompilerThresholds();
   const memory = tuneMemory();
   const server = await ZooServer.start({ config, own, logger, auditLog, podUid, timelineEpoch, failed: fail });
   memory.watch(() => server.releasedBytes);

@@ -84,9 +84,6 @@ test('without the private and experimental interfaces, the server names each onc
     missing.filter((name) => name !== '--memory-saver-mode'),
     [
       '--heap-growing-percent',
-      '--invocation-count-for-maglev',
-      '--invocation-count-for-turbofan',
-      '--minimum-invocations-after-ic-update',
       '--semi-space-growth-factor',
       ...(process.platform === 'linux' ? ['malloc_trim through node:ffi'] : []),
       'the TCP socket of a TLS socket',
