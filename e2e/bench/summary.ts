@@ -12,14 +12,14 @@ export const SUMMARY_PICTURE = 'performance-rates.svg';
 const TITLE = 'Operations a second, each row scaled to its fastest server';
 
 /** Each label, and the name of its measurement. */
-const OTHER_ROWS = [
+const OTHER_ROWS: readonly (readonly [string, string])[] = [
   [IDLE_MEMORY, IDLE_MEMORY],
   [LOADED_MEMORY, LOADED_MEMORY],
   [LARGE_MEMORY, LARGE_MEMORY],
   ['memory with 1,000,000 znodes', treeRow(1_000_000, 'filled')],
   ['start with 1,000,000 znodes', treeRow(1_000_000, 'start')],
   ['pause of writes when the leader is killed', FAILOVER_PAUSE],
-] as const;
+];
 
 export function renderSummary({ runs, subject, machine }: Results): string {
   const rates = MAIN_LOADS.map(({ name }) => {
@@ -29,7 +29,7 @@ export function renderSummary({ runs, subject, machine }: Results): string {
   });
   const others = OTHER_ROWS.map(([label, name]) => {
     const all = COLUMNS.map((column) => findRow(runs, name)[column]);
-    return [String(label)].concat(all.map((each) => known(valueOf(each), `${round(valueOf(each))} ${each[0]?.unit}`)));
+    return [label].concat(all.map((each) => known(valueOf(each), `${round(valueOf(each))} ${each[0]?.unit}`)));
   });
   return [
     `![${TITLE}](${SUMMARY_PICTURE})`,
