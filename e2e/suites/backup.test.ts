@@ -98,7 +98,8 @@ test('a cluster restores a snapshot by its location, and explains a wrong locati
   });
   assert.deepEqual(await restoredFromVolume.pods(), [], 'no member is started');
   await restore({ volume, sha256: source.status.sha256 });
-  await restoredFromVolume.waitUntilReady();
+  // Two phases, each of which can take the usual time: the members restore one by one, and then restart one by one without the volume.
+  await restoredFromVolume.waitUntilReady(360_000);
   assert.doesNotMatch(JSON.stringify(await restoredFromVolume.pods()), /"claimName":"backups"/);
   const name = 'of-restored';
   await createBackup(namespace, name, { clusterRef: { name: restoredFromVolume.name }, destination: s3.destination() });
