@@ -271,7 +271,7 @@ describe('zabkeeper', () => {
     await ui.open('tree?path=/large&offset=983040');
     await ui.shows(/xEND 983,041 to 1,048,003 of 1,048,003/);
     await ui.open('sizes');
-    await ui.shows(/large 1023 KiB 1 queue \d+ KiB 6,001 /, ui.card('Largest children'));
+    await ui.shows(/large 1024 KiB 1 queue 9\d\d KiB 6,001 .*Data of the member 2\.0 MiB/, ui.card('Largest children'));
     await ui.checkAppearance('sizes');
   });
 
@@ -405,7 +405,7 @@ describe('Apache ZooKeeper', () => {
       await ui.open('sessions');
       await ui.shows(whitelist === '*' ? /Identities are unknown.*this console/ : /add cons to 4lw.*add dump to 4lw/);
       await ui.open('sizes');
-      await ui.shows(/shop \d+ B 5 /, ui.card('Largest children'));
+      await ui.shows(/shop \d{3} B 5 /, ui.card('Largest children'));
       await ui.open('tree?path=/secret');
       await ui.shows(/noAuth: \/secret.*--auth/);
       await ui.open('history?path=/shop');

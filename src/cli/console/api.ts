@@ -132,9 +132,14 @@ export interface ChildrenPage {
 
 /** How far the one walk of the tree is that serves searches and sizes. */
 export interface ScanProgress {
-  readonly state: 'running' | 'complete' | 'partial';
+  readonly state: 'running' | 'complete' | 'partial' | 'outdated';
   readonly znodes: number;
   readonly startedAtMs: number;
+  /** What the member has now, to show how far a walk is, or how outdated. */
+  readonly znodesNow: number | undefined;
+  readonly bytesNow: number | undefined;
+  /** How many znodes a newer walk has so far, while it runs. */
+  readonly newerZnodes: number | undefined;
   /** Why it is partial, or waits. */
   readonly note: string | undefined;
 }
@@ -147,7 +152,7 @@ export interface SearchResult {
 
 export interface SubtreeSize {
   readonly path: string;
-  /** Of paths and data, like `approximate_data_size`. */
+  /** The estimated memory, by the rule of `MemberView.data`. */
   readonly bytes: number;
   readonly znodes: number;
 }

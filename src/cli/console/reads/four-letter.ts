@@ -3,6 +3,7 @@ import { text } from 'node:stream/consumers';
 import { parseConnectString } from '../../../client/connect-string.ts';
 import { openSocket } from '../../../client/tls.ts';
 import { MEMBER_STATES, type ConnectedSession } from '../../../common/admin-api.ts';
+import { treeBytes } from '../../../state/replay/znode-size.ts';
 import type { MemberView } from '../api.ts';
 import type { Endpoint } from '../deployment.ts';
 import { Outage, Refusal } from '../failures.ts';
@@ -30,15 +31,15 @@ export function parseStatus(answers: string): Omit<MemberView, 'name'> {
   const number = (label: string): number | undefined => (field(label) === undefined ? undefined : Number(field(label)));
   const version = field('Zookeeper version:');
   if (version === undefined) throw new Error('it is not the client port of a ZooKeeper server');
-  const bytes = number('zk_approximate_data_size');
+  const [bytes, znodes] = [number('zk_approximate_data_size'), number('Node count:')];
   return {
     role: MEMBER_STATES.find((state) => state === field('Mode:')) ?? 'looking',
     version: /zabkeeper-([^,\s]+)/.exec(version)?.[1] ?? `Apache ZooKeeper ${version.split('-', 1).join()}`,
     zxid: field('Zxid:'),
     clients: number('Connections:'),
-    znodes: number('Node count:'),
+    znodes,
     uptimeMs: number('zk_uptime'),
-    data: bytes === undefined ? undefined : { bytes },
+    data: bytes === undefined ? undefined : { bytes: treeBytes(znodes ?? 0, bytes) },
   };
 }
 

@@ -1,5 +1,6 @@
 import type { SubtreeEntry } from '../../../common/admin-api.ts';
 import { ancestorsOf, parentOf } from '../../../state/replay/tree.ts';
+import { znodeBytes } from '../../../state/replay/znode-size.ts';
 import type { SubtreeSize } from '../api.ts';
 
 /** How many children of a znode the picture of sizes has. */
@@ -24,7 +25,7 @@ interface Parent extends Subtree {
 export class TreeIndex {
   /** The ephemeral znodes of each session. */
   readonly ephemerals = new Map<string, string[]>();
-  readonly #root: Parent = { path: '/', bytes: 0, znodes: 1, parents: [], leaves: [] };
+  readonly #root: Parent = { path: '/', bytes: znodeBytes('/', 0), znodes: 1, parents: [], leaves: [] };
   readonly #parents = new Map<string, Parent>([['/', this.#root]]);
   /** The paths of each page as one string, which is a fifth of the memory and quick to search. */
   readonly #pages: string[] = [];
@@ -40,7 +41,7 @@ export class TreeIndex {
       const parent = this.#parentAt(parentPath);
       let total = 0;
       for (const [path, dataLength, numChildren, owner] of children) {
-        const size = { path, bytes: path.length + dataLength, znodes: 1 };
+        const size = { path, bytes: znodeBytes(path, dataLength), znodes: 1 };
         total += size.bytes;
         if (numChildren > 0) Object.assign(this.#parentAt(path), size);
         else parent.leaves.push(size);

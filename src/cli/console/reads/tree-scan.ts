@@ -2,9 +2,9 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isFailure } from '../../../client/errors.ts';
 import type { EventLoopTimes, SubtreeEntry } from '../../../common/admin-api.ts';
 import { childPath, parentOf } from '../../../state/replay/tree.ts';
-import type { ScanProgress } from '../api.ts';
+import type { MemberView, ScanProgress } from '../api.ts';
 import { isOutage, Outage, reasonOf } from '../failures.ts';
-import type { Ensemble } from './ensemble.ts';
+import { isServing, type Ensemble } from './ensemble.ts';
 import type { Member } from './member.ts';
 import { TreeIndex } from './tree-index.ts';
 import { REST_MS_MAX, WalkPace } from './walk-pace.ts';
@@ -20,12 +20,20 @@ const IDLE_MS = 10_000;
 /** A finished walk is repeated on demand after ten times its duration, or this. */
 const KEEP_MS_MIN = 5000;
 
+/** A walk is outdated when the member's count or size of znodes has changed by this share. */
+const OUTDATED_SHARE = 0.1;
+/** The admin port omits what is below a path of this length. */
+const PAGED_PATH_LENGTH_MAX = 1024;
+
+type TreeSize = Pick<MemberView, 'znodes' | 'data'>;
+
 /** One walk of the tree. It is not a snapshot: znodes change while it runs. */
 class Walk {
   readonly index = new TreeIndex();
   readonly startedAtMs = Date.now();
   endedAtMs: number | undefined;
   askedAtMs = Date.now();
+  readonly #sizeAtStart: TreeSize;
   readonly #ensemble: Ensemble;
   /** Kept until an outage: choosing one asks all members for their status. */
   #reader: Member | undefined;
@@ -33,17 +41,24 @@ class Walk {
   #waitReason: string | undefined;
   #omission: string | undefined;
 
-  constructor(ensemble: Ensemble) {
+  constructor(ensemble: Ensemble, size: TreeSize) {
     this.#ensemble = ensemble;
+    this.#sizeAtStart = size;
   }
 
-  get progress(): ScanProgress {
+  isOutdated({ znodes, data }: TreeSize): boolean {
+    return differs(this.#sizeAtStart.znodes, znodes) || differs(this.#sizeAtStart.data?.bytes, data?.bytes);
+  }
+
+  progress(now: TreeSize): Omit<ScanProgress, 'newerZnodes'> {
     const result = this.#omission === undefined ? 'complete' : 'partial';
-    const state = this.endedAtMs === undefined ? 'running' : result;
+    const state = this.endedAtMs === undefined ? 'running' : this.isOutdated(now) ? 'outdated' : result;
     return {
       state,
       znodes: this.index.znodes,
       startedAtMs: this.startedAtMs,
+      znodesNow: now.znodes,
+      bytesNow: now.data?.bytes,
       note: this.#waitReason ?? this.#omission,
     };
   }
@@ -79,6 +94,8 @@ class Walk {
       }
       if (page.znodes.length === 0) break;
       this.index.add(page.znodes.filter(([path]) => !recent.has(path)));
+      if (page.znodes.some(([path, , children]) => children > 0 && path.length >= PAGED_PATH_LENGTH_MAX))
+        this.#omission = 'The walk omits the znodes below very long paths.';
       const paths = page.znodes.map(([path]) => path);
       recent = new Set(paths);
       cursors = paths.filter((_, index) => (paths.length - 1 - index) % 32 === 0);
@@ -150,20 +167,29 @@ export class TreeScan {
     this.#ensemble = ensemble;
   }
 
-  /** The last finished walk, or what the first one has so far. */
+  /** The last finished walk, or what the running one has so far if that is clearly more. */
   async read(): Promise<{ readonly index: TreeIndex; readonly scan: ScanProgress }> {
+    const now: TreeSize = (await this.#ensemble.statuses()).find(({ view }) => isServing(view))?.view ?? {};
     let walk = this.#newest;
-    if (walk === undefined || isDue(walk)) {
-      const started = (this.#newest = walk = new Walk(this.#ensemble));
+    if (walk === undefined || isDue(walk, now)) {
+      const started = (this.#newest = walk = new Walk(this.#ensemble, now));
       const finished = started.run().then(() => (this.#finished = started));
       await Promise.race([finished, delay(300)]);
     }
     walk.askedAtMs = Date.now();
-    const { index, progress } = this.#finished ?? walk;
-    return { index, scan: progress };
+    const last = this.#finished;
+    const shown = last === undefined || walk.index.znodes > (1 + OUTDATED_SHARE) * last.index.znodes ? walk : last;
+    const newerZnodes = shown === walk ? undefined : walk.index.znodes;
+    return { index: shown.index, scan: { ...shown.progress(now), newerZnodes } };
   }
 }
 
-function isDue({ startedAtMs, endedAtMs }: Walk): boolean {
-  return endedAtMs !== undefined && Date.now() - endedAtMs > Math.max(KEEP_MS_MIN, 10 * (endedAtMs - startedAtMs));
+function isDue(walk: Walk, now: TreeSize): boolean {
+  const { startedAtMs, endedAtMs } = walk;
+  if (endedAtMs === undefined) return false;
+  return walk.isOutdated(now) || Date.now() - endedAtMs > Math.max(KEEP_MS_MIN, 10 * (endedAtMs - startedAtMs));
+}
+
+function differs(before: number | undefined, now: number | undefined): boolean {
+  return before !== undefined && now !== undefined && Math.abs(now - before) > OUTDATED_SHARE * before;
 }

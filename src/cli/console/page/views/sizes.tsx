@@ -17,10 +17,25 @@ type Measure = 'bytes' | 'znodes';
 
 function describeScan(scan: ScanProgress | undefined): string {
   if (scan === undefined) return '\u00a0';
-  const count = plural(scan.znodes, 'znode');
-  return scan.state === 'running'
-    ? `Walking the tree slowly, to spare the member: ${count} so far.`
-    : `From a ${scan.state} walk of ${count}, begun at ${formatTime(scan.startedAtMs)}.`;
+  const { state, znodes, znodesNow, newerZnodes, startedAtMs } = scan;
+  const count = plural(znodes, 'znode');
+  const all = znodesNow === undefined ? '' : ` of about ${formatCount(znodesNow)}`;
+  if (state === 'running') return `Walking the tree slowly, to spare the member: ${count}${all} so far.`;
+  const newer = newerZnodes === undefined ? '' : ` A newer walk has ${formatCount(newerZnodes)}${all} so far.`;
+  return `From ${state === 'outdated' ? 'an' : 'a'} ${state} walk of ${count}, begun at ${formatTime(startedAtMs)}.${newer}`;
+}
+
+function ScanNotes({ scan: { state, note, znodesNow } }: { scan: ScanProgress }): ReactNode {
+  return (
+    <>
+      {state === 'outdated' && (
+        <p className="banner warn">
+          The tree has changed since this walk, and now has about {formatCount(znodesNow)} znodes.
+        </p>
+      )}
+      <Notes notes={note === undefined ? [] : [note]} />
+    </>
+  );
 }
 
 export function Search({ query: { q = '' } }: Pick<Location, 'query'>): ReactNode {
@@ -36,7 +51,7 @@ export function Search({ query: { q = '' } }: Pick<Location, 'query'>): ReactNod
       <Loaded read={read}>
         {({ paths, hasMore, scan }) => (
           <Card title={hasMore ? `The first ${paths.length} paths` : plural(paths.length, 'path')}>
-            <Notes notes={scan.note === undefined ? [] : [scan.note]} />
+            <ScanNotes scan={scan} />
             <ul className="rows">
               {paths.map((path) => (
                 <li key={path}>
@@ -68,12 +83,12 @@ export function Sizes({ query }: Pick<Location, 'query'>): ReactNode {
       <Loaded read={read}>
         {({ total, parts, scan }) => (
           <>
-            <Notes notes={scan.note === undefined ? [] : [scan.note]} />
+            <ScanNotes scan={scan} />
             {total === undefined ? (
               <Empty>The walk has found no children of this znode.</Empty>
             ) : (
               <div className="split sizes">
-                <Card title={`${formatBytes(total.bytes)} of paths and data, in ${plural(total.znodes, 'znode')}`}>
+                <Card title={`${formatBytes(total.bytes)} of memory, in ${plural(total.znodes, 'znode')}`}>
                   <Treemap total={total} parts={parts} by={by} />
                 </Card>
                 <Card title="Largest children">
@@ -89,6 +104,7 @@ export function Sizes({ query }: Pick<Location, 'query'>): ReactNode {
                         <td className="number">{formatCount(part.znodes)}</td>
                       </tr>
                     ))}
+                    <Rest total={total} parts={parts} scan={scan} />
                   </Table>
                 </Card>
               </div>
@@ -100,14 +116,45 @@ export function Sizes({ query }: Pick<Location, 'query'>): ReactNode {
   );
 }
 
+function restOf(total: SubtreeSize, parts: readonly SubtreeSize[]): SubtreeSize {
+  const left = (measure: Measure): number => parts.reduce((rest, part) => rest - part[measure], total[measure]);
+  return { path: '', bytes: left('bytes'), znodes: left('znodes') };
+}
+
+/** The rows with which the table adds up: to the subtree, and at the root to the figure Data of the member. */
+function Rest({
+  total,
+  parts,
+  scan,
+}: {
+  total: SubtreeSize;
+  parts: readonly SubtreeSize[];
+  scan: ScanProgress;
+}): ReactNode {
+  const { bytes, znodes } = restOf(total, parts);
+  const rows: [name: string, bytes: number, znodes?: number][] = [
+    [znodes > 1 ? 'This znode and smaller children' : 'This znode', bytes, znodes],
+  ];
+  if (total.path === '/' && scan.bytesNow !== undefined) {
+    const name = scan.state === 'complete' ? 'ACLs, and changes since the walk' : 'Not in this walk';
+    rows.push([name, scan.bytesNow - total.bytes], ['Data of the member', scan.bytesNow]);
+  }
+  return rows.map((row) => (
+    <tr key={row[0]} className="muted">
+      <td className="wide">{row[0]}</td>
+      <td className="number">{(row[1] < 0 ? '−' : '') + formatBytes(Math.abs(row[1]))}</td>
+      <td className="number">{row[2] !== undefined && formatCount(row[2])}</td>
+    </tr>
+  ));
+}
+
 function targetOf({ path, znodes }: SubtreeSize, by: Measure) {
   return znodes > 1 ? { view: 'sizes', query: { path, by } } : { view: 'tree', query: { path } };
 }
 
 /** The table beside it has the same links, for the keyboard and for screen readers. */
 function Treemap({ total, parts, by }: { total: SubtreeSize; parts: readonly SubtreeSize[]; by: Measure }): ReactNode {
-  const restOf = (measure: Measure): number => parts.reduce((rest, part) => rest - part[measure], total[measure]);
-  const rest = { path: '', bytes: restOf('bytes'), znodes: restOf('znodes') };
+  const rest = restOf(total, parts);
   const root = hierarchy(total, (each) => (each === total ? [...parts, rest] : undefined));
   const tiles = treemap<SubtreeSize>().size([WIDTH, HEIGHT])(root.sum((each) => (each === total ? 0 : each[by])));
   return (
