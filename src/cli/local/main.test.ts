@@ -92,6 +92,17 @@ describe('the local ensemble', () => {
     assert.match((await promisify(exec)(command, { cwd: tmpdir() })).stdout, /^zookeeper$/m);
   });
 
+  test('prints a command with which the console has the history and the identities of clients', async (t) => {
+    const command = await until('the command', () => /^.* console .*$/m.exec(run.output)?.[0]);
+    const child = spawn('sh', ['-c', `exec env ${command} --no-open`], { cwd: tmpdir() });
+    t.after(() => child.kill());
+    const { origin, hash } = new URL(/http:\S+/.exec(String(await once(child.stdout, 'data')))?.[0] ?? '');
+    const headers = { authorization: `Bearer ${hash.replace('#token=', '')}` };
+    const read = async (route: string) => await (await fetch(`${origin}/api/${route}`, { headers })).text();
+    assert.match(await read('changes?source=directory'), /"path":"\/greeting"/);
+    assert.match(await read('sessions'), /"notes":\[\]/);
+  });
+
   test('a second start on the same data is rejected, and changes no file', async () => {
     const zooCfg = (): Promise<string> => readFile(join(data, 'member-1/zoo.cfg'), 'utf8');
     const original = await zooCfg();

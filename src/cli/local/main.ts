@@ -55,11 +55,13 @@ async function runMember(member: MemberSettings, stopMember: AbortSignal): Promi
   }
 }
 
-async function announce({ members, directory }: Settings): Promise<void> {
+async function announce({ members, directory }: Settings, password: string): Promise<void> {
   await Promise.all(members.map((member) => untilServing(member, stop)));
   if (stop.aborted) return;
   const connectString = members.map(clientAddress).join(',');
   const zabctl = `${quote(join(CHECKOUT, 'bin/zabctl'))} --server ${connectString}`;
+  const admin = members.map(({ ports }) => ports.admin).join(',');
+  const history = quote(members[0]?.directory ?? directory);
   report(`
 The ensemble is ready. Ctrl-C stops it.
 
@@ -69,14 +71,14 @@ The ensemble is ready. Ctrl-C stops it.
 Try this in another terminal:
 
   ${zabctl} ls /
-  ${zabctl} console --admin ${members.map(({ ports }) => ports.admin).join(',')}
+  ZABCTL_AUTH=digest:super:${password} ${zabctl} console --admin ${admin} --from ${history}
 `);
 }
 
 try {
   const settings = readSettings(process.env);
-  const lock = await prepare(settings);
-  await Promise.all([runMembers(settings.members), announce(settings)]);
+  const { lock, password } = await prepare(settings);
+  await Promise.all([runMembers(settings.members), announce(settings, password)]);
   lock.release();
   report(`The ensemble has stopped. Its data stay in ${settings.directory}.`);
 } catch (error) {

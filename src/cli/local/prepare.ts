@@ -1,4 +1,5 @@
-import { mkdir, writeFile } from 'node:fs/promises';
+import { hash, randomBytes } from 'node:crypto';
+import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { createServer } from 'node:net';
 import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
@@ -13,21 +14,33 @@ const SUGGESTED_PORTS = Array.from({ length: 20 }, (_, index) => 12_181 + index 
  * Locks the data, checks the ports, and writes the files of each member. The lock comes first, so that a second start changes nothing.
  * @throws CodedError ZK_DATA_IN_USE, ZK_LISTEN_FAILED, ZK_STORAGE_FAILED
  */
-export async function prepare(settings: Settings): Promise<InstanceLock> {
+export async function prepare(settings: Settings): Promise<{ lock: InstanceLock; password: string }> {
   const { directory, members } = settings;
   const lock = await inData(directory, async () => {
     await mkdir(directory, { recursive: true });
     return lockDirectory(directory);
   });
   await requireFreePorts(settings.firstPort);
-  await inData(directory, async () => {
+  return await inData(directory, async () => {
+    const password = await superPassword(directory);
+    const superDigest = `super:${hash('sha1', `super:${password}`, 'base64')}`;
     for (const member of members) {
       await mkdir(member.directory, { recursive: true });
       await writeFile(join(member.directory, 'myid'), `${member.id}\n`);
-      await writeFile(join(member.directory, 'zoo.cfg'), zooCfg(member, settings));
+      await writeFile(join(member.directory, 'zoo.cfg'), zooCfg(member, settings, superDigest));
     }
+    return { lock, password };
   });
-  return lock;
+}
+
+/** Only the super user may read sessions and the recorder. The password stays, so that a command from the shell's history works again. */
+async function superPassword(directory: string): Promise<string> {
+  const file = join(directory, 'super-password');
+  const stored = (await readFile(file, 'utf8').catch(() => '')).trim();
+  if (/^\w+$/.test(stored)) return stored;
+  const password = randomBytes(12).toString('hex');
+  await writeFile(file, `${password}\n`, { mode: 0o600 });
+  return password;
 }
 
 /** Gives the errors of `work` a remedy in terms of DATA. */

@@ -67,7 +67,7 @@ export function clientAddress({ ports }: MemberSettings): string {
 }
 
 /** The zoo.cfg of a member. Its `dataDir` is relative to the member's directory, whose path can have any character. */
-export function zooCfg({ ports }: MemberSettings, { members }: Settings): string {
+export function zooCfg({ ports }: MemberSettings, { members }: Settings, superDigest: string): string {
   return `# \`make local\` overwrites this file at each start.
 tickTime=2000
 initLimit=10
@@ -78,6 +78,7 @@ clientPortAddress=${HOST}
 # All clients have the same address.
 maxClientCnxns=0
 4lw.commands.whitelist=*
+DigestAuthenticationProvider.superDigest=${superDigest}
 admin.serverAddress=${HOST}
 admin.serverPort=${ports.admin}
 ${members.map((each) => `server.${each.id}=${HOST}:${each.ports.quorum}:${each.ports.election}`).join('\n')}
