@@ -101,7 +101,10 @@ describe('zabkeeper', () => {
 
   it('shows the recipes of kazoo and Curator, and follows a lock that is released', async () => {
     await ui.open('recipes');
-    await ui.shows(/LOCK kazoo .*checkout-2 holds.*checkout-0 waits.*restock waits/, ui.card(LOCK));
+    await ui.shows(
+      /LOCK kazoo .*checkout-2 holds queued \d+ s ago .*checkout-0 waits for \d+ s .*restock waits/,
+      ui.card(LOCK),
+    );
     await ui.shows(/ELECTION kazoo .*scheduler-1 leads.*scheduler-0 candidate/, ui.card('/shop/scheduler'));
     await ui.shows(/SERVICE kazoo .*10\.0\.0\.7:8443.*10\.0\.0\.8:8443/, ui.card('/shop/services'));
     await ui.shows(/LeaderLatch .*billing-0 leads.*billing-1 candidate/, ui.card('/billing/coordinator'));
@@ -110,7 +113,7 @@ describe('zabkeeper', () => {
     await ui.shows(/semaphore .* holds.* holds/, ui.card('/billing/exports'));
     await ui.checkAppearance('recipes');
     await lockers[0]?.finish();
-    await ui.shows(/inventory checkout-0 holds.*restock waits/, ui.card(LOCK));
+    await ui.shows(/inventory checkout-0 holds for [0-4] s .*restock waits/, ui.card(LOCK));
     await ui.card(LOCK).getByRole('link', { name: /^0x/ }).first().click();
     await ui.shows(/Address 127\.0\.0\.1:\d+ .*Ephemeral znodes 1 \/shop\/locks\/inventory\/\w+__lock__0+1 /);
     await ui.checkAppearance('session');

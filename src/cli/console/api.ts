@@ -214,7 +214,10 @@ export interface Participant {
   readonly isActive: boolean;
   readonly mode?: 'read' | 'write' | undefined;
   readonly label: string;
-  readonly sinceMs: number | undefined;
+  /** When its znode was created. */
+  readonly joinedAtMs: number | undefined;
+  /** Only if that is known: no znode records when the first in a queue has got its turn. */
+  readonly activeSinceMs: number | undefined;
   readonly session: Session;
 }
 
@@ -249,16 +252,33 @@ export interface Difference extends Pick<TransitionFields, 'type' | 'path'> {
   readonly after?: PastValue | undefined;
 }
 
+/** One change, or the newest of several that are shown as one. */
 export interface Change extends Difference, TransactionFields {
-  /** The point before this transaction, unless it is the first of its epoch. */
-  readonly previous: string | undefined;
+  /** For a deletion that no client has requested, as `zabctl history` names it. */
+  readonly cause?: string | undefined;
+  /** The point before the first of the changes. */
+  readonly previous: string;
+  readonly series?: ChangeSeries | undefined;
 }
 
-export interface ChangeList {
-  /** The newest ones, newest first. */
+/** A session's run of deletes, the writes of a busy znode, or the creates of many children. */
+export interface ChangeSeries {
+  readonly count: number;
+  readonly firstTime: string;
+  /** All of the changes are at or below it. */
+  readonly root: string;
+  /** The root itself has changed too. */
+  readonly includesRoot: boolean;
+  readonly hasManySessions: boolean;
+}
+
+export interface ChangeList extends Paged {
+  /** Newest first. `total` counts these rows. */
   readonly changes: readonly Change[];
-  readonly total: number;
-  readonly notes: readonly string[];
+  /** The changes that match, also those in a series. */
+  readonly matches: number;
+  /** Only if there are too many rows: the point up to which some were left out. */
+  readonly olderUntil: string | undefined;
 }
 
 export interface Diff {

@@ -51,7 +51,10 @@ export function createRoutes(deployment: Deployment, ensemble: Ensemble): { [R i
     sessions: (query) => sessions.list(given(query, 'q') ?? '', offsetIn(query)),
     session: (query) => sessions.one(given(query, 'id') ?? ''),
     pastZnode: (query, signal) => history.znode(pastIn(query, signal)),
-    changes: (query, signal) => history.changes(pastIn(query, signal)),
+    changes(query, signal) {
+      const filters = { user: given(query, 'user'), operation: given(query, 'op'), showsEach: query.has('each') };
+      return history.changes({ ...pastIn(query, signal), ...filters }, offsetIn(query));
+    },
     diff: (query, signal) => history.diff(pastIn(query, signal)),
   };
 }

@@ -3,16 +3,21 @@ import { once } from 'node:events';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { join as shellJoin } from 'shlex';
-import { counterOf, formatZxid } from '../../../common/zxid.ts';
-import { fixedPoint } from '../../command-line/points.ts';
+import { formatTarget, type Target } from '../../../history/timeline/target.ts';
+import { fixedPoint, parsePoint } from '../../command-line/points.ts';
 import { WARNING_PREFIX } from '../../command-line/output.ts';
 import type { JsonLines, TransitionFields, ValueFields } from '../../command-line/znode-json.ts';
 import type { Change, ChangeList, Child, Diff, Difference, PastValue, PastZnode } from '../api.ts';
 import type { Deployment, LookBack } from '../deployment.ts';
 import { Refusal } from '../failures.ts';
+import { ChangeRows, RUN_PAUSE_MS_MAX } from './change-rows.ts';
+import { includesText, pageAt } from './paging.ts';
 import { describeAcl } from './znodes.ts';
 
 const ROWS_MAX = 200;
+const CHANGES_PER_PAGE = 50;
+/** An error of zabctl begins with its code. */
+const UNAVAILABLE_CODE = 'ZK_TARGET_UNAVAILABLE';
 /** Of each value in a list. A multiple of four, so that Base64 stays valid. */
 const VALUE_LENGTH_MAX = 16 * 1024;
 
@@ -26,10 +31,23 @@ export interface PastQuery {
   readonly signal: AbortSignal;
 }
 
+interface ChangeQuery extends PastQuery {
+  /** A part of a user, an address or a session. */
+  readonly user: string | undefined;
+  readonly operation: string | undefined;
+  /** No series becomes one row. */
+  readonly showsEach: boolean;
+}
+
+interface Listed extends Pick<ChangeList, 'matches' | 'olderUntil' | 'notes'> {
+  readonly rows: readonly Change[];
+}
+
 /** The past, from the look-back commands of `zabctl`. Each replays a tree in its own process, so only one runs at a time. */
 export class History {
   readonly #deployment: Deployment;
   #running: Promise<unknown> = Promise.resolve();
+  #listed: (Listed & { readonly key: string }) | undefined;
 
   constructor(deployment: Deployment) {
     this.#deployment = deployment;
@@ -53,18 +71,52 @@ export class History {
     return { ...znode, children };
   }
 
-  async changes(query: PastQuery): Promise<ChangeList> {
-    const options = ['--recursive', ...pointOption('since', query.at), ...pointOption('until', query.until)];
-    const changes: Change[] = [];
-    let total = 0;
-    const notes = await this.#run('history', options, query, (line) => {
-      const change = withShortValues(line);
-      const zxid = Number(change.zxid);
-      changes.unshift({ ...change, previous: counterOf(zxid) > 1 ? formatZxid(zxid - 1) : undefined });
-      if (++total > ROWS_MAX) changes.pop();
-      return true;
-    });
-    return { changes, total, notes };
+  /** The first page is always read again. Later ones are of the same list, so that no row moves between them. */
+  async changes(query: ChangeQuery, offset: number): Promise<ChangeList> {
+    const key = JSON.stringify({ ...query, signal: undefined });
+    const list = offset > 0 && this.#listed?.key === key ? this.#listed : { key, ...(await this.#listChanges(query)) };
+    this.#listed = list;
+    const [changes, page] = pageAt(list.rows, offset, CHANGES_PER_PAGE);
+    return { ...page, changes, matches: list.matches, olderUntil: list.olderUntil, notes: list.notes };
+  }
+
+  async #listChanges(query: ChangeQuery): Promise<Listed> {
+    const [since, until] = [query.at, query.until].map((text) => (text === undefined ? undefined : parsePoint(text)));
+    const [sinceMs = -Infinity, untilMs = Infinity] = [timeOf(since), timeOf(until)];
+    if (sinceMs > untilMs) throw new Refusal('Since is later than Until. Exchange them.');
+    const { ranges } = await this.#deployment.describe();
+    const [beginMs, endMs] = [Date.parse(ranges[0]?.fromTime ?? ''), Date.parse(ranges.at(-1)?.toTime ?? '')];
+    const list = async (from: Target | undefined, to: Target | undefined): Promise<Listed> => {
+      const folded = new ChangeRows(query.path, !query.showsEach);
+      const options = [from && `--since=${formatTarget(from)}`, to && `--until=${formatTarget(to)}`, '--recursive'];
+      const notes = await this.#run(
+        'history',
+        options.filter((each) => each !== undefined),
+        query,
+        (line) => {
+          const timeMs = Date.parse(line.time);
+          if (timeMs > sinceMs && timeMs <= untilMs && isWanted(line, query)) folded.add(withShortValues(line));
+          return true;
+        },
+      );
+      const { rows, olderUntil } = folded.finish();
+      if (sinceMs < beginMs && since) notes.push(`This source knows nothing before ${ranges[0]?.fromTime}.`);
+      if (rows.some((row) => mayBeCut(row, sinceMs))) {
+        notes.push('A run of deletes may have begun before this period. Choose an earlier start before you undo it.');
+      }
+      return { rows, olderUntil, notes, matches: folded.count };
+    };
+    // A period of a preset or a graph can reach beyond the source, where zabctl finds no point. The times are checked above instead.
+    const last: Target = { type: 'zxid', zxid: Number(ranges.at(-1)?.toZxid) };
+    const from = sinceMs < beginMs && timeOf(since) !== undefined ? undefined : sinceMs > endMs ? last : since;
+    return await list(from, untilMs > endMs && timeOf(until) !== undefined ? undefined : until).catch(
+      (error: unknown) => {
+        const [fromZxid, toZxid] = [since, until].map((point) => (timeOf(point) === undefined ? point : undefined));
+        const hasTime = fromZxid !== since || toZxid !== until;
+        if (!hasTime || !(error instanceof Refusal) || !error.message.startsWith(UNAVAILABLE_CODE)) throw error;
+        return list(fromZxid, toZxid);
+      },
+    );
   }
 
   async diff(query: PastQuery): Promise<Diff> {
@@ -79,7 +131,16 @@ export class History {
     );
     // `undo` only adds by default. It shows its plan and asks before it writes.
     const overwrite = until.length === 0 && differences.some(({ type }) => type === 'changed') ? ['--overwrite'] : [];
-    const undo = [...this.#deployment.undoCommand(source), path, ...pointOption('to', at), ...until, ...overwrite];
+    // Without it, the undo of a create would do nothing.
+    const prune = until.length > 0 && differences.every(({ type }) => type === 'created') ? ['--prune'] : [];
+    const undo = [
+      ...this.#deployment.undoCommand(source),
+      path,
+      ...pointOption('to', at),
+      ...until,
+      ...overwrite,
+      ...prune,
+    ];
     const hasMore = differences.length > ROWS_MAX;
     return { differences: differences.slice(0, ROWS_MAX), hasMore, undoCommand: shellJoin(undo), notes };
   }
@@ -138,6 +199,23 @@ async function readLines(
     stop();
     process.off('exit', stop);
   }
+}
+
+function timeOf(point: Target | undefined): number | undefined {
+  return point?.type === 'time' ? point.timeMs : undefined;
+}
+
+function isWanted(
+  { type, users, address, session }: JsonLines['history'],
+  { user = '', operation = type }: ChangeQuery,
+): boolean {
+  return (
+    type === operation && includesText([users?.join(' ') || (users ? 'anonymous' : ''), address ?? '', session], user)
+  );
+}
+
+function mayBeCut({ type, cause, time, series }: Change, sinceMs: number): boolean {
+  return type === 'delete' && cause === undefined && Date.parse(series?.firstTime ?? time) - sinceMs < RUN_PAUSE_MS_MAX;
 }
 
 function pointOption(name: string, point: string | undefined): string[] {

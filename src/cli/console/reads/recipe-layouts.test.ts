@@ -25,8 +25,15 @@ test("the newest lease of Curator's semaphore waits while its session holds the 
   const owned = {
     a: ['/s/leases/_c_1-lease-0000000000'],
     b: ['/s/leases/_c_2-lease-0000000001', '/s/locks/_c_3-lock-0000000001'],
+    c: ['/s/locks/_c_4-lock-0000000002'],
   };
-  assert.equal(infer(owned)[0], 'lock, Curator semaphore, /s/leases: a* b');
+  assert.deepEqual(infer(owned), ['lock, Curator semaphore, /s/leases: a* b c']);
+});
+
+test("the clients at the inner lock of kazoo's semaphore wait, also in the moment without a lease", () => {
+  const waiters = { c: ['/s-__lock__/1__lock__0000000003'], b: ['/s-__lock__/2__lock__0000000002'] };
+  assert.deepEqual(infer({ ...waiters, a: [`/s/${'f'.repeat(32)}`] }), ['lock, kazoo Semaphore, /s: a* b c']);
+  assert.deepEqual(infer(waiters), ['lock, kazoo Semaphore, /s: b c']);
 });
 
 test('Kafka, below a chroot', () => {

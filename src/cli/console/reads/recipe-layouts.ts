@@ -9,7 +9,10 @@ interface Ephemeral {
   readonly session: string;
 }
 
-export type Contender = Ephemeral & Pick<Participant, 'isActive' | 'mode'>;
+export interface Contender extends Ephemeral, Pick<Participant, 'isActive' | 'mode'> {
+  /** Its znode was created when it became active. In a queue, the znode is older than that. */
+  readonly isActiveSinceCreation?: boolean;
+}
 
 export interface InferredRecipe extends Pick<Recipe, 'kind' | 'path' | 'layout'> {
   readonly contenders: readonly Contender[];
@@ -41,6 +44,7 @@ const GROUPS: readonly (readonly [path: RegExp, layout: string])[] = [
 
 /** Solr's leaders publish themselves here too, which repeats their election. */
 const SOLR_LEADER = /\/(overseer_elect|collections\/[^/]+\/leaders\/[^/]+)\/leader$/;
+const KAZOO_INNER_LOCK = '-__lock__';
 const KIND_ORDER: readonly RecipeKind[] = ['lock', 'election', 'service'];
 
 type Siblings = Map<string, Ephemeral[]>;
@@ -56,12 +60,14 @@ export function inferRecipes(owned: ReadonlyMap<string, readonly string[]>): Inf
   const taken = new Set(
     singles.flatMap(({ path, contenders }) => [path, ...contenders.filter(isBackupMaster).map((each) => each.path)]),
   );
+  const semaphores = [...byParent.keys()].flatMap((parent) => semaphore(parent, byParent) ?? []);
+  const ofSemaphores = new Set(semaphores.flatMap(({ path }) => [path, innerLockOf(path, byParent)]));
   const groups = [...byParent].flatMap(([parent, siblings]) => {
     const rest = siblings.filter(({ path }) => !taken.has(path));
-    return rest.length === 0 ? [] : (semaphore(parent, rest, byParent) ?? queue(parent, rest) ?? group(parent, rest));
+    return rest.length === 0 || ofSemaphores.has(parent) ? [] : (queue(parent, rest) ?? group(parent, rest));
   });
   const rank = ({ kind }: InferredRecipe): number => KIND_ORDER.indexOf(kind);
-  return [...singles, ...groups].sort((a, b) => rank(a) - rank(b) || (a.path < b.path ? -1 : 1));
+  return [...singles, ...semaphores, ...groups].sort((a, b) => rank(a) - rank(b) || (a.path < b.path ? -1 : 1));
 }
 
 function isBackupMaster({ path }: Ephemeral): boolean {
@@ -75,7 +81,9 @@ function singleLeader(znode: Ephemeral, byParent: Siblings): InferredRecipe | un
   const beside = (relative: string): Ephemeral[] | undefined => byParent.get(childPath(parentOf(path), relative));
   const election = (layout: string, leader: Ephemeral, candidates: readonly Ephemeral[] = []): InferredRecipe => {
     const waiting = byName(candidates.filter((each) => each !== leader));
-    const contenders = [leader, ...waiting].map((each) => Object.assign({ isActive: each === leader }, each));
+    const contenders = [leader, ...waiting].map((each) =>
+      Object.assign({ isActive: each === leader, isActiveSinceCreation: each === znode }, each),
+    );
     return { kind: 'election', path, layout, contenders };
   };
   const brokers = name === 'controller' ? beside('brokers/ids') : undefined;
@@ -84,17 +92,28 @@ function singleLeader(znode: Ephemeral, byParent: Siblings): InferredRecipe | un
   return isHBase ? election('HBase master', znode, beside('backup-masters')) : election('Single znode', znode);
 }
 
-function semaphore(path: string, siblings: readonly Ephemeral[], byParent: Siblings): InferredRecipe | undefined {
-  if (siblings.every(({ name }) => /^[\da-f]{32}$/.test(name))) {
-    return { kind: 'lock', path, layout: 'kazoo Semaphore', contenders: allActive(siblings) };
+/** The clients that want a lease queue up at this lock. Its holder is the next to get one, so it waits like the others. */
+function innerLockOf(leases: string, byParent: Siblings): string {
+  const isCurator = leases.endsWith('/leases') && /lease--?\d+$/.test(byParent.get(leases)?.[0]?.name ?? '');
+  return isCurator ? childPath(parentOf(leases), 'locks') : leases + KAZOO_INNER_LOCK;
+}
+
+function semaphore(parent: string, byParent: Siblings): InferredRecipe | undefined {
+  const path = parent.endsWith(KAZOO_INNER_LOCK) ? parent.slice(0, -KAZOO_INNER_LOCK.length) : parent;
+  if (path !== parent && byParent.has(path)) return undefined;
+  const leases = byParent.get(path) ?? [];
+  const queued = bySequence(byParent.get(innerLockOf(path, byParent)) ?? []);
+  const waiting = queued.map((each) => Object.assign({ isActive: false }, each));
+  if (leases.every(({ name }) => /^[\da-f]{32}$/.test(name))) {
+    return { kind: 'lock', path, layout: 'kazoo Semaphore', contenders: [...allActive(leases), ...waiting] };
   }
-  if (!path.endsWith('/leases') || !siblings.every(({ name }) => /lease--?\d+$/.test(name))) return undefined;
-  // Curator creates a lease before it waits for room, and holds the lock beside the leases meanwhile.
-  const [acquiring] = bySequence(byParent.get(childPath(parentOf(path), 'locks')) ?? []);
-  const contenders = bySequence(siblings).map((each, index) =>
-    Object.assign({ isActive: index < siblings.length - 1 || each.session !== acquiring?.session }, each),
+  if (!path.endsWith('/leases') || !leases.every(({ name }) => /lease--?\d+$/.test(name))) return undefined;
+  // Curator creates a lease before it waits for room, and holds the inner lock meanwhile.
+  const held = bySequence(leases).filter(
+    (each, index) => index < leases.length - 1 || each.session !== queued[0]?.session,
   );
-  return { kind: 'lock', path, layout: 'Curator semaphore', contenders };
+  const holders = held.map((each) => Object.assign({ isActive: true }, each));
+  return { kind: 'lock', path, layout: 'Curator semaphore', contenders: [...holders, ...waiting] };
 }
 
 function queue(path: string, siblings: readonly Ephemeral[]): InferredRecipe | undefined {
@@ -125,7 +144,7 @@ function group(path: string, siblings: readonly Ephemeral[]): InferredRecipe {
 }
 
 function allActive(siblings: readonly Ephemeral[]): Contender[] {
-  return byName(siblings).map((each) => Object.assign({ isActive: true }, each));
+  return byName(siblings).map((each) => Object.assign({ isActive: true, isActiveSinceCreation: true }, each));
 }
 
 function byName(znodes: readonly Ephemeral[]): Ephemeral[] {

@@ -5,6 +5,7 @@ import type { PathsBySession } from './member.ts';
 import { includesText, pageAt } from './paging.ts';
 import { inferRecipes, labelOf, type Contender, type InferredRecipe } from './recipe-layouts.ts';
 import type { Sessions } from './sessions.ts';
+import { Turns } from './turns.ts';
 
 const RECIPES_PER_PAGE = 24;
 const PARTICIPANTS_IN_LIST = 6;
@@ -12,13 +13,14 @@ const PARTICIPANTS_PER_PAGE = 100;
 /** Larger data is no name of a participant. */
 const DATA_BYTES_MAX = 4096;
 
-type Details = Pick<Participant, 'label' | 'sinceMs'>;
+type Details = Pick<Participant, 'label' | 'joinedAtMs'>;
 
 /** Locks, elections and services. Only the znodes on the page are read. */
 export class Recipes {
   readonly #ensemble: Ensemble;
   readonly #sessions: Sessions;
   readonly #details = new CachedByKey<Details>({ keepMs: 30_000, keysMax: 2000 });
+  readonly #turns = new Turns();
   readonly #inferred = new WeakMap<object, InferredRecipe[]>();
 
   constructor(ensemble: Ensemble, sessions: Sessions) {
@@ -37,7 +39,9 @@ export class Recipes {
     ): Promise<Recipe> => {
       const participants = shown.map(async (contender): Promise<Participant> => {
         const { path, isActive, mode, session: id } = contender;
-        return { path, isActive, mode, session: sessions.get(id) ?? { id }, ...(await this.#detailsOf(contender)) };
+        const details = await this.#detailsOf(contender);
+        const activeSinceMs = contender.isActiveSinceCreation === true ? details.joinedAtMs : this.#turns.sinceMs(path);
+        return { path, isActive, mode, session: sessions.get(id) ?? { id }, ...details, activeSinceMs };
       });
       const described = await Promise.all(participants);
       if (recipe.kind === 'service') described.sort((a, b) => a.label.localeCompare(b.label, 'en', { numeric: true }));
@@ -57,7 +61,14 @@ export class Recipes {
   }
 
   #recipesOf(inventory: { readonly ephemerals: PathsBySession }): InferredRecipe[] {
-    return this.#inferred.getOrInsertComputed(inventory, () => inferRecipes(inventory.ephemerals));
+    return this.#inferred.getOrInsertComputed(inventory, () => {
+      const recipes = inferRecipes(inventory.ephemerals);
+      this.#turns.observe(
+        recipes.flatMap(({ contenders }) => contenders),
+        Date.now(),
+      );
+      return recipes;
+    });
   }
 
   /** A znode that is gone or may not be read keeps its name. */
@@ -66,8 +77,8 @@ export class Recipes {
       const zk = await (await this.#ensemble.reader()).member.client();
       const stat = await zk.exists(path);
       const data = stat !== undefined && stat.dataLength <= DATA_BYTES_MAX ? (await zk.get(path)).data : null;
-      return { label: labelOf(name, Buffer.from(data ?? [])), sinceMs: stat?.ctimeMs };
+      return { label: labelOf(name, Buffer.from(data ?? [])), joinedAtMs: stat?.ctimeMs };
     };
-    return await this.#details.get(session + path, read).catch(() => ({ label: name, sinceMs: undefined }));
+    return await this.#details.get(session + path, read).catch(() => ({ label: name, joinedAtMs: undefined }));
   }
 }

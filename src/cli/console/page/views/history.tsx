@@ -1,37 +1,18 @@
-import { diffLines } from 'diff';
-import { useState, type ReactNode } from 'react';
-import type { Difference, EnsembleView, PastValue } from '../../api.ts';
-import { bytesOf, DataCard, hexDump, indentJson } from '../data.tsx';
+import { useReducer, useState, type ReactNode } from 'react';
+import type { EnsembleView } from '../../api.ts';
+import { DataCard } from '../data.tsx';
 import { formatCount, formatTime, plural, visible } from '../format.ts';
-import { hrefOf, navigate, type Location } from '../location.ts';
-import {
-  Badge,
-  Breadcrumbs,
-  Card,
-  Choice,
-  Empty,
-  Heading,
-  Link,
-  Loaded,
-  Notes,
-  PathLink,
-  Text,
-  type Tone,
-} from '../parts.tsx';
+import { hrefOf, navigate, type Location, type Query } from '../location.ts';
+import { Breadcrumbs, Card, Choice, Empty, Heading, Loaded, Notes, PathLink } from '../parts.tsx';
 import { useRead } from '../use-read.ts';
+import { Changes, type Past } from './changes.tsx';
+import { Entry } from './difference.tsx';
+import { HistoryForm } from './history-form.tsx';
 import { ChildList, StatCard } from './tree.tsx';
 
-/** A comparison of values that have nothing in common takes quadratic time. */
-const DIFF_TIMEOUT_MS = 100;
-
-type Past = {
-  readonly source: string;
-  readonly path: string;
-  readonly at: string | undefined;
-  readonly until: string | undefined;
-};
-
 export function History({ query, ensemble }: Pick<Location, 'query'> & { ensemble: EnsembleView }): ReactNode {
+  // The past is read once for each key, and Show must also read it if no field has changed.
+  const [round, nextRound] = useReducer((count: number) => count + 1, 0);
   const { sources, ranges, home } = ensemble;
   const source =
     sources.find(({ id }) => id === query['source']) ?? (query['source'] === undefined ? sources[0] : undefined);
@@ -47,112 +28,34 @@ export function History({ query, ensemble }: Pick<Location, 'query'> & { ensembl
       </>
     );
   }
-  const { path = home, at, until } = query;
+  const { path = home, at, until, user, op, each, offset } = query;
   const past = { source: source.id, path, at, until };
   const choices = { ...(source.hasTransactions ? { changes: 'Changes' } : {}), tree: 'Tree', diff: 'Diff' };
   const show =
     Object.keys(choices).find((each) => each === query['show']) ?? (source.hasTransactions ? 'changes' : 'tree');
+  const [from, to] = [ranges[0]?.fromTime, ranges.at(-1)?.toTime];
   const about =
-    source.hasTransactions && ranges.length > 0
-      ? `From ${formatTime(ranges[0]?.fromTime)} to ${formatTime(ranges.at(-1)?.toTime)}. `
-      : '';
+    source.hasTransactions && to ? `${from ? `From ${formatTime(from)} to` : 'Up to'} ${formatTime(to)}. ` : '';
+  const shown = { ...past, show, user, op };
+  const showAgain = (values: Query): void => {
+    navigate(hrefOf('history', values));
+    nextRound();
+  };
   return (
     <>
-      <Heading title="History" about={`${about}A point is a time with its zone, a zxid, or latest.`} />
-      <form
-        key={hrefOf('', past)}
-        className="card fields"
-        onSubmit={(event) => {
-          event.preventDefault();
-          navigate(
-            hrefOf('history', {
-              ...(Object.fromEntries(new FormData(event.currentTarget)) as Record<string, string>),
-              show,
-            }),
-          );
-        }}
-      >
-        <label>
-          Source
-          <select name="source" defaultValue={source.id}>
-            {sources.map(({ id, label }) => (
-              <option key={id} value={id}>
-                {label}
-              </option>
-            ))}
-          </select>
-        </label>
-        <label>
-          Path
-          <input name="path" defaultValue={path} spellCheck={false} />
-        </label>
-        <label>
-          {show === 'tree' ? 'At' : 'Since'}
-          <input name="at" defaultValue={at} placeholder={show === 'changes' ? 'the beginning' : 'latest'} />
-        </label>
-        {show !== 'tree' && (
-          <label>
-            Until
-            <input name="until" defaultValue={until} placeholder={show === 'diff' ? 'now' : 'latest'} />
-          </label>
-        )}
-        <button className="button primary">Show</button>
-      </form>
+      <Heading
+        title="History"
+        about={`${about}A point is a time with its zone, an age such as -10m, a zxid, or latest.`}
+      />
+      <HistoryForm key={hrefOf('', shown)} values={shown} sources={sources} onShow={showAgain} />
       <div className="toolbar">
-        <Breadcrumbs view="history" path={path} query={{ ...past, show }} />
+        <Breadcrumbs view="history" path={path} query={shown} />
         <Choice name="show" label="What to show" choices={choices} chosen={show} />
       </div>
-      {show === 'changes' && <Changes past={past} />}
-      {show === 'tree' && <PastTree past={past} />}
-      {show === 'diff' && <Comparison past={past} />}
+      {show === 'changes' && <Changes key={round} past={past} filters={{ user, op, each, offset }} />}
+      {show === 'tree' && <PastTree key={round} past={past} />}
+      {show === 'diff' && <Comparison key={round} past={past} />}
     </>
-  );
-}
-
-function Changes({ past }: { past: Past }): ReactNode {
-  return (
-    <Loaded read={useRead('changes', past, undefined)}>
-      {({ changes, total, notes }) => (
-        <Card
-          title={
-            total > changes.length
-              ? `The newest ${changes.length} of ${formatCount(total)} changes`
-              : plural(total, 'change')
-          }
-        >
-          <Notes notes={notes} />
-          {changes.map((change, index) => {
-            const { time, zxid, previous, session, users, address, path } = change;
-            const point = { source: past.source, path };
-            return (
-              <Entry
-                key={index}
-                difference={change}
-                isOpen={index === 0}
-                about={`${formatTime(time)} · ${users === null ? 'unknown user' : users.join(', ') || 'anonymous'}`}
-              >
-                <span className="mono">{zxid}</span>
-                <span>
-                  session{' '}
-                  <Link view="sessions" query={{ id: session }} className="mono">
-                    {session}
-                  </Link>
-                  {address !== null && ` at ${address}`}
-                </span>
-                <Link view="history" query={{ ...point, show: 'tree', at: zxid, path: past.path }}>
-                  Tree after it
-                </Link>
-                {previous && (
-                  <Link view="history" query={{ ...point, show: 'diff', at: previous, until: zxid }}>
-                    Undo…
-                  </Link>
-                )}
-              </Entry>
-            );
-          })}
-        </Card>
-      )}
-    </Loaded>
   );
 }
 
@@ -229,71 +132,9 @@ function Undo({ command }: { command: string }): ReactNode {
         {visible(command)}
       </pre>
       <Empty>
-        The console changes nothing. This command shows its plan and asks first. It deletes new znodes only with
-        --prune.
+        The console changes nothing. This command reverts these differences, whichever client has made them. It shows
+        its plan and asks first. It deletes new znodes only with --prune, and never writes ephemeral ones.
       </Empty>
     </Card>
-  );
-}
-
-function Entry({
-  difference,
-  about = '',
-  isOpen,
-  children,
-}: {
-  difference: Difference;
-  about?: string;
-  isOpen: boolean;
-  children: ReactNode;
-}): ReactNode {
-  const { type, path, before, after } = difference;
-  const [isShown, setShown] = useState(isOpen);
-  const tone: Tone = before === undefined ? 'good' : after === undefined ? 'bad' : 'warn';
-  return (
-    <details open={isShown} onToggle={({ currentTarget }) => setShown(currentTarget.open)}>
-      <summary>
-        <Badge tone={tone}>{type}</Badge>
-        <span className="mono">
-          <Text>{path}</Text>
-        </span>
-        <span className="muted">
-          <Text>{about}</Text>
-        </span>
-      </summary>
-      {isShown && (
-        <>
-          <Lines before={linesOf(before)} after={linesOf(after)} />
-          <p className="actions">{children}</p>
-        </>
-      )}
-    </details>
-  );
-}
-
-function linesOf(value: PastValue | undefined): string {
-  if (value === undefined) return '';
-  const { data, dataBase64, acl = [], isCut } = value;
-  const content =
-    dataBase64 === undefined ? (indentJson(data ?? 'null') ?? data) : hexDump(bytesOf(value) ?? new Uint8Array());
-  return `${content}${isCut === true ? '\n(only the beginning is compared)' : ''}\nACL ${acl.join(', ')}\n`;
-}
-
-function Lines({ before, after }: { before: string; after: string }): ReactNode {
-  const parts = diffLines(before, after, { timeout: DIFF_TIMEOUT_MS }) ?? [
-    { value: before, removed: true, added: false },
-    { value: after, removed: false, added: true },
-  ];
-  return (
-    <pre className="diff" tabIndex={0} role="group" aria-label="Difference">
-      {parts.map(({ value, added, removed }, index) => {
-        const [Tag, sign] = added
-          ? (['ins', '+'] as const)
-          : removed
-            ? (['del', '−'] as const)
-            : (['span', ' '] as const);
-        return <Tag key={index}>{visible(value.replace(/\n$/, '').replaceAll(/^/gm, `${sign} `))}</Tag>;
-      })}
-    </pre>
   );
 }

@@ -1,5 +1,5 @@
 import type { ReactNode } from 'react';
-import type { Recipe, RecipeKind } from '../../api.ts';
+import type { Participant, Recipe, RecipeKind } from '../../api.ts';
 import { formatAge, formatCount } from '../format.ts';
 import type { Location } from '../location.ts';
 import {
@@ -54,6 +54,16 @@ export function Recipes({ query: { q, path, offset } }: Pick<Location, 'query'>)
   );
 }
 
+function describeTime({
+  isActive,
+  joinedAtMs,
+  activeSinceMs,
+}: Pick<Participant, 'isActive' | 'joinedAtMs' | 'activeSinceMs'>): string {
+  const sinceMs = isActive ? activeSinceMs : joinedAtMs;
+  if (sinceMs !== undefined) return `for ${formatAge(sinceMs)}`;
+  return joinedAtMs === undefined ? '' : `queued ${formatAge(joinedAtMs)} ago`;
+}
+
 function RecipeCard({ recipe, isInList }: { recipe: Recipe; isInList: boolean }): ReactNode {
   const { kind, path, layout, total, participants } = recipe;
   const { title, active, waiting } = WORDS[kind];
@@ -70,7 +80,7 @@ function RecipeCard({ recipe, isInList }: { recipe: Recipe; isInList: boolean })
         </div>
       </header>
       <ol className="queue">
-        {participants.map(({ path, isActive, mode, label, sinceMs, session }) => (
+        {participants.map(({ path, isActive, mode, label, session, ...times }) => (
           <li key={path} className={isActive ? 'active' : undefined}>
             <div>
               <p className="line">
@@ -81,9 +91,7 @@ function RecipeCard({ recipe, isInList }: { recipe: Recipe; isInList: boolean })
                   {isActive ? active : waiting}
                   {mode && `, ${mode}`}
                 </Badge>
-                <span className="muted" title="Age of its znode">
-                  {formatAge(sinceMs)}
-                </span>
+                <span className="muted">{describeTime({ isActive, ...times })}</span>
               </p>
               <SessionLink session={session} />
             </div>
