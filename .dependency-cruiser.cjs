@@ -75,7 +75,13 @@ const subfolders = {
     allowed: { commands: [], assess: ['commands'] },
   },
   'src/server/pipeline': {
-    shared: ['types.ts', 'client-connection.ts', 'member-(config|observer|status).ts', 'request-types.ts', 'step.ts'],
+    shared: [
+      'types.ts',
+      'client-connection.ts',
+      'member-(config|observer|status|witness).ts',
+      'request-types.ts',
+      'step.ts',
+    ],
     allowed: {
       auth: [],
       sessions: [],

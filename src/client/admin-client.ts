@@ -23,6 +23,7 @@ import {
 } from '../common/admin-api.ts';
 import type { ChangeAnswer, ChangeRequest } from '../common/change-stream.ts';
 import { CodedError } from '../common/errors.ts';
+import { RECORDER, RECORDER_PARAMETERS, type RecorderQuery, type RecorderResponse } from '../common/recorder.ts';
 import { formatZxid, type Zxid } from '../common/zxid.ts';
 import { adminRequest, readJson, readText } from './admin-request.ts';
 import { changesQuery, readChangeAnswer } from './change-answer.ts';
@@ -154,6 +155,21 @@ export class AdminClient {
   /** Who sent the transactions after a zxid that came from clients of this member. */
   async sessionOrigins(after: Zxid): Promise<SessionOriginsResponse> {
     return (await this.#run('GET', `${SESSION_ORIGINS}?after=${formatZxid(after)}`)) as SessionOriginsResponse;
+  }
+
+  /** The figures and events of the member's last hours. Apache ZooKeeper and releases without a recorder reject the request. */
+  async recorder({ sinceMs, untilMs, session }: RecorderQuery = {}): Promise<RecorderResponse> {
+    const query = new URLSearchParams();
+    if (sinceMs !== undefined) query.set(RECORDER_PARAMETERS.sinceMs, Math.max(0, sinceMs).toFixed(0));
+    if (untilMs !== undefined) query.set(RECORDER_PARAMETERS.untilMs, Math.max(0, untilMs).toFixed(0));
+    if (session !== undefined) query.set(RECORDER_PARAMETERS.session, session);
+    const response = (await this.#run('GET', `${RECORDER}?${query.toString()}`)) as RecorderResponse;
+    if (Array.isArray(response.events) && Array.isArray(response.samples)) return response;
+    // Apache ZooKeeper reports some errors as JSON with status 200.
+    throw new CodedError(
+      'ZK_FRAME_MALFORMED',
+      `${this.#address} has no recorder: ${response.error ?? 'its answer is not a record'}`,
+    );
   }
 
   /** The size of the response is not limited: it may list every watch. */

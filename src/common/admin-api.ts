@@ -1,4 +1,5 @@
 import type { Greed } from './greed.ts';
+import type { ClientOperation } from './client-operation.ts';
 import type { TimelineJson } from './timeline.ts';
 import type { TlsStatus } from './tls-status.ts';
 import type { Divergence, TreeComparison } from './tree-comparison.ts';
@@ -234,6 +235,8 @@ export interface ConnectedSession {
   readonly watchedPaths?: readonly string[] | undefined;
   /** Only while the member slows the client because it takes more than its share. */
   readonly greed?: Greed | undefined;
+  /** The most frequent first. Absent unless the client is busy enough to appear in the sample. */
+  readonly operations?: readonly ClientOperation[] | undefined;
 }
 
 /**

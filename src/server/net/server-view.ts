@@ -15,6 +15,7 @@ import type { MemberMeter } from './monitoring/member-meter.ts';
 import type { RecoveryMeter } from './monitoring/recovery-meter.ts';
 import type { ConnectionLatency, RequestLatencies } from './monitoring/request-latencies.ts';
 import type { StateMeter } from './monitoring/state-meter.ts';
+import type { Recorder } from './recorder/recorder.ts';
 import type { ServerTls } from './tls/server-tls.ts';
 
 /** The running server as the four-letter words, the admin port and the metrics see it. */
@@ -46,6 +47,7 @@ export interface ServerView {
   readonly meter: MemberMeter;
   readonly stateMeter: StateMeter;
   readonly recoveryMeter: RecoveryMeter;
+  readonly recorder: Pick<Recorder, 'read' | 'operations'>;
   readonly snapshotRequests: SnapshotRequests;
   readonly connections: ConnectionsView;
   readonly tls: ServerTls;

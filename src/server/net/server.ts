@@ -41,6 +41,7 @@ import { ElectionTransport } from './peer-ports/election-transport.ts';
 import { LeaderLink } from './peer-ports/leader-link.ts';
 import { LearnerListener } from './peer-ports/learner-listener.ts';
 import { PeerSecurity } from './peer-ports/peer-security.ts';
+import { Recorder } from './recorder/recorder.ts';
 import { RejectionLog } from './rejection-log.ts';
 import type { ServerView, StatsKind } from './server-view.ts';
 import { limitHttp } from './tcp/http-limits.ts';
@@ -98,6 +99,7 @@ export class ZooServer {
   readonly #stateMeter = new StateMeter();
   readonly #recoveryMeter = new RecoveryMeter();
   readonly #baselines = new StatBaselines();
+  readonly #recorder: Recorder;
   readonly #view: ServerView;
 
   /**
@@ -112,12 +114,15 @@ export class ZooServer {
     // Through symbolic links, both settings can name the same directory, which can only be locked once.
     const directories = new Set([config.dataDir, config.dataLogDir].map((directory) => realpathSync(directory)));
     const locks = await Promise.all([...directories].map((directory) => lockDirectory(directory)));
-    if (setDivergedDataAside(config)) {
+    const divergence = setDivergedDataAside(config) ? { ...readDivergence(config.dataDir) } : undefined;
+    if (divergence !== undefined) {
       const message =
         'set the files aside, because the tree differed from that of a quorum; synchronizing from the leader';
-      options.logger.warn(message, { ...readDivergence(config.dataDir) });
+      options.logger.warn(message, divergence);
     }
     const server = new ZooServer(options, locks);
+    if (divergence?.zxid !== undefined)
+      server.#recorder.record({ type: 'treeMismatch', outcome: 'outvoted', zxid: divergence.zxid });
     await server.#recoverAndListen();
     return server;
   }
@@ -137,7 +142,14 @@ export class ZooServer {
       connectTimeoutMs: config.peerConnectTimeoutMs,
       requestBytesMax: config.frameBytesMax,
     };
-    this.#member = createMember(memberConfig(config, own, logger), random, this.#stateMeter, options.auditLog);
+    this.#recorder = new Recorder({ serverId: own.id, dataDir: config.dataDir, tickTimeMs: config.tickTimeMs });
+    this.#member = createMember(
+      memberConfig(config, own, logger),
+      random,
+      this.#stateMeter,
+      options.auditLog,
+      this.#recorder,
+    );
     this.#storage = this.#openStorage();
     this.#clients = new ClientListener(
       {
@@ -270,7 +282,7 @@ export class ZooServer {
       ...[...this.#httpServers.values()].map((server) => stopListening(server)),
     ]);
     clearInterval(this.#loadWatch);
-    await this.#storage.close();
+    await Promise.all([this.#recorder.stop(), this.#storage.close()]);
     for (const lock of this.#locks) lock.release();
   }
 
@@ -285,6 +297,11 @@ export class ZooServer {
       tookMs: Math.round(meter.totalMs.max),
     });
     await this.#listenAddresses.listen();
+    this.#recorder.start(this.#member, {
+      log: this.#meter,
+      latencyMs: this.#clients.latencies.all,
+      slowSyncMs: config.slowSyncMs,
+    });
     this.#driver.start(recovery, mayVoteAtStart(config), this.#options.timelineEpoch);
     this.#loadWatch = watchHostLoad((tasksPerCpu) => this.#driver.push({ type: 'hostOverloaded', tasksPerCpu }));
     // Load the HTTP modules only after the first event loop turn, so that they do not delay the election and the first clients.
@@ -366,6 +383,7 @@ export class ZooServer {
       meter: this.#meter,
       stateMeter: this.#stateMeter,
       recoveryMeter: this.#recoveryMeter,
+      recorder: this.#recorder,
       snapshotRequests: { rateLimited: 0, streaming: false },
       connections: this.#clients,
       tls: this.#tls,
@@ -399,6 +417,7 @@ export class ZooServer {
   #onRoleChange(role: ZabRole): void {
     const { config, logger } = this.#options;
     logger.info('role changed', { ...role });
+    this.#recorder.roleChanged(role);
     if (role.state === 'looking' || !role.serving) return;
     this.#election.endElection();
     recordBootstrapped(config);

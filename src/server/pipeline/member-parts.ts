@@ -10,6 +10,7 @@ import { DigestLog } from './digest-log.ts';
 import { KeptClients } from './kept-clients.ts';
 import type { MemberConfig } from './member-config.ts';
 import { MemberRole, type MemberRoleDependencies } from './member-role.ts';
+import type { MemberWitness } from './member-witness.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { KeeperReads } from './reads/keeper-reads.ts';
 import { ReadResponder } from './reads/read-responder.ts';
@@ -37,14 +38,14 @@ export interface MemberParts {
   readonly treeCheck: TreeCheck;
 }
 
-/** How the parts reach the ZAB peer, the metrics and the audit log. */
+/** How the parts reach the ZAB peer, the metrics, the audit log and the recorder. */
 type MemberCallbacks = Pick<MemberRoleDependencies, 'learners' | 'deferZabInput' | 'observer' | 'auditor'> &
-  TreeCheckPeer;
+  TreeCheckPeer & { readonly witness: MemberWitness | undefined };
 
 /** Creates the parts of a member and connects them. Some refer to later ones, through functions that run only in a step. */
 export function createMemberParts(config: MemberConfig, random: Random, callbacks: MemberCallbacks): MemberParts {
   const { observer } = callbacks;
-  const step = new Step();
+  const step = new Step(callbacks.witness);
   const access = createAccess(config);
   const replies = new ReplyBuffer(observer);
   const database = createDatabase({

@@ -124,6 +124,7 @@ export class MemberRole {
     observer?.onApplied?.(entry, committed);
     const proposal = this.#leader?.takeProposal(entry.zxid);
     const { header, txn } = proposal ?? decodeLogEntry(entry.bytes);
+    if (header.type === OpCode.closeSession && committed) this.#reportEnding(header);
     const isServed = clients.serving && committed;
     const hasClients = isServed || keptClients.areWaiting;
     const ephemerals = hasClients ? this.#endingEphemerals(header) : [];
@@ -145,6 +146,20 @@ export class MemberRole {
     if (ephemerals.length > 0)
       keptClients.whenCommitted(() => auditor?.ephemeralsDeleted(header.sessionId, ephemerals));
     if (header.type === OpCode.closeSession) clients.handleSessionClosed(header.sessionId);
+  }
+
+  #reportEnding(header: TxnHeader): void {
+    const { clients, database, step } = this.#dependencies;
+    const { sessionId } = header;
+    const timeoutMs = database.sessions.get(sessionId);
+    if (timeoutMs === undefined) return;
+    step.witness?.sessionEnding({
+      header,
+      timeoutMs,
+      ephemerals: database.ephemerals(sessionId),
+      client: clients.clientOf(sessionId),
+      owner: this.#leader?.sessionOwner(sessionId),
+    });
   }
 
   #noteOtherWriter({ sessionId }: TxnHeader): void {

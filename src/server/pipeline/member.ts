@@ -24,6 +24,7 @@ import { enforcesTenants } from './tenant-support.ts';
 import type { MemberConfig } from './member-config.ts';
 import type { MemberObserver, WriteAuditor } from './member-observer.ts';
 import type { ClientInfo, Inspection, EnsembleStatus, MemberStatus, ZxidDigest } from './member-status.ts';
+import type { MemberWitness } from './member-witness.ts';
 import type { Member, MemberInput, MemberOutput, MemberPersistOperation, Now, StateReceiver } from './types.ts';
 
 /** How often a member without requests continues the compaction of its memory. */
@@ -34,14 +35,16 @@ const COMPACTION_INTERVAL_MS = 2;
  *
  * @param observer Callbacks for metrics and for checkers in tests.
  * @param auditor Callbacks for the audit log, if there is one.
+ * @param witness Callbacks for the recorder.
  */
 export function createMember(
   config: MemberConfig,
   random: Random,
   observer?: Partial<MemberObserver>,
   auditor?: WriteAuditor,
+  witness?: MemberWitness,
 ): Member {
-  return new ZabMember(config, random, observer, auditor);
+  return new ZabMember(config, random, observer, auditor, witness);
 }
 
 class ZabMember implements Member {
@@ -68,10 +71,12 @@ class ZabMember implements Member {
     random: Random,
     observer: Partial<MemberObserver> | undefined,
     auditor: WriteAuditor | undefined,
+    witness: MemberWitness | undefined,
   ) {
     const parts = createMemberParts(config, random, {
       observer,
       auditor,
+      witness,
       learners: () => this.learners(),
       isQuorum: (ids) => this.#zab?.isQuorum(ids) === true,
       deferZabInput: (input) => this.#deferredZabInputs.push(input),
@@ -272,6 +277,7 @@ class ZabMember implements Member {
         this.#role.leader?.handleLeadershipConfirmed(output.token);
         break;
       case 'role':
+        if (output.electionReason !== undefined) this.#step.witness?.electionStarted(output.electionReason);
         this.#readOnlyMode.changeRole(output.role);
         this.#role.change(output.role);
         break;

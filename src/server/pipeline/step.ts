@@ -1,6 +1,7 @@
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import type { Ticket } from '../zab/types.ts';
 import type { MemberCounts } from './member-status.ts';
+import type { MemberWitness } from './member-witness.ts';
 import { NamespaceMap, QUOTA_NAMESPACES_MAX } from './services/namespaces.ts';
 import type { MemberOutput, MemberPersistOperation, Now } from './types.ts';
 
@@ -39,7 +40,12 @@ export class Step {
     sicknesses: { slowDisk: 0, slowReplies: 0 },
     quotaRejections: new NamespaceMap(QUOTA_NAMESPACES_MAX),
   };
+  readonly witness: MemberWitness | undefined;
   #lastAppend: AppendOutput | undefined;
+
+  constructor(witness?: MemberWitness) {
+    this.witness = witness;
+  }
 
   begin(now: Now): void {
     this.number++;

@@ -293,11 +293,11 @@ export class PeerContext {
     this.#outputs.push(output);
   }
 
-  reportRole(role: ZabRole): void {
+  reportRole(role: ZabRole, electionReason?: string): void {
     const isServing = role.state !== 'looking' && role.serving;
     this.notServingSinceMs = isServing ? Number.POSITIVE_INFINITY : Math.min(this.notServingSinceMs, this.nowMs);
     if (isServing) this.health.noteServing();
-    this.emit({ type: 'role', role });
+    this.emit({ type: 'role', role, ...(electionReason !== undefined && { electionReason }) });
   }
 
   persist(operations: readonly PersistOperation[]): Ticket {

@@ -341,7 +341,7 @@ class Peer implements ZabPeer {
       reason,
       lastLoggedZxid: formatZxid(context.history.lastLoggedZxid),
     });
-    context.reportRole({ state: 'looking' });
+    context.reportRole({ state: 'looking' }, reason);
     // A vote covers the whole log, committed or not, so the state must contain all of it before this server can lead.
     context.deliver(context.history.lastLoggedZxid, false);
     if (context.health.decideToAbstain()) {

@@ -261,8 +261,8 @@ export type ZabOutput =
   | { readonly type: 'configuration'; readonly membership: Membership }
   /** This configuration is logged on some server but not known to be committed. Be ready to connect to its servers. */
   | { readonly type: 'nextConfiguration'; readonly membership: Membership }
-  /** The role of the peer changed. It serves clients only while `serving` is true. */
-  | { readonly type: 'role'; readonly role: ZabRole }
+  /** The role of the peer changed. It serves clients only while `serving` is true. `looking` has a reason, for people. */
+  | { readonly type: 'role'; readonly role: ZabRole; readonly electionReason?: string }
   /** This server has become sick, or with undefined healthy again. A sick server sheds its clients, even if its role is serving. */
   | { readonly type: 'sickness'; readonly sickness: Sickness | undefined }
   /** On a serving leader: a REQUEST, REVALIDATE, SYNC or PING from a synchronized learner, for the layer above. */

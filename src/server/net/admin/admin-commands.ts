@@ -1,4 +1,5 @@
 import { SESSIONS, SUBTREE, type CommandResponse, type DumpResponse } from '../../../common/admin-api.ts';
+import { RECORDER } from '../../../common/recorder.ts';
 import { FULL_VERSION } from '../../version.ts';
 import { directoryBytes, newestSnapshot } from '../data-directory.ts';
 import { monitorValues } from '../monitoring/monitor-values.ts';
@@ -12,6 +13,7 @@ import { connectionFields } from './connection-report.ts';
 import { leader, observers, votingView, zabState } from './ensemble-report.ts';
 import { formerDumpFields } from './former-names.ts';
 import { LazyObject } from './lazy-json.ts';
+import { recorderFields } from './recorder-command.ts';
 import { configuration, DIGESTS_DISABLED, environment } from './server-info.ts';
 import { ephemeralsBySession, groupByExpiry, watchesBySession } from './session-report.ts';
 import { setTraceMaskFromQuery } from './trace-mask.ts';
@@ -64,6 +66,7 @@ const COMMANDS: readonly AdminCommand[] = [
     run: (view) => resetStats(view, 'learners'),
   },
   { names: ['observers', 'obsr'], needsServing: true, run: observers },
+  { names: [RECORDER], needsServing: false, run: recorderFields },
   { names: ['ruok'], needsServing: true, run: () => ({}) },
   { names: ['server_stats', 'srvr'], needsServing: true, run: serverStats },
   { names: [SESSIONS], needsServing: true, run: sessionsFields },

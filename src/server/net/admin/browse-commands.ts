@@ -29,6 +29,7 @@ export function sessionsFields(view: ServerView, query: URLSearchParams): Comman
   const isWatching = (path: string, client: number): boolean =>
     watchedPathCountOf(client) > 0 &&
     (hasWatch('any', path, client) || ancestors.some((each) => hasWatch('persistentRecursive', each, client)));
+  const operations = view.recorder.operations();
   const sessions = openConnections(view)
     .filter(([{ sessionId }]) => sessionId !== 0n && (id === null || id === formatSessionId(sessionId)))
     .filter(([{ client }]) => path === null || isWatching(path, client))
@@ -41,6 +42,7 @@ export function sessionsFields(view: ServerView, query: URLSearchParams): Comman
       connectedAtMs: connection.establishedAtMs,
       timeoutMs,
       greed,
+      operations: operations.get(client),
       watches: watchedPathCountOf(client),
       watchedPaths: id === null ? undefined : firstPage(watchedPaths(client), (each) => each.length),
     }));

@@ -91,6 +91,11 @@ export class MemberMeter {
     this.#unavailableSinceMs = nowMs;
   }
 
+  /** Since when the oldest write to the log waits; undefined if all are durable. */
+  get persistingSinceMs(): number | undefined {
+    return this.#persisting.peek()?.sinceMs;
+  }
+
   /** Records an event loop turn of the driver. */
   turnEnded(inputs: number, tookMs: number): void {
     this.turnInputs.record(inputs);

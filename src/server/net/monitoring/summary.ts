@@ -20,12 +20,16 @@ export class Summary implements SummaryReading {
   #max = 0;
   #sum = 0;
   #count = 0;
+  /** The count and the sum at the last {@link takeInterval}, and the maximum since. */
+  #taken = { count: 0, sum: 0 };
+  #intervalMax = 0;
   readonly #recent = new Float64Array(RECENT_MAX);
 
   record(value: number): void {
     this.#recent[this.#count % RECENT_MAX] = value;
     this.#min = Math.min(this.#min, value);
     this.#max = Math.max(this.#max, value);
+    this.#intervalMax = Math.max(this.#intervalMax, value);
     this.#sum += value;
     this.#count++;
   }
@@ -36,6 +40,19 @@ export class Summary implements SummaryReading {
     this.#max = 0;
     this.#sum = 0;
     this.#count = 0;
+    this.takeInterval();
+  }
+
+  /** The statistics of the values since the last call. Only the recorder calls it. */
+  takeInterval(): Pick<SummaryReading, 'count' | 'sum' | 'max'> {
+    const interval = {
+      count: this.#count - this.#taken.count,
+      sum: this.#sum - this.#taken.sum,
+      max: this.#intervalMax,
+    };
+    this.#taken = { count: this.#count, sum: this.#sum };
+    this.#intervalMax = 0;
+    return interval;
   }
 
   /** The latest value. */

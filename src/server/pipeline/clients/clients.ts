@@ -288,7 +288,7 @@ export class Clients {
   close(client: Client, reason: CloseReason): void {
     this.#replies.flushClient(client, this.#step.outputs);
     this.#step.emit({ type: 'closeClient', client: client.id, reason });
-    this.#remove(client);
+    this.#remove(client, reason);
   }
 
   /** Closes clients that were silent for too long, or that waited too long for a quorum. */
@@ -330,7 +330,9 @@ export class Clients {
     return this.#opener.dropProbability;
   }
 
-  #remove(client: Client): void {
+  #remove(client: Client, reason?: CloseReason): void {
+    if (client.phase === 'open' && this.#database.sessions.has(client.sessionId))
+      this.#step.witness?.clientDisconnected(client, reason?.code);
     client.phase = 'closed';
     client.replySegments.length = 0;
     client.sasl?.release?.();

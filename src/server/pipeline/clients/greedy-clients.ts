@@ -66,6 +66,7 @@ export class GreedyClients {
     waits.greedyUntilMs = nowMs + GREEDY_FOR_MS;
     if (wasGreedyInWindow) return;
     this.#named.add(client);
+    this.#step.witness?.clientSlowed(client, toGreed(waits));
     // Once in each window, because the log may have omitted this client in favor of another one.
     this.#log(client, toGreed(waits));
   }

@@ -1,6 +1,7 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { MemberObserver } from '../member-observer.ts';
+import { REQUESTS_PER_SAMPLE } from '../member-witness.ts';
 import type { ExpiryQueue } from '../sessions/expiry-queue.ts';
 import type { Step } from '../step.ts';
 import type { FrameHandler } from './client-backpressure.ts';
@@ -59,6 +60,7 @@ export class RequestRouter implements FrameHandler {
   readonly #step: Step;
   readonly #observer: Partial<MemberObserver>;
   readonly #close: CloseClient;
+  #requestsUntilSample = REQUESTS_PER_SAMPLE;
 
   constructor(dependencies: RequestRouterDependencies) {
     this.#opener = dependencies.opener;
@@ -143,6 +145,7 @@ export class RequestRouter implements FrameHandler {
       return;
     }
     if (type !== OpCode.ping) this.#shares.noteRequest(client);
+    if (type !== OpCode.ping && --this.#requestsUntilSample === 0) this.#sample(client, frame);
     const acceptedType = typeInDialect(type, client.dialect);
     const kind = requestKind(acceptedType);
     const code = hasTenants && kind !== 'unknown' ? this.#tenants.check(client, acceptedType, frame) : ReplyCode.ok;
@@ -164,6 +167,11 @@ export class RequestRouter implements FrameHandler {
         this.#close(client, { code: 'unsupportedRequest', text: `request type ${type} is not supported` });
         break;
     }
+  }
+
+  #sample(client: Client, frame: Uint8Array): void {
+    this.#requestsUntilSample = REQUESTS_PER_SAMPLE;
+    this.#step.witness?.requestSampled(client.id, frame);
   }
 
   #rejectLarge(client: Client, frame: Uint8Array): void {

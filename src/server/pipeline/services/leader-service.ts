@@ -276,6 +276,10 @@ export class LeaderService implements QuorumService {
     return this.#isTransferringLeadership || this.#pacer.isDue(batch, outstanding, this.#step.nowMs);
   }
 
+  sessionOwner(id: SessionId): SessionOwner | undefined {
+    return this.#sessions.get(id)?.owner;
+  }
+
   /**
    * Ends a step: proposes the prepared requests in one batch when it is due, and expires sessions and container znodes.
    *

@@ -10,7 +10,8 @@ export type SessionOwner = number | `${number}/${number}`;
 
 /** The owner of sessions connected to the leader. Learner connections are numbered from 0. */
 export const LOCAL_OWNER: SessionOwner = -1;
-const NO_OWNER: SessionOwner = -2;
+/** The session has been neither renewed nor used for a write under this leader. */
+export const NO_OWNER: SessionOwner = -2;
 
 /** A session, as tracked by the leader. */
 export interface TrackedSession extends Expirable {

@@ -1,0 +1,83 @@
+import type { RecordedEvent, Sample, ThrottleLimit } from '../../../common/recorder.ts';
+import type { MemberCounts, MemberStatus } from '../../pipeline/member-status.ts';
+import type { Now } from '../../pipeline/types.ts';
+import type { MemberMeter } from '../monitoring/member-meter.ts';
+import type { Summary } from '../monitoring/summary.ts';
+
+/** A limit that keeps rejecting has one event in this time. */
+const THROTTLED_INTERVAL_MS = 60_000;
+
+const REJECTIONS: Readonly<Record<ThrottleLimit, (counts: MemberCounts) => number>> = {
+  connections: (counts) => counts.connectionsThrottled,
+  requestWait: (counts) => counts.requestsThrottled + counts.requestsDropped,
+  largeRequests: (counts) => counts.largeRequestsRejected,
+  dataSize: (counts) => counts.dataSizeRejections,
+};
+
+export interface Meters {
+  readonly log: Pick<MemberMeter, 'persistMs' | 'persistingSinceMs'>;
+  readonly latencyMs: Summary;
+  /** From this duration on, a write to the log is slow. */
+  readonly slowSyncMs: number;
+}
+
+/** Derives samples and events from what the server measures anyway. */
+export class MeterReader {
+  readonly #meters: Meters;
+  #syncs = { count: 0, sum: 0, max: 0 };
+  /** The start of the pending write that has its event. */
+  #reportedSinceMs: number | undefined;
+  #sampled: { readonly atMs: number; readonly requests: number };
+  readonly #throttled = new Map<ThrottleLimit, { readonly atMs: number; readonly count: number }>();
+
+  constructor(meters: Meters, nowMs: number) {
+    this.#meters = meters;
+    this.#sampled = { atMs: nowMs, requests: 0 };
+  }
+
+  /** @param pausedMs A pause that has just ended. The disk is not to blame for it. */
+  slowSync({ monotonicMs, wallMs }: Now, pausedMs: number): RecordedEvent | undefined {
+    const { log, slowSyncMs } = this.#meters;
+    const { count, sum, max } = log.persistMs.takeInterval();
+    const sinceMs = log.persistingSinceMs;
+    const pendingMs = monotonicMs - (sinceMs ?? monotonicMs);
+    const before = this.#syncs;
+    this.#syncs = { count: before.count + count, sum: before.sum + sum, max: Math.max(before.max, max, pendingMs) };
+    const isPending = max - pausedMs <= slowSyncMs;
+    if (isPending && (pendingMs - pausedMs <= slowSyncMs || sinceMs === this.#reportedSinceMs)) return undefined;
+    if (isPending) this.#reportedSinceMs = sinceMs;
+    const durationMs = Math.round(isPending ? pendingMs : max);
+    return { atMs: wallMs - durationMs, type: 'slowSync', durationMs, isPending };
+  }
+
+  sample(status: MemberStatus, { monotonicMs, wallMs }: Now): Sample {
+    const [syncs, latency, before] = [this.#syncs, this.#meters.latencyMs.takeInterval(), this.#sampled];
+    this.#syncs = { count: 0, sum: 0, max: 0 };
+    this.#sampled = { atMs: monotonicMs, requests: status.packetsReceived };
+    return {
+      atMs: wallMs,
+      requestsPerSecond: rounded((1000 * (status.packetsReceived - before.requests)) / (monotonicMs - before.atMs)),
+      ...(latency.count > 0 && { latencyMs: rounded(latency.sum / latency.count), latencyMaxMs: rounded(latency.max) }),
+      ...(syncs.count > 0 && { syncMs: rounded(syncs.sum / syncs.count) }),
+      ...(syncs.max > 0 && { syncMaxMs: rounded(syncs.max) }),
+      sessions: status.sessions,
+      clients: status.clients,
+      znodes: status.znodes,
+      dataBytes: status.sizeBytes,
+    };
+  }
+
+  *throttled({ counts }: MemberStatus, { monotonicMs, wallMs }: Now): Generator<RecordedEvent> {
+    for (const limit of Object.keys(REJECTIONS) as ThrottleLimit[]) {
+      const count = REJECTIONS[limit](counts);
+      const before = this.#throttled.get(limit) ?? { atMs: -Infinity, count: 0 };
+      if (count === before.count || monotonicMs - before.atMs < THROTTLED_INTERVAL_MS) continue;
+      this.#throttled.set(limit, { atMs: monotonicMs, count });
+      yield { atMs: wallMs, type: 'throttled', limit, count: count - before.count };
+    }
+  }
+}
+
+function rounded(value: number): number {
+  return Number(value.toFixed(2));
+}
