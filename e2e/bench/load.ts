@@ -42,6 +42,8 @@ export interface LoadTarget {
   readonly client?: Client;
   /** The certificates and the key of the sessions, in PEM. Only for go-zookeeper. */
   readonly tls?: { readonly ca: string; readonly cert: string; readonly key: string } | undefined;
+  /** An existing znode for the load's own, and the `user:password` of its sessions. Only for go-zookeeper. */
+  readonly home?: { readonly path: string; readonly login: string };
 }
 
 /** The only argument of a load generator, as JSON. */
@@ -105,8 +107,8 @@ export class Load {
 
   /** Resolves when all sessions send requests. */
   static async start(target: LoadTarget, shape: LoadShape): Promise<Load> {
-    const root = `/load-${loadCount++}`;
-    if (target.client !== 'etcd') await createRoot(target.ports, root);
+    const root = `${target.home?.path ?? ''}/load-${loadCount++}`;
+    if (target.client !== 'etcd') await createRoot(target, root);
     const load = new Load({ ...target, ...shape, root });
     await load.#report();
     return load;
@@ -198,9 +200,10 @@ function generatorCommand(client: Client): Command {
 }
 
 /** Creates a znode, and waits until all members have it. */
-async function createRoot(ports: readonly number[], root: string): Promise<void> {
+async function createRoot({ ports, home }: LoadTarget, root: string): Promise<void> {
   for (const [index, port] of ports.entries()) {
     const connection = await RawConnection.open({ port });
+    if (home !== undefined) await connection.do({ op: 'auth', scheme: 'digest', auth: Buffer.from(home.login) });
     await connection.do(
       index === 0 ? { op: 'create', path: root, data: null, acl: worldAll, flags: 0 } : { op: 'sync', path: root },
     );

@@ -11,6 +11,8 @@ export interface SteadySpec {
   /** Session n begins with port n, modulo their number. */
   readonly ports: readonly number[];
   readonly root: string;
+  /** The `user:password` of the sessions. Only for go-zookeeper. */
+  readonly login?: string;
   readonly sessions: number;
   readonly outstanding: number;
   readonly payloadBytes: number;

@@ -25,6 +25,7 @@ type loadSpec struct {
 	}
 	PayloadBytes, Sessions, Outstanding, Watchers int
 	TLS                                           *struct{ Ca, Cert, Key string }
+	Home                                          *struct{ Login string }
 	value                                         []byte
 }
 

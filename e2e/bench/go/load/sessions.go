@@ -41,6 +41,9 @@ func connect(spec *loadSpec, number int) *zk.Conn {
 	conn, _, err := zk.Connect([]string{spec.address(number)}, 40*time.Second,
 		zk.WithLogInfo(false), zk.WithDialer(spec.dial), zk.WithMaxConnBufferSize(bufferBytes), zk.WithMaxBufferSize(bufferBytes))
 	check(err)
+	if spec.Home != nil {
+		check(conn.AddAuth("digest", []byte(spec.Home.Login)))
+	}
 	return conn
 }
 

@@ -24,7 +24,7 @@ type loadSpec struct {
 	Client string
 	// Session n begins with port n, modulo their number.
 	Ports                                           []int
-	Root                                            string
+	Root, Login                                     string
 	Sessions, Outstanding, PayloadBytes, IntervalMs int
 }
 
@@ -112,14 +112,14 @@ func waitUntil(deadline time.Time, condition func() bool) bool {
 }
 
 func start(spec *loadSpec, number int) *session {
-	open := map[string]func(addresses []string, value []byte) writer{"go-zookeeper": openZooKeeper, "etcd": openEtcd}[spec.Client]
+	open := map[string]func(spec *loadSpec, addresses []string, value []byte) writer{"go-zookeeper": openZooKeeper, "etcd": openEtcd}[spec.Client]
 	addresses := make([]string, len(spec.Ports))
 	// Half of the sessions go through the members in the other direction, as clients that shuffle them do.
 	step := []int{1, len(addresses) - 1}[number/len(addresses)%2]
 	for index := range addresses {
 		addresses[index] = fmt.Sprintf("127.0.0.1:%d", spec.Ports[(number+index*step)%len(addresses)])
 	}
-	s := &session{writer: open(addresses, bytes.Repeat([]byte("x"), spec.PayloadBytes))}
+	s := &session{writer: open(spec, addresses, bytes.Repeat([]byte("x"), spec.PayloadBytes))}
 	for slot := range spec.Outstanding {
 		go s.keepWriting(fmt.Sprintf("%s-%d-%d", spec.Root, number, slot), time.Duration(spec.IntervalMs)*time.Millisecond)
 	}

@@ -42,7 +42,7 @@ type zooKeeperWriter struct {
 	expired atomic.Int32
 }
 
-func openZooKeeper(addresses []string, value []byte) writer {
+func openZooKeeper(spec *loadSpec, addresses []string, value []byte) writer {
 	w := &zooKeeperWriter{value: value}
 	countExpirations := func(event zk.Event) {
 		if event.State == zk.StateExpired {
@@ -52,6 +52,9 @@ func openZooKeeper(addresses []string, value []byte) writer {
 	conn, _, err := zk.Connect(addresses, sessionTimeout, zk.WithHostProvider(&orderedHosts{addresses, -1, -1}),
 		zk.WithEventCallback(countExpirations), zk.WithLogger(log.New(io.Discard, "", 0)))
 	check(err)
+	if spec.Login != "" {
+		check(conn.AddAuth("digest", []byte(spec.Login)))
+	}
 	w.conn = conn
 	return w
 }
@@ -73,7 +76,7 @@ type etcdWriter struct {
 	moves   atomic.Int32
 }
 
-func openEtcd(addresses []string, value []byte) writer {
+func openEtcd(_ *loadSpec, addresses []string, value []byte) writer {
 	w := &etcdWriter{value: string(value)}
 	for _, address := range addresses {
 		client, err := clientv3.New(clientv3.Config{Endpoints: []string{address}, Logger: zap.NewNop()})
