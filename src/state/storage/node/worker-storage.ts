@@ -18,6 +18,8 @@ import type { LogWorkerMessage, LogWorkerStart } from './worker-messages.ts';
 /** Enough for a thousand writes of 1 KiB. If the ring is full, further requests wait in the main thread. */
 const RING_BYTES = 1024 * 1024;
 
+const RESOLVED = Promise.resolve();
+
 /** Options of a {@link WorkerStorage}. */
 export interface WorkerStorageOptions extends StorageEvents {
   readonly snapshotDirectory: string;
@@ -46,6 +48,7 @@ export class WorkerStorage implements Storage {
   #completed = 0;
   #state: 'open' | 'closing' | 'failed' = 'open';
   #snapshotSaver: SnapshotSaver | undefined;
+  readonly #flush = (): void => this.#sender.flush();
 
   constructor(options: WorkerStorageOptions) {
     this.#options = options;
@@ -142,7 +145,8 @@ export class WorkerStorage implements Storage {
   #send(frames: Iterable<Frame>): void {
     if (this.#state !== 'open') return;
     this.#sender.add(frames);
-    this.#sender.flush();
+    // After the caller's turn has sent its packets. The worker often wakes on the same core, and would delay them.
+    void RESOLVED.then(this.#flush);
   }
 
   /** Handles a signal of the worker: it has completed requests or freed space. Returns false if no other signal matters. */
