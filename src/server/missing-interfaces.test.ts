@@ -80,8 +80,8 @@ test('without the private and experimental interfaces, the server names each onc
   const preload = `--import=data:text/javascript,${encodeURIComponent(WITHOUT_PRIVATE_INTERFACES)}`;
   const missing = await missingAfterUse(await start(t, [preload, '--no-experimental-ffi']));
   assert.deepEqual(
-    // That flag is set only after a rest.
-    missing.filter((name) => name !== '--memory-saver-mode'),
+    // Those flags are set only after a rest, or under load.
+    missing.filter((name) => !/^--memory-saver-mode$|^--.*invocation/.test(name)),
     [
       '--heap-growing-percent',
       '--semi-space-growth-factor',

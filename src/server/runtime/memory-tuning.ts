@@ -1,11 +1,12 @@
 import { HeapLimits } from './heap-limits.ts';
 import { MemoryRelease } from './memory-release.ts';
+import { flagsOfUser } from './v8-flags.ts';
 
 const { constants } = process.getBuiltinModule('node:perf_hooks');
 
 /** Limits the heap of this process, and returns unused memory from now on. Does not keep the process alive. */
 export function tuneMemory(): Pick<MemoryRelease, 'watch'> {
-  const nodeFlags = [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].join(' ');
+  const nodeFlags = flagsOfUser();
   const limits = new HeapLimits(nodeFlags);
   const release = new MemoryRelease(nodeFlags);
   new PerformanceObserver((list) => {
