@@ -1,5 +1,7 @@
 import { hash } from 'node:crypto';
+import { mkdtemp } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseArgs } from 'node:util';
 import { RawConnection } from '../interop/raw/connection.ts';
@@ -56,7 +58,11 @@ type Application = LoadTarget & Required<Pick<LoadTarget, 'home'>> & { readonly 
 /** An ensemble with two applications. They have the same paths and kind of login, whether they are tenants or not. */
 async function startApplications(run: ScenarioRun, areTenants: boolean): Promise<[Application, Application]> {
   const superDigest = `super:${hash('sha1', SUPER_USER, 'base64')}`;
-  const settings = { ...operatorSetup(run.options).settings, 'DigestAuthenticationProvider.superDigest': superDigest };
+  const directory = await mkdtemp(join(run.options.directory, 'secrets-'));
+  const settings = {
+    ...operatorSetup({ kind: 'zabkeeper', directory }).settings,
+    'DigestAuthenticationProvider.superDigest': superDigest,
+  };
   const ensemble = await startEnsemble(run, { settings });
   const target = await targetOf(ensemble);
   const add = async (name: string): Promise<Application> => {

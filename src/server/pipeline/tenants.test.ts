@@ -216,7 +216,7 @@ function floodBefore(dataBytes: number, writes: number): number {
 }
 
 test('all connections of a tenant together get the share of one', () => {
-  assert.ok(floodBefore(1, 10) <= 20);
+  assert.ok(floodBefore(1, 10) <= 20 / 4);
   assert.ok(floodBefore(20_000, 2) <= 3);
 });
 

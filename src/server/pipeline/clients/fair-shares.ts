@@ -17,6 +17,12 @@ const READS_PER_STEP = 1000;
 /** The replies to all connections of a tenant in one step. */
 const TENANT_REPLY_BYTES_PER_STEP = 1024 * 1024;
 
+/**
+ * The part of `globalOutstandingLimit` that a tenant may have. Its connections are spread over all members, and every write of another
+ * tenant waits behind what all of them have forwarded. A quarter of the default still fills the batches of the log.
+ */
+const TENANT_PART = 1 / 4;
+
 /** The limits are this many times higher for a client that is alone, which then also fills a slow disk or a long link. */
 const ALONE_FACTOR = 8;
 
@@ -63,7 +69,7 @@ export class FairShares {
     this.#step = step;
     this.tenants = new TenantShares(
       {
-        hasAllOutstanding: (own) => this.#hasAllOutstanding(own),
+        hasAllOutstanding: (own) => own >= outstandingMax * TENANT_PART * this.#factor || this.#hasAllOutstanding(own),
         hasAllOfStep: (requests, replyBytes) =>
           Math.max(requests / READS_PER_STEP, replyBytes / TENANT_REPLY_BYTES_PER_STEP) >= this.#factor,
       },

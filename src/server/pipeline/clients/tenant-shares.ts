@@ -5,7 +5,7 @@ import { readRequestType, type Client, type ConnectedTenant } from './client.ts'
 /** The requests that a connection may send in its turn, before the next connection of its tenant follows. */
 const REQUESTS_PER_TURN = 16;
 
-/** What one connection would get without tenants. It depends on what the other clients do. */
+/** What a tenant may have, at most as much as one connection without a tenant. It depends on what the other clients do. */
 export interface Share {
   hasAllOutstanding(outstanding: number): boolean;
   hasAllOfStep(requests: number, replyBytes: number): boolean;
