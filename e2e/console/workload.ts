@@ -14,7 +14,7 @@ type Example = 'Election' | 'Locks' | 'Configuration' | 'Discovery';
 export class Workload {
   readonly zk: ZooKeeper;
   readonly #hosts: string;
-  readonly #children: ChildProcess[] = [];
+  readonly #children = new Map<BackgroundScript, ChildProcess>();
 
   constructor(hosts: string) {
     this.#hosts = hosts;
@@ -41,15 +41,21 @@ export class Workload {
     await script.waitForLines('Curator has its locks', (lines) => lines.includes('ready'), 120_000);
   }
 
+  /** The process keeps its connection, and sends nothing more. */
+  freeze(script: BackgroundScript): void {
+    this.#children.get(script)?.kill('SIGSTOP');
+  }
+
   async stop(): Promise<void> {
-    for (const child of this.#children) child.kill('SIGKILL');
+    for (const child of this.#children.values()) child.kill('SIGKILL');
     await this.zk.close();
   }
 
   #start({ program, args }: Command): BackgroundScript {
     const child = spawn(program, args);
     killOnExit(child);
-    this.#children.push(child);
-    return new BackgroundScript(child);
+    const script = new BackgroundScript(child);
+    this.#children.set(script, child);
+    return script;
   }
 }

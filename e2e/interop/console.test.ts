@@ -21,7 +21,7 @@ import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { zabctl } from '../support/zabctl.ts';
+import { zabctl, zabctlJson } from '../support/zabctl.ts';
 import { RawConnection } from './raw/connection.ts';
 import { withFlood } from './support/flood.ts';
 
@@ -57,12 +57,14 @@ describe('zabkeeper', () => {
   let ui: ConsoleUnderTest;
   let lockers: BackgroundScript[];
   let subscriber: BackgroundScript;
+  const secretFile = join(mkdtempSync(join(tmpdir(), 'zabkeeper-console-')), 'secret');
 
   before(async () => {
     // Without four-letter words, as in Kubernetes.
+    writeFileSync(secretFile, 'the secret of the ensemble');
     ensemble = await Ensemble.start({
       kind: 'zabkeeper',
-      settings: { ...archivedSettings, '4lw.commands.whitelist': 'srvr' },
+      settings: { ...archivedSettings, '4lw.commands.whitelist': 'srvr', 'sessionPassword.secretFile': secretFile },
     });
     const archive = join(ensemble.directory, 'archive');
     archiver = await Archiver.start(ensemble.members, archive);
@@ -87,6 +89,7 @@ describe('zabkeeper', () => {
   after(async () => {
     await Promise.all([ui.stop(), workload.stop(), archiver.stop()]);
     await ensemble.stop();
+    rmSync(dirname(secretFile), { recursive: true });
   });
 
   it('shows the members and the restorable range, and removes the token from the address', async () => {
@@ -142,10 +145,27 @@ describe('zabkeeper', () => {
         await ui.open('sessions');
         await ui.shows(new RegExp(`^${id} \\S+ slowed 1000 reads at once \\(limit 1000\\)`), ui.page.locator('tbody'));
         await ui.open(`sessions?id=${id}`);
-        await ui.shows(/Slowed for 1000 reads at once .*Held back \d/);
+        await ui.shows(/Slowed for 1000 reads at once .*Held back \d.*Most frequent requests .* exists \/ 100%/);
+        await ui.checkAppearance('greedy');
       }),
     );
     await Promise.all([greedy.drop(), other.drop()]);
+  });
+
+  it('shows tenants with their usage against their limits, and their sessions', async (t) => {
+    const access = ['--server', ensemble.connectString, '--auth', 'digest:super:secret', 'tenant', 'create'];
+    const { password } = await zabctlJson(...access, 'team', '--znodes', '2', '--connections', '5');
+    await zabctlJson(...access, 'team-b');
+    const client = new ZooKeeper(`${ensemble.connectString}/tenants/team`);
+    t.after(() => client.close());
+    client.addAuth('digest', `team:${String(password)}`);
+    await client.create('/full');
+    await ui.open('tenants');
+    await ui.shows(/at a limit \/tenants\/team 1 session Znodes 2 of 2 .*Connections 1 of 5 /, ui.card(/^team$/));
+    await ui.shows(/team-b \/tenants\/team-b 0 sessions Znodes 1 Bytes/);
+    await ui.checkAppearance('tenants');
+    await ui.page.getByRole('link', { name: '1 session' }).click();
+    await ui.shows(new RegExp(`Sessions of tenant team 1 session, .* 0x${client.sessionId.toString(16)} `));
   });
 
   it('marks a sick and a diverged member with the evidence, and does not read from the sick one', async (t) => {
@@ -325,7 +345,8 @@ describe('zabkeeper', () => {
     await leader.kill();
     await ui.shows(/Degraded .*2 of 3 members serve\. \S+ leads.*unreachable It does not answer.*leader unreachable/);
     await ui.checkAppearance('degraded');
-    await page.getByRole('link', { name: 'Tree' }).click();
+    await ui.shows(/The record of \S+ is out of date.*Events .*began an election/);
+    await page.getByRole('link', { name: 'Tree', exact: true }).click();
     await ui.shows(/shop/, ui.card('Children'));
     const second = await ensemble.leader();
     await second.kill();
@@ -400,7 +421,7 @@ describe('Apache ZooKeeper', () => {
       );
       t.after(() => ui.stop());
       await ui.open('');
-      await ui.shows(/standalone .*Apache ZooKeeper 3\.9.*does not report its data limit/);
+      await ui.shows(/standalone .*Apache ZooKeeper 3\.9.*does not report its data limit.*records no graphs/);
       await ui.open('recipes');
       await ui.shows(/first holds.*second waits/);
       await ui.card(LOCK).getByRole('link', { name: 'first' }).click();
@@ -413,6 +434,11 @@ describe('Apache ZooKeeper', () => {
       await ui.shows(/noAuth: \/secret.*--auth/);
       await ui.open('history?path=/shop');
       await ui.shows(/5 changes/);
+      await ui.page.getByRole('button', { name: '1 h' }).click();
+      await ui.page.waitForURL(/at=-1h/);
+      await ui.shows(/5 changes/);
+      await ui.open('tenants');
+      await ui.shows(/has no tenants/);
       assert.deepEqual(ui.problems, []);
     });
   }

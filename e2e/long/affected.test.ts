@@ -74,6 +74,7 @@ test('a change selects few parts where it can, and all where the table is silent
   ]);
   assert.deepEqual(affectedBy('src/cli/console/routes.ts'), [
     'package/install',
+    'interop/console-incidents',
     'interop/console',
     'e2e/bad-day',
     'e2e/console',
@@ -87,7 +88,7 @@ test('a change selects few parts where it can, and all where the table is silent
 test('a suite of the gate is not among the affected parts', () => {
   const long = longParts(['e2e/suites/bad-day.test.ts'], 1);
   const names = affectedParts(long, ['e2e/console/browser.ts']).map(({ name }) => name);
-  assert.deepEqual(names, ['interop/console', 'e2e/console']);
+  assert.deepEqual(names, ['interop/console-incidents', 'interop/console', 'e2e/console']);
 });
 
 test('committed, uncommitted, new and moved files count as changed, and later commits of the base do not', (t) => {

@@ -5,6 +5,8 @@ import type { DataFields, StatFields, TransactionFields, TransitionFields } from
 /** The answer of each route. Its parameters are in the query. */
 export interface Routes {
   readonly ensemble: EnsembleView;
+  readonly graphs: Graphs;
+  readonly events: EventList;
   readonly znode: ZnodeView;
   readonly children: ChildrenPage;
   readonly watchers: SessionList;
@@ -13,6 +15,8 @@ export interface Routes {
   readonly recipes: RecipeList;
   readonly sessions: SessionList;
   readonly session: SessionView;
+  readonly endedSessions: EndedSessionList;
+  readonly tenants: TenantList;
   readonly pastZnode: PastZnode;
   readonly changes: ChangeList;
   readonly diff: Diff;
@@ -101,6 +105,34 @@ export interface RoleChange {
   readonly to: MemberView['role'];
 }
 
+export type Figure = 'requestsPerSecond' | 'latencyMaxMs' | 'syncMaxMs' | 'clients' | 'dataBytes' | 'znodes';
+
+export interface Graphs {
+  /** The end of each interval. Empty if no member has a record. */
+  readonly timesMs: readonly number[];
+  /** Each figure has a value for each interval, or null. */
+  readonly members: readonly { readonly name: string; readonly figures: Readonly<Record<Figure, (number | null)[]>> }[];
+  /** For the intervals with events: the first warning, or else the first event. */
+  readonly marks: readonly { readonly index: number; readonly isWarning: boolean; readonly text: string }[];
+  readonly notes: readonly string[];
+}
+
+export interface EventRow {
+  readonly atMs: number;
+  /** The member that has recorded it. */
+  readonly member: string;
+  readonly isWarning: boolean;
+  readonly text: string;
+  readonly session: string | undefined;
+  /** How many events of the same kind came directly before it. */
+  readonly repeats: number;
+}
+
+export interface EventList extends Paged {
+  /** Newest first, without the sessions that their clients have closed. Undefined without a recorder, or a period of times. */
+  readonly events: readonly EventRow[] | undefined;
+}
+
 /** Which member has answered, and a zxid that it had reached before. */
 export interface Origin {
   readonly member: string;
@@ -184,6 +216,9 @@ export interface Session {
   readonly isConsole?: boolean | undefined;
   /** Only while its member slows it because it takes more than its share. */
   readonly slowed?: { readonly evidence: string; readonly waitedMs: number } | undefined;
+  /** Only for a busy client: its most frequent requests. */
+  readonly operations?:
+    readonly { readonly operation: string; readonly path?: string | undefined; readonly share: number }[] | undefined;
 }
 
 /** One page of a list that is filtered with `q`, and begins at `offset`. */
@@ -198,12 +233,54 @@ export interface SessionList extends Paged {
   readonly sessions: readonly Session[];
 }
 
-export interface SessionView {
+export interface EndedSession {
+  readonly id: string;
+  readonly atMs: number;
+  readonly zxid: string;
+  readonly isExpired: boolean;
+  /** Continues a sentence about the session. */
+  readonly explanation: string;
+  readonly address: string | undefined;
+  readonly users: readonly string[] | undefined;
+  /** The first ones. */
+  readonly ephemerals: readonly string[];
+  readonly ephemeralCount: number;
+  /** Where those were a place in the queue, or the registration. */
+  readonly recipes: readonly Pick<Recipe, 'kind' | 'path'>[];
+}
+
+export interface EndedSessionList extends Paged {
+  /** Newest first. */
+  readonly sessions: readonly EndedSession[];
+}
+
+export type SessionView = OpenSession | { readonly ended: EndedSession };
+
+export interface OpenSession {
   readonly session: Session;
   /** The first ones of each. Undefined if they are unknown. */
   readonly ephemerals: readonly string[] | undefined;
   readonly watchedPaths: readonly string[] | undefined;
   readonly notes: readonly string[];
+}
+
+export interface TenantUse {
+  /** Undefined if no member has reported it. */
+  readonly used: number | undefined;
+  readonly limit: number | undefined;
+}
+
+export interface Tenant {
+  readonly name: string;
+  readonly root: string;
+  readonly hasLogin: boolean;
+  readonly sessions: number;
+  /** A limit that counts on each member has the highest use of any member. */
+  readonly uses: Readonly<Record<'znodes' | 'bytes' | 'connections' | 'watches' | 'requestsPerSecond', TenantUse>>;
+}
+
+export interface TenantList extends Paged {
+  readonly tenants: readonly Tenant[];
 }
 
 export type RecipeKind = 'lock' | 'election' | 'service';

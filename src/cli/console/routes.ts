@@ -3,9 +3,13 @@ import type { Routes } from './api.ts';
 import type { Deployment } from './deployment.ts';
 import { Refusal } from './failures.ts';
 import type { Ensemble } from './reads/ensemble.ts';
+import { endedSessions, eventsIn } from './reads/events.ts';
+import { graphsOf } from './reads/graphs.ts';
 import { History, type PastQuery } from './reads/history.ts';
 import { Recipes } from './reads/recipes.ts';
+import { Records } from './reads/records.ts';
 import { Sessions } from './reads/sessions.ts';
+import { Tenants } from './reads/tenants.ts';
 import { TreeScan } from './reads/tree-scan.ts';
 import { Znodes } from './reads/znodes.ts';
 
@@ -18,11 +22,16 @@ export type Handler<T = unknown> = (query: URLSearchParams, signal: AbortSignal)
 export function createRoutes(deployment: Deployment, ensemble: Ensemble): { [R in keyof Routes]: Handler<Routes[R]> } {
   const znodes = new Znodes(ensemble);
   const walk = new TreeScan(ensemble);
-  const sessions = new Sessions(deployment, ensemble, walk);
+  const records = new Records(ensemble);
+  const sessions = new Sessions(deployment, ensemble, walk, records);
+  const tenants = new Tenants(ensemble, sessions);
   const recipes = new Recipes(ensemble, sessions);
   const history = new History(deployment);
   return {
     ensemble: () => ensemble.view(),
+    graphs: async (query) => graphsOf(await records.all.get(), 60_000 * (Number(query.get('minutes')) || 60)),
+    events: async (query) =>
+      eventsIn(await records.all.get(), [given(query, 'at'), given(query, 'until')], offsetIn(query)),
     async znode(query) {
       const znode = await znodes.znode(pathIn(query));
       const id = znode.stat.ephemeralOwner;
@@ -48,8 +57,13 @@ export function createRoutes(deployment: Deployment, ensemble: Ensemble): { [R i
       return { scan, ...index.sizes(pathIn(query), query.get('by') === 'znodes' ? 'znodes' : 'bytes') };
     },
     recipes: (query) => recipes.list(given(query, 'q') ?? '', given(query, 'path'), offsetIn(query)),
-    sessions: (query) => sessions.list(given(query, 'q') ?? '', offsetIn(query)),
+    sessions: (query) => sessions.list(given(query, 'q') ?? '', given(query, 'tenant'), offsetIn(query)),
     session: (query) => sessions.one(given(query, 'id') ?? ''),
+    async endedSessions(query) {
+      const isExpired = query.get('state') === 'expired';
+      return endedSessions(await records.all.get(), isExpired, given(query, 'q') ?? '', offsetIn(query));
+    },
+    tenants: (query) => tenants.list(given(query, 'q') ?? '', offsetIn(query)),
     pastZnode: (query, signal) => history.znode(pastIn(query, signal)),
     changes(query, signal) {
       const filters = { user: given(query, 'user'), operation: given(query, 'op'), showsEach: query.has('each') };

@@ -10,9 +10,17 @@ import { History } from './views/history.tsx';
 import { Recipes } from './views/recipes.tsx';
 import { Sessions } from './views/sessions.tsx';
 import { Search, Sizes } from './views/sizes.tsx';
+import { Tenants } from './views/tenants.tsx';
 import { Tree } from './views/tree.tsx';
 
-const TABS = { ensemble: 'Ensemble', tree: 'Tree', recipes: 'Recipes', sessions: 'Sessions', history: 'History' };
+const TABS = {
+  ensemble: 'Ensemble',
+  tree: 'Tree',
+  recipes: 'Recipes',
+  sessions: 'Sessions',
+  tenants: 'Tenants',
+  history: 'History',
+};
 
 const HEALTH: Record<EnsembleView['health'], readonly [Tone, label: string, sentence?: string]> = {
   serving: ['good', 'Serving'],
@@ -97,6 +105,8 @@ function View({ view, query, ensemble }: Location & { ensemble: EnsembleView | u
       return <Recipes query={query} />;
     case 'sessions':
       return <Sessions query={query} />;
+    case 'tenants':
+      return <Tenants query={query} />;
     case 'history':
       return ensemble && <History query={query} ensemble={ensemble} />;
     default:

@@ -1,10 +1,12 @@
 import type { ComponentProps, MouseEvent, ReactNode } from 'react';
 import type { Paged, Session } from '../api.ts';
-import { formatCount, formatTime, nameOf, visible } from './format.ts';
+import { formatCount, formatTime, nameOf, UNKNOWN, visible } from './format.ts';
 import { hrefOf, navigate, useLocation, type Query } from './location.ts';
 import type { Read } from './use-read.ts';
 
 // What several views are made of.
+
+const NEARLY_FULL = 0.9;
 
 type LinkProps = ComponentProps<'a'> & { readonly view: string; readonly query?: Query };
 
@@ -147,6 +149,37 @@ export function Facts({ facts }: { facts: Readonly<Record<string, ReactNode>> })
   );
 }
 
+/** How much of a limit is used. Without a limit, it has no bar. */
+export function Meter({
+  name,
+  used,
+  limit,
+  format,
+}: {
+  name: string;
+  used: number | undefined;
+  limit: number | undefined;
+  format: (amount: number | undefined) => string;
+}): ReactNode {
+  const share = (used ?? 0) / (limit ?? Infinity);
+  return (
+    <div>
+      <p className="line">
+        <span>{name}</span>
+        <span className="muted">
+          {format(used)}
+          {limit !== undefined && ` of ${format(limit)}`}
+        </span>
+      </p>
+      {limit !== undefined && (
+        <div className={share < NEARLY_FULL ? 'bar' : 'bar full'}>
+          <span style={{ width: `${100 * share}%` }} />
+        </div>
+      )}
+    </div>
+  );
+}
+
 /** Links that set one parameter of the URL. The first choice is the default. */
 export function Choice({
   name,
@@ -163,7 +196,12 @@ export function Choice({
   return (
     <nav className="choice" aria-label={label}>
       {Object.entries(choices).map(([value, text]) => (
-        <Link key={value} view={view} query={{ ...query, [name]: value }} aria-current={value === chosen}>
+        <Link
+          key={value}
+          view={view}
+          query={{ ...query, offset: undefined, [name]: value }}
+          aria-current={value === chosen}
+        >
           {text}
         </Link>
       ))}
@@ -171,21 +209,28 @@ export function Choice({
   );
 }
 
-export function Pager({ page: { total, offset, pageSize } }: { page: Paged }): ReactNode {
+/** @param name The parameter of the URL with the offset. */
+export function Pager({
+  page: { total, offset, pageSize },
+  name = 'offset',
+}: {
+  page: Paged;
+  name?: string;
+}): ReactNode {
   const { view, query } = useLocation();
   if (total <= pageSize) return null;
   return (
-    <nav className="pager" aria-label="Pages">
+    <nav className="pager" aria-label={name === 'offset' ? 'Pages' : `Pages of ${name}`}>
       <span className="muted">
         {formatCount(offset + 1)} to {formatCount(Math.min(total, offset + pageSize))} of {formatCount(total)}
       </span>
       {offset > 0 && (
-        <Link view={view} query={{ ...query, offset: Math.max(0, offset - pageSize) }}>
+        <Link view={view} query={{ ...query, [name]: Math.max(0, offset - pageSize) }}>
           Previous
         </Link>
       )}
       {offset + pageSize < total && (
-        <Link view={view} query={{ ...query, offset: offset + pageSize }}>
+        <Link view={view} query={{ ...query, [name]: offset + pageSize }}>
           Next
         </Link>
       )}
@@ -194,9 +239,10 @@ export function Pager({ page: { total, offset, pageSize } }: { page: Paged }): R
 }
 
 /** The key `/` focuses it. */
-export function SearchBox({ label, view }: { label: string; view: string }): ReactNode {
+export function SearchBox({ label, view, kept }: { label: string; view: string; kept?: Query }): ReactNode {
   const { query } = useLocation();
-  const search = (form: HTMLFormElement): void => navigate(hrefOf(view, { q: new FormData(form).get('q') as string }));
+  const search = (form: HTMLFormElement): void =>
+    navigate(hrefOf(view, { ...kept, q: new FormData(form).get('q') as string }));
   return (
     <form
       role="search"
@@ -232,6 +278,11 @@ export function Breadcrumbs({ path, view, query }: { path: string; view: string;
       ))}
     </nav>
   );
+}
+
+export function Identity({ users }: Pick<Session, 'users'>): ReactNode {
+  if (users === undefined) return UNKNOWN;
+  return users.length === 0 ? <span className="muted">anonymous</span> : <Text>{users.join(', ')}</Text>;
 }
 
 export function podOf({ pod }: Session): string | undefined {

@@ -100,7 +100,8 @@ export class History {
         },
       );
       const { rows, olderUntil } = folded.finish();
-      if (sinceMs < beginMs && since) notes.push(`This source knows nothing before ${ranges[0]?.fromTime}.`);
+      if (sinceMs < beginMs && timeOf(since) !== undefined)
+        notes.push(`This source knows nothing before ${ranges[0]?.fromTime}.`);
       if (rows.some((row) => mayBeCut(row, sinceMs))) {
         notes.push('A run of deletes may have begun before this period. Choose an earlier start before you undo it.');
       }

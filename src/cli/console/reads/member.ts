@@ -4,6 +4,7 @@ import type { ZooKeeper } from '../../../client/zookeeper.ts';
 import { SESSIONS, SUBTREE } from '../../../common/admin-api.ts';
 import type { AdminStatus, CommandResponse, ConnectedSession } from '../../../common/admin-api.ts';
 import type { DumpResponse, SessionsResponse, SubtreeResponse } from '../../../common/admin-api.ts';
+import { RECORDER, RECORDER_PARAMETERS, type RecorderResponse } from '../../../common/recorder.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
 import { explainSickness } from '../../../common/sickness.ts';
 import { describeHashes } from '../../../common/tree-comparison.ts';
@@ -66,7 +67,7 @@ export class Member {
   }
 
   /** A client of this member alone, so that the page can name the member that has answered. */
-  async client(): Promise<Pick<ZooKeeper, 'exists' | 'get' | 'getAcl' | 'children'>> {
+  async client(): Promise<ZooKeeper> {
     const { address, tls, socketPath } = await this.#endpoints.client();
     if (this.#zk?.state === 'connected' || this.#zk?.state === 'disconnected') return this.#zk;
     this.#zk = openClient({ server: address, auth: this.#auth, timeoutMs: STATUS_TIMEOUT_MS, tls }, socketPath).zk;
@@ -112,6 +113,11 @@ export class Member {
     return this.#command(SUBTREE, query);
   }
 
+  /** Undefined if the member has no recorder, or does not offer it to this console. */
+  record(sinceMs: number): Promise<RecorderResponse | undefined> {
+    return this.#command(RECORDER, { [RECORDER_PARAMETERS.sinceMs]: sinceMs.toFixed(0) });
+  }
+
   async #command<T extends CommandResponse>(name: string, query: Record<string, string>): Promise<T | undefined> {
     const mayTry = ADMIN_SCHEMES.test(this.#auth ?? '') && performance.now() - this.#adminRejectedAtMs > ADMIN_RETRY_MS;
     if (!mayTry) return undefined;
@@ -123,8 +129,8 @@ export class Member {
       return answer as T | undefined;
     } catch (error) {
       if (!(error instanceof AdminRejection)) throw new Outage(`${this.name} did not answer: ${reasonOf(error)}`);
-      // 431 is about this request only: its path is too long for a URL.
-      if (error.statusCode !== 431) this.#adminRejectedAtMs = performance.now();
+      // These are about this request only: an earlier release lacks the command, or the path is too long for a URL.
+      if (error.statusCode !== 404 && error.statusCode !== 431) this.#adminRejectedAtMs = performance.now();
       return undefined;
     }
   }

@@ -5,8 +5,10 @@ import { Cached, CachedByKey } from '../cache.ts';
 import type { Deployment } from '../deployment.ts';
 import { Outage, reasonOf, Refusal } from '../failures.ts';
 import { isServing, type Ensemble } from './ensemble.ts';
+import { endOfSession } from './events.ts';
 import { keepMsOfPaths, type Member, type PathsBySession } from './member.ts';
 import { includesText, pageAt } from './paging.ts';
+import type { Records } from './records.ts';
 import type { TreeScan } from './tree-scan.ts';
 
 const PAGE_SIZE = 100;
@@ -38,28 +40,45 @@ export class Sessions {
   readonly #deployment: Deployment;
   readonly #ensemble: Ensemble;
   readonly #scan: TreeScan;
+  readonly #records: Records;
   #samples = new Map<string, Sample>();
 
-  constructor(deployment: Deployment, ensemble: Ensemble, scan: TreeScan) {
+  constructor(deployment: Deployment, ensemble: Ensemble, scan: TreeScan, records: Records) {
+    this.#records = records;
     this.#deployment = deployment;
     this.#ensemble = ensemble;
     this.#scan = scan;
   }
 
-  async list(text: string, offset: number): Promise<SessionList> {
+  async list(text: string, tenant: string | undefined, offset: number): Promise<SessionList> {
     const { sessions: all, notes, columnNotes } = await this.inventory.get();
     const matches = ({ id, address, member, pod, users = [] }: Session): boolean =>
       includesText([id, address, member, pod && `${pod.namespace}/${pod.name}`, ...users], text);
-    const [sessions, page] = pageAt(all.values().filter(matches).toArray(), offset, PAGE_SIZE);
+    const [sessions, page] = pageAt(
+      all
+        .values()
+        .filter((each) => tenant === undefined || isOfTenant(each, tenant))
+        .filter(matches)
+        .toArray(),
+      offset,
+      PAGE_SIZE,
+    );
     return { ...page, sessions, notes: [...notes, ...columnNotes] };
   }
 
   async one(id: string): Promise<SessionView> {
+    const record = await this.#records.all.get();
+    const ended = endOfSession(record, id);
+    if (ended !== undefined) return { ended };
     const { sessions, ephemerals, notes, columnNotes } = await this.inventory.get();
     const session = sessions.get(id);
     if (session === undefined) {
       throw new Refusal(
-        [`Session ${id} has no connection and no ephemeral znode. It may have ended.`, ...notes].join(' '),
+        [
+          `Session ${id} has no connection and no ephemeral znode. It may have ended, but no member has a record of that.`,
+          ...notes,
+          ...record.notes,
+        ].join(' '),
       );
     }
     const watchedPaths = await this.#watchedPaths.get(`${id} ${session.member}`, async () => {
@@ -93,25 +112,28 @@ export class Sessions {
     const { ephemerals } = owned;
     const samples = new Map<string, Sample>();
     const connected = answers.flatMap(({ member, answer, atMs }) =>
-      answer.map(({ id, address, port, users, received, connectedAtMs, timeoutMs, watches, greed }): Session => {
-        const sample = { atMs, received, connectedAtMs };
-        samples.set(id, sample);
-        const host = address.replace(/^::ffff:(?=\d+\.)/, '');
-        return {
-          id,
-          users,
-          connectedAtMs,
-          timeoutMs,
-          watches,
-          member: member.name,
-          address: host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
-          pod: pods.get(host),
-          requestsPerSecond: rateOf(sample, this.#samples.get(id)),
-          ephemerals: ephemerals.get(id)?.length ?? 0,
-          isConsole: id === member.sessionId,
-          slowed: greed && { evidence: describeGreed(greed), waitedMs: greed.waitedMs },
-        };
-      }),
+      answer.map(
+        ({ id, address, port, users, received, connectedAtMs, timeoutMs, watches, greed, operations }): Session => {
+          const sample = { atMs, received, connectedAtMs };
+          samples.set(id, sample);
+          const host = address.replace(/^::ffff:(?=\d+\.)/, '');
+          return {
+            id,
+            users,
+            connectedAtMs,
+            timeoutMs,
+            watches,
+            operations,
+            member: member.name,
+            address: host.includes(':') ? `[${host}]:${port}` : `${host}:${port}`,
+            pod: pods.get(host),
+            requestsPerSecond: rateOf(sample, this.#samples.get(id)),
+            ephemerals: ephemerals.get(id)?.length ?? 0,
+            isConsole: id === member.sessionId,
+            slowed: greed && { evidence: describeGreed(greed), waitedMs: greed.waitedMs },
+          };
+        },
+      ),
     );
     this.#samples = samples;
     connected.sort(
@@ -169,6 +191,11 @@ export class Sessions {
     );
     return { answers: answers.sort((a, b) => a.member.name.localeCompare(b.member.name)), notes };
   }
+}
+
+/** Each login of a tenant has this identity, whatever its scheme. */
+export function isOfTenant({ users }: Session, name: string): boolean {
+  return users?.includes(`sasl:${name}`) === true;
 }
 
 function extraMsOf({ sessions, ephemerals }: Pick<Inventory, 'sessions' | 'ephemerals'>): number {

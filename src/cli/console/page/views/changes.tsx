@@ -46,7 +46,7 @@ function describeSeries({ type, time, series }: Change): { path: string; text: s
   if (series === undefined) return undefined;
   const { root, includesRoot, count, firstTime } = series;
   const within = `in ${formatDuration(Math.max(1000, Date.parse(time) - Date.parse(firstTime)))}`;
-  if (!includesRoot) return { path: root, text: `${formatCount(count)} znodes below it, ${within}` };
+  if (!includesRoot) return { path: `${root === '/' ? '' : root}/…`, text: `${formatCount(count)} znodes ${within}` };
   const text =
     type === 'delete' ? `and ${plural(count - 1, 'znode')} below it` : `${formatCount(count)} times ${within}`;
   return { path: root, text };

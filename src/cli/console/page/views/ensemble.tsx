@@ -1,9 +1,8 @@
 import type { ReactNode } from 'react';
 import type { EnsembleView, MemberView, Usage } from '../../api.ts';
 import { formatBytes, formatCount, formatDuration, formatTime, UNKNOWN } from '../format.ts';
-import { Badge, Card, Empty, Facts, Heading, Link, Notes, Table, Text, type Tone } from '../parts.tsx';
-
-const NEARLY_FULL = 0.9;
+import { Badge, Card, Empty, Facts, Heading, Link, Meter, Notes, Table, Text, type Tone } from '../parts.tsx';
+import { Graphs } from './graphs.tsx';
 
 const ROLE_TONES: Record<MemberView['role'], Tone> = {
   leader: 'accent',
@@ -32,6 +31,7 @@ export function Ensemble({ ensemble }: { ensemble: EnsembleView }): ReactNode {
         ))}
       </div>
       <Notes notes={notes} />
+      <Graphs />
       {conditions && (
         <Card title="Conditions">
           <Table label="Conditions" columns={['Condition', 'Status', 'Reason', 'Message']}>
@@ -51,10 +51,8 @@ export function Ensemble({ ensemble }: { ensemble: EnsembleView }): ReactNode {
         </Card>
       )}
       <div className="grid tables">
-        <Card title="Role changes">
-          {roleChanges.length === 0 ? (
-            <Empty>None since this console started.</Empty>
-          ) : (
+        {roleChanges.length > 0 && (
+          <Card title="Role changes">
             <Table label="Role changes" columns={['Seen at', 'Member', 'Was', 'Became']}>
               {roleChanges.map(({ atMs, member, from, to }) => (
                 <tr key={`${atMs} ${member} ${to}`}>
@@ -67,8 +65,8 @@ export function Ensemble({ ensemble }: { ensemble: EnsembleView }): ReactNode {
                 </tr>
               ))}
             </Table>
-          )}
-        </Card>
+          </Card>
+        )}
         <Card title="Restorable" aside={ranges.length > 0 && <Link view="history">History</Link>}>
           {ranges.length === 0 ? (
             <Empty>This console knows no archive with a restorable range.</Empty>
@@ -158,9 +156,9 @@ function Member({ member }: { member: MemberView }): ReactNode {
               Zxid: <span className="mono">{zxid}</span>,
             }}
           />
-          <Meter name="Data" usage={data} />
-          <Meter name="Memory" usage={memory} />
-          <Meter name="Disk" usage={disk} />
+          <Bytes name="Data" usage={data} />
+          <Bytes name="Memory" usage={memory} />
+          <Bytes name="Disk" usage={disk} />
           {certificates.map(({ store, notAfter }) => (
             <p key={store} className="line">
               <span>Certificate, {store}</span>
@@ -185,24 +183,6 @@ function Member({ member }: { member: MemberView }): ReactNode {
   );
 }
 
-function Meter({ name, usage }: { name: string; usage: Usage | undefined }): ReactNode {
-  if (usage === undefined) return null;
-  const { bytes, bytesMax } = usage;
-  const share = bytes / (bytesMax ?? Infinity);
-  return (
-    <div>
-      <p className="line">
-        <span>{name}</span>
-        <span className="muted">
-          {formatBytes(bytes)}
-          {bytesMax !== undefined && ` of ${formatBytes(bytesMax)}`}
-        </span>
-      </p>
-      {bytesMax !== undefined && (
-        <div className={share < NEARLY_FULL ? 'bar' : 'bar full'}>
-          <span style={{ width: `${100 * share}%` }} />
-        </div>
-      )}
-    </div>
-  );
+function Bytes({ name, usage }: { name: string; usage: Usage | undefined }): ReactNode {
+  return usage && <Meter name={name} used={usage.bytes} limit={usage.bytesMax} format={formatBytes} />;
 }

@@ -7,6 +7,7 @@ import { Breadcrumbs, Card, Choice, Empty, Heading, Loaded, Notes, PathLink } fr
 import { useRead } from '../use-read.ts';
 import { Changes, type Past } from './changes.tsx';
 import { Entry } from './difference.tsx';
+import { Events } from './events.tsx';
 import { HistoryForm } from './history-form.tsx';
 import { ChildList, StatCard } from './tree.tsx';
 
@@ -24,7 +25,8 @@ export function History({ query, ensemble }: Pick<Location, 'query'> & { ensembl
     return (
       <>
         <Heading title="History" />
-        <Empty>There is no such source of history. {remedy}</Empty>
+        <Events at={query['at']} until={query['until']} />
+        <Empty>There is no such source of history for znodes. {remedy}</Empty>
       </>
     );
   }
@@ -53,6 +55,7 @@ export function History({ query, ensemble }: Pick<Location, 'query'> & { ensembl
         <Choice name="show" label="What to show" choices={choices} chosen={show} />
       </div>
       {show === 'changes' && <Changes key={round} past={past} filters={{ user, op, each, offset }} />}
+      {show === 'changes' && <Events at={at} until={until} />}
       {show === 'tree' && <PastTree key={round} past={past} />}
       {show === 'diff' && <Comparison key={round} past={past} />}
     </>

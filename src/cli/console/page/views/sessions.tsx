@@ -1,13 +1,15 @@
 import type { ReactNode } from 'react';
-import type { Session } from '../../api.ts';
-import { formatAge, formatCount, formatDuration, plural, UNKNOWN } from '../format.ts';
-import type { Location } from '../location.ts';
+import type { OpenSession, Session } from '../../api.ts';
+import { formatAge, formatCount, formatDuration, plural, UNKNOWN, visible } from '../format.ts';
+import type { Location, Query } from '../location.ts';
 import {
   Badge,
   Card,
+  Choice,
   Empty,
   Facts,
   Heading,
+  Identity,
   Link,
   Loaded,
   Notes,
@@ -19,36 +21,52 @@ import {
   Text,
 } from '../parts.tsx';
 import { useRead } from '../use-read.ts';
+import { EndedSessions, SessionEnd } from './ended-sessions.tsx';
 
-export function Sessions({ query: { id, q, offset } }: Pick<Location, 'query'>): ReactNode {
-  return id === undefined ? <SessionTable q={q} offset={offset} /> : <OneSession id={id} />;
+const STATES = { open: 'Open', expired: 'Expired', closed: 'Closed' };
+
+export function Sessions({ query: { id, q, offset, tenant, state } }: Pick<Location, 'query'>): ReactNode {
+  if (id !== undefined) return <OneSession id={id} />;
+  if (state !== 'expired' && state !== 'closed') return <SessionTable query={{ q, offset, tenant }} />;
+  return (
+    <>
+      <Heading title="Sessions" about="When and why sessions have ended, as the members have recorded it.">
+        <Filters state={state} label="Filter by address, user or path" />
+      </Heading>
+      <EndedSessions query={{ q, offset, state }} />
+    </>
+  );
 }
 
-function identityOf({ users }: Session): ReactNode {
-  return users === undefined ? (
-    UNKNOWN
-  ) : users.length === 0 ? (
-    <span className="muted">anonymous</span>
-  ) : (
-    <Text>{users.join(', ')}</Text>
+function Filters({ state, tenant, label }: { state: string; tenant?: Query[string]; label: string }): ReactNode {
+  return (
+    <div className="toolbar">
+      {tenant === undefined && <Choice name="state" label="State" choices={STATES} chosen={state} />}
+      <SearchBox view="sessions" label={label} kept={{ state, tenant }} />
+    </div>
   );
+}
+
+function formatShare(share: number): string {
+  return `${Math.round(100 * share)}%`;
 }
 
 function formatRate({ requestsPerSecond: rate }: Session): string {
   return rate !== undefined && rate < 10 ? rate.toFixed(1) : formatCount(rate && Math.round(rate));
 }
 
-function SessionTable({ q, offset }: { q: string | undefined; offset: string | undefined }): ReactNode {
-  const read = useRead('sessions', { q, offset }, 3000);
+function SessionTable({ query }: { query: Query }): ReactNode {
+  const read = useRead('sessions', query, 3000);
+  const { tenant } = query;
   return (
     <>
       <Heading
-        title="Sessions"
+        title={tenant === undefined ? 'Sessions' : `Sessions of tenant ${visible(String(tenant))}`}
         about={
           read.value ? `${plural(read.value.total, 'session')}, busiest first. Pings count as requests.` : '\u00a0'
         }
       >
-        <SearchBox view="sessions" label="Filter by pod, address or user" />
+        <Filters state="open" tenant={tenant} label="Filter by pod, address or user" />
       </Heading>
       <Loaded read={read}>
         {(list) => {
@@ -77,8 +95,18 @@ function SessionTable({ q, offset }: { q: string | undefined; offset: string | u
                             <Badge tone="warn">slowed</Badge> <span className="muted">{session.slowed.evidence}</span>
                           </>
                         )}
+                        {session.operations?.slice(0, 1).map(({ operation, path = '', share }) => (
+                          <div key={operation} className="muted operation">
+                            {formatShare(share)} {operation}{' '}
+                            <span className="mono">
+                              <Text>{path}</Text>
+                            </span>
+                          </div>
+                        ))}
                       </td>
-                      <td>{identityOf(session)}</td>
+                      <td>
+                        <Identity users={session.users} />
+                      </td>
                       <td className="muted">{session.member ?? UNKNOWN}</td>
                       <td className="number" data-unit="ephemeral">
                         {formatCount(session.ephemerals)}
@@ -119,40 +147,61 @@ function OneSession({ id }: { id: string }): ReactNode {
           </span>
         }
       >
-        <Link className="button" view="recipes" query={{ q: id }}>
-          Its locks and elections
-        </Link>
+        {read.value && 'session' in read.value && (
+          <Link className="button" view="recipes" query={{ q: id }}>
+            Its locks and elections
+          </Link>
+        )}
       </Heading>
       <Loaded read={read}>
-        {({ session, ephemerals, watchedPaths, notes }) => (
-          <>
-            <Notes notes={notes} />
-            <Card title="Client">
-              <div className="body">
-                <Facts
-                  facts={{
-                    Pod: podOf(session) ?? UNKNOWN,
-                    Address: session.address ?? 'no known connection',
-                    Identity: identityOf(session),
-                    Member: session.member ?? UNKNOWN,
-                    'Connected for': formatAge(session.connectedAtMs),
-                    Timeout: formatDuration(session.timeoutMs),
-                    'Requests/s': formatRate(session),
-                    ...(session.slowed && {
-                      'Slowed for': session.slowed.evidence,
-                      'Held back': formatDuration(session.slowed.waitedMs),
-                    }),
-                  }}
-                />
-              </div>
-            </Card>
-            <div className="grid">
-              <Paths title="Ephemeral znodes" paths={ephemerals} total={session.ephemerals} />
-              <Paths title="Watches" paths={watchedPaths} total={session.watches} />
-            </div>
-          </>
-        )}
+        {(view) => ('ended' in view ? <SessionEnd ended={view.ended} /> : <Details {...view} />)}
       </Loaded>
+    </>
+  );
+}
+
+function Details({ session, ephemerals, watchedPaths, notes }: OpenSession): ReactNode {
+  return (
+    <>
+      <Notes notes={notes} />
+      <Card title="Client">
+        <div className="body">
+          <Facts
+            facts={{
+              Pod: podOf(session) ?? UNKNOWN,
+              Address: session.address ?? 'no known connection',
+              Identity: <Identity users={session.users} />,
+              Member: session.member ?? UNKNOWN,
+              'Connected for': formatAge(session.connectedAtMs),
+              Timeout: formatDuration(session.timeoutMs),
+              'Requests/s': formatRate(session),
+              ...(session.slowed && {
+                'Slowed for': session.slowed.evidence,
+                'Held back': formatDuration(session.slowed.waitedMs),
+              }),
+            }}
+          />
+        </div>
+      </Card>
+      {session.operations && (
+        <Card title="Most frequent requests" aside={<span className="muted">sampled in the last minute</span>}>
+          <Table label="Most frequent requests" columns={['Operation', 'Path', '#Share']}>
+            {session.operations.map(({ operation, path, share }) => (
+              <tr key={`${operation} ${path}`}>
+                <td>{operation}</td>
+                <td className="wide mono">
+                  <Text>{path ?? UNKNOWN}</Text>
+                </td>
+                <td className="number">{formatShare(share)}</td>
+              </tr>
+            ))}
+          </Table>
+        </Card>
+      )}
+      <div className="grid">
+        <Paths title="Ephemeral znodes" paths={ephemerals} total={session.ephemerals} />
+        <Paths title="Watches" paths={watchedPaths} total={session.watches} />
+      </div>
     </>
   );
 }
