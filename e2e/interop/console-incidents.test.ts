@@ -211,7 +211,7 @@ describe('incidents before the start of the console', { skip: await mountError()
     await ui.open('history?path=/shop/heartbeat');
     await page.getByRole('button', { name: '15 min' }).click();
     await ui.shows(/61 changes .*knows nothing before .* 1 to 50 of 61/);
-    await page.getByRole('link', { name: 'Next' }).click();
+    await ui.card('61 changes').getByRole('link', { name: 'Next' }).click();
     await ui.shows(/create \/shop\/heartbeat .* 51 to 61 of 61/);
     await page.getByLabel('Operation').selectOption('setData');
     await show();

@@ -23,6 +23,7 @@ import {
 import { useRead } from '../use-read.ts';
 import { EndedSessions, SessionEnd } from './ended-sessions.tsx';
 
+const BUSY_REQUESTS_PER_SECOND = 10;
 const STATES = { open: 'Open', expired: 'Expired', closed: 'Closed' };
 
 export function Sessions({ query: { id, q, offset, tenant, state } }: Pick<Location, 'query'>): ReactNode {
@@ -45,6 +46,15 @@ function Filters({ state, tenant, label }: { state: string; tenant?: Query[strin
       <SearchBox view="sessions" label={label} kept={{ state, tenant }} />
     </div>
   );
+}
+
+/** The members sample requests, so the shares of a quiet client would rest on one or two. */
+function busyOperations({
+  operations = [],
+  requestsPerSecond = 0,
+  slowed,
+}: Session): NonNullable<Session['operations']> {
+  return requestsPerSecond >= BUSY_REQUESTS_PER_SECOND || slowed !== undefined ? operations : [];
 }
 
 function formatShare(share: number): string {
@@ -95,14 +105,16 @@ function SessionTable({ query }: { query: Query }): ReactNode {
                             <Badge tone="warn">slowed</Badge> <span className="muted">{session.slowed.evidence}</span>
                           </>
                         )}
-                        {session.operations?.slice(0, 1).map(({ operation, path = '', share }) => (
-                          <div key={operation} className="muted operation">
-                            {formatShare(share)} {operation}{' '}
-                            <span className="mono">
-                              <Text>{path}</Text>
-                            </span>
-                          </div>
-                        ))}
+                        {busyOperations(session)
+                          .slice(0, 1)
+                          .map(({ operation, path = '', share }) => (
+                            <div key={operation} className="muted operation">
+                              {formatShare(share)} {operation}{' '}
+                              <span className="mono">
+                                <Text>{path}</Text>
+                              </span>
+                            </div>
+                          ))}
                       </td>
                       <td>
                         <Identity users={session.users} />
@@ -183,10 +195,10 @@ function Details({ session, ephemerals, watchedPaths, notes }: OpenSession): Rea
           />
         </div>
       </Card>
-      {session.operations && (
+      {busyOperations(session).length > 0 && (
         <Card title="Most frequent requests" aside={<span className="muted">sampled in the last minute</span>}>
           <Table label="Most frequent requests" columns={['Operation', 'Path', '#Share']}>
-            {session.operations.map(({ operation, path, share }) => (
+            {busyOperations(session).map(({ operation, path, share }) => (
               <tr key={`${operation} ${path}`}>
                 <td>{operation}</td>
                 <td className="wide mono">

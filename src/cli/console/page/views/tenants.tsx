@@ -33,7 +33,9 @@ export function Tenants({ query: { q, offset } }: Pick<Location, 'query'>): Reac
 }
 
 function TenantCard({ tenant: { name, root, hasLogin, sessions, uses } }: { tenant: Tenant }): ReactNode {
-  const isAtLimit = Object.values(uses).some(({ used = 0, limit = Infinity }) => used >= limit);
+  // The rate includes pings, which its limit does not count.
+  const { requestsPerSecond: _, ...exact } = uses;
+  const isAtLimit = Object.values(exact).some(({ used = 0, limit = Infinity }) => used >= limit);
   return (
     <Card title={name} aside={hasLogin ? isAtLimit && <Badge tone="bad">at a limit</Badge> : <Badge>no login</Badge>}>
       <div className="body">
