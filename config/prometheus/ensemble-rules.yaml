@@ -117,6 +117,15 @@ spec:
             summary: "{{ $labels.namespace }}/{{ $labels.cluster }} rejects writes, because its znodes have reached their limit."
             description: Reads and deletes still work. Delete znodes, or raise the memory in spec.resources.
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperdatasizelimitreached
+        - alert: ZabkeeperChildListLarge
+          expr: max by (namespace, cluster) (zabkeeper_child_list_max_bytes{job="zabkeeper"} / zabkeeper_child_list_limit_bytes{job="zabkeeper"}) > 0.8
+          for: 5m
+          labels:
+            severity: warning
+          annotations:
+            summary: "A list of children in {{ $labels.namespace }}/{{ $labels.cluster }} takes {{ $value | humanizePercentage }} of jute.maxbuffer."
+            description: A client loses its connection whenever it reads a list above its own jute.maxbuffer. Find the znode with zabctl status, and delete children.
+            runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperchildlistlarge
         - alert: ZabkeeperDiskSpaceLow
           expr: zabkeeper_data_dir_free_bytes{job="zabkeeper"} / zabkeeper_data_dir_volume_bytes{job="zabkeeper"} < 0.15
           for: 5m

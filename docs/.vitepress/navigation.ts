@@ -77,7 +77,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'guide/kubectl-plugin',
     'guide/member-authentication',
   ),
-  group('Solve problems', 'guide/troubleshoot', 'guide/disaster-recovery'),
+  group('Solve problems', 'guide/incidents', 'guide/troubleshoot', 'guide/disaster-recovery'),
   group(
     'Understand',
     'explain/architecture',

@@ -99,7 +99,7 @@ describe(`misbehaving clients do not affect other clients (${subject})`, () => {
       frameOf((w) => w.int(0).long(0n).int(30_000).long(0n).int(0x7fff_ffff)),
       frameOf((w) => w.int(0).long(0n).int(30_000).long(0n).int(-5).bool(false).long(1n)),
       lengthOnly(-1),
-      Buffer.from('GET / HTTP/1.1\r\nHost: localhost\r\n\r\n'),
+      Buffer.from('POST / HTTP/1.1\r\nHost: localhost\r\n\r\n'),
       Buffer.from([0x16, 0x03, 0x01, 0x02, 0x00, 0x01, 0x00, 0x01, 0xfc, 0x03, 0x03]), // a TLS ClientHello
     ];
     await withBackgroundClients(ports, async () => {

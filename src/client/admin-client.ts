@@ -25,6 +25,7 @@ import type { ChangeAnswer, ChangeRequest } from '../common/change-stream.ts';
 import { CodedError } from '../common/errors.ts';
 import { RECORDER, RECORDER_PARAMETERS, type RecorderQuery, type RecorderResponse } from '../common/recorder.ts';
 import { formatZxid, type Zxid } from '../common/zxid.ts';
+import { requestAtMember } from './admin-port.ts';
 import { adminRequest, readJson, readText } from './admin-request.ts';
 import { changesQuery, readChangeAnswer } from './change-answer.ts';
 import type { ClientTls } from './tls.ts';
@@ -80,7 +81,7 @@ export class AdminClient {
   readonly #address: string;
   readonly #options: AdminClientOptions;
 
-  /** @param address `host:port` */
+  /** @param address `host:port` of the admin port. For requests that only read, that of a client port will do. */
   constructor(address: string, options: AdminClientOptions = {}) {
     this.#address = address;
     this.#options = options;
@@ -187,7 +188,8 @@ export class AdminClient {
     const { tls, socketPath, auth, signal } = this.#options;
     // ZooKeeper's admin server expects `scheme credentials`, with a blank.
     const login = auth === undefined ? {} : { authorization: auth.replace(':', ' ') };
-    return adminRequest(this.#address, path, { tls, socketPath, method, headers: { ...headers, ...login }, signal });
+    const send = socketPath === undefined ? requestAtMember : adminRequest;
+    return send(this.#address, path, { tls, socketPath, method, headers: { ...headers, ...login }, signal });
   }
 }
 

@@ -106,6 +106,7 @@ export class ZooKeeper {
   readonly chroot: string;
   /** One for each watcher of the caller, so that a repeated watch fires once. */
   readonly #relativeWatchers = new WeakMap<Watcher, Watcher>();
+  readonly #stateListeners = new Set<(state: SessionState) => void>();
 
   /**
    * @param connectString `host:port,host:port/chroot`
@@ -113,13 +114,23 @@ export class ZooKeeper {
    */
   constructor(connectString: string, options: ZooKeeperOptions = {}) {
     const { servers, chroot } = parseConnectString(connectString);
-    const { sessionTimeoutMs = 10_000, requestTimeoutMs = 30_000, onState = () => undefined } = options;
+    const { sessionTimeoutMs = 10_000, requestTimeoutMs = 30_000 } = options;
+    const onState = (state: SessionState): void => {
+      options.onState?.(state);
+      for (const listener of this.#stateListeners) listener(state);
+    };
     this.chroot = chroot;
     this.#session = new Session({ ...options, servers, sessionTimeoutMs, requestTimeoutMs, tls: options.tls, onState });
   }
 
   get state(): SessionState {
     return this.#session.state;
+  }
+
+  /** Like the option `onState`, for a part of the session's life. @returns a function that ends the calls. */
+  onState(listener: (state: SessionState) => void): () => void {
+    this.#stateListeners.add(listener);
+    return () => void this.#stateListeners.delete(listener);
   }
 
   /** 0 until the first connection is established. */

@@ -10,6 +10,9 @@ import type { Divergence, TreeComparison } from './tree-comparison.ts';
 /** `commands` is the default of `admin.commandURL`. */
 export const ADMIN_PATHS = { live: '/livez', ready: '/readyz', status: '/status', commands: '/commands' } as const;
 
+/** How a client port answers a GET request: with the number of the admin port, whose `/livez` has the same value in `instanceHeader`. */
+export const MISDIRECTED = { status: 421, portHeader: 'admin_port', instanceHeader: 'instance' } as const;
+
 /** The commands that our own programs send. */
 export const TRANSFER_LEADERSHIP = 'transfer_leadership';
 export const DISCONNECT_CLIENTS = 'disconnect_clients';

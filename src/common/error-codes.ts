@@ -220,7 +220,12 @@ export const ERROR_CODES = {
     meaning:
       'No member returns committed transactions. `zabctl changes` and the archiver keep trying if that can help.',
     remedy:
-      'Check that the ensemble has a quorum, that `--server` names the admin ports of its members, and that `--auth` is the super user.',
+      'Check that the ensemble has a quorum, that `--server` names its members, and that `--auth` is the super user.',
+  },
+  ZK_MEMBERS_UNAVAILABLE: {
+    meaning: 'No member has answered a command of `zabctl` at its admin port. The message has the reason for each one.',
+    remedy:
+      'Check that `--server` names members that run, that this machine can reach their admin ports, and that `--auth` is the super user.',
   },
   ZK_CURSOR_TOO_OLD: {
     meaning:

@@ -30,8 +30,21 @@ export interface RecorderResponse extends CommandResponse {
   readonly samples: readonly Sample[];
   /** Oldest first. */
   readonly events: readonly RecordedEvent[];
-  /** Why the member cannot read or write its files at the moment. It still records in memory. */
+  /** Why the member cannot write its files at the moment. It still records in memory. */
   readonly fileError?: string | undefined;
+  /** The lists that now take more than half of `jute.maxbuffer`, the longest first. At most ten. */
+  readonly largeChildLists?: readonly LargeChildList[] | undefined;
+}
+
+/** A client whose `jute.maxbuffer` is below the length of a list loses its connection whenever it reads that list. */
+export interface LargeChildList {
+  /** That of the parent. */
+  readonly path: string;
+  readonly children: number;
+  /** The length of their names in a reply. */
+  readonly bytes: number;
+  /** The `jute.maxbuffer` of the member. A server cannot know that of a client, which usually is the same. */
+  readonly bytesMax: number;
 }
 
 /** The key figures of one member, in the interval that ends at `atMs`. */

@@ -54,6 +54,8 @@ function member(name: SeriesName, { leading, zxid }: { readonly leading: number;
     [name('zabkeeper_data_size_bytes')]: always(1e6),
     [name('zabkeeper_data_size_limit_bytes')]: always(1e8),
     [name('zabkeeper_data_size_rejections_total')]: always(0),
+    [name('zabkeeper_child_list_max_bytes')]: always(5e5),
+    [name('zabkeeper_child_list_limit_bytes')]: always(1_048_575),
     [name('zabkeeper_last_divergence_timestamp_seconds')]: always(0),
     [name('zabkeeper_trees_undecided')]: always(0),
     [name('zabkeeper_data_dir_free_bytes')]: always(8e9),
@@ -173,6 +175,11 @@ export const cases: readonly Case[] = [
       [first('zabkeeper_data_size_rejections_total')]: growing(10),
     },
     alerts: ['ZabkeeperDataSizeHigh', 'ZabkeeperDataSizeLimitReached'],
+  },
+  {
+    when: 'a list of children approaches jute.maxbuffer',
+    series: { [first('zabkeeper_child_list_max_bytes')]: always(9e5) },
+    alerts: ['ZabkeeperChildListLarge'],
   },
   {
     when: 'the disk of a member hangs',

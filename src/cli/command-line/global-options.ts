@@ -17,7 +17,12 @@ export interface GlobalOptions {
 
 export function addGlobalOptions(program: Command): void {
   program
-    .option('-s, --server <addresses>', 'members to connect to, as host:port,host:port/chroot (default: this host)')
+    .addOption(
+      new Option(
+        '-s, --server <addresses>',
+        'members to connect to, as host:port,host:port/chroot (default: this host)',
+      ).env('ZABCTL_SERVER'),
+    )
     .option('-t, --timeout <seconds>', 'how long to wait for an answer of a member', '10')
     .addOption(authOption())
     .option('--read-only', 'also read from a member without a quorum, if it has readonlymode.enabled');
@@ -41,5 +46,13 @@ export function readGlobalOptions(program: Command): GlobalOptions {
     timeout: string;
   }>();
   if (auth !== undefined) parseIdentity(auth);
-  return { server, auth, readOnly, timeoutMs: parseTimeoutMs(timeout), tls: readTlsOptions(program) };
+  // An empty variable counts as not set. An empty option stays an error: it can come from a script's unset variable.
+  const isUnset = server === '' && program.getOptionValueSource('server') === 'env';
+  return {
+    server: isUnset ? undefined : server,
+    auth,
+    readOnly,
+    timeoutMs: parseTimeoutMs(timeout),
+    tls: readTlsOptions(program),
+  };
 }

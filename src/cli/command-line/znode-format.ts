@@ -35,12 +35,15 @@ export function dataFields(data: Uint8Array | null): DataFields {
   return isUtf8(bytes) ? { data: bytes.toString() } : { dataBase64: bytes.toString('base64') };
 }
 
+/** Whether {@link previewData} shows the data itself. */
+export function isPreviewed(data: Uint8Array | null | undefined): boolean {
+  return data instanceof Uint8Array && data.length <= PREVIEW_BYTES && isUtf8(data);
+}
+
 /** Short text in quotes; of other data, the size. */
 export function previewData(data: Uint8Array | null): string {
   if (data === null) return 'null';
-  return data.length <= PREVIEW_BYTES && isUtf8(data)
-    ? JSON.stringify(Buffer.from(data).toString())
-    : `${data.length} B`;
+  return isPreviewed(data) ? JSON.stringify(Buffer.from(data).toString()) : `${data.length} B`;
 }
 
 /** Lines of 16 bytes, with their offset and as ASCII. */

@@ -12,6 +12,7 @@ import { addEnsembleCommands } from './commands/ensemble-commands.ts';
 import { formatUsageError } from '../command-line/format-error.ts';
 import { addGlobalOptions, readGlobalOptions, type GlobalOptions } from '../command-line/global-options.ts';
 import { examples } from '../command-line/help.ts';
+import { addIncidentCommands } from './commands/incident-commands.ts';
 import { addLookBackCommands } from './commands/look-back-commands.ts';
 import { pastReader } from './commands/past.ts';
 import { addQuotaCommands } from './commands/quota-commands.ts';
@@ -51,6 +52,7 @@ ${EXIT_STATUS}`,
   program.commandsGroup('The past:');
   addLookBackCommands(program);
   program.commandsGroup('Members of the ensemble:');
+  addIncidentCommands(program);
   addEnsembleCommands(program, context);
   addConsoleCommand(program);
   addAssessCommand(program);

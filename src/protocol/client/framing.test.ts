@@ -84,7 +84,7 @@ test('after the first frame, four letters are a length', () => {
 test('TLS and HTTP at the beginning of a stream are recognized', () => {
   for (const [bytes, message] of [
     [[0x16, 0x03, 0x01, 0x02], /speaks TLS/],
-    [[...new TextEncoder().encode('GET / HTTP/1.1')], /speaks HTTP/],
+    [[...new TextEncoder().encode('POST / HTTP/1.1')], /speaks HTTP/],
   ] as const) {
     const { sink } = recorder();
     assert.throws(() => new FrameSplitter(sink, 0xfffff, true).push(Uint8Array.from(bytes)), {

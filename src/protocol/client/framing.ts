@@ -17,6 +17,10 @@ export interface FrameSink {
  */
 const TELNET_CLOSE = 0xfff4fffd | 0;
 
+/** An HTTP request with this method is passed on like a four-letter word, so that the server can name its admin port. */
+export const HTTP_GET_WORD = 'GET ';
+const HTTP_GET = 0x47455420;
+
 /**
  * Splits the byte stream between client and server into frames. A frame is a big-endian length of four bytes, followed
  * by the body. Memory use depends on the bytes that have arrived, not on the announced length.
@@ -133,6 +137,7 @@ const GROWTH_FACTOR = 16;
 /** The four-letter word in the first four bytes; undefined if they are a length. */
 function fourLetterWord(value: number): string | undefined {
   if (value === TELNET_CLOSE) return 'telnet close';
+  if (value === HTTP_GET) return HTTP_GET_WORD;
   const letters = [value >>> 24, (value >>> 16) & 0xff, (value >>> 8) & 0xff, value & 0xff];
   // Four letters are never a valid length: as a number they exceed the maximum.
   return letters.every((letter) => letter >= 0x61 && letter <= 0x7a) ? String.fromCharCode(...letters) : undefined;
@@ -145,5 +150,5 @@ function foreignProtocol(value: number): string | undefined {
   return HTTP_METHODS.has(value) ? 'HTTP' : undefined;
 }
 
-/** `GET `, `POST`, `HEAD` and `PUT `. */
-const HTTP_METHODS: ReadonlySet<number> = new Set([0x47455420, 0x504f5354, 0x48454144, 0x50555420]);
+/** `POST`, `HEAD` and `PUT `. */
+const HTTP_METHODS: ReadonlySet<number> = new Set([0x504f5354, 0x48454144, 0x50555420]);

@@ -54,7 +54,7 @@ const requestFrame = (type: number, write: (writer: JuteWriter) => void = () => 
 
 /** What clients send, and how the log explains that their connection was closed. */
 const CLIENTS: readonly (readonly [reason: string, bytes: Buffer, detail: RegExp])[] = [
-  ['ZK_FRAME_MALFORMED', Buffer.from('GET / HTTP/1.1\r\n\r\n'), /speaks HTTP/],
+  ['ZK_FRAME_MALFORMED', Buffer.from('POST / HTTP/1.1\r\n\r\n'), /speaks HTTP/],
   [
     'ZK_FRAME_TOO_LONG',
     Buffer.from([0, 0x20, 0, 0]),

@@ -29,6 +29,8 @@ export interface ServerView {
   readonly podUid: string | undefined;
   /** When a quorum last outvoted the tree in this data directory. */
   readonly divergence?: Divergence | undefined;
+  /** Undefined while the admin port is not open. */
+  adminPort(): number | undefined;
   status(): MemberStatus;
   ensemble(): EnsembleStatus;
   /** See {@link Member.treeComparison}. */

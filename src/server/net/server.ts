@@ -373,6 +373,7 @@ export class ZooServer {
       },
       startedAtMs: Date.now(),
       podUid,
+      adminPort: () => this.ports['adminPort'],
       divergence: readDivergence(config.dataDir),
       status: () => this.#baselines.status(this.#member.status()),
       ensemble: () => this.#member.ensemble(),

@@ -58,6 +58,7 @@ export function inspectMember({ database, clients, role }: MemberParts): Inspect
     localSessionCount: () => role.localSessionCount,
     sessionExpiries: () => role.leader?.sessionExpiries(),
     sessionOrigins: (after) => role.origins.after(after),
+    longestChildLists: (count) => database.longestChildLists(count),
     quotas: () => database.quotas(),
     tenants: () => clients.tenants.list(),
   };

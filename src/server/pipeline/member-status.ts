@@ -5,7 +5,7 @@ import type { TenantLimits, TenantUsage } from '../../common/tenants.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import type { Quota, WatcherType, Znode } from '../../state/database/types.ts';
+import type { ChildListSize, Quota, WatcherType, Znode } from '../../state/database/types.ts';
 import type { Identity } from '../../protocol/records.ts';
 import type { ZabRole } from '../zab/types.ts';
 import type { ClientId } from './client-connection.ts';
@@ -159,6 +159,8 @@ export interface Inspection {
   readonly sessionExpiries: () => ReadonlyMap<SessionId, number> | undefined;
   /** Who sent the transactions after a zxid, as far as they came from clients of this member and are recent. */
   readonly sessionOrigins: (after: Zxid) => readonly SessionOrigin[];
+  /** See `Database.longestChildLists`. */
+  readonly longestChildLists: (count: number) => readonly ChildListSize[];
   readonly quotas: () => Iterable<Quota>;
   readonly tenants: () => readonly TenantStatus[];
 }

@@ -9,11 +9,13 @@ import { TransactionApplier } from './transaction-applier.ts';
 import type { DataTree, TreeOptions } from './tree/data-tree.ts';
 import { NO_NODE, type NodeId, walkSubtree } from './tree/node-records.ts';
 import { PathKey } from './tree/path-key.ts';
+import { IntField } from './tree/node-records.ts';
 import { ZNODE_BYTES } from './tree/size-estimate.ts';
 import { TreeHasher } from './tree/tree-hasher.ts';
 import { TreeZnode } from './tree/znode.ts';
 import type {
   ApplyResult,
+  ChildListSize,
   Database,
   DatabaseSnapshot,
   Quota,
@@ -83,6 +85,20 @@ class TreeDatabase implements Database {
 
   get sizeBytes(): number {
     return this.dataBytes + this.znodeCount * ZNODE_BYTES + this.#tree.acls.bytes;
+  }
+
+  longestChildLists(count: number): ChildListSize[] {
+    const { childLists, paths, records } = this.#tree;
+    let longest: (readonly [parent: number, bytes: number])[] = [];
+    for (const entry of childLists.lengths) {
+      if (entry[1] > (longest[count - 1]?.[1] ?? 0))
+        longest = [...longest, entry].sort((a, b) => b[1] - a[1]).slice(0, count);
+    }
+    return longest.map(([id, bytes]) => ({
+      path: paths.pathOf(id),
+      children: records.int(id, IntField.childCount),
+      bytes,
+    }));
   }
 
   get needsCompaction(): boolean {

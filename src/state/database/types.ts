@@ -35,6 +35,9 @@ export interface Database {
   /** See `DatabaseOptions`. Other tables of paths can use it too. */
   readonly hashSeed: number;
 
+  /** The longest lists of children, the longest first. Lists of fewer than 64 children are left out. */
+  longestChildLists(count: number): ChildListSize[];
+
   /**
    * Applies a committed transaction. An error, or a multi that contains one, changes no znodes, and the result contains
    * the error.
@@ -133,6 +136,13 @@ export interface ZnodeChildren extends Iterable<string> {
   after(name: string): Generator<string>;
   /** Container and TTL znodes count as persistent. */
   ofKind(kind: 'persistent' | 'ephemeral'): string[];
+}
+
+export interface ChildListSize {
+  readonly path: string;
+  readonly children: number;
+  /** The length of their names in a reply. */
+  readonly bytes: number;
 }
 
 /** Limits the znodes at and below a path. A limit of -1 is none. */

@@ -11,7 +11,8 @@ import { apiVersionOf } from '../../../api/objects.ts';
 import { invalidArgument } from '../../command-line/arguments.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { nameOf, resourceName, type Target } from '../clusters.ts';
-import { formatBytes, type Result } from '../format.ts';
+import { formatBytes } from '../../command-line/table.ts';
+import type { Result } from '../format.ts';
 import { waitUntilDone, type WaitOptions } from '../wait.ts';
 
 /** The options of `kubectl zab backup`. */

@@ -13,7 +13,7 @@ import { listPods, nameOf, type Target } from '../clusters.ts';
 import { listEvents } from '../events.ts';
 import type { Result } from '../format.ts';
 import type { Kubectl } from '../kubectl.ts';
-import { readLiveStatus } from '../member-admin.ts';
+import { askMember, readLiveStatus, readSuperUser } from '../member-admin.ts';
 import { redactedYaml, redactText } from '../redact.ts';
 import { listBackups, listSchedules } from './backup.ts';
 
@@ -68,9 +68,16 @@ function* sources(target: Target, members: readonly Pod[], operators: readonly P
   for (const kind of KINDS) yield [`${kind}.yaml`, () => kubectl.list(kind, `--selector=${selectorString(cluster)}`)];
   for (const pod of members) {
     yield [`members/${nameOf(pod)}/status.yaml`, () => readLiveStatus(target, nameOf(pod))];
+    yield [`members/${nameOf(pod)}/recorder.json`, () => readRecord(target, nameOf(pod))];
     yield* podSources(kubectl, `members/${nameOf(pod)}`, pod);
   }
   for (const pod of operators) yield* podSources(kubectl, `operator/${nameOf(pod)}`, pod);
+}
+
+/** It has the addresses and user names of clients and the paths of their ephemeral znodes, as the logs may, but no data and no secret. */
+async function readRecord(target: Target, podName: string): Promise<string> {
+  const record = await askMember(target, podName, (member) => member.recorder(), await readSuperUser(target));
+  return `${JSON.stringify(record, undefined, 1)}\n`;
 }
 
 function* podSources(kubectl: Kubectl, folder: string, pod: Pod): Generator<Source> {

@@ -9,7 +9,8 @@ import { formatRoughDuration } from '../../../common/text.ts';
 import { clientServiceName, isFenced, namespaceOf } from '../../../operator/resources/names.ts';
 import { listPods, membersOf, nameOf, type Target } from '../clusters.ts';
 import { listEvents } from '../events.ts';
-import { formatAge, formatBytes, table, withPrintableTexts, type Result } from '../format.ts';
+import { formatBytes, table } from '../../command-line/table.ts';
+import { formatAge, withPrintableTexts, type Result } from '../format.ts';
 import { readLiveStatus } from '../member-admin.ts';
 
 /** With this many, the status of three members fits on one screen. */

@@ -47,6 +47,7 @@ export function addAclCommands(program: Command, context: CommandContext): void 
     .description('Replace the ACL of a znode. The ACL of a znode does not apply to its children.')
     .option('-R, --recursive', `also replace the ACLs of all descendants, except for ${SYSTEM_PATH}`)
     .addOption(versionOption('aclVersion'))
+    .addOption(outputOption())
     .addHelpText(
       'after',
       ABOUT_ACLS +
@@ -61,7 +62,8 @@ export function addAclCommands(program: Command, context: CommandContext): void 
         const version = parseZnodeVersion(options.version);
         const skipped = options.recursive === true ? await setDescendants(zk, path, { acl, version }, signal) : [];
         const stat = await zk.setAcl(path, acl, version);
-        if (skipped[0] === undefined) return statIfAsked(options, stat);
+        if (skipped[0] === undefined)
+          return options.output === 'json' ? jsonLine({ path, ...statFields(stat) }) : statIfAsked(options, stat);
         const details = `znodes with another aclVersion keep their ACL (${formatCount(skipped.length)}), and all others have the new one`;
         throw new ZooKeeperError('badVersion', skipped[0], details);
       }),

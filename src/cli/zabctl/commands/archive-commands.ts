@@ -12,6 +12,7 @@ import { examples } from '../../command-line/help.ts';
 import { asLines, print, printProgress, type OutputArguments } from '../../command-line/output.ts';
 import { render } from './backup-report.ts';
 import { FROM_VARIABLE } from './past.ts';
+import { adminServers } from './members.ts';
 import { s3Options, storeCommand, type S3Arguments } from './store-options.ts';
 
 interface RunArguments extends OutputArguments, S3Arguments {
@@ -50,16 +51,17 @@ function addRunCommand(program: Command, archive: Command): void {
     .addHelpText(
       'after',
       `
---server needs the admin ports of all members, and --auth the super user.
+--server needs the client ports or the admin ports of all members, and --auth the super user.
 Durations are written like 90s, 30m, 24h or 7d.
 ${examples(
   'export ZABCTL_AUTH=digest:super:password',
-  'zabctl archive run --server zoo1:8080,zoo2:8080,zoo3:8080 s3://backups/archive/',
+  'zabctl archive run --server zoo1,zoo2,zoo3 s3://backups/archive/',
   'zabctl archive run --server zoo1:8080 --retention 30d --status-port 8081 /mnt/archive',
 )}`,
     )
     .action(async (location: string, options: RunArguments) => {
-      const { server: servers = '127.0.0.1:8080', ...access } = readGlobalOptions(program);
+      const { server, ...access } = readGlobalOptions(program);
+      const servers = adminServers({ server });
       const { ensembleId, statusPort, statusAddress, output } = options;
       if (ensembleId !== undefined && !TIMELINE_ID.test(ensembleId)) {
         throw invalidArgument(`--ensemble-id '${ensembleId}' is not an id; use up to 63 letters, digits, - and _`);

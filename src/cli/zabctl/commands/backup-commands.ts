@@ -17,6 +17,7 @@ import { readGlobalOptions } from '../../command-line/global-options.ts';
 import { examples } from '../../command-line/help.ts';
 import { print, printProgress, printWarning, type OutputArguments } from '../../command-line/output.ts';
 import { backupFields, fileFields, inspectFields, pointFields, render, type Fields } from './backup-report.ts';
+import { adminServers } from './members.ts';
 import { addRestoreCommands } from './restore-commands.ts';
 import { abortOnSignal } from './signals.ts';
 import {
@@ -80,12 +81,12 @@ function addBackupCommand(program: Command): void {
       'after',
       `
 The backup is compressed if the location ends in .gz.
---server needs the admin port of the members, which is 8080 by default.
+--server takes client ports or admin ports. For Apache ZooKeeper it needs the admin port, which is 8080 by default.
 --auth needs the super user. For Apache ZooKeeper, all permissions on / are enough.
 --from-dir changes no file, and the server may be running. --data-log-dir and --to need --from-dir.
 ${examples(
   'export ZABCTL_AUTH=digest:super:password',
-  'zabctl backup --server zoo1:8080,zoo2:8080,zoo3:8080 today.gz',
+  'zabctl backup --server zoo1,zoo2,zoo3 today.gz',
   'zabctl backup --server zoo1:8080 --s3-endpoint https://minio:9000 --s3-path-style s3://backups/today.gz',
   'zabctl backup --from-dir /var/lib/zookeeper --to 2026-03-01T14:02:00Z before.gz',
 )}`,
@@ -95,7 +96,8 @@ ${examples(
       if (fromDir === undefined && (options.to ?? options.dataLogDir) !== undefined) {
         throw invalidArgument('--to and --data-log-dir need --from-dir; a member only returns its current state');
       }
-      const { server: servers = '127.0.0.1:8080', auth, tls, timeoutMs: idleTimeoutMs } = readGlobalOptions(program);
+      const { server, auth, tls, timeoutMs: idleTimeoutMs } = readGlobalOptions(program);
+      const servers = fromDir === undefined ? adminServers({ server }) : '';
       const waitTimeoutMs = parseWaitMs(options.wait);
       await abortOnSignal(async (signal) => {
         const store = await openStore(location, s3Options(options), signal);

@@ -7,7 +7,8 @@ import { formatTime } from '../../../history/timeline/target.ts';
 import type { ZnodeAspect, ZnodeDifference } from '../../../history/changes/tree-diff.ts';
 import { formatAcl } from '../../command-line/acl-text.ts';
 import type { OutputArguments } from '../../command-line/output.ts';
-import { dataFields, previewData } from '../../command-line/znode-format.ts';
+import { describeSmallChange } from '../../command-line/small-change.ts';
+import { dataFields, isPreviewed, previewData } from '../../command-line/znode-format.ts';
 import type { JsonLines, ValueFields } from '../../command-line/znode-json.ts';
 
 // The lines of `diff` and `history`.
@@ -60,6 +61,17 @@ export function changeLine(change: AttributedChange, path: string, format: Forma
 
 function describe(aspect: ZnodeAspect, before: ZnodeValue | undefined, after: ZnodeValue | undefined): string {
   if (aspect === 'recreated') return 'deleted and created again';
+  const [older, newer] = [before, after].map((value) =>
+    aspect === 'data' ? dataFields(value?.data ?? null).data : undefined,
+  );
+  if (
+    typeof older === 'string' &&
+    typeof newer === 'string' &&
+    !(isPreviewed(before?.data) && isPreviewed(after?.data))
+  ) {
+    const change = describeSmallChange(older, newer);
+    if (change !== undefined) return `data ${change}`;
+  }
   const values = [before, after].map((value) =>
     aspect === 'acl' ? formatAcl(value?.acl ?? []) : previewData(value?.data ?? null),
   );

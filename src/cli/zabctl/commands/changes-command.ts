@@ -11,6 +11,7 @@ import { examples } from '../../command-line/help.ts';
 import { changesOptions } from '../../command-line/look-back-options.ts';
 import { asLines, print, printProgress } from '../../command-line/output.ts';
 import { changeEvent } from './change-event.ts';
+import { adminServers } from './members.ts';
 import { addS3Options, dataLogDirOption, s3Options, type S3Arguments } from './store-options.ts';
 
 interface ChangesArguments extends S3Arguments {
@@ -35,9 +36,9 @@ export function addChangesCommand(program: Command): void {
       'after',
       `
 Each line has a cursor. Keep that of the last line that you have processed, and resume with --from.
---server needs the admin ports of all members, and --auth the super user.
+--server needs the client ports or the admin ports of all members, and --auth the super user.
 ${examples(
-  'zabctl changes --server zoo1:8080,zoo2:8080,zoo3:8080',
+  'zabctl changes --server zoo1,zoo2,zoo3',
   'zabctl changes --server zoo1:8080 --from initial:0x100000a3f:5c1e09d4',
   'zabctl changes s3://backups/archive/ --from 2026-03-01T14:00:00Z',
 )}`,
@@ -61,7 +62,8 @@ ${examples(
 }
 
 function fromEnsemble(program: Command, { from = 'now' }: ChangesArguments): AsyncIterable<Changes> {
-  const { server: servers = '127.0.0.1:8080', ...access } = readGlobalOptions(program);
+  const { server, ...access } = readGlobalOptions(program);
+  const servers = adminServers({ server });
   const cursor = parseCursor(from);
   if (cursor === undefined && from !== 'now') {
     throw invalidArgument(

@@ -11,7 +11,7 @@ import { print } from '../../command-line/output.ts';
 export type Operation<Client = ZooKeeper> = (zk: Client, signal: AbortSignal) => Promise<string | Uint8Array>;
 
 /** What the running ensemble and its past can both answer. */
-export type ZnodeReader = Pick<ZooKeeper, 'get' | 'exists' | 'children' | 'getAcl'>;
+export type ZnodeReader = Pick<ZooKeeper, 'get' | 'exists' | 'children' | 'getAcl' | 'chroot'>;
 
 /** Lets a command read the past in place of the running ensemble. */
 export interface PastReader {

@@ -3,6 +3,7 @@ import { ZooKeeperError } from '../../../client/errors.ts';
 import type { ZooKeeper } from '../../../client/zookeeper.ts';
 import type { WriteStep } from '../../../history/changes/write-plan.ts';
 import { invalidArgument } from '../../command-line/arguments.ts';
+import { printProgress, printWarning, type OutputArguments } from '../../command-line/output.ts';
 import { formatCount, withProgress } from '../../command-line/progress.ts';
 import { parseWritablePath } from './subtree-writes.ts';
 import { treeEntries } from './tree.ts';
@@ -19,8 +20,8 @@ export async function deleteSubtree(
   root: string,
   signal: AbortSignal,
   batchSteps?: number,
-): Promise<''> {
-  if (parseWritablePath(root, zk) === '/') throw invalidArgument('/ cannot be deleted; name each of its children');
+): Promise<void> {
+  checkRoot(zk, root);
   await withProgress(async (show) => {
     for (let round = 1; ; round++) {
       const steps: WriteStep[] = [];
@@ -35,5 +36,28 @@ export async function deleteSubtree(
       throw new ZooKeeperError('notEmpty', kept.path, 'this login may not list it, or a client keeps adding to it');
     }
   });
-  return '';
+}
+
+/** A line for each znode that {@link deleteSubtree} would try to delete. */
+export async function* listDeletions(
+  zk: ZooKeeper,
+  root: string,
+  output: OutputArguments['output'],
+): AsyncGenerator<string> {
+  checkRoot(zk, root);
+  let [count, ephemerals] = [0, 0];
+  for await (const { path, stat } of treeEntries(zk, root, Infinity)) {
+    if (stat === 'deleted') continue;
+    if (stat === 'no permission') printWarning(`this login may not list ${path}, so its descendants would stay`);
+    else if (stat.ephemeralOwner !== 0n) ephemerals++;
+    count++;
+    yield output === 'json' ? JSON.stringify({ path, deleted: false }) : path;
+  }
+  printProgress(
+    `Nothing was deleted. Znodes in the subtree: ${formatCount(count)}, of which ephemeral: ${formatCount(ephemerals)}`,
+  );
+}
+
+function checkRoot(zk: ZooKeeper, root: string): void {
+  if (parseWritablePath(root, zk) === '/') throw invalidArgument('/ cannot be deleted; name each of its children');
 }

@@ -4,10 +4,11 @@ import { CONFIG_PATH, type ZooKeeper } from '../../../client/zookeeper.ts';
 import { invalidArgument, parseConfigVersion, parseServerId } from '../../command-line/arguments.ts';
 import type { CommandContext } from './command-context.ts';
 import { examples } from '../../command-line/help.ts';
-import { printWarning } from '../../command-line/output.ts';
+import { outputOption, printWarning, type OutputArguments } from '../../command-line/output.ts';
+import { jsonLine } from '../../command-line/znode-format.ts';
 import { addStatOption, addWatchOption, statIfAsked, type ZkCliArguments } from './zkcli-options.ts';
 
-interface ReconfigOptions extends ZkCliArguments {
+interface ReconfigOptions extends ZkCliArguments, OutputArguments {
   readonly file?: string;
   readonly joining?: readonly string[];
   readonly leaving?: readonly string[];
@@ -34,11 +35,13 @@ export function addEnsembleCommands(program: Command, context: CommandContext): 
     .summary('print the members of the ensemble')
     .description('Print a line for each member of the ensemble, and the version of this configuration.')
     .option('-c, --clients', 'print only the version and the connect string for clients')
-    .action((options: ZkCliArguments & { clients?: boolean }) =>
+    .addOption(outputOption())
+    .action((options: ZkCliArguments & OutputArguments & { clients?: boolean }) =>
       context.run(async (zk) => {
         // The watch is set first, so that no change after the printed one is missed.
         const stat = await metadata(zk, options);
         const config = await zk.getConfig();
+        if (options.output === 'json') return configJson(config);
         return `${options.clients === true ? clientConfig(config) : config}\n${stat}`;
       }),
     );
@@ -54,6 +57,7 @@ export function addEnsembleCommands(program: Command, context: CommandContext): 
       '-v, --version <version>',
       'fail if the configuration has another version, as printed by config after version=',
     )
+    .addOption(outputOption())
     .addHelpText(
       'after',
       RECONFIG_NOTES +
@@ -74,7 +78,8 @@ export function addEnsembleCommands(program: Command, context: CommandContext): 
         const version = options.version === undefined ? {} : { version: parseConfigVersion(options.version) };
         const members = options.file === undefined ? {} : { members: readServerLines(options.file) };
         if (leaving.length > 0) warnOfUnknownMembers(leaving, await zk.getConfig());
-        return `${await zk.reconfig({ ...options, leaving, ...members, ...version })}\n${await metadata(zk, options)}`;
+        const config = await zk.reconfig({ ...options, leaving, ...members, ...version });
+        return options.output === 'json' ? configJson(config) : `${config}\n${await metadata(zk, options)}`;
       }),
     );
 }
@@ -85,6 +90,17 @@ function warnOfUnknownMembers(ids: readonly number[], config: string): void {
   for (const id of ids.filter((each) => !members.includes(String(each)))) {
     printWarning(`${id} is not a member; the members are ${members.join(', ')}`);
   }
+}
+
+/** Programs read it: never rename or remove a field. */
+function configJson(config: string): string {
+  const servers = Array.from(config.matchAll(/^server\.(\d+)=(.*)$/gm), ([, id, address = '']) => ({
+    id: Number(id),
+    address,
+    role: /:observer(;|$)/.test(address) ? 'observer' : 'participant',
+  }));
+  const [version, clients] = clientConfig(config).split(' ');
+  return jsonLine({ version, servers, clients });
 }
 
 /** As zkCli prints it: `VERSION HOST:PORT,HOST:PORT`. A member that listens on all addresses is named by its host. */

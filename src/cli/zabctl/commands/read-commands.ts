@@ -129,7 +129,7 @@ async function* pathLines(entries: AsyncIterable<TreeEntry>, { output }: OutputA
 }
 
 /** Answers as a server would, but no ACL applies. */
-function readerOf(tree: TreeView): ZnodeReader {
+function readerOf(tree: TreeView & Pick<ZnodeReader, 'chroot'>): ZnodeReader {
   const find = (path: string): ZnodeView => {
     const znode = tree.znode(parsePath(path));
     if (znode === undefined)
@@ -137,6 +137,7 @@ function readerOf(tree: TreeView): ZnodeReader {
     return znode;
   };
   return {
+    chroot: tree.chroot,
     get: async (path) => find(path),
     exists: async (path) => find(path).stat,
     getAcl: async (path) => find(path),

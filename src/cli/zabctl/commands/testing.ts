@@ -15,11 +15,11 @@ export const SUPER_USER = 'digest:super:secret';
 /** A server for all tests of a file, with a client that is its super user. @param settings Further lines of zoo.cfg. */
 export async function serverForTests(settings = '') {
   const directory = await mkdtemp(join(tmpdir(), 'zabctl-'));
-  const [port] = await freePorts(1);
+  const [port, adminPort] = await freePorts(2);
   const address = `127.0.0.1:${port}`;
   const superDigest = `DigestAuthenticationProvider.superDigest=${digestIdentity('super:secret', 'SHA-1')}`;
   const server = await startServer(
-    `dataDir=${directory}\nclientPort=${port}\nadmin.enableServer=false\nextendedTypesEnabled=true\n${superDigest}\n${settings}`,
+    `dataDir=${directory}\nclientPort=${port}\nadmin.serverPort=${adminPort}\nextendedTypesEnabled=true\n${superDigest}\n${settings}`,
   );
   const zk = new ZooKeeper(address);
   zk.addAuth('digest', 'super:secret');
@@ -28,11 +28,16 @@ export async function serverForTests(settings = '') {
     await server.stop();
     await rm(directory, { recursive: true });
   });
-  const zabctl = async (args: readonly string[], input = '') => {
-    const child = spawn(process.execPath, [join(import.meta.dirname, '../main.ts'), '--server', address, ...args]);
+  /** @param env Takes the place of `--server`. */
+  const zabctl = async (args: readonly string[], input = '', env?: NodeJS.ProcessEnv) => {
+    const child = spawn(
+      process.execPath,
+      [join(import.meta.dirname, '../main.ts'), ...(env ? [] : ['--server', address]), ...args],
+      { env: { ...process.env, ...env } },
+    );
     child.stdin.end(input);
     const [stdout, stderr] = await Promise.all([text(child.stdout), text(child.stderr), once(child, 'exit')]);
     return { exitCode: child.exitCode, stdout, stderr };
   };
-  return { directory, address, zk, zabctl };
+  return { directory, address, adminAddress: `127.0.0.1:${adminPort}`, zk, zabctl };
 }

@@ -1,7 +1,22 @@
 import { posix } from 'node:path';
 import { isFailure } from '../../../client/errors.ts';
-import type { Watcher } from '../../../client/watches.ts';
+import type { Watcher, WatchEvent } from '../../../client/watches.ts';
 import type { Stat, ZooKeeper } from '../../../client/zookeeper.ts';
+import { printableLine } from '../../../common/text.ts';
+import { printWarning, type OutputArguments } from '../../command-line/output.ts';
+import { dataFields } from '../../command-line/znode-format.ts';
+
+type Format = OutputArguments['output'];
+
+/** With `znode` if its data and version are known. */
+interface Change {
+  readonly type: 'missing' | 'exists' | 'watching' | 'created' | 'changed' | 'deleted';
+  readonly path: string;
+  readonly znode?: Znode | undefined;
+}
+
+/** Events that wait for a slow reader of the output. Further ones are dropped, with a warning. */
+const EVENTS_MAX = 100_000;
 
 interface Znode {
   readonly stat: Stat;
@@ -13,20 +28,64 @@ interface Znode {
  * A line for the state of a znode, then one for each change, until `signal` is aborted. It compares states instead of printing events,
  * because events have no data and are not repeated for the time without a connection.
  */
-export async function* watchZnode(zk: ZooKeeper, path: string, signal: AbortSignal): AsyncGenerator<string> {
+export async function* watchZnode(
+  zk: ZooKeeper,
+  path: string,
+  signal: AbortSignal,
+  format: Format = 'text',
+): AsyncGenerator<string> {
   let change = Promise.withResolvers<void>();
   // One function for all reads, so that the client keeps each watch once.
   const wake = (): void => change.resolve();
   signal.addEventListener('abort', wake, { once: true });
   let known = await readZnode(zk, path, wake);
-  yield withTime(known === undefined ? `missing ${path}` : `exists ${describe(path, known)}`);
+  yield lineOf({ type: known === undefined ? 'missing' : 'exists', path, znode: known }, format);
   for (;;) {
     await change.promise;
     if (signal.aborted) return;
     change = Promise.withResolvers();
     const current = await readZnode(zk, path, wake);
-    yield* differences(path, known, current).map(withTime);
+    yield* differences(path, known, current).map((each) => lineOf(each, format));
     known = current;
+  }
+}
+
+/**
+ * A line for each event of a recursive watch, until `signal` is aborted. Servers do not repeat these events for the time without a
+ * connection, so each reconnect gets a warning.
+ */
+export async function* watchSubtree(
+  zk: ZooKeeper,
+  root: string,
+  signal: AbortSignal,
+  format: Format,
+): AsyncGenerator<string> {
+  let change = Promise.withResolvers<void>();
+  const lines: string[] = [];
+  let dropped = 0;
+  const watcher = ({ type, path }: WatchEvent): void => {
+    if (lines.length >= EVENTS_MAX) dropped++;
+    else lines.push(lineOf({ type: type === 'created' || type === 'deleted' ? type : 'changed', path }, format));
+    change.resolve();
+  };
+  signal.addEventListener('abort', () => change.resolve(), { once: true });
+  await zk.addWatch(root, 'recursive', watcher);
+  const stopListening = zk.onState((state) => {
+    if (state === 'connected') printWarning('the connection was lost, and changes during that time are missing');
+  });
+  try {
+    yield lineOf({ type: 'watching', path: root }, format);
+    while (!signal.aborted) {
+      await change.promise;
+      change = Promise.withResolvers();
+      yield* lines.splice(0);
+      if (dropped > 0) printWarning(`${dropped} changes are missing, because the output was read too slowly`);
+      dropped = 0;
+    }
+  } finally {
+    stopListening();
+    // The session of a shell goes on.
+    if (zk.state === 'connected') await zk.removeWatches(root, 'recursive').catch(() => undefined);
   }
 }
 
@@ -42,23 +101,24 @@ async function readZnode(zk: ZooKeeper, path: string, watcher: Watcher): Promise
   }
 }
 
-function* differences(path: string, before: Znode | undefined, after: Znode | undefined): Generator<string> {
+function* differences(path: string, before: Znode | undefined, after: Znode | undefined): Generator<Change> {
   const isSame = before?.stat.czxid === after?.stat.czxid;
   const onlyIn = (one: Znode | undefined, other: Znode | undefined): string[] =>
     [...(one?.children ?? [])].filter((name) => !isSame || other?.children.has(name) !== true);
-  for (const name of onlyIn(before, after)) yield `deleted ${posix.join(path, name)}`;
-  if (before !== undefined && !isSame) yield `deleted ${path}`;
+  for (const name of onlyIn(before, after)) yield { type: 'deleted', path: posix.join(path, name) };
+  if (before !== undefined && !isSame) yield { type: 'deleted', path };
   if (after !== undefined && after.stat.mzxid !== before?.stat.mzxid) {
-    yield `${isSame ? 'changed' : 'created'} ${describe(path, after)}`;
+    yield { type: isSame ? 'changed' : 'created', path, znode: after };
   }
-  for (const name of onlyIn(after, before)) yield `created ${posix.join(path, name)}`;
+  for (const name of onlyIn(after, before)) yield { type: 'created', path: posix.join(path, name) };
 }
 
-/** The data is quoted, so that it stays on one line. */
-function describe(path: string, { stat, data }: Znode): string {
-  return `${path} version=${stat.version} data=${JSON.stringify(Buffer.from(data ?? []).toString())}`;
-}
-
-function withTime(line: string): string {
-  return `${new Date().toISOString()} ${line}`;
+/** Programs read the JSON: never rename or remove a field. In text, the data is quoted, so that it stays on one line. */
+function lineOf({ type, path, znode }: Change, format: Format): string {
+  const time = new Date().toISOString();
+  if (format === 'json')
+    return JSON.stringify({ time, type, path, version: znode?.stat.version, ...(znode && dataFields(znode.data)) });
+  const value =
+    znode && ` version=${znode.stat.version} data=${JSON.stringify(Buffer.from(znode.data ?? []).toString())}`;
+  return printableLine(`${time} ${type} ${path}${value ?? ''}`);
 }

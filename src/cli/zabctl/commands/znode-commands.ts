@@ -1,5 +1,8 @@
 import { Option, type Command } from 'commander';
-import { ZNODE_MODES, type ZnodeMode } from '../../../client/zookeeper.ts';
+import { isFailure } from '../../../client/errors.ts';
+import { ZNODE_MODES, type ZnodeMode, type ZooKeeper } from '../../../client/zookeeper.ts';
+import type { Acl } from '../../../protocol/records.ts';
+import { ancestorsOf } from '../../../state/replay/tree.ts';
 import { ABOUT_ACLS, parseAcl } from '../../command-line/acl-text.ts';
 import {
   invalidArgument,
@@ -10,15 +13,21 @@ import {
 } from '../../command-line/arguments.ts';
 import type { CommandContext } from './command-context.ts';
 import { examples } from '../../command-line/help.ts';
-import { printLines } from '../../command-line/output.ts';
-import { deleteSubtree } from './delete-subtree.ts';
+import { outputOption, printLines, type OutputArguments } from '../../command-line/output.ts';
+import { deleteSubtree, listDeletions } from './delete-subtree.ts';
+import { addDuCommand } from './du-command.ts';
 import { addReadCommands } from './read-commands.ts';
 import { addSubtreeCommands } from './subtree-commands.ts';
-import { watchZnode } from './watch.ts';
+import { watchSubtree, watchZnode } from './watch.ts';
 import { shellLetterOption } from './zkcli-options.ts';
-import { formatStat } from '../../command-line/znode-format.ts';
+import { formatStat, jsonLine, statFields } from '../../command-line/znode-format.ts';
 
-interface CreateArguments {
+interface DeleteArguments extends OutputArguments {
+  readonly dryRun?: boolean;
+}
+
+interface CreateArguments extends OutputArguments {
+  readonly parents?: boolean;
   readonly mode: ZnodeMode;
   readonly sequential?: boolean;
   readonly ephemeral?: boolean;
@@ -30,6 +39,7 @@ interface CreateArguments {
 /** Adds the commands that read and change znodes. */
 export function addZnodeCommands(program: Command, context: CommandContext): void {
   addReadCommands(program, context);
+  addDuCommand(program, context);
 
   program
     .command('watch <path>')
@@ -37,14 +47,20 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     .description(
       'Print the state of a znode, and then a line whenever its data or its list of children changes, until Ctrl-C. The znode need not exist. Changes in quick succession can appear as one.',
     )
-    .addHelpText('after', examples('zabctl watch /config', 'zabctl watch /brokers/ids'))
-    .action((path: string) => context.run((zk, signal) => printLines(watchZnode(zk, path, signal), signal)));
+    .option('-R, --recursive', 'print a line, without data, for each change of the znode or a descendant')
+    .addOption(outputOption())
+    .addHelpText('after', examples('zabctl watch /config', 'zabctl watch /brokers/ids', 'zabctl watch -R /app -o json'))
+    .action((path: string, { recursive, output }: OutputArguments & { recursive?: boolean }) =>
+      context.run((zk, signal) =>
+        printLines((recursive === true ? watchSubtree : watchZnode)(zk, path, signal, output), signal),
+      ),
+    );
 
   program
     .command('create <path> [data] [acl]')
     .summary('create a znode')
     .description(
-      'Create a znode and print its path. The parent must exist. With - as its data, the data is read from stdin.',
+      'Create a znode and print its path. The parent must exist, unless --parents is set. With - as its data, the data is read from stdin.',
     )
     .addOption(
       new Option(
@@ -68,11 +84,14 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
       ).argParser(parseTtlMs),
     )
     .option('--acl <acl>', 'the ACL, in place of the third argument (default: world:anyone:cdrwa)')
+    .option('-p, --parents', 'first create the missing ancestors: persistent, without data, and with the same ACL')
+    .addOption(outputOption())
     .addHelpText(
       'after',
       ABOUT_ACLS +
         examples(
           'zabctl create /config \'{"debug": false}\'',
+          'zabctl create -p /apps/shop/config',
           'zabctl create /config - < app.json',
           'zabctl create /jobs/job- --mode persistentSequential   # creates /jobs/job-0000000000',
           'zabctl --auth digest:shop:secret create /shop --acl auth::cdrwa',
@@ -88,7 +107,12 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
           ...(aclText !== undefined && { acl: parseAcl(aclText) }),
         };
         const bytes = data === undefined ? null : await context.readInput(data);
-        return `${(await zk.create(path, bytes, settings)).path}\n`;
+        const created = await zk.create(path, bytes, settings).catch(async (error: unknown) => {
+          if (options.parents !== true || !isFailure(error, 'noNode')) throw error;
+          await createAncestors(zk, path, settings.acl);
+          return await zk.create(path, bytes, settings);
+        });
+        return options.output === 'json' ? jsonLine({ path: created.path }) : `${created.path}\n`;
       }),
     );
 
@@ -100,6 +124,7 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     )
     .addOption(versionOption())
     .option('-b, --base64', 'the data is in Base64')
+    .addOption(outputOption())
     .addOption(shellLetterOption(context, '-s', '--stat', 'without effect; for scripts of zkCli').hideHelp())
     .addHelpText(
       'after',
@@ -109,13 +134,17 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
         'zabctl set /config new --version 7     # fails if it has changed since version 7',
       ),
     )
-    .action((path: string, data: string | undefined, { version, base64 }: { version: string; base64?: boolean }) =>
-      context.run(async (zk) => {
-        const input = await context.readInput(data);
-        return formatStat(
-          await zk.set(path, base64 === true ? decodeBase64(input) : input, parseZnodeVersion(version)),
-        );
-      }),
+    .action(
+      (
+        path: string,
+        data: string | undefined,
+        { version, base64, output }: OutputArguments & { version: string; base64?: boolean },
+      ) =>
+        context.run(async (zk) => {
+          const input = await context.readInput(data);
+          const stat = await zk.set(path, base64 === true ? decodeBase64(input) : input, parseZnodeVersion(version));
+          return output === 'json' ? jsonLine({ path, ...statFields(stat) }) : formatStat(stat);
+        }),
     );
 
   program
@@ -124,13 +153,25 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     .description('Delete a znode that has no children, or with --recursive a subtree.')
     .addOption(versionOption())
     .addOption(new Option('-R, --recursive', 'also delete its descendants, as delete-all does').conflicts('version'))
-    .addHelpText('after', examples('zabctl delete /config', 'zabctl delete /config --version 7'))
-    .action((path: string, { version, recursive }: { version: string; recursive?: boolean }) =>
-      context.run(async (zk, signal) => {
-        if (recursive === true) return await deleteSubtree(zk, path, signal);
-        await zk.delete(path, parseZnodeVersion(version));
-        return '';
-      }),
+    .addOption(dryRunOption())
+    .addOption(outputOption())
+    .addHelpText(
+      'after',
+      examples('zabctl delete /config', 'zabctl delete /config --version 7', 'zabctl delete -R /jobs --dry-run'),
+    )
+    .action(
+      (
+        path: string,
+        { version, recursive, dryRun, output }: DeleteArguments & { version: string; recursive?: boolean },
+      ) =>
+        context.run(async (zk, signal) => {
+          if (dryRun === true && recursive !== true)
+            throw invalidArgument('--dry-run lists a subtree; add --recursive');
+          if (dryRun === true) return await printLines(listDeletions(zk, path, output), signal);
+          if (recursive === true) await deleteSubtree(zk, path, signal);
+          else await zk.delete(path, parseZnodeVersion(version));
+          return deleted(path, output);
+        }),
     );
 
   program
@@ -139,8 +180,14 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     .summary('delete a subtree')
     .description('Delete a znode and all its descendants, children first. A large subtree takes many transactions.')
     .option('-b, --batch-size <znodes>', 'the most deletions in one transaction (default: 1000)', parseBatchSize)
-    .action((path: string, { batchSize }: { batchSize?: number }) =>
-      context.run((zk, signal) => deleteSubtree(zk, path, signal, batchSize)),
+    .addOption(dryRunOption())
+    .addOption(outputOption())
+    .action((path: string, { batchSize, dryRun, output }: DeleteArguments & { batchSize?: number }) =>
+      context.run(async (zk, signal) => {
+        if (dryRun === true) return await printLines(listDeletions(zk, path, output), signal);
+        await deleteSubtree(zk, path, signal, batchSize);
+        return deleted(path, output);
+      }),
     );
 
   program
@@ -148,7 +195,13 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     .alias('getAllChildrenNumber')
     .summary('print the number of descendants')
     .description('Print the number of all znodes below a znode.')
-    .action((path: string) => context.run(async (zk) => `${await zk.descendantCount(path)}\n`));
+    .addOption(outputOption())
+    .action((path: string, { output }: OutputArguments) =>
+      context.run(async (zk) => {
+        const descendants = await zk.descendantCount(path);
+        return output === 'json' ? jsonLine({ path, descendants }) : `${descendants}\n`;
+      }),
+    );
 
   program
     .command('sync [path]')
@@ -159,6 +212,32 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     .action((path: string | undefined) => context.run((zk) => zk.sync(path).then(() => '')));
 
   addSubtreeCommands(program, context);
+}
+
+function dryRunOption(): Option {
+  return new Option('--dry-run', 'only list the znodes of the subtree');
+}
+
+function deleted(path: string, output: OutputArguments['output']): string {
+  return output === 'json' ? jsonLine({ path, deleted: true }) : '';
+}
+
+/** Only missing ones are created, because the login may lack the permission to create those that exist. */
+async function createAncestors(zk: ZooKeeper, path: string, acl: readonly Acl[] | undefined): Promise<void> {
+  const missing: string[] = [];
+  for (const ancestor of [...ancestorsOf(path)].sort((a, b) => b.length - a.length)) {
+    const stat = await zk.exists(ancestor).catch((error: unknown) => {
+      if (!isFailure(error, 'noAuth')) throw error;
+      return 'hidden';
+    });
+    if (stat !== undefined) break;
+    missing.unshift(ancestor);
+  }
+  for (const ancestor of missing) {
+    await zk.create(ancestor, null, acl && { acl }).catch((error: unknown) => {
+      if (!isFailure(error, 'nodeExists')) throw error;
+    });
+  }
 }
 
 function modeOf({ mode, sequential, ephemeral, container, ttl }: CreateArguments): ZnodeMode {

@@ -1,6 +1,7 @@
 import type { IncomingMessage, Server, ServerResponse } from 'node:http';
 import {
   ADMIN_PATHS,
+  MISDIRECTED,
   CHANGES,
   DISCONNECT_CLIENTS,
   MOVE_CLIENTS,
@@ -21,6 +22,7 @@ import { answerMoveClients } from './move-clients-command.ts';
 import { HANDOVER } from './former-names.ts';
 import { rejectRestore } from './restore-command.ts';
 import { SnapshotCommand } from './snapshot-command.ts';
+import { instanceOf } from './misdirected-request.ts';
 import { statusOf } from './status-report.ts';
 import { answerTransferLeadership } from './transfer-leadership-command.ts';
 
@@ -97,6 +99,7 @@ async function answerRead(
 ): Promise<void> {
   const prefix = `${view.config.admin.commandUrl}/`;
   const command = path.startsWith(prefix) ? path.slice(prefix.length) : '';
+  if (path === ADMIN_PATHS.live) response.setHeader(MISDIRECTED.instanceHeader, instanceOf(view));
   try {
     const denial = needsAdministrator(command) ? auth.authorize(response.req) : undefined;
     if (denial !== undefined) {

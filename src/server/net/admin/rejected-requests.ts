@@ -1,8 +1,10 @@
 import type { Server } from 'node:http';
+import { HTTP_GET_WORD } from '../../../protocol/client/framing.ts';
 import type { RejectionLog } from '../rejection-log.ts';
 import type { ConnectionInfo, ServerView } from '../server-view.ts';
 import { remoteAddressOf } from '../tcp/sockets.ts';
 import { answerFourLetterWord, isWhitelisted } from './four-letter-words.ts';
+import { misdirectedResponse } from './misdirected-request.ts';
 
 const LOGGED_URL_LENGTH_MAX = 200;
 
@@ -17,6 +19,7 @@ export function answerOrReject(
   view: ServerView,
   rejections: RejectionLog,
 ): Iterable<string> | undefined {
+  if (word === HTTP_GET_WORD) return [misdirectedResponse(view)];
   if (security.requiredLogins.length > 0 && !WORDS_WITHOUT_LOGIN.has(word)) {
     const detail = `${word} is not executed because this port requires a login.`;
     rejections.add({ of: 'four-letter word', address, reason: 'commandNotAllowed', detail });

@@ -59,6 +59,16 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
     counts.dataSizeRejections,
     'Writes that this server rejected as the leader, because the znodes had reached their limit',
   );
+  list.gauge(
+    'zabkeeper_child_list_max_bytes',
+    view.inspect().longestChildLists(1)[0]?.bytes ?? 0,
+    'Length of the names in the longest list of children, or 0 if no znode has 64 children',
+  );
+  list.gauge(
+    'zabkeeper_child_list_limit_bytes',
+    view.config.frameBytesMax,
+    'The jute.maxbuffer of this server; a client with the same value cannot read a longer list of children',
+  );
   list.gauges(
     'zabkeeper_greedy_clients',
     GREED_CAUSES.map((cause) => [cause, greedyClients.filter((client) => client.cause === cause).length]),

@@ -8,6 +8,9 @@ const CACHED_CHILDREN_MIN = 32;
 /** The memory of all cached lists. Four lists of the largest size that a client accepts by default fit. */
 export const CACHED_BYTES_MAX = 4 * 1024 * 1024;
 
+/** The length of shorter lists is not tracked. Their names would need 8 KiB each to reach half of the default `jute.maxbuffer`. */
+const TRACKED_CHILDREN_MIN = 64;
+
 interface CachedList {
   /** Stays after a change, because the watchers of a list read it again at once. */
   readonly memory: Uint8Array;
@@ -22,6 +25,8 @@ export class ChildLists {
   /** By parent, in the order in which they were encoded. */
   readonly #lists = new Map<NodeId, CachedList>();
   #cachedBytes = 0;
+  /** For each parent of many children, the length of their names in a reply. */
+  readonly #lengths = new Map<NodeId, number>();
 
   constructor(records: NodeRecords, blocks: BlockStore) {
     this.#records = records;
@@ -32,11 +37,20 @@ export class ChildLists {
     return this.#cachedBytes;
   }
 
-  /** Must be called whenever a znode gets or loses a child. */
-  changed(parent: NodeId): void {
-    if (this.#lists.size === 0) return;
-    const list = this.#lists.get(parent);
+  get lengths(): ReadonlyMap<NodeId, number> {
+    return this.#lengths;
+  }
+
+  /** Must be called after a znode has got (`sign` 1) or lost (-1) a child. */
+  changed(parent: NodeId, child: NodeId, sign: 1 | -1): void {
+    const list = this.#lists.size === 0 ? undefined : this.#lists.get(parent);
     if (list !== undefined) list.names = undefined;
+    const count = this.#records.int(parent, IntField.childCount);
+    if (count >= TRACKED_CHILDREN_MIN) {
+      const known = this.#lengths.get(parent);
+      const change = sign * (Int32Array.BYTES_PER_ELEMENT + this.#records.int(child, IntField.nameLength));
+      this.#lengths.set(parent, known === undefined ? this.namesBytes(parent, Infinity) : known + change);
+    } else if (count === TRACKED_CHILDREN_MIN - 1) this.#lengths.delete(parent);
   }
 
   clear(): void {

@@ -223,7 +223,7 @@ export class DataTree {
     }
     records.setInt(parent, IntField.lastChild, id);
     records.setInt(parent, IntField.childCount, records.int(parent, IntField.childCount) + 1);
-    this.childLists.changed(parent);
+    this.childLists.changed(parent, id, 1);
     this.paths.add(id, key.hash);
     this.#pathAndDataBytes += key.length;
     this.owners.add(id, records.int(id, IntField.ownerHigh), records.int(id, IntField.ownerLow));
@@ -309,7 +309,7 @@ export class DataTree {
     if (next === NO_NODE) records.setInt(parent, IntField.lastChild, previous);
     else records.setInt(next, IntField.previousSibling, previous);
     records.setInt(parent, IntField.childCount, records.int(parent, IntField.childCount) - 1);
-    this.childLists.changed(parent);
+    this.childLists.changed(parent, id, -1);
   }
 
   #replaceData(id: NodeId, data: Uint8Array | null): void {

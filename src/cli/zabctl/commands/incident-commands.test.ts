@@ -1,0 +1,118 @@
+import assert from 'node:assert/strict';
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { AdminClient } from '../../../client/admin-client.ts';
+import { ZooKeeper } from '../../../client/zookeeper.ts';
+import { MISDIRECTED } from '../../../common/admin-api.ts';
+import { formatSessionId } from '../../../common/session-id.ts';
+import type { EnsembleReport } from './status-report.ts';
+import { serverForTests, SUPER_USER } from './testing.ts';
+import { watchSubtree } from './watch.ts';
+
+const { directory, address, adminAddress, zk, zabctl } = await serverForTests('jute.maxbuffer=20000');
+
+async function run(...args: string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await zabctl(['--auth', SUPER_USER, ...args]);
+  assert.equal(exitCode, 0, stderr);
+  return stdout;
+}
+
+test('du ranks by memory and adds up to the data size, and status names a long list of children', async () => {
+  assert.equal(
+    await run('create', '-p', '/app/jobs/queue', '--acl', 'auth::cdrwa', '-o', 'json'),
+    '{"path":"/app/jobs/queue"}\n',
+  );
+  assert.equal((await zk.getAcl('/app')).acl[0]?.scheme, 'digest');
+  await Promise.all(Array.from({ length: 1000 }, (_, index) => zk.create(`/app/jobs/queue/jöb-${1000 + index}`)));
+  await zk.create('/large', Buffer.alloc(15_000));
+  await zk.delete('/app/jobs/queue/jöb-1000');
+  const { members, problems } = JSON.parse(await run('status', '-o', 'json')) as EnsembleReport;
+  assert.deepEqual(members[0]?.largeChildLists, [
+    { path: '/app/jobs/queue', children: 999, bytes: 999 * 13, bytesMax: 20_000 },
+  ]);
+  assert.match(problems.join(), /999 children of \/app\/jobs\/queue/);
+  const usage = JSON.parse(await run('du', '-o', 'json')) as { totalBytes: number };
+  assert.equal(usage.totalBytes, members[0].status.dataSize.bytes);
+  assert.match(await run('du'), / \/\n.* \/app\n.* \/app\/jobs\n.* 1,000 +\/app\/jobs\/queue\n.* \/large\n/);
+  assert.match((await zabctl(['du'])).stderr, /may not read \(1\), such as \/app/);
+  assert.equal((await run('delete', '-R', '/app', '--dry-run')).split('\n').length - 1, 1002);
+  assert.equal(await run('count', '/app', '-o', 'json'), '{"path":"/app","descendants":1001}\n');
+  await run('delete-all', '/app');
+  assert.deepEqual((await new AdminClient(address, { auth: SUPER_USER }).recorder()).largeChildLists, []);
+});
+
+test('sessions and events tell what became of a session, and keep its paths from the terminal', async () => {
+  const client = new ZooKeeper(address);
+  await client.create('/lock\u202e', null, { mode: 'ephemeral' });
+  const id = formatSessionId(client.sessionId);
+  assert.match(await run('sessions'), new RegExp(`^${id} +\\d+ +127.0.0.1 `, 'm'));
+  await client.close();
+  const sentence = `Session ${id} of 127.0.0.1 was closed by its client. Deleted with it: /lock\\u202e.`;
+  for (const args of [['events'], ['sessions', id]]) assert.ok((await run(...args)).includes(sentence));
+  assert.ok((await zabctl(['events', '--login-on-stdin'], `${SUPER_USER}\n`)).stdout.includes(sentence));
+  assert.equal(await run('events', '--since', '-2h', '--until', '-1h'), '');
+  assert.match(
+    await run('changes', directory, '--from', '0x0'),
+    new RegExp(`"${id}","type":"closeSession".*"cause":"closed"`),
+  );
+  const { exitCode, stderr } = await zabctl(['events']);
+  assert.equal(exitCode, 1);
+  assert.match(stderr, /^ZK_MEMBERS_UNAVAILABLE: .*super user/);
+});
+
+test('the client address, also from ZABCTL_SERVER and with a chroot, works where an admin address does', async () => {
+  for (const server of [`${address}/app`, adminAddress]) {
+    const env = { ZABCTL_SERVER: server, ZABCTL_AUTH: SUPER_USER };
+    assert.match((await zabctl(['status'], '', env)).stdout, /standalone/);
+    assert.equal((await zabctl(['changes', '--no-follow'], '', env)).exitCode, 0);
+  }
+  assert.match(await run('backup', join(directory, 'backup.gz')), /zxid/);
+});
+
+test('credentials do not go to a port that the member does not have', async (t) => {
+  const logins: unknown[] = [];
+  const [mapped, stranger] = [
+    createServer(),
+    createServer(({ headers }, response) => void response.end(void logins.push(headers.authorization))),
+  ];
+  const [mappedPort, strangerPort] = await Promise.all(
+    [mapped, stranger].map(async (server) => {
+      t.after(() => server.close().closeAllConnections());
+      await once(server.listen(0, '127.0.0.1'), 'listening');
+      return (server.address() as AddressInfo).port;
+    }),
+  );
+  mapped.on('request', (_, response) =>
+    response
+      .writeHead(MISDIRECTED.status, { [MISDIRECTED.portHeader]: strangerPort, [MISDIRECTED.instanceHeader]: 1 })
+      .end(),
+  );
+  await assert.rejects(new AdminClient(`127.0.0.1:${mappedPort}`, { auth: SUPER_USER }).recorder(), /another program/);
+  assert.deepEqual(logins, [undefined]);
+});
+
+test('a recursive watch prints each change of a subtree', async () => {
+  const stop = new AbortController();
+  const lines = watchSubtree(zk, '/w', stop.signal, 'text');
+  const next = async (): Promise<string> => String((await lines.next()).value).replace(/^\S+ /, '');
+  assert.equal(await next(), 'watching /w');
+  for (const path of ['/other', '/w', '/w/a']) await zk.create(path);
+  await zk.set('/w/a', Buffer.from('x'));
+  await zk.delete('/w/a');
+  assert.deepEqual(
+    [await next(), await next(), await next(), await next()],
+    ['created /w', 'created /w/a', 'changed /w/a', 'deleted /w/a'],
+  );
+  stop.abort();
+  assert.equal((await lines.next()).done, true);
+});
+
+test('history shows a small change of a long value', async () => {
+  const value = (size: number): Buffer => Buffer.from(JSON.stringify({ name: 'x'.repeat(70), size }));
+  await zk.create('/config', value(1));
+  await zk.set('/config', value(1000));
+  assert.match(await run('history', '/config', '--from', directory), /data \.size 1 -> 1000\n/);
+});

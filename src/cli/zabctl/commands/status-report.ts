@@ -1,0 +1,110 @@
+import type { AdminStatus } from '../../../common/admin-api.ts';
+import { describeGreed } from '../../../common/greed.ts';
+import { SAMPLE_INTERVAL_MS, type LargeChildList, type Sample } from '../../../common/recorder.ts';
+import { explainSickness } from '../../../common/sickness.ts';
+import { printableLine } from '../../../common/text.ts';
+import { describeHashes } from '../../../common/tree-comparison.ts';
+import type { GlobalOptions } from '../../command-line/global-options.ts';
+import { asLines, printWarning } from '../../command-line/output.ts';
+import { formatCount } from '../../command-line/progress.ts';
+import { formatBytes, table } from '../../command-line/table.ts';
+import { askEach, findMembers, type Members } from './members.ts';
+
+/** From this share of a limit on, a member has a problem. The alerts use the same one. */
+const FULL_SHARE = 0.8;
+
+/** The JSON of `zabctl status`: never rename or remove a field. */
+export interface EnsembleReport {
+  readonly members: readonly MemberReport[];
+  readonly unreachable: Members['unreachable'];
+  /** Sentences for people. */
+  readonly problems: readonly string[];
+}
+
+interface MemberReport {
+  readonly address: string;
+  readonly status: AdminStatus;
+  /** The newest one. Absent without the login of an administrator, like the lists. */
+  readonly sample?: Sample | undefined;
+  readonly largeChildLists?: readonly LargeChildList[] | undefined;
+}
+
+export async function readStatus(options: GlobalOptions): Promise<EnsembleReport> {
+  const { reached, unreachable } = await findMembers(options);
+  // An admin port takes no SASL login.
+  const asked = /^(digest|x509|ip):/.test(options.auth ?? '') ? reached : [];
+  const records = await askEach({ reached: asked, unreachable: [] }, options, (admin) =>
+    admin.recorder({ sinceMs: Date.now() - 60_000 }),
+  );
+  for (const { address, error } of records.unreachable) printWarning(`${address} has not sent its figures: ${error}`);
+  const members = reached.map(({ address, status }): MemberReport => {
+    const record = records.answers.find(({ serverId }) => serverId === status.serverId);
+    const sample = record?.samples.findLast(({ atMs }) => record.nowMs - atMs < 2 * SAMPLE_INTERVAL_MS);
+    return { address, status, sample, largeChildLists: record?.largeChildLists };
+  });
+  const problems = [
+    ...unreachable.map(({ address, error }) => `${address} does not answer: ${error}.`),
+    ...members.flatMap(({ status }) => [...problemsOf(status)]),
+    ...(members.find(({ largeChildLists }) => largeChildLists !== undefined)?.largeChildLists ?? []).map(
+      describeChildList,
+    ),
+  ];
+  return { members, unreachable, problems };
+}
+
+export function statusText({ members, problems }: EnsembleReport): string {
+  const hasFigures = members.some(({ sample }) => sample !== undefined);
+  const duration = (ms: number | undefined): string => (ms === undefined ? '-' : `${ms} ms`);
+  const rows = members.map(({ address, status, sample }) =>
+    [
+      String(status.serverId),
+      address,
+      status.serving ? status.state : status.readOnly ? 'read-only' : 'looking',
+      status.lastZxid,
+      formatCount(status.clients),
+      formatCount(status.znodes),
+      formatBytes(status.dataSize.bytes),
+      ...(hasFigures
+        ? [
+            sample === undefined ? '-' : formatCount(Math.round(sample.requestsPerSecond)),
+            duration(sample?.latencyMs),
+            duration(sample?.syncMs),
+          ]
+        : []),
+      status.version,
+    ].map(printableLine),
+  );
+  const header = [
+    'ID',
+    'ADDRESS',
+    'ROLE',
+    'ZXID',
+    'CLIENTS',
+    'ZNODES',
+    'DATA',
+    ...(hasFigures ? ['REQUESTS/S', 'LATENCY', 'SYNC'] : []),
+    'VERSION',
+  ];
+  return asLines([table(header, rows), ...(problems.length > 0 ? ['', ...problems.map(printableLine)] : [])]);
+}
+
+function* problemsOf(status: AdminStatus): Generator<string> {
+  const { sickness, dataSize, volume, treeComparison } = status;
+  const member = `Member ${status.serverId}`;
+  if (sickness !== undefined) {
+    const { symptom, remedy } = explainSickness(sickness.cause);
+    yield `${member} is sick, because ${symptom}: ${sickness.evidence}. ${remedy}.`;
+  } else if (!status.serving) yield `${member} is not part of a quorum. zabctl events shows why.`;
+  for (const greedy of status.greedyClients ?? [])
+    yield `${member} slows the greedy client ${greedy.address}, which has ${describeGreed(greedy)}. zabctl sessions shows what it does.`;
+  if (dataSize.bytesMax !== undefined && dataSize.bytes > FULL_SHARE * dataSize.bytesMax)
+    yield `${member} has ${formatBytes(dataSize.bytes)} of data, and the limit is ${formatBytes(dataSize.bytesMax)}. zabctl du shows where.`;
+  if (volume !== undefined && volume.freeBytes < (1 - FULL_SHARE) * volume.bytes)
+    yield `${member} has only ${formatBytes(volume.freeBytes)} free on a volume of ${formatBytes(volume.bytes)}. Free space or enlarge the volume.`;
+  if (treeComparison?.outcome === 'undecided')
+    yield `${member} found that the trees differ: ${describeHashes(treeComparison)}. Bring absent members back, so that a quorum can decide.`;
+}
+
+function describeChildList({ path, children, bytes, bytesMax }: LargeChildList): string {
+  return `The names of the ${formatCount(children)} children of ${path} take ${formatBytes(bytes)}. A client with the servers' jute.maxbuffer cannot list more than ${formatBytes(bytesMax)}.`;
+}
