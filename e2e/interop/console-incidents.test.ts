@@ -19,10 +19,12 @@ import { RawConnection } from './raw/connection.ts';
 import { createZnodes } from './support/create-znodes.ts';
 import { withFlood } from './support/flood.ts';
 
-// Five incidents are over before the console starts. Each cause must be on the screen within three clicks from the first page.
+// Five incidents are over before the console starts. Each cause must be on the screen within three clicks from the first page,
+// and the command of docs/guide/incidents.md must print it.
 
 const AUTH = 'digest:super:secret';
 const LOCK = '/shop/locks/inventory';
+const EVENTS = ['events', '--since', '-10m'];
 const ITEMS = Array.from({ length: 40 }, (_, index) => `/shop/queue/item-${index}`);
 
 function untilRecorded({ spec }: Member, what: string, holds: (event: RecordedEvent) => boolean): Promise<unknown> {
@@ -79,6 +81,7 @@ describe('incidents before the start of the console', { skip: await mountError()
   let sickId: number;
   let frozenSession: string;
   let archive: string;
+  let beforeDelete: string;
   let access: string[];
   let admin: string[];
 
@@ -106,7 +109,12 @@ describe('incidents before the start of the console', { skip: await mountError()
     sickId = await hangDisk(ensemble, disks, zk);
     frozenSession = await freezeClient(workload);
     await flood(await ensemble.leader());
-    await createZnodes((await ensemble.leader()).clientPort, 15_000, (index) => `/jobs/job-${index}`);
+    await createZnodes(
+      (await ensemble.leader()).clientPort,
+      15_000,
+      (index) => `/jobs/job-${String(index).padStart(36, '0')}`,
+    );
+    beforeDelete = new Date().toISOString();
     for (let beat = 0; beat < 60; beat++) await zk.set('/shop/heartbeat', Buffer.from(String(beat)));
     // One request for each znode, as the recursive deletes of client libraries send.
     const cleaner = new ZooKeeper(ensemble.connectString);
@@ -149,6 +157,7 @@ describe('incidents before the start of the console', { skip: await mountError()
     await findEvent(cause);
     await ui.shows(/Peak .*\d s/, ui.card('Highest sync time'));
     await ui.checkAppearance('incidents');
+    await prints(cause, ...EVENTS);
   });
 
   it('a frozen client', async () => {
@@ -160,19 +169,24 @@ describe('incidents before the start of the console', { skip: await mountError()
     await ui.shows(cause, ui.card('End'));
     await ui.shows(new RegExp(`lock ${LOCK} Deleted ephemeral znodes 1 ${LOCK}/\\w+__lock__0+`));
     await ui.checkAppearance('ended');
+    await prints(new RegExp(`${frozenSession} .*${cause.source}.* ${LOCK}/`), ...EVENTS);
   });
 
   it('a greedy client', async () => {
     await click();
     const cause = /greedy client 127\.0\.0\.1 \(digest:crawler\).* getData \/shop\/config \(\d+%\)/;
     await findEvent(cause);
+    await prints(cause, ...EVENTS);
   });
 
   it('a growing subtree', async () => {
+    await click();
+    await ui.shows(/The names of the 15,000 children of \/jobs take 6\d\d KiB\. .* jute\.maxbuffer of 1024 KiB/);
     await click('Largest subtrees');
     await ui.shows(/Znodes jobs 3\.\d MiB 15,001 images 2\.0 MiB 4 /, ui.card('Largest children'));
     await ui.shows(/changes since the walk \d+ B Data of the member 5\.\d MiB/, ui.card('Largest children'));
     await ui.checkAppearance('growth');
+    await prints(/ \/\n.* 15,001 +\/jobs\n/, 'du');
   });
 
   it('a recursive delete, which its undo command reverts completely', async () => {
@@ -180,7 +194,16 @@ describe('incidents before the start of the console', { skip: await mountError()
     await ui.shows(/delete \/shop\/queue and 40 znodes below it .*UTC · digest:cleanup/);
     await ui.shows(/setData \/shop\/heartbeat 60 times .* create \/jobs\/… 15,000 znodes in/);
     await ui.checkAppearance('deleted');
-    await prints(/delete +\/shop\/queue .*user=digest:cleanup/, 'history', '/shop/queue', '--from', archive);
+    await prints(
+      /delete +\/shop\/queue .*user=digest:cleanup/,
+      'history',
+      '/shop',
+      '--recursive',
+      '--since',
+      beforeDelete,
+      '--from',
+      archive,
+    );
     await ui.page.getByRole('link', { name: 'Undo…' }).click();
     await ui.shows(/41 differences/);
     const command = await ui.page.getByRole('group', { name: 'Undo command' }).innerText();
@@ -230,7 +253,9 @@ describe('incidents before the start of the console', { skip: await mountError()
     await page.getByRole('button', { name: 'Pick a time in UTC: Since' }).click();
     await page.locator('[type=datetime-local]').first().fill('2100-01-01T14:03');
     assert.equal(await page.getByLabel('Since', { exact: true }).inputValue(), '2100-01-01T14:03:00Z');
-    await page.getByLabel('Since', { exact: true }).press('Enter');
+    // The open picker takes the keys.
+    await page.keyboard.press('Escape');
+    await show();
     await ui.shows(/0 changes Nothing matches/);
     assert.deepEqual(ui.problems, []);
   });

@@ -239,7 +239,9 @@ describe('zabkeeper', () => {
     );
     await archiver.untilComplete();
     await ui.open('history?path=/shop/config');
-    await ui.shows(/3 changes setData \/shop\/config .*− "checkout": true, \+ "checkout": false,/);
+    await ui.shows(
+      /3 changes setData \/shop\/config \.checkout true -> false .*− "checkout": true, \+ "checkout": false,/,
+    );
     await ui.checkAppearance('changes');
     await ui.page.getByRole('link', { name: 'Undo…' }).click();
     await ui.shows(/1 difference changed/);

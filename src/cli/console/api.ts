@@ -114,6 +114,13 @@ export interface Graphs {
   readonly members: readonly { readonly name: string; readonly figures: Readonly<Record<Figure, (number | null)[]>> }[];
   /** For the intervals with events: the first warning, or else the first event. */
   readonly marks: readonly { readonly index: number; readonly isWarning: boolean; readonly text: string }[];
+  /** The lists of children that approach `jute.maxbuffer`, the longest first. */
+  readonly largeChildLists: readonly {
+    readonly path: string;
+    readonly children: number;
+    readonly bytes: number;
+    readonly bytesMax: number;
+  }[];
   readonly notes: readonly string[];
 }
 
@@ -124,7 +131,7 @@ export interface EventRow {
   readonly isWarning: boolean;
   readonly text: string;
   readonly session: string | undefined;
-  /** How many events of the same kind came directly before it. */
+  /** How many events of the same kind came shortly before it. */
   readonly repeats: number;
 }
 
@@ -327,6 +334,8 @@ export interface PastZnode extends PastValue {
 export interface Difference extends Pick<TransitionFields, 'type' | 'path'> {
   readonly before?: PastValue | undefined;
   readonly after?: PastValue | undefined;
+  /** What has changed in a text or in JSON, if that fits into a line. */
+  readonly summary?: string | undefined;
 }
 
 /** One change, or the newest of several that are shown as one. */

@@ -12,6 +12,7 @@ import type { EnsembleRecord } from './records.ts';
 
 const EVENTS_PER_PAGE = 20;
 const SESSIONS_PER_PAGE = 100;
+const INTERLEAVED_KINDS_MAX = 20;
 
 type Ended = SessionEnd & { readonly atMs: number };
 
@@ -26,11 +27,18 @@ export function eventsIn(record: EnsembleRecord, period: readonly (string | unde
   const hasTimes = since.type === 'time' && until.type !== 'zxid';
   const [sinceMs, untilMs] = [since, until].map((point) => (point.type === 'time' ? point.timeMs : Infinity));
   const groups: { event: EnsembleEvent; repeats: number }[] = [];
+  // The groups since the last event of another type. The sessions of several members expire in between each other.
+  let adjacent: typeof groups = [];
   for (const event of record.events.toReversed()) {
     if (!isNotable(event) || event.atMs < Number(sinceMs) || event.atMs > Number(untilMs)) continue;
-    const last = groups.at(-1);
-    if (last !== undefined && isRepeat(event, last.event)) last.repeats++;
-    else groups.push({ event, repeats: 0 });
+    if (adjacent[0]?.event.type !== event.type) adjacent = [];
+    const same = adjacent.findLast((group) => isRepeat(event, group.event));
+    if (same !== undefined) same.repeats++;
+    else {
+      const group = { event, repeats: 0 };
+      groups.push(group);
+      adjacent = [...adjacent.slice(-INTERLEAVED_KINDS_MAX), group];
+    }
   }
   const [shown, page] = pageAt(groups, offset, EVENTS_PER_PAGE);
   const events = shown.map(({ event, repeats }): EventRow => ({
@@ -47,7 +55,11 @@ export function eventsIn(record: EnsembleRecord, period: readonly (string | unde
 /** One outage can expire thousands of sessions, which must not bury its cause. */
 function isRepeat(one: EnsembleEvent, other: EnsembleEvent): boolean {
   if (one.type === 'sessionEnded' && other.type === 'sessionEnded') {
-    return one.cause === other.cause && other.atMs - one.atMs <= Math.max(one.timeoutMs, other.timeoutMs);
+    return (
+      one.cause === other.cause &&
+      one.memberId === other.memberId &&
+      other.atMs - one.atMs <= Math.max(one.timeoutMs, other.timeoutMs)
+    );
   }
   return one.type === 'greedyClient' && other.type === 'greedyClient' && one.session === other.session;
 }

@@ -10,7 +10,7 @@ const INTERVALS_MIN = 12;
 
 /** The last `spanMs` by the clocks of the members, or less if they have recorded less. */
 export function graphsOf({ members, events, notes }: EnsembleRecord, spanMs: number): Graphs {
-  if (members.length === 0) return { timesMs: [], members: [], marks: [], notes };
+  if (members.length === 0) return { timesMs: [], members: [], marks: [], largeChildLists: [], notes };
   const nowMs = Math.max(...members.map((each) => each.nowMs));
   const oldestMs = Math.min(events[0]?.atMs ?? nowMs, ...members.map(({ samples }) => samples[0]?.atMs ?? nowMs));
   const shownMs = Math.max(INTERVALS_MIN * SAMPLE_INTERVAL_MS, Math.min(spanMs, nowMs - oldestMs));
@@ -30,7 +30,9 @@ export function graphsOf({ members, events, notes }: EnsembleRecord, spanMs: num
     name: `${name} (member ${serverId})`,
     figures: figuresOf(intervalsOf(samples, timesMs.length, indexOf)),
   }));
-  return { timesMs, members: graphs, marks, notes };
+  // The record of a member that no longer answers is older.
+  const largeChildLists = members.find((each) => each.nowMs === nowMs)?.largeChildLists ?? [];
+  return { timesMs, members: graphs, marks, largeChildLists, notes };
 }
 
 function intervalsOf(samples: readonly Sample[], length: number, indexOf: (atMs: number) => number): Sample[][] {

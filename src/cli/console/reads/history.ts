@@ -6,6 +6,7 @@ import { join as shellJoin } from 'shlex';
 import { formatTarget, type Target } from '../../../history/timeline/target.ts';
 import { fixedPoint, parsePoint } from '../../command-line/points.ts';
 import { WARNING_PREFIX } from '../../command-line/output.ts';
+import { describeSmallChange } from '../../command-line/small-change.ts';
 import type { JsonLines, TransitionFields, ValueFields } from '../../command-line/znode-json.ts';
 import type { Change, ChangeList, Child, Diff, Difference, PastValue, PastZnode } from '../api.ts';
 import type { Deployment, LookBack } from '../deployment.ts';
@@ -225,7 +226,10 @@ function pointOption(name: string, point: string | undefined): string[] {
 
 function withShortValues<T extends TransitionFields>(line: T) {
   const { before, after, ...rest } = line;
-  return { ...rest, before: before && shortValue(before), after: after && shortValue(after) };
+  const [older, newer] = [before?.data, after?.data];
+  const summary =
+    typeof older === 'string' && typeof newer === 'string' ? describeSmallChange(older, newer) : undefined;
+  return { ...rest, summary, before: before && shortValue(before), after: after && shortValue(after) };
 }
 
 function shortValue({ data = null, dataBase64, acl }: ValueFields): PastValue {

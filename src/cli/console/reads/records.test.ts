@@ -23,7 +23,7 @@ function recordOf(
   return { members: [{ ...record, name: 'one' }], events: mergeEvents([record]), notes: [] };
 }
 
-function expiry(atMs: number, cause: 'closed' | 'noLeader'): RecordedEvent {
+function expiry(atMs: number, cause: 'closed' | 'noLeader' | 'clientGone'): RecordedEvent {
   return {
     type: 'sessionEnded',
     atMs,
@@ -59,14 +59,17 @@ test('a graph of hours keeps one slow write, and marks it', () => {
   );
 });
 
-test('many expired sessions are one row, and only times select events', () => {
-  const ends = Array.from({ length: 500 }, (_, index) => expiry(2000 + index, 'noLeader'));
+test('many expired sessions are one row for each cause, and only times select events', () => {
+  const ends = Array.from({ length: 500 }, (_, index) =>
+    expiry(2000 + index, index % 2 === 0 ? 'noLeader' : 'clientGone'),
+  );
   const record = recordOf(9000, [], [{ type: 'stopped', atMs: 1000 }, ...ends, { type: 'healthy', atMs: 8000 }]);
   const { events } = eventsIn(record, ['1970-01-01T00:00:00Z', '1970-01-01T00:00:05Z'], 0);
   assert.deepEqual(
     events?.map(({ atMs, repeats }) => [atMs, repeats]),
     [
-      [2499, 499],
+      [2499, 249],
+      [2498, 249],
       [1000, 0],
     ],
   );

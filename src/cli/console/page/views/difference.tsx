@@ -23,7 +23,7 @@ export function Entry({
   isOpen: boolean;
   children: ReactNode;
 }): ReactNode {
-  const { type, path, before, after } = difference;
+  const { type, path, before, after, summary } = difference;
   const [isShown, setShown] = useState(isOpen);
   const tone: Tone = before === undefined ? 'good' : after === undefined ? 'bad' : 'warn';
   return (
@@ -34,6 +34,11 @@ export function Entry({
           <Text>{series?.path ?? path}</Text>
         </span>
         {series && <strong>{series.text}</strong>}
+        {summary !== undefined && !series && (
+          <span className="mono change">
+            <Text>{summary}</Text>
+          </span>
+        )}
         <span className="muted">
           <Text>{about}</Text>
         </span>

@@ -3,7 +3,7 @@ import type { Figure, Graphs as GraphData } from '../../api.ts';
 import { Chart, LINE_COLORS } from '../chart.tsx';
 import { formatBytes, formatCount, formatTime, UNKNOWN } from '../format.ts';
 import { hrefOf, navigate, useLocation } from '../location.ts';
-import { Card, Choice, Link, Loaded, Notes, Text } from '../parts.tsx';
+import { Card, Choice, Link, Loaded, Notes, PathLink, Text } from '../parts.tsx';
 import { useRead } from '../use-read.ts';
 import { Events, periodOf } from './events.tsx';
 
@@ -55,6 +55,13 @@ export function Graphs(): ReactNode {
     <Loaded read={useRead('graphs', { minutes }, POLL_MS)}>
       {(graphs) => (
         <>
+          {graphs.largeChildLists.map(({ path, children, bytes, bytesMax }) => (
+            <p key={path} className={bytes > bytesMax ? 'banner bad' : 'banner warn'}>
+              The names of the {formatCount(children)} children of <PathLink path={path} /> take {formatBytes(bytes)}. A
+              client with the members' jute.maxbuffer of {formatBytes(bytesMax)} loses its connection when it reads a
+              longer list. Delete children, or spread them over several parents.
+            </p>
+          ))}
           <Notes notes={graphs.notes} />
           {graphs.members.length > 0 && (
             <>
