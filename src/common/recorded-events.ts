@@ -118,14 +118,16 @@ export function explainEvent(event: EnsembleEvent): string {
 }
 
 /** Continues a sentence about the session, as `was closed by its client` or `expired, because …`. */
-export function explainSessionEnd({ cause, timeoutMs, memberId, closeCode }: SessionEnd): string {
+export function explainSessionEnd({ cause, timeoutMs, memberId, client, closeCode }: SessionEnd): string {
   const timeout = `its timeout of ${formatSpan(timeoutMs)}`;
   const member = memberId === undefined ? 'its member' : `member ${memberId}`;
   switch (cause) {
     case 'closed':
       return 'was closed by its client';
     case 'clientSilent':
-      return `expired, because the client was silent for ${timeout}`;
+      return client === undefined && memberId === undefined
+        ? `expired, because nothing reached the leader from its client for ${timeout}; the client's member has not said why`
+        : `expired, because the client was silent for ${timeout}`;
     case 'clientGone':
       return `expired, because the client disconnected from ${member} and did not return within ${timeout}`;
     case 'clientRejected':

@@ -301,7 +301,13 @@ export class ZooServer {
       tookMs: Math.round(meter.totalMs.max),
     });
     await this.#listenAddresses.listen();
-    this.#recorder.start(this.#member, {
+    const watched = {
+      status: () => this.#member.status(),
+      learners: () => this.#member.learners(),
+      treeComparison: () => this.#member.treeComparison(),
+      packetsFrom: (connection: number) => this.#learners.get(connection)?.packetsReceived,
+    };
+    this.#recorder.start(watched, {
       log: this.#meter,
       latencyMs: this.#clients.latencies.all,
       slowSyncMs: config.slowSyncMs,

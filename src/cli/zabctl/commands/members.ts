@@ -24,6 +24,7 @@ export interface Members {
 /** A frozen member must not hold up the answers of the others for the whole `--timeout`. */
 const STRAGGLER_TIMEOUT_MS = 3000;
 
+const ADDRESS_UNKNOWN = 'the configuration does not have its client port; name all members in --server';
 const LOGIN_REMEDY = 'set --auth or ZABCTL_AUTH to the super user, as digest:super:password';
 const NOT_A_MEMBER = 'this command needs members of zabkeeper 0.4 or later';
 const REMEDIES: Readonly<Record<number, string>> = { 401: LOGIN_REMEDY, 403: LOGIN_REMEDY, 404: NOT_A_MEMBER };
@@ -61,6 +62,7 @@ export async function findMembers(options: GlobalOptions): Promise<Members> {
     const others = only.status.configuration.servers.filter(({ id }) => id !== only.status.serverId);
     const found = others.map(async (server) => {
       const [first, second] = candidatesOf(server, only.address);
+      if (first === only.address) return { address: `member ${server.id}`, error: ADDRESS_UNKNOWN };
       const answer = await ask(first, server.id).catch(failure(first));
       // The client port may need other TLS options than the port that the user has named.
       return 'status' in answer || first === second ? answer : await ask(second, server.id).catch(() => answer);

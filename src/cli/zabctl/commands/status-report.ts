@@ -43,7 +43,7 @@ export async function readStatus(options: GlobalOptions): Promise<EnsembleReport
     return { address, status, sample, largeChildLists: record?.largeChildLists };
   });
   const problems = [
-    ...unreachable.map(({ address, error }) => `${address} does not answer: ${error}.`),
+    ...unreachable.map(({ address, error }) => `No answer from ${address}: ${error}.`),
     ...members.flatMap(({ status }) => [...problemsOf(status)]),
     ...(members.find(({ largeChildLists }) => largeChildLists !== undefined)?.largeChildLists ?? []).map(
       describeChildList,

@@ -19,6 +19,7 @@ import type { EndingSession, MemberWitness, WitnessedClient } from '../../pipeli
 import type { Member } from '../../pipeline/types.ts';
 import type { LearnerConnection, ZabRole } from '../../zab/types.ts';
 import { Journal } from './journal.ts';
+import { LearnerWatch } from './learner-watch.ts';
 import { MeterReader, type Meters } from './meter-reader.ts';
 import { RequestSamples } from './request-samples.ts';
 import { recordedClient, SessionEnds, type Circumstances } from './session-ends.ts';
@@ -46,7 +47,6 @@ const PAUSE_MIN_MS = 500;
 const GREEDY_INTERVAL_MS = 60_000;
 /** The greedy clients that get an event in one such interval. */
 const GREEDY_CLIENTS_MAX = 20;
-const LEARNERS_MAX = 1000;
 /** The elections that get an event in one outage. */
 const ELECTION_REASONS_MAX = 10;
 const REASON_BYTES_MAX = 300;
@@ -61,7 +61,10 @@ export interface RecorderOptions {
   readonly tickTimeMs: number;
 }
 
-type WatchedMember = Pick<Member, 'status' | 'learners' | 'treeComparison'>;
+interface WatchedMember extends Pick<Member, 'status' | 'learners' | 'treeComparison'> {
+  /** A count that changes whenever a learner sends a packet. */
+  readonly packetsFrom: (connection: LearnerConnection) => number | undefined;
+}
 
 /** Remembers the key figures and the notable events of a member's last hours. Times are by the monotonic clock, except in records. */
 export class Recorder implements MemberWitness {
@@ -69,8 +72,7 @@ export class Recorder implements MemberWitness {
   readonly #journal: Journal<TrackName>;
   readonly #sessionEnds = new SessionEnds();
   readonly #requests = new RequestSamples();
-  /** The learners of this leader since its election. */
-  readonly #learners = new Map<LearnerConnection, { id: ServerId; isConnected: boolean; isPunctual: boolean }>();
+  readonly #learners = new LearnerWatch();
   readonly #electionReasons = new Set<string>();
   #greedy = { sinceMs: -Infinity, clients: new Set<ClientId>() };
   #timer: NodeJS.Timeout | undefined;
@@ -214,7 +216,7 @@ export class Recorder implements MemberWitness {
       servingForMs: this.#isServing ? nowMs - this.#sinceMs : undefined,
       sincePauseMs: nowMs - this.#pause.endMs,
       pauseMs: this.#pause.durationMs,
-      learner: (connection) => this.#learners.get(connection),
+      learner: (connection) => this.#learners.describe(connection, nowMs - this.#options.tickTimeMs - TICK_MS),
     };
   }
 
@@ -236,7 +238,12 @@ export class Recorder implements MemberWitness {
     const isAfterPause = now.monotonicMs - this.#pause.endMs < 2 * TICK_MS;
     const slowSync = reader.slowSync(now, isAfterPause ? this.#pause.durationMs + TICK_MS : 0);
     if (slowSync !== undefined) this.#add('delays', slowSync);
-    this.#watchLearners(member);
+    for (const learnerId of this.#learners.update(
+      this.#isLeading ? member.learners() : [],
+      member.packetsFrom,
+      now.monotonicMs,
+    ))
+      this.#add('delays', { atMs: now.wallMs, type: 'learnerLost', learnerId });
     if (now.monotonicMs - this.#sampledAtMs > SAMPLE_INTERVAL_MS - TICK_MS / 2) {
       this.#sampledAtMs = now.monotonicMs;
       const status = member.status();
@@ -245,18 +252,6 @@ export class Recorder implements MemberWitness {
       this.#watchTree(member);
     }
     void this.#journal.flush();
-  }
-
-  #watchLearners(member: WatchedMember): void {
-    const serving = this.#isLeading ? member.learners().filter((each) => each.serving) : [];
-    for (const [connection, learner] of this.#learners) {
-      if (!learner.isConnected || serving.some((each) => each.connection === connection)) continue;
-      learner.isConnected = learner.isPunctual = false;
-      this.#add('delays', { atMs: Date.now(), type: 'learnerLost', learnerId: learner.id });
-    }
-    if (this.#learners.size > LEARNERS_MAX) this.#learners.clear();
-    for (const { connection, serverId, isLagging } of serving)
-      this.#learners.set(connection, { id: serverId, isConnected: true, isPunctual: isLagging !== true });
   }
 
   #watchTree(member: WatchedMember): void {
