@@ -106,6 +106,7 @@ const subfolders = {
       status: ['shared', 'state', 'duties'],
       steps: ['shared', 'state', 'duties'],
       backup: ['shared', 'restrictions'],
+      tenant: ['shared', 'state'],
     },
   },
 };

@@ -872,6 +872,109 @@ spec:
                         x-kubernetes-validations:
                           - rule: has(self.ipBlock) != (has(self.podSelector) || has(self.namespaceSelector))
                             message: a peer must have either ipBlock, or podSelector and namespaceSelector (one or both)
+                tenants:
+                  description: Which CoordinationTenants may use the ensemble. A change restarts no member.
+                  type: object
+                  properties:
+                    namespaces:
+                      x-kubernetes-validations:
+                        - rule: self.all(a, self.exists_one(b, a.name == b.name))
+                          message: "tenants.namespaces names a namespace twice: remove one of the two"
+                      description: The namespaces that may have tenants, and that the NetworkPolicy admits to their listener. The namespace of the cluster may always have tenants. Removing another one ends the logins of its tenants, and keeps their znodes.
+                      maxItems: 128
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          name:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                message: "tenants.namespaces[].name must be the name of one namespace: lower-case letters, digits and '-', without patterns"
+                            description: The name of the namespace.
+                          maxLimits:
+                            description: The largest limits of each of its tenants. A tenant that sets no limit gets these.
+                            type: object
+                            properties:
+                              znodes:
+                                description: The most znodes, with the root.
+                                type: integer
+                                x-kubernetes-validations:
+                                  - rule: self >= 1 && self <= 1000000000
+                                    message: must be between 1 and 1000000000, or left out
+                              bytes:
+                                description: The most bytes of paths, data and ACLs, such as 50Mi.
+                                type: string
+                                maxLength: 32
+                                x-kubernetes-validations:
+                                  - rule: isQuantity(self) && quantity(self).compareTo(quantity('1k')) >= 0 && quantity(self).compareTo(quantity('1Ti')) <= 0
+                                    message: must be an amount between 1k and 1Ti, such as 50Mi
+                              connections:
+                                description: The most connections to each member.
+                                type: integer
+                                x-kubernetes-validations:
+                                  - rule: self >= 1 && self <= 1000000000
+                                    message: must be between 1 and 1000000000, or left out
+                              watches:
+                                description: The most watched paths on each member.
+                                type: integer
+                                x-kubernetes-validations:
+                                  - rule: self >= 1 && self <= 1000000000
+                                    message: must be between 1 and 1000000000, or left out
+                              requestsPerSecond:
+                                description: Further requests to a member wait.
+                                type: integer
+                                x-kubernetes-validations:
+                                  - rule: self >= 1 && self <= 1000000000
+                                    message: must be between 1 and 1000000000, or left out
+                        required:
+                          - name
+                    listener:
+                      description: "The listener in the Secrets of tenants. Default: the first one with the authentication sasl or digest, or else the first one without authentication."
+                      type: string
+                      maxLength: 63
+                    adoptions:
+                      description: Permissions for tenants to choose their root, or to get znodes that exist already. Remove each one when its tenant is ready.
+                      maxItems: 32
+                      type: array
+                      items:
+                        type: object
+                        properties:
+                          namespace:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?$')
+                                message: "tenants.adoptions[].namespace must be the name of one namespace: lower-case letters, digits and '-', without patterns"
+                            description: The namespace of the CoordinationTenant.
+                          name:
+                            type: string
+                            maxLength: 63
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9]([-a-z0-9]*[a-z0-9])?([.][a-z0-9]([-a-z0-9]*[a-z0-9])?)*$')
+                                message: tenants.adoptions[].name must be a name of lower-case letters, digits, '-' and '.', and begin and end with a letter or digit
+                            description: The name of the CoordinationTenant.
+                          root:
+                            type: string
+                            maxLength: 512
+                            x-kubernetes-validations:
+                              - rule: self.matches('^(/[.]*[-_a-zA-Z0-9][-_.a-zA-Z0-9]*)+$')
+                                message: root must be a path such as /kafka, of letters, digits, '-', '_' and '.', without a slash at its end
+                              - rule: "!self.matches('^/(zoo)?keeper(/|$)')"
+                                message: "root cannot be in /zookeeper or /keeper, which belong to the servers: choose another path"
+                            description: The root that the tenant may have, with all znodes that exist there.
+                          user:
+                            description: The value that spec.user of the tenant may have.
+                            type: string
+                            maxLength: 128
+                            x-kubernetes-validations:
+                              - rule: self.matches('^[a-z0-9][-_.a-z0-9]*$')
+                                message: user must have only lower-case letters, digits, '-', '_' and '.', and begin with a letter or digit
+                        required:
+                          - namespace
+                          - name
+                          - root
                 multiCluster:
                   description: "Gives the members addresses for servers outside this Kubernetes cluster: those of a take-over, or the other parts of an ensemble that spans clusters. The first part forms that ensemble; the others set bootstrap.join."
                   type: object
@@ -5713,6 +5816,9 @@ spec:
             - rule: has(self.spec.archive) || !self.spec.?bootstrap.?restore.?archive.hasValue() || has(self.spec.bootstrap.restore.archive.destination)
               message: bootstrap.restore.archive needs a destination, because spec.archive is not set
               fieldPath: .spec.bootstrap.restore
+            - rule: "!self.spec.?tenants.?listener.hasValue() || self.spec.listeners.exists(one, one.name == self.spec.tenants.listener && (size(one.authentication) == 0 || one.authentication.exists(scheme, scheme != 'x509')))"
+              message: "tenants.listener must name one of spec.listeners that accepts passwords: one without authentication, or with sasl or digest"
+              fieldPath: .spec.tenants.listener
             - rule: "!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated"
               message: "hibernated cannot be changed while paused is set: set paused to false first"
               fieldPath: .spec.hibernated

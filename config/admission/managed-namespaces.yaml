@@ -63,3 +63,34 @@ spec:
   policyName: zabkeeper-operator-needs-backup
   paramRef: { selector: {}, parameterNotFoundAction: Deny }
   validationActions: [Deny]
+---
+# The right to write the Secret of a tenant.
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicy
+metadata:
+  name: zabkeeper-operator-needs-tenant
+  labels:
+    app.kubernetes.io/component: admission-policy
+spec:
+  failurePolicy: Fail
+  paramKind: { apiVersion: zabkeeper.dev/v1alpha1, kind: CoordinationTenant }
+  matchConstraints:
+    matchPolicy: Equivalent
+    namespaceSelector: {}
+    resourceRules:
+      - { operations: [CREATE], scope: "*", apiGroups: [rbac.authorization.k8s.io], apiVersions: [v1], resources: [rolebindings] }
+    objectSelector:
+      matchLabels: { app.kubernetes.io/name: zabkeeper, app.kubernetes.io/component: tenant }
+  validations:
+    - expression: params.metadata.namespace == request.namespace
+---
+apiVersion: admissionregistration.k8s.io/v1
+kind: ValidatingAdmissionPolicyBinding
+metadata:
+  name: zabkeeper-operator-needs-tenant
+  labels:
+    app.kubernetes.io/component: admission-policy
+spec:
+  policyName: zabkeeper-operator-needs-tenant
+  paramRef: { selector: {}, parameterNotFoundAction: Deny }
+  validationActions: [Deny]

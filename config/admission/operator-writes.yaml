@@ -25,6 +25,7 @@ spec:
           - coordinationbackups
           - coordinationbackupschedules
           - coordinationclusters
+          - coordinationtenants
           - deployments
           - jobs
           - networkpolicies
@@ -55,6 +56,15 @@ spec:
       expression: >-
         variables.kind == 'Secret' && request.name == 'zabkeeper-operator-key' &&
         request.namespace == request.userInfo.username.split(':')[2]
+    # The type of a Secret is immutable.
+    - name: isTenantSecret
+      expression: >-
+        variables.writtenKind == 'Secret' && object.type == 'zabkeeper.dev/tenant' && request.name.endsWith('-zookeeper')
+    # The role and the kind of owner that a RoleBinding may have. managed-namespaces.yaml selects by the same label.
+    - name: grant
+      expression: >-
+        {'server': ['zabkeeper-operator-secrets', 'CoordinationCluster'], 'tenant': ['zabkeeper-operator-tenant-secrets', 'CoordinationTenant']}
+        [?string(variables.labels[?'app.kubernetes.io/component'].orValue(''))].orValue(['', ''])
     # The owner of a namespace consents to the take-over of a StatefulSet with a label, which the operator cannot set.
     - name: source
       expression: >-
@@ -81,7 +91,7 @@ spec:
     # The right to Secrets marks a managed namespace. managed-namespaces.yaml decides about RoleBindings and Jobs that remove a backup.
     - message: the operator may write only in namespaces that have a CoordinationCluster
       expression: >-
-        request.operation == 'DELETE' || variables.isKey || variables.kind == 'RoleBinding' ||
+        request.operation == 'DELETE' || variables.isKey || variables.isTenantSecret || variables.kind == 'RoleBinding' ||
         variables.isCustom && request.operation == 'UPDATE' ||
         variables.kind == 'Job' && variables.labels[?'zabkeeper.dev/task'].orValue('') == 'remove' ||
         authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
@@ -97,17 +107,16 @@ spec:
       expression: >-
         !variables.isCustom || (request.operation == 'UPDATE' ?
         variables.labels == oldObject.metadata.?labels.orValue({}) : 'zabkeeper.dev/schedule' in variables.labels)
-    - message: the operator may bind a role only to itself, and only for as long as a CoordinationCluster exists
+    - message: the operator may bind a role only to itself, and only for as long as a cluster or a tenant exists
       expression: >-
         variables.writtenKind != 'RoleBinding' ||
         variables.labels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper' &&
-        variables.labels[?'app.kubernetes.io/component'].orValue('') == 'server' &&
-        object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'zabkeeper-operator-secrets' &&
+        object.roleRef.kind == 'ClusterRole' && object.roleRef.name == variables.grant[0] &&
         object.subjects.all(subject, subject.kind == 'User' && subject.name == request.userInfo.username) &&
         !has(object.metadata.finalizers) && has(object.metadata.ownerReferences) &&
-        object.metadata.ownerReferences.all(owner, owner.apiVersion == 'zabkeeper.dev/v1alpha1' && owner.kind == 'CoordinationCluster')
-    - message: the operator may write only Secrets of type Opaque, and no tokens
-      expression: variables.writtenKind != 'Secret' || object.type == 'Opaque'
+        object.metadata.ownerReferences.all(owner, owner.apiVersion == 'zabkeeper.dev/v1alpha1' && owner.kind == variables.grant[1])
+    - message: the operator may write only Secrets of type Opaque and those of tenants, and no tokens
+      expression: variables.writtenKind != 'Secret' || object.type == 'Opaque' || variables.isTenantSecret
     - message: the operator may not request a CA, or a certificate in a Secret of another name
       expression: >-
         variables.writtenKind != 'Certificate' ||

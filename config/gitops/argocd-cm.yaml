@@ -28,3 +28,15 @@ data:
     local active = status.conditions[1]
     local byReason = { Scheduled = "Healthy", Suspended = "Suspended" }
     return { status = byReason[active.reason] or "Degraded", message = active.message }
+  resource.customizations.health.zabkeeper.dev_CoordinationTenant: |
+    local status = obj.status
+    if status == nil or status.observedGeneration ~= obj.metadata.generation then
+      return { status = "Progressing", message = "Waiting for the operator" }
+    end
+    local byReason = { AsExpected = "Healthy", Provisioning = "Progressing", ClusterNotAvailable = "Progressing" }
+    for index = 1, #status.conditions do
+      local condition = status.conditions[index]
+      if condition.type == "Ready" then
+        return { status = byReason[condition.reason] or "Degraded", message = status.message or "" }
+      end
+    end

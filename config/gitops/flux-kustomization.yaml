@@ -17,3 +17,7 @@ spec:
       kind: CoordinationBackupSchedule
       inProgress: status.observedGeneration != metadata.generation
       current: status.conditions.exists(c, c.type == 'Active' && c.reason in ['Scheduled', 'Suspended'])
+    - apiVersion: zabkeeper.dev/v1alpha1
+      kind: CoordinationTenant
+      inProgress: status.observedGeneration != metadata.generation
+      current: status.conditions.exists(c, c.type == 'Ready' && c.status == 'True')

@@ -5,18 +5,18 @@ metadata:
   name: zabkeeper-operator
 rules:
   - apiGroups: [zabkeeper.dev]
-    resources: [coordinationclusters, coordinationbackupschedules]
+    resources: [coordinationclusters, coordinationbackupschedules, coordinationtenants]
     verbs: [get, list, watch, patch]
   # Schedules create backups, and delete them according to their retention.
   - apiGroups: [zabkeeper.dev]
     resources: [coordinationbackups]
     verbs: [get, list, watch, patch, create, delete]
   - apiGroups: [zabkeeper.dev]
-    resources: [coordinationclusters/status, coordinationbackups/status, coordinationbackupschedules/status]
+    resources: [coordinationclusters/status, coordinationbackups/status, coordinationbackupschedules/status, coordinationtenants/status]
     verbs: [patch]
   # For owner references with blockOwnerDeletion, if the admission plugin OwnerReferencesPermissionEnforcement is enabled.
   - apiGroups: [zabkeeper.dev]
-    resources: [coordinationclusters/finalizers, coordinationbackups/finalizers]
+    resources: [coordinationclusters/finalizers, coordinationbackups/finalizers, coordinationtenants/finalizers]
     verbs: [update]
   # Server-side apply needs `create` for objects that do not exist yet.
   - apiGroups: [""]
@@ -29,13 +29,13 @@ rules:
   - apiGroups: [""]
     resources: [configmaps]
     verbs: [get, list, watch, create, patch, delete]
-  # No Secrets here. The operator binds secrets-role.yaml, which config/admission allows only beside a CoordinationCluster.
+  # No Secrets here. The operator binds the roles of secrets-role.yaml, which config/admission allows only beside a cluster or a tenant.
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [rolebindings]
     verbs: [create]
   - apiGroups: [rbac.authorization.k8s.io]
     resources: [clusterroles]
-    resourceNames: [zabkeeper-operator-secrets]
+    resourceNames: [zabkeeper-operator-secrets, zabkeeper-operator-tenant-secrets]
     verbs: [bind]
   # For spec.serviceAccount.
   - apiGroups: [""]

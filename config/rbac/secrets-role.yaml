@@ -7,3 +7,13 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, create, patch]
+---
+# Bound beside each CoordinationTenant. It reads no Secret: `patch` is missing because its answer has the content.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: ClusterRole
+metadata:
+  name: zabkeeper-operator-tenant-secrets
+rules:
+  - apiGroups: [""]
+    resources: [secrets]
+    verbs: [create, update]

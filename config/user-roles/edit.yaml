@@ -8,7 +8,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [zabkeeper.dev]
-    resources: [coordinationclusters, coordinationbackups, coordinationbackupschedules]
+    resources: [coordinationclusters, coordinationbackups, coordinationbackupschedules, coordinationtenants]
     verbs: [create, update, patch, delete, deletecollection]
   # `kubectl scale`
   - apiGroups: [zabkeeper.dev]

@@ -1,5 +1,5 @@
 # Kubernetes adds these permissions to its own roles `view`, `edit` and `admin`: users with one of these roles in a namespace can see the
-# ensembles and backups in it.
+# ensembles, backups and tenants in it.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: ClusterRole
 metadata:
@@ -10,7 +10,7 @@ metadata:
     rbac.authorization.k8s.io/aggregate-to-admin: "true"
 rules:
   - apiGroups: [zabkeeper.dev]
-    resources: [coordinationclusters, coordinationbackups, coordinationbackupschedules]
+    resources: [coordinationclusters, coordinationbackups, coordinationbackupschedules, coordinationtenants]
     verbs: [get, list, watch]
   - apiGroups: [zabkeeper.dev]
     resources:
@@ -18,4 +18,5 @@ rules:
       - coordinationclusters/scale
       - coordinationbackups/status
       - coordinationbackupschedules/status
+      - coordinationtenants/status
     verbs: [get]

@@ -10,6 +10,7 @@ import { planSchedule } from '../../src/operator/plan/backup/plan-schedule.ts';
 import { FakeBackupCluster, type AttemptOutcome } from '../../src/operator/plan/testing/fake-backup-cluster.ts';
 import { FakeCluster, readyCluster } from '../../src/operator/plan/testing/fake-cluster.ts';
 import { FakeTakeOver } from '../../src/operator/plan/testing/fake-take-over.ts';
+import { FakeTenant } from '../../src/operator/plan/testing/fake-tenants.ts';
 import { minutes } from '../../src/operator/plan/testing/scheduled-backups.ts';
 import { runProgram } from '../support/run-program.ts';
 import { interopPaths } from '../support/server-programs.ts';
@@ -121,3 +122,12 @@ for (const [what, [object, expected]] of Object.entries(CASES)) {
     assert.deepEqual(await healthOf(object), expected);
   });
 }
+
+test('a tenant is healthy once it is ready, and degraded in a namespace that is not allowed', async () => {
+  const tenants = [new FakeTenant(), new FakeTenant().settle(), new FakeTenant({}, { tenants: {} }).settle()];
+  assert.deepEqual(await Promise.all(tenants.map(({ resource }) => healthOf(resource))), [
+    ['inProgress', 'Progressing'],
+    ['current', 'Healthy'],
+    ['inProgress', 'Degraded'],
+  ]);
+});

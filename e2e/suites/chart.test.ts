@@ -59,7 +59,11 @@ test('watchNamespace, the former value, has the same effect as a list with that 
 test('kustomize installs for a list of namespaces with RoleBindings only', async () => {
   assert.ok(!(await renderKustomize('namespaced')).some(({ kind }) => kind === 'ClusterRoleBinding'));
   const bindings = (await renderKustomize('managed-namespace')).map(({ kind, metadata }) => `${kind} ${metadata.name}`);
-  assert.deepEqual(bindings, ['RoleBinding zabkeeper-operator', 'RoleBinding zabkeeper-operator-secrets']);
+  assert.deepEqual(bindings, [
+    'RoleBinding zabkeeper-operator',
+    'RoleBinding zabkeeper-operator-secrets',
+    'RoleBinding zabkeeper-operator-tenant-secrets',
+  ]);
 });
 
 test('an operator for all namespaces cannot be installed without its admission policy', async () => {

@@ -16,7 +16,7 @@ test('kubectl apply -f crds installs the CRDs and ends without an error', async 
   const names = [...output.matchAll(/^customresourcedefinition\.apiextensions\.k8s\.io\/(\w+)\.zabkeeper\.dev /gm)];
   assert.deepEqual(
     names.map(([, name]) => name),
-    ['coordinationbackups', 'coordinationbackupschedules', 'coordinationclusters'],
+    ['coordinationbackups', 'coordinationbackupschedules', 'coordinationclusters', 'coordinationtenants'],
   );
 });
 
@@ -25,10 +25,16 @@ const PERMISSIONS: Readonly<
   Record<string, { readonly allowed: readonly string[]; readonly denied: readonly string[] }>
 > = {
   view: {
-    allowed: ['get coordinationclusters', 'watch coordinationbackups', 'list coordinationbackupschedules'],
+    allowed: [
+      'get coordinationclusters',
+      'watch coordinationbackups',
+      'list coordinationbackupschedules',
+      'get coordinationtenants',
+    ],
     denied: [
       'create coordinationclusters',
       'delete coordinationbackups',
+      'create coordinationtenants',
       'patch coordinationclusters --subresource=scale',
     ],
   },
@@ -36,9 +42,10 @@ const PERMISSIONS: Readonly<
     allowed: [
       'get coordinationclusters',
       'create coordinationbackups',
+      'create coordinationtenants',
       'patch coordinationclusters --subresource=scale',
     ],
-    denied: ['update coordinationclusters --subresource=status'],
+    denied: ['update coordinationclusters --subresource=status', 'update coordinationtenants --subresource=status'],
   },
   admin: {
     allowed: ['get coordinationclusters', 'delete coordinationclusters', 'update coordinationbackupschedules'],

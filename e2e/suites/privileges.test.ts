@@ -65,16 +65,26 @@ const token = (name = 'attack'): object =>
     { name, annotations: { 'kubernetes.io/service-account.name': 'default' } },
   );
 
-function roleBinding({ role = 'zabkeeper-operator-secrets', user = operator, metadata = {} } = {}): object {
-  const ownerReferences = [
-    { apiVersion: 'zabkeeper.dev/v1alpha1', kind: 'CoordinationCluster', name: 'zoo', uid: 'invented' },
-  ];
+function roleBinding({
+  role = 'zabkeeper-operator-secrets',
+  user = operator,
+  kind = 'CoordinationCluster',
+  metadata = {},
+} = {}): object {
+  const ownerReferences = [{ apiVersion: 'zabkeeper.dev/v1alpha1', kind, name: 'zoo', uid: 'invented' }];
   const body = {
     roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: role },
     subjects: [{ kind: 'User', name: user }],
   };
   return object(`${RBAC}/v1`, 'RoleBinding', body, { ownerReferences, ...metadata });
 }
+
+const ofTenant = (role: string) => (): object =>
+  roleBinding({
+    role,
+    kind: 'CoordinationTenant',
+    metadata: { labels: { ...labels, 'app.kubernetes.io/component': 'tenant' } },
+  });
 
 /** @param write An object to create, or a command of kubectl. */
 async function asOperator(target: string, write: object | string): Promise<string> {
@@ -111,6 +121,14 @@ describe('in kube-system, the operator cannot', () => {
     'grant itself Secrets without its labels': [
       () => roleBinding({ metadata: { labels: {} } }),
       /may bind a role only/,
+    ],
+    'grant itself the Secrets of tenants': [
+      ofTenant('zabkeeper-operator-tenant-secrets'),
+      /needs-tenant.*no params found/,
+    ],
+    'grant itself all Secrets in the name of a tenant': [
+      ofTenant('zabkeeper-operator-secrets'),
+      /may bind a role only|needs-tenant/,
     ],
     'create a StatefulSet': [statefulSet, unmanaged],
     'create a pod': [() => object('v1', 'Pod', { spec: podSpec() }), unmanaged],

@@ -59,7 +59,7 @@ export const BACKUP_EVENT_REASONS = {
 /** A key of {@link BACKUP_EVENT_REASONS}. */
 export type BackupEventReason = keyof typeof BACKUP_EVENT_REASONS;
 
-/** Reasons of Events that any of the three kinds can have. */
+/** Reasons of Events that any kind can have. */
 export const RESOURCE_EVENT_REASONS = {
   UnsupportedSchema:
     'The resource does not match the schema of this operator. Install the same version of the operator and its CRDs.',

@@ -21,6 +21,7 @@ import { scheduling } from './scheduling.ts';
 import { tlsSpec, tlsStatus } from './tls.ts';
 import { serviceAnnotations, serviceLabels } from './services.ts';
 import { takeOverStatus } from './take-over.ts';
+import { tenancy } from './tenancy.ts';
 
 /** How the API server names the kind. */
 export const COORDINATION_CLUSTER = {
@@ -185,6 +186,7 @@ export const coordinationClusterSpec = z.object({
   listeners,
   clientAuthentication,
   networkPolicy,
+  tenants: tenancy,
   multiCluster,
   serviceLabels,
   serviceAnnotations,

@@ -21,6 +21,7 @@ import {
   coordinationBackupScheduleStatus,
   SCHEDULE_NAME_LENGTH_MAX,
 } from './coordination-backup-schedule.ts';
+import { COORDINATION_TENANT, coordinationTenantSpec, coordinationTenantStatus } from './coordination-tenant.ts';
 import { sessionTimeoutRule } from './member-config.ts';
 import { podExtensionRules } from './pod-extensions.ts';
 import type { ResourceDefinition } from './custom-resource-definition.ts';
@@ -28,6 +29,7 @@ import { LISTENER_RULES } from './listeners.ts';
 import { MULTI_CLUSTER_RULES } from './multi-cluster.ts';
 import { RECOVERY_RULES } from './recovery.ts';
 import { TAKE_OVER_RULES } from './take-over.ts';
+import { TENANCY_RULES, TENANT_NAME_LENGTH_MAX } from './tenancy.ts';
 
 /** In CEL: the ensemble has not been formed yet. */
 const NOT_FORMED = "!has(self.status) || !has(self.status.bootstrap) || self.status.bootstrap.phase != 'Completed'";
@@ -98,6 +100,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
       ...MULTI_CLUSTER_RULES,
       ...TAKE_OVER_RULES,
       ...RECOVERY_RULES,
+      ...TENANCY_RULES,
       rule(
         '!self.spec.paused || !oldSelf.spec.paused || self.spec.hibernated == oldSelf.spec.hibernated',
         'hibernated cannot be changed while paused is set: set paused to false first',
@@ -203,6 +206,31 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
       },
       { name: 'Next', type: 'string', jsonPath: '.status.nextScheduleTime' },
       { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+      { name: 'Message', type: 'string', jsonPath: '.status.message' },
+    ],
+  },
+  {
+    type: COORDINATION_TENANT,
+    singular: 'coordinationtenant',
+    shortNames: ['ct'],
+    description: 'The root, the login and the limits of one application in a CoordinationCluster.',
+    spec: coordinationTenantSpec,
+    status: coordinationTenantStatus,
+    rules: [
+      rule(
+        `size(self.metadata.name) <= ${TENANT_NAME_LENGTH_MAX}`,
+        `metadata.name must have ${TENANT_NAME_LENGTH_MAX} characters or fewer: it becomes a label, and part of the user`,
+      ),
+    ],
+    columns: [
+      { name: 'Cluster', type: 'string', jsonPath: '.spec.clusterRef.name' },
+      { name: 'Ready', type: 'string', jsonPath: '.status.conditions[?(@.type=="Ready")].status' },
+      { name: 'Znodes', type: 'integer', jsonPath: '.status.usage.znodes' },
+      { name: 'Max-Znodes', type: 'integer', jsonPath: '.status.limits.znodes' },
+      { name: 'Bytes', type: 'integer', jsonPath: '.status.usage.bytes' },
+      { name: 'Max-Bytes', type: 'integer', jsonPath: '.status.limits.bytes' },
+      { name: 'Age', type: 'date', jsonPath: '.metadata.creationTimestamp' },
+      { name: 'Root', type: 'string', jsonPath: '.status.root', priority: 1 },
       { name: 'Message', type: 'string', jsonPath: '.status.message' },
     ],
   },

@@ -122,6 +122,8 @@ export interface AdminStatus {
   readonly greedyClients?: readonly GreedyClient[] | undefined;
   /** False if it accepts session passwords without a secret. Absent in releases without tenants. */
   readonly enforcesTenants?: boolean | undefined;
+  /** Its table has a tenant, with or without a login. */
+  readonly hasTenants?: boolean | undefined;
   /** A client of the command `snapshot` is downloading one. */
   readonly streamingSnapshot: boolean;
   readonly uptimeMs: number;

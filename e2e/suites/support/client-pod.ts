@@ -20,9 +20,12 @@ export class ClientPod {
     this.name = name;
   }
 
-  /** Starts the pod. @param options `notOn`: a node on which it must not run. */
-  static async start(namespace: string, options: { name?: string; notOn?: string } = {}): Promise<ClientPod> {
-    const { name = 'client', notOn } = options;
+  /** Starts the pod. @param options `notOn`: a node on which it must not run. `binding`: a Secret to mount at /binding. */
+  static async start(
+    namespace: string,
+    options: { name?: string; notOn?: string; binding?: string } = {},
+  ): Promise<ClientPod> {
+    const { name = 'client', notOn, binding } = options;
     const otherNodes = { key: 'kubernetes.io/hostname', operator: 'NotIn', values: [notOn] };
     await apply({
       apiVersion: 'v1',
@@ -49,8 +52,10 @@ export class ClientPod {
             imagePullPolicy: 'Never',
             resources: { requests: { cpu: '50m' } },
             command: ['python3', '-c', 'import signal; signal.pause()'],
+            volumeMounts: binding && [{ name: 'binding', mountPath: '/binding' }],
           },
         ],
+        volumes: binding && [{ name: 'binding', secret: { secretName: binding } }],
       },
     });
     await waitFor(

@@ -103,6 +103,11 @@ describe('the local ensemble', () => {
     assert.match(await read('sessions'), /"notes":\[\]/);
   });
 
+  test('the printed login of the super user creates a tenant', async () => {
+    const zabctl = await until('the command', () => /^(.*) console .*$/m.exec(run.output)?.[1]);
+    assert.match((await promisify(exec)(`${zabctl} tenant create shop`)).stdout, /^root: \/tenants\/shop$/m);
+  });
+
   test('a second start on the same data is rejected, and changes no file', async () => {
     const zooCfg = (): Promise<string> => readFile(join(data, 'member-1/zoo.cfg'), 'utf8');
     const original = await zooCfg();

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import { listen, stopListening } from '../../server/net/tcp/listen.ts';
 import { lockDirectory, type InstanceLock } from '../../state/storage/node/instance-lock.ts';
-import { HOST, PORT_COUNT, zooCfg, type Settings } from './settings.ts';
+import { HOST, PORT_COUNT, SESSION_SECRET_FILE, zooCfg, type Settings } from './settings.ts';
 
 /** Where the search for free ports begins: below the ports of outgoing connections, on Linux and on macOS. */
 const SUGGESTED_PORTS = Array.from({ length: 20 }, (_, index) => 12_181 + index * 1000);
@@ -22,7 +22,8 @@ export async function prepare(settings: Settings): Promise<{ lock: InstanceLock;
   });
   await requireFreePorts(settings.firstPort);
   return await inData(directory, async () => {
-    const password = await superPassword(directory);
+    await keptSecret(join(directory, SESSION_SECRET_FILE));
+    const password = await keptSecret(join(directory, 'super-password'));
     const superDigest = `super:${hash('sha1', `super:${password}`, 'base64')}`;
     for (const member of members) {
       await mkdir(member.directory, { recursive: true });
@@ -33,14 +34,13 @@ export async function prepare(settings: Settings): Promise<{ lock: InstanceLock;
   });
 }
 
-/** Only the super user may read sessions and the recorder. The password stays, so that a command from the shell's history works again. */
-async function superPassword(directory: string): Promise<string> {
-  const file = join(directory, 'super-password');
+/** A random value that stays in its file, so that sessions and a command from the shell's history work again after a restart. */
+async function keptSecret(file: string): Promise<string> {
   const stored = (await readFile(file, 'utf8').catch(() => '')).trim();
   if (/^\w+$/.test(stored)) return stored;
-  const password = randomBytes(12).toString('hex');
-  await writeFile(file, `${password}\n`, { mode: 0o600 });
-  return password;
+  const secret = randomBytes(16).toString('hex');
+  await writeFile(file, `${secret}\n`, { mode: 0o600 });
+  return secret;
 }
 
 /** Gives the errors of `work` a remedy in terms of DATA. */

@@ -66,6 +66,9 @@ export function clientAddress({ ports }: MemberSettings): string {
   return `${HOST}:${ports.client}`;
 }
 
+/** In the data directory. Without a secret in the passwords of sessions, the members accept no tenants. */
+export const SESSION_SECRET_FILE = 'session-secret';
+
 /** The zoo.cfg of a member. Its `dataDir` is relative to the member's directory, whose path can have any character. */
 export function zooCfg({ ports }: MemberSettings, { members }: Settings, superDigest: string): string {
   return `# \`make local\` overwrites this file at each start.
@@ -79,6 +82,7 @@ clientPortAddress=${HOST}
 maxClientCnxns=0
 4lw.commands.whitelist=*
 DigestAuthenticationProvider.superDigest=${superDigest}
+sessionPassword.secretFile=../${SESSION_SECRET_FILE}
 admin.serverAddress=${HOST}
 admin.serverPort=${ports.admin}
 ${members.map((each) => `server.${each.id}=${HOST}:${each.ports.quorum}:${each.ports.election}`).join('\n')}

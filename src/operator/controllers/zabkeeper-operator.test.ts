@@ -27,6 +27,11 @@ const server = createServer((request, response) => {
     response.writeHead(403).end('{}');
     return;
   }
+  // Tenants have no CRD, and in one namespace no permission either. The operator must start nevertheless.
+  if (pathname.endsWith('/coordinationtenants')) {
+    response.writeHead(pathname.includes('/empty/') ? 403 : 404).end('{}');
+    return;
+  }
   response.writeHead(200, { 'Content-Type': 'application/json' });
   if (searchParams.has('watch')) {
     const change = { type: 'MODIFIED', object: cluster('zoo-0', '2', { phase: 'Ready' }) };
@@ -85,6 +90,7 @@ test('a standby replica exports the metrics of all clusters and does not enqueue
     await operator.stopped();
   });
   await operator.start();
+  assert.equal(operator.notSyncedReason, undefined);
   const { registry } = metrics;
   const phases = async (): Promise<string> => registry.getSingleMetricAsString('zabkeeper_operator_cluster_phase');
   // The change comes after the initial list.

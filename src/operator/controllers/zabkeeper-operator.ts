@@ -5,6 +5,7 @@ import {
   type CoordinationBackupSchedule,
 } from '../../api/coordination-backup-schedule.ts';
 import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../api/coordination-cluster.ts';
+import { COORDINATION_TENANT, type CoordinationTenant } from '../../api/coordination-tenant.ts';
 import type { Logger } from '../../common/types.ts';
 import type { ConfirmedWrite, WriteHooks } from '../kube/client/kube-client.ts';
 import { EventRecorder } from '../kube/event-recorder.ts';
@@ -27,6 +28,8 @@ import { OwnWrites } from './own-writes.ts';
 import { askMemberWithHooks } from './cluster/ask-member.ts';
 import { reconfigureWithHooks } from './cluster/reconfigure.ts';
 import type { ResourceWriter } from './loop/controller.ts';
+import { ClusterChanges } from './tenant/cluster-changes.ts';
+import { inSession } from './tenant/member-session.ts';
 
 /** How many resources of each kind are reconciled at the same time. */
 const CONCURRENCY = 8;
@@ -79,6 +82,7 @@ export class ZabkeeperOperator extends ResilientOperator {
   readonly #options: ZabkeeperOperatorOptions;
   readonly #election: LeaderElection;
   readonly #written = new OwnWrites();
+  readonly #clusterChanges = new ClusterChanges();
   /** By kind. Missing or closed while this replica does not hold the lease: a standby operator does not enqueue reconciles. */
   readonly #queues = new Map<string, WorkQueue>();
 
@@ -117,12 +121,13 @@ export class ZabkeeperOperator extends ResilientOperator {
   async #watch(namespace: string | undefined): Promise<void> {
     for (const registration of CONTROLLED_KINDS) {
       const { group, version, plural } = registration.type;
-      await this.watchResource(group, version, plural, async (event) => this.#changed(registration, event), namespace);
+      const onEvent = async (event: ResourceEvent) => this.#changed(registration, event);
+      await this.watchResource(group, version, plural, onEvent, namespace, { isOptional: registration.isOptional });
     }
     for (const kind of OWNED) {
       const { group, version, plural } = KINDS[kind];
       const onEvent = async ({ object }: ResourceEvent) => this.#ownedChanged(object);
-      await this.watchResource(group, version, plural, onEvent, namespace, OWNED_LABELS);
+      await this.watchResource(group, version, plural, onEvent, namespace, { labelSelector: OWNED_LABELS });
     }
   }
 
@@ -136,6 +141,15 @@ export class ZabkeeperOperator extends ResilientOperator {
     if (eventType === ResourceEventType.Deleted) this.#written.forget({ uid });
     if (!this.#written.has({ uid, resourceVersion })) this.#enqueue(type, meta.namespace, meta.name);
     if (parent !== undefined) this.#enqueue(parent.type, meta.namespace, labels?.[parent.label]);
+    if (type === COORDINATION_CLUSTER) this.#wakeTenants(`${meta.namespace}/${meta.name}`);
+  }
+
+  #wakeTenants(clusterKey: string): void {
+    const cluster = this.cacheOf<CoordinationCluster>(COORDINATION_CLUSTER).get(clusterKey);
+    const tenants = this.cacheOf<CoordinationTenant>(COORDINATION_TENANT).values();
+    for (const { metadata } of this.#clusterChanges.affectedTenants(clusterKey, cluster, tenants)) {
+      this.#enqueue(COORDINATION_TENANT, metadata.namespace, metadata.name);
+    }
   }
 
   /** Finds the owner by labels: pods have no owner reference to it, and volumes have none at all. */
@@ -197,8 +211,11 @@ export class ZabkeeperOperator extends ResilientOperator {
         key: new OperatorKey(this.client, leaseNamespace),
         caches,
         readMembers,
+        inSession,
         pki: new X509Pki(),
       },
+      tenants: this.cacheOf(COORDINATION_TENANT),
+      assertLeading: this.writeHooks.beforeWrite,
       reconfigure: reconfigureWithHooks(this.writeHooks),
       askMember: askMemberWithHooks(this.writeHooks),
       concurrentUpdates: this.#options.concurrentUpdates,

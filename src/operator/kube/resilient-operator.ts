@@ -22,6 +22,12 @@ export interface ResilientOperatorOptions {
   readonly ignoreNamespaces?: readonly string[] | undefined;
 }
 
+interface WatchOptions {
+  readonly labelSelector?: string;
+  /** The operator starts even if the type does not exist, or if it may not list it. */
+  readonly isOptional?: boolean | undefined;
+}
+
 /**
  * The class `Operator` of `@dot-i/k8s-operator`, made fit for production. A subclass implements `init`, which calls
  * `watchResource` for each resource type; `start` and `stop` control the life cycle.
@@ -103,7 +109,7 @@ export abstract class ResilientOperator extends operatorModule.default {
     plural: string,
     onEvent: EventHandler,
     namespace?: string,
-    labelSelector?: string,
+    { labelSelector, isOptional }: WatchOptions = {},
   ): Promise<void> {
     const location: ResourceLocation = { group, version, plural };
     const delivery = new EventDelivery(plural, () => reflector.cache, onEvent);
@@ -111,6 +117,7 @@ export abstract class ResilientOperator extends operatorModule.default {
       client: this.client,
       type: location,
       scope: { namespace, labelSelector, fieldSelector: this.#fieldSelector },
+      isOptional,
       logger: this.#log,
       onChange: delivery.enqueue,
       onFailure: () => this.metrics.watchFailures.inc({ resource: plural }),

@@ -135,6 +135,11 @@ export function clientServiceName(cluster: CoordinationCluster): string {
   return `${cluster.metadata.name}-client`;
 }
 
+/** The DNS name of the Service that clients connect to. */
+export function clientHost(cluster: CoordinationCluster): string {
+  return `${clientServiceName(cluster)}.${namespaceOf(cluster)}.svc.${clusterDomainOf(cluster)}`;
+}
+
 /** The Secret with the credentials that the operator uses for the members, see `operator-secret.ts`. */
 export function operatorSecretName(cluster: CoordinationCluster): string {
   return `${cluster.metadata.name}-operator`;

@@ -97,3 +97,12 @@ test("members in Istio's ambient mesh admit its tunnel from the same peers, and 
   );
   assert.match(JSON.stringify(ingress.at(-1)), /169\.254\.7\.127\/32.*"port":8080/);
 });
+
+test('the namespaces of tenants reach their listener, and no other port', () => {
+  const listeners = [
+    { name: 'open', port: 2181, allowFrom: [] },
+    { name: 'login', port: 2281, allowFrom: [], authentication: ['sasl'] },
+  ];
+  const spec = { listeners, tenants: { namespaces: [{ name: 'team' }] } };
+  assert.deepEqual([openPorts({}, 'team', spec), openPorts({}, 'other', spec)], [[2281], []]);
+});

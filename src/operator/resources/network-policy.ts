@@ -5,6 +5,7 @@ import { ownedMetadata } from './ensemble.ts';
 import type { NetworkPolicy, Pod } from './kubernetes.ts';
 import { archiverLabels, archiverName, networkPolicyName, PORTS, selectorLabels } from './names.ts';
 import { activeRecord } from './take-over/member-config.ts';
+import { tenantListener } from './tenants.ts';
 
 /** Where Prometheus runs with kube-prometheus, with its Helm charts, and on OpenShift. */
 const PROMETHEUS: readonly NetworkPeer[] = [
@@ -49,6 +50,7 @@ export function networkPolicy(
     ),
     ...admit(metrics, PORTS.metrics),
     ...listeners.flatMap(({ allowFrom, port }) => admit(allowFrom, port)),
+    ...admitTenants(cluster),
     ...admitForTakeOver(cluster, operator),
   ];
   return {
@@ -77,6 +79,13 @@ export function archiverNetworkPolicy(cluster: CoordinationCluster, operatorName
       ingress: admit([operator, ...metrics], ARCHIVER_PORT),
     },
   };
+}
+
+/** Only a listener with `allowFrom` needs this rule: any other admits all peers. */
+function admitTenants(cluster: CoordinationCluster): NetworkPolicy['spec']['ingress'] {
+  const listener = tenantListener(cluster);
+  const namespaces = (cluster.spec.tenants?.namespaces ?? []).map(({ name }) => inNamespace(name));
+  return listener?.allowFrom === undefined ? [] : admit(namespaces, listener.port);
 }
 
 /** The tunnel leads to every port, so it is open only in such a mesh, and only to peers that may reach some port. */

@@ -9,6 +9,7 @@ import { EVENT_REASONS } from '../../api/event-reasons.ts';
 import { CLUSTER_CONDITIONS } from '../../api/conditions.ts';
 import type { ClusterPhase } from '../../api/coordination-cluster.ts';
 import { FORMER_CONDITIONS } from '../../api/former-names.ts';
+import { TENANT_CONDITIONS, TENANT_REASONS } from '../../api/tenant-reasons.ts';
 import { code, codeBlock, page, prose, table, type Blocks } from './markdown.ts';
 
 const PHASES: Readonly<Record<ClusterPhase, string>> = {
@@ -76,6 +77,10 @@ kubectl describe cc example     # all conditions and the latest Events`,
     reasonTable(SCHEDULE_REASONS),
     '## Events of backups and schedules',
     reasonTable(BACKUP_EVENT_REASONS),
+    '## CoordinationTenant',
+    conditionTable(TENANT_CONDITIONS),
+    'The reasons of these conditions, and of Events:',
+    reasonTable(TENANT_REASONS),
     '## Events of all kinds',
     reasonTable(RESOURCE_EVENT_REASONS),
   );

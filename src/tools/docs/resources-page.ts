@@ -19,6 +19,7 @@ const SECTIONS: Readonly<Record<string, FieldSections>> = {
     'CPU and memory': ['resources'],
     TLS: ['tls'],
     'Listeners and logins': ['listeners', 'clientAuthentication'],
+    Tenants: ['tenants'],
     'Network and Services': ['networkPolicy', 'multiCluster', 'serviceLabels', 'serviceAnnotations', 'clusterDomain'],
     'Server configuration': ['config', 'tickTimeMs', 'initLimitTicks', 'syncLimitTicks'],
     Scheduling: ['scheduling', 'placement'],
@@ -91,7 +92,7 @@ export function resourcesPage(): string {
   return page(
     'Resources',
     'src/api',
-    'The operator manages three kinds of resources in the API group `zabkeeper.dev/v1alpha1`. All have a namespace.',
+    'The operator manages four kinds of resources in the API group `zabkeeper.dev/v1alpha1`. All have a namespace.',
     table(
       ['Kind', 'Short name', 'Purpose'],
       RESOURCE_DEFINITIONS.map(({ type: { kind }, shortNames, description }) => [

@@ -34,6 +34,7 @@
             - coordinationbackups
             - coordinationbackupschedules
             - coordinationclusters
+            - coordinationtenants
             - deployments
             - jobs
             - networkpolicies
@@ -61,6 +62,10 @@
         expression: request.kind.group == 'zabkeeper.dev'
       - name: isKey
         expression: variables.kind == 'Secret' && request.name == 'zabkeeper-operator-key' && request.namespace == request.userInfo.username.split(':')[2]
+      - name: isTenantSecret
+        expression: variables.writtenKind == 'Secret' && object.type == 'zabkeeper.dev/tenant' && request.name.endsWith('-zookeeper')
+      - name: grant
+        expression: "{'server': ['zabkeeper-operator-secrets', 'CoordinationCluster'], 'tenant': ['zabkeeper-operator-tenant-secrets', 'CoordinationTenant']} [?string(variables.labels[?'app.kubernetes.io/component'].orValue(''))].orValue(['', ''])"
       - name: source
         expression: "has(namespaceObject.metadata.labels) && 'zabkeeper.dev/take-over' in namespaceObject.metadata.labels ? namespaceObject.metadata.labels['zabkeeper.dev/take-over'] : ''"
       - name: isTakenOver
@@ -73,17 +78,17 @@
         expression: "size(variables.podSpecs) == 0 ? [] : variables.podSpecs[0].containers + variables.podSpecs[0].?initContainers.orValue([])"
     validations:
       - message: the operator may write only in namespaces that have a CoordinationCluster
-        expression: request.operation == 'DELETE' || variables.isKey || variables.kind == 'RoleBinding' || variables.isCustom && request.operation == 'UPDATE' || variables.kind == 'Job' && variables.labels[?'zabkeeper.dev/task'].orValue('') == 'remove' || authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
+        expression: request.operation == 'DELETE' || variables.isKey || variables.isTenantSecret || variables.kind == 'RoleBinding' || variables.isCustom && request.operation == 'UPDATE' || variables.kind == 'Job' && variables.labels[?'zabkeeper.dev/task'].orValue('') == 'remove' || authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
       - message: the operator may create, change and delete only the objects of ensembles and backups
         expression: variables.isKey || variables.isCustom || variables.isTakenOver || variables.versions.all(o, o.metadata.?labels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper' && o.metadata.?labels[?'app.kubernetes.io/component'].orValue('') != 'operator' || o.metadata.?ownerReferences.orValue([]).exists(owner, owner.apiVersion.startsWith('zabkeeper.dev/')))
       - message: the operator may not change the spec of a custom resource or of a pod
         expression: request.operation != 'UPDATE' || !(variables.isCustom || variables.kind == 'Pod') || object.spec == oldObject.spec
       - message: the operator may create and delete only the backups of schedules
         expression: "!variables.isCustom || (request.operation == 'UPDATE' ? variables.labels == oldObject.metadata.?labels.orValue({}) : 'zabkeeper.dev/schedule' in variables.labels)"
-      - message: the operator may bind a role only to itself, and only for as long as a CoordinationCluster exists
-        expression: variables.writtenKind != 'RoleBinding' || variables.labels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper' && variables.labels[?'app.kubernetes.io/component'].orValue('') == 'server' && object.roleRef.kind == 'ClusterRole' && object.roleRef.name == 'zabkeeper-operator-secrets' && object.subjects.all(subject, subject.kind == 'User' && subject.name == request.userInfo.username) && !has(object.metadata.finalizers) && has(object.metadata.ownerReferences) && object.metadata.ownerReferences.all(owner, owner.apiVersion == 'zabkeeper.dev/v1alpha1' && owner.kind == 'CoordinationCluster')
-      - message: the operator may write only Secrets of type Opaque, and no tokens
-        expression: variables.writtenKind != 'Secret' || object.type == 'Opaque'
+      - message: the operator may bind a role only to itself, and only for as long as a cluster or a tenant exists
+        expression: variables.writtenKind != 'RoleBinding' || variables.labels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper' && object.roleRef.kind == 'ClusterRole' && object.roleRef.name == variables.grant[0] && object.subjects.all(subject, subject.kind == 'User' && subject.name == request.userInfo.username) && !has(object.metadata.finalizers) && has(object.metadata.ownerReferences) && object.metadata.ownerReferences.all(owner, owner.apiVersion == 'zabkeeper.dev/v1alpha1' && owner.kind == variables.grant[1])
+      - message: the operator may write only Secrets of type Opaque and those of tenants, and no tokens
+        expression: variables.writtenKind != 'Secret' || object.type == 'Opaque' || variables.isTenantSecret
       - message: the operator may not request a CA, or a certificate in a Secret of another name
         expression: variables.writtenKind != 'Certificate' || !object.spec.?isCA.orValue(false) && object.spec.secretName == request.name && request.name.contains('-issued-')
       - message: the operator's Services may lead only to members
@@ -186,6 +191,49 @@
       app.kubernetes.io/component: admission-policy
   spec:
     policyName: zabkeeper-operator-needs-backup
+    paramRef:
+      selector: {}
+      parameterNotFoundAction: Deny
+    validationActions:
+      - Deny
+- apiVersion: admissionregistration.k8s.io/v1
+  kind: ValidatingAdmissionPolicy
+  metadata:
+    name: zabkeeper-operator-needs-tenant
+    labels:
+      app.kubernetes.io/component: admission-policy
+  spec:
+    failurePolicy: Fail
+    paramKind:
+      apiVersion: zabkeeper.dev/v1alpha1
+      kind: CoordinationTenant
+    matchConstraints:
+      matchPolicy: Equivalent
+      namespaceSelector: {}
+      resourceRules:
+        - operations:
+            - CREATE
+          scope: "*"
+          apiGroups:
+            - rbac.authorization.k8s.io
+          apiVersions:
+            - v1
+          resources:
+            - rolebindings
+      objectSelector:
+        matchLabels:
+          app.kubernetes.io/name: zabkeeper
+          app.kubernetes.io/component: tenant
+    validations:
+      - expression: params.metadata.namespace == request.namespace
+- apiVersion: admissionregistration.k8s.io/v1
+  kind: ValidatingAdmissionPolicyBinding
+  metadata:
+    name: zabkeeper-operator-needs-tenant
+    labels:
+      app.kubernetes.io/component: admission-policy
+  spec:
+    policyName: zabkeeper-operator-needs-tenant
     paramRef:
       selector: {}
       parameterNotFoundAction: Deny

@@ -14,6 +14,7 @@
       resources:
         - coordinationclusters
         - coordinationbackupschedules
+        - coordinationtenants
       verbs:
         - get
         - list
@@ -36,6 +37,7 @@
         - coordinationclusters/status
         - coordinationbackups/status
         - coordinationbackupschedules/status
+        - coordinationtenants/status
       verbs:
         - patch
     - apiGroups:
@@ -43,6 +45,7 @@
       resources:
         - coordinationclusters/finalizers
         - coordinationbackups/finalizers
+        - coordinationtenants/finalizers
       verbs:
         - update
     - apiGroups:
@@ -90,6 +93,7 @@
         - clusterroles
       resourceNames:
         - zabkeeper-operator-secrets
+        - zabkeeper-operator-tenant-secrets
       verbs:
         - bind
     - apiGroups:
@@ -299,3 +303,15 @@
         - get
         - create
         - patch
+- apiVersion: rbac.authorization.k8s.io/v1
+  kind: ClusterRole
+  metadata:
+    name: zabkeeper-operator-tenant-secrets
+  rules:
+    - apiGroups:
+        - ""
+      resources:
+        - secrets
+      verbs:
+        - create
+        - update

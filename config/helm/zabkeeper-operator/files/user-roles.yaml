@@ -14,6 +14,7 @@
         - coordinationclusters
         - coordinationbackups
         - coordinationbackupschedules
+        - coordinationtenants
       verbs:
         - get
         - list
@@ -25,6 +26,7 @@
         - coordinationclusters/scale
         - coordinationbackups/status
         - coordinationbackupschedules/status
+        - coordinationtenants/status
       verbs:
         - get
 - apiVersion: rbac.authorization.k8s.io/v1
@@ -41,6 +43,7 @@
         - coordinationclusters
         - coordinationbackups
         - coordinationbackupschedules
+        - coordinationtenants
       verbs:
         - create
         - update

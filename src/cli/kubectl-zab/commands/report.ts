@@ -2,6 +2,7 @@ import { writeFile } from 'node:fs/promises';
 import { buffer } from 'node:stream/consumers';
 import { gzipSync } from 'node:zlib';
 import { pack } from 'tar-stream';
+import { clusterOfTenant, COORDINATION_TENANT, type CoordinationTenant } from '../../../api/coordination-tenant.ts';
 import { invalidArgument } from '../../command-line/arguments.ts';
 import { formatError } from '../../command-line/format-error.ts';
 import { asLines } from '../../command-line/output.ts';
@@ -9,7 +10,7 @@ import { VERSION } from '../../../common/version.ts';
 import type { Pod } from '../../../operator/resources/kubernetes.ts';
 import { RESTORE_CONTAINER } from '../../../operator/resources/backup/restore.ts';
 import { namespaceOf, selectorString, SERVER_CONTAINER } from '../../../operator/resources/names.ts';
-import { listPods, nameOf, type Target } from '../clusters.ts';
+import { listPods, nameOf, resourceName, type Target } from '../clusters.ts';
 import { listEvents } from '../events.ts';
 import type { Result } from '../format.ts';
 import type { Kubectl } from '../kubectl.ts';
@@ -65,6 +66,7 @@ function* sources(target: Target, members: readonly Pod[], operators: readonly P
   yield ['events.yaml', () => listEvents(target)];
   yield ['backups.yaml', () => listBackups(target)];
   yield ['schedules.yaml', () => listSchedules(target)];
+  yield ['tenants.yaml', () => listTenants(target)];
   for (const kind of KINDS) yield [`${kind}.yaml`, () => kubectl.list(kind, `--selector=${selectorString(cluster)}`)];
   for (const pod of members) {
     yield [`members/${nameOf(pod)}/status.yaml`, () => readLiveStatus(target, nameOf(pod))];
@@ -78,6 +80,21 @@ function* sources(target: Target, members: readonly Pod[], operators: readonly P
 async function readRecord(target: Target, podName: string): Promise<string> {
   const record = await askMember(target, podName, (member) => member.recorder(), await readSuperUser(target));
   return `${JSON.stringify(record, undefined, 1)}\n`;
+}
+
+/** Of all namespaces that may have some. */
+async function listTenants({ kubectl, cluster }: Target): Promise<CoordinationTenant[]> {
+  const listed = (cluster.spec.tenants?.namespaces ?? []).map(({ name }) => name);
+  const tenants: CoordinationTenant[] = [];
+  for (const namespace of new Set([namespaceOf(cluster), ...listed])) {
+    tenants.push(
+      ...(await kubectl.list<CoordinationTenant>(resourceName(COORDINATION_TENANT), `--namespace=${namespace}`)),
+    );
+  }
+  return tenants.filter((tenant) => {
+    const { namespace, name } = clusterOfTenant(tenant);
+    return namespace === namespaceOf(cluster) && name === nameOf(cluster);
+  });
 }
 
 function* podSources(kubectl: Kubectl, folder: string, pod: Pod): Generator<Source> {

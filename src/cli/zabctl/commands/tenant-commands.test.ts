@@ -51,3 +51,59 @@ test('a name or a root that is taken is rejected, and data is adopted and delete
   await deleteTenantWithData(zk, (await readTenant(zk, 'old')) ?? assert.fail());
   assert.deepEqual([await zk.exists('/old'), await readTenant(zk, 'old')], [undefined, undefined]);
 });
+
+/** Runs a command that prints a password, and returns that. */
+async function newPassword(...args: string[]): Promise<string> {
+  return (JSON.parse(await asSuper('tenant', ...args, '-o', 'json')) as { password: string }).password;
+}
+
+/** Those of the passwords with which the tenant can read its root. */
+async function validOf(name: string, ...passwords: string[]): Promise<string[]> {
+  const valid: string[] = [];
+  for (const password of passwords) {
+    const client = new ZooKeeper(`${address}/tenants/${name}`, { sasl: digestMd5Login(name, password) });
+    if (await client.children('/').then(Boolean, () => false)) valid.push(password);
+    await client.close();
+  }
+  return valid;
+}
+
+async function assertFails(message: RegExp, ...args: string[]): Promise<void> {
+  const { exitCode, stderr } = await zabctl(['--auth', SUPER_USER, 'tenant', ...args]);
+  assert.notEqual(exitCode, 0);
+  assert.match(stderr, message);
+}
+
+test('rotate adds a password, and revoke ends the previous or the newest one, but never the last', async () => {
+  const first = await newPassword('create', 'mail');
+  const second = await newPassword('rotate', 'mail');
+  await assertFails(/has two valid passwords/, 'rotate', 'mail');
+  assert.deepEqual(await validOf('mail', first, second), [first, second]);
+  await asSuper('tenant', 'revoke', 'mail');
+  await assertFails(/has no previous password/, 'revoke', 'mail');
+  const third = await newPassword('rotate', 'mail');
+  await asSuper('tenant', 'revoke', 'mail', '--newest');
+  assert.deepEqual(await validOf('mail', first, second, third), [second]);
+});
+
+test('set-limits changes only the limits that it names, and the server enforces them', async (t) => {
+  const password = await newPassword('create', 'logs', '--bytes', '5000', '--watches', '7');
+  await asSuper('tenant', 'set-limits', 'logs', '--znodes', '2', '--bytes', 'none');
+  await assertFails(/name a limit/, 'set-limits', 'logs');
+  assert.deepEqual((await readTenant(zk, 'logs'))?.limits, { znodes: 2, watches: 7 });
+  const logs = new ZooKeeper(`${address}/tenants/logs`, { sasl: digestMd5Login('logs', password) });
+  t.after(() => logs.close());
+  await logs.create('/one');
+  await assert.rejects(logs.create('/two'), { failure: 'quotaExceeded' });
+});
+
+test('delete --release ends the login, and leaves the znodes to their ACLs', async (t) => {
+  const password = await newPassword('create', 'wiki');
+  await zk.create('/tenants/wiki/page');
+  const anonymous = new ZooKeeper(address);
+  t.after(() => anonymous.close());
+  await assert.rejects(anonymous.get('/tenants/wiki/page'), { failure: 'noAuth' });
+  await asSuper('tenant', 'delete', 'wiki', '--release');
+  await anonymous.get('/tenants/wiki/page');
+  assert.deepEqual([await readTenant(zk, 'wiki'), await validOf('wiki', password)], [undefined, []]);
+});

@@ -83,7 +83,7 @@ export function addTenantCommands(program: Command, context: CommandContext): vo
     add(
       'set-limits <name>',
       'change the limits of a tenant',
-      'Change the limits that the options name. A tenant keeps what it has above a new limit, and can add no more.',
+      'Change the limits that the options name. A tenant that is above a new limit keeps its znodes, and its writes that add data fail.',
       'zabctl tenant set-limits shop --connections 50 --bytes none',
     ),
   ).action(change(setLimits));

@@ -49,9 +49,14 @@ interface Planned {
   readonly access?: SourceAccess | undefined;
 }
 
-/** How CoordinationClusters are reconciled. */
+/**
+ * How CoordinationClusters are reconciled.
+ *
+ * @param afterSteps Further work that needs the observation, but no decision of the plan.
+ */
 export function clusterKind(
   options: ClusterKindOptions,
+  afterSteps?: (cluster: CoordinationCluster, observed: Observed) => Promise<void>,
 ): ControlledKind<CoordinationCluster, CoordinationClusterStatus> {
   const attempts = new ReconfigAttempts();
   const settled = new SettledClusters(options.wake);
@@ -93,6 +98,7 @@ export function clusterKind(
         issue: async (order) => await options.sources.pki.issue(order),
         reconfigure: async (change) => await reconfigure(cluster, change, planned),
         askMember: async (step) => await askMember(cluster, step, observed),
+        afterSteps: async () => await afterSteps?.(cluster, observed),
         conclude: (failures) => {
           const { events, status } = failures.length === 0 ? plan : plan.afterFailures(failures);
           if (plan.isSettled === true && failures.length === 0) {

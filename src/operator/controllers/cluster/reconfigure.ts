@@ -1,11 +1,11 @@
 import { HttpMethod } from '@kubernetes/client-node';
-import { isFailure, ZooKeeperError, type ZooKeeperFailure } from '../../../client/errors.ts';
+import { isFailure, type ZooKeeperFailure } from '../../../client/errors.ts';
 import type { SaslLogin } from '../../../client/sasl.ts';
 import type { ClientTls } from '../../../client/tls.ts';
-import { ZooKeeper } from '../../../client/zookeeper.ts';
 import type { WriteHooks } from '../../kube/client/kube-client.ts';
 import type { Reconfiguration } from '../../plan/model/step.ts';
 import type { SuperUser } from '../../resources/operator-secret.ts';
+import { withSuperUser } from './super-user-session.ts';
 
 /** The outcome of a reconfiguration. */
 export type ReconfigureOutcome =
@@ -36,15 +36,6 @@ export function reconfigureWithHooks({ beforeWrite, afterWrite }: WriteHooks): R
   };
 }
 
-/** How long the leader may take to answer, in milliseconds. As short as for other writes, so that none outlives the lease. */
-const ANSWER_TIMEOUT_MS = 4_000;
-
-/** How long closing the session may take, in milliseconds; otherwise it expires by itself. */
-const CLOSE_TIMEOUT_MS = 1_000;
-
-/** Enough for any configuration. The leader may run an image that the manifest has chosen. */
-const REPLY_BYTES_MAX = 512 * 1024;
-
 /** Failures that another attempt would have too. */
 const PERMANENT: readonly ZooKeeperFailure[] = [
   'noAuth',
@@ -54,44 +45,17 @@ const PERMANENT: readonly ZooKeeperFailure[] = [
   'unimplemented',
 ];
 
-/** Uses a session of its own, as the super user. */
 const reconfigure: Reconfigure = async (change, superUser, tls, sasl) => {
-  const done = new AbortController();
-  const client = new ZooKeeper(change.through.address, {
-    requestTimeoutMs: ANSWER_TIMEOUT_MS,
-    replyBytesMax: REPLY_BYTES_MAX,
-    signal: done.signal,
-    tls,
-    sasl,
-  });
+  const request = {
+    ...(change.joining === undefined ? {} : { joining: [change.joining] }),
+    ...(change.leaving === undefined ? {} : { leaving: [change.leaving] }),
+    version: change.version,
+  };
   try {
-    client.addAuth('digest', `${superUser.username}:${superUser.password}`);
-    const request = client.reconfig({
-      ...(change.joining === undefined ? {} : { joining: [change.joining] }),
-      ...(change.leaving === undefined ? {} : { leaving: [change.leaving] }),
-      version: change.version,
-    });
-    await within(request, ANSWER_TIMEOUT_MS);
+    await withSuperUser(change.through.address, superUser, { tls, sasl }, async (zk) => await zk.reconfig(request));
     return { result: 'done' };
   } catch (error) {
     const why = String(error);
     return { result: PERMANENT.some((failure) => isFailure(error, failure)) ? 'rejected' : 'unknown', why };
-  } finally {
-    await within(client.close(), CLOSE_TIMEOUT_MS).catch(() => undefined);
-    done.abort();
   }
 };
-
-/** @throws ZooKeeperError operationTimeout */
-async function within<T>(promise: Promise<T>, timeoutMs: number): Promise<T> {
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, reject) => {
-    const timeUp = (): void => reject(new ZooKeeperError('operationTimeout', '', `no answer within ${timeoutMs} ms`));
-    timer = setTimeout(timeUp, timeoutMs);
-  });
-  try {
-    return await Promise.race([promise, timeout]);
-  } finally {
-    clearTimeout(timer);
-  }
-}

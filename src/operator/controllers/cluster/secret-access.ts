@@ -1,6 +1,6 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
-import { apiVersionOf, type KubeObject } from '../../../api/objects.ts';
+import { apiVersionOf, type KubeObject, type ObjectMeta } from '../../../api/objects.ts';
 import { isConflict, isForbidden, isNamespaceTerminating, isPermanent } from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { ResourceLocation } from '../../kube/client/resource-path.ts';
@@ -14,7 +14,7 @@ const RBAC = 'rbac.authorization.k8s.io';
 const ROLE_BINDING = { group: RBAC, version: 'v1', plural: 'rolebindings' };
 const SELF_REVIEW = { group: 'authentication.k8s.io', version: 'v1', plural: 'selfsubjectreviews' };
 
-/** The only role that the operator may bind; see config/rbac. */
+/** See config/rbac. */
 const SECRETS_ROLE = 'zabkeeper-operator-secrets';
 
 /** Authorization and admission read caches. After an installation, admission can take 30 seconds to discover the CRDs. */
@@ -37,7 +37,9 @@ export function withSecretAccess(
   let granted: Promise<void> | undefined;
   const grant = async (): Promise<void> => {
     try {
-      await untilAllowed(async () => await bindRole(client, cluster));
+      await untilAllowed(
+        async () => await bindRole(client, SECRETS_ROLE, cluster, (name) => ownedMetadata(cluster, name)),
+      );
     } catch (error) {
       if (!isPermanent(error)) throw error;
       const message = `The operator has no access to the Secrets of this namespace, and cannot bind ClusterRole ${SECRETS_ROLE}: ${error.serverMessage}. Apply the manifests of the operator again`;
@@ -66,17 +68,23 @@ interface SelfSubjectReview extends KubeObject {
   readonly status?: { readonly userInfo: { readonly username: string } };
 }
 
-async function bindRole(client: Pick<KubeClient, 'create'>, cluster: CoordinationCluster): Promise<void> {
+/** Binds a ClusterRole to the operator, in the namespace of `owner` and for as long as that exists. */
+export async function bindRole(
+  client: Pick<KubeClient, 'create'>,
+  role: string,
+  owner: KubeObject,
+  metadataOf: (name: string) => ObjectMeta,
+): Promise<void> {
   const review = { apiVersion: apiVersionOf(SELF_REVIEW), kind: 'SelfSubjectReview', metadata: { name: '' } };
   const username = (await client.create<SelfSubjectReview>(SELF_REVIEW, review)).status?.userInfo.username;
-  const { name, uid } = cluster.metadata;
+  const { name, uid } = owner.metadata;
   try {
     await client.create(ROLE_BINDING, {
       apiVersion: apiVersionOf(ROLE_BINDING),
       kind: 'RoleBinding',
-      // The binding of an earlier cluster or of another installation may still exist.
-      metadata: ownedMetadata(cluster, `${name}-operator-${fingerprint([uid, username])}`),
-      roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: SECRETS_ROLE },
+      // The binding of an earlier resource or of another installation may still exist.
+      metadata: metadataOf(`${name}-operator-${fingerprint([uid, username])}`),
+      roleRef: { apiGroup: RBAC, kind: 'ClusterRole', name: role },
       subjects: [{ apiGroup: RBAC, kind: 'User', name: username }],
     });
   } catch (error) {
@@ -84,7 +92,8 @@ async function bindRole(client: Pick<KubeClient, 'create'>, cluster: Coordinatio
   }
 }
 
-async function untilAllowed<T>(request: () => Promise<T>): Promise<T> {
+/** Repeats a rejected request while a new right or policy may still be on its way. */
+export async function untilAllowed<T>(request: () => Promise<T>): Promise<T> {
   const deadlineMs = performance.now() + GRANT_TIMEOUT_MS;
   for (let delayMs = FIRST_RETRY_MS; ; delayMs = Math.min(2 * delayMs, RETRY_MAX_MS)) {
     try {

@@ -56,6 +56,8 @@ export const memberReport: z.ZodType<MemberReport> = z.object({
   volume: z.object({ bytes: z.number().positive(), freeBytes: z.number() }).optional(),
   clients: z.int().optional(),
   voting: z.boolean().optional(),
+  enforcesTenants: z.boolean().optional(),
+  hasTenants: z.boolean().optional(),
   dataSize: z
     .object({ bytes: z.number(), bytesMax: z.number().optional() } satisfies Fields<MemberReport['dataSize']>)
     .optional(),

@@ -129,7 +129,8 @@ export async function observe(
   };
 }
 
-function readSuperUser(secret: Secret | undefined): SuperUser | undefined {
+/** The super user in the Secret NAME-operator. */
+export function readSuperUser(secret: Secret | undefined): SuperUser | undefined {
   const password = Buffer.from(secret?.data?.['password'] ?? '', 'base64').toString();
   return password === '' ? undefined : superUser(password);
 }
@@ -218,7 +219,11 @@ function namesOfCachedKinds(cluster: CoordinationCluster): (readonly [CachedKind
   ];
 }
 
-function cachedMembers<T extends KubeObject>(cache: ReadableCache<KubeObject>, cluster: CoordinationCluster): T[] {
+/** The objects of a cache that have the labels of the cluster's members. */
+export function cachedMembers<T extends KubeObject>(
+  cache: ReadableCache<KubeObject>,
+  cluster: CoordinationCluster,
+): T[] {
   const objects = cache.ofInstance(namespaceOf(cluster), cluster.metadata.name);
   return objects.filter((object) => hasSelectorLabels(cluster, object)) as T[];
 }

@@ -4,7 +4,7 @@ import { Backoff } from '../backoff.ts';
 import type { KubeClient, Scope } from '../client/kube-client.ts';
 import type { ResourceLocation } from '../client/resource-path.ts';
 import { delay } from '../delay.ts';
-import { isForbidden, requiresRelist, retryAfterMs } from '../client/errors.ts';
+import { isForbidden, isNotFound, requiresRelist, retryAfterMs } from '../client/errors.ts';
 import { ObjectCache, type CacheChange, type ReadableCache } from './object-cache.ts';
 
 /** Options of a {@link Reflector}. */
@@ -12,6 +12,8 @@ export interface ReflectorOptions<T extends KubeObject> {
   readonly client: Pick<KubeClient, 'list' | 'watch'>;
   readonly type: ResourceLocation;
   readonly scope: Scope;
+  /** It is no failure if the type does not exist, or may not be listed. The reflector keeps trying. */
+  readonly isOptional?: boolean | undefined;
   readonly logger: Logger;
   /** Receives every change, in order. Must not throw. */
   readonly onChange: (change: CacheChange<T>) => void;
@@ -63,7 +65,7 @@ export class Reflector<T extends KubeObject> {
 
   /** Runs until the signal aborts; never rejects. */
   async run(stop: AbortSignal): Promise<void> {
-    const { type, scope, logger, onFailure } = this.#options;
+    const { scope } = this.#options;
     while (!stop.aborted) {
       let minDelayMs = 0;
       try {
@@ -75,12 +77,23 @@ export class Reflector<T extends KubeObject> {
         // A deleted namespace takes the operator's RoleBinding with it. That must not stop the work in the other namespaces.
         if (scope.namespace !== undefined && isForbidden(error)) this.#markSynced();
         minDelayMs = retryAfterMs(error);
-        onFailure();
-        logger.warn(`watching ${type.plural} failed; trying again`, { error: String(error) });
+        this.#reportFailure(error);
       }
       // The API server ends each watch after a few minutes. The delay is short then, because that resets the backoff.
       if (!stop.aborted) await delay(Math.max(this.#backoff.next(), minDelayMs), stop);
     }
+  }
+
+  #reportFailure(error: unknown): void {
+    const { type, isOptional, logger, onFailure } = this.#options;
+    if (isOptional === true && (isNotFound(error) || isForbidden(error))) {
+      const message = `${type.plural} are ignored until the CRDs and the roles of this version are applied`;
+      if (this.#failuresInARow === 1) logger.warn(message, { error: String(error) });
+      this.#markSynced();
+      return;
+    }
+    onFailure();
+    logger.warn(`watching ${type.plural} failed; trying again`, { error: String(error) });
   }
 
   async #list(): Promise<string> {

@@ -15,6 +15,9 @@ export interface MemberReport extends Pick<
   readonly timeline?: Pick<NonNullable<AdminStatus['timeline']>, 'id'> | undefined;
   readonly clients?: AdminStatus['clients'] | undefined;
   readonly voting?: AdminStatus['voting'] | undefined;
+  /** Servers before version 0.4 report neither. */
+  readonly enforcesTenants?: AdminStatus['enforcesTenants'];
+  readonly hasTenants?: AdminStatus['hasTenants'];
   /** Servers of version 0.1 do not report it. */
   readonly dataSize?: AdminStatus['dataSize'] | undefined;
   readonly tls?: ReportedTls | undefined;

@@ -6,6 +6,7 @@ import type {
 } from '../../../api/backup-reasons.ts';
 import type { ClusterReason, HealthyReason } from '../../../api/cluster-reasons.ts';
 import type { EventReason } from '../../../api/event-reasons.ts';
+import type { TenantReason } from '../../../api/tenant-reasons.ts';
 
 /** Why a goal is not reached yet. */
 export interface Report {
@@ -25,6 +26,7 @@ export interface PlannedEvent {
     | BackupReason
     | BackupEventReason
     | ScheduleReason
+    | TenantReason
     | ResourceEventReason;
   readonly message: string;
   /** The object has at most one Event with this message. See `EventContent`. */

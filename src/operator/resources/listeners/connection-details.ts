@@ -1,9 +1,7 @@
-import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
-import type { Listener } from '../../../api/listeners.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { ownedMetadata, type Ensemble } from '../ensemble.ts';
 import type { ConfigMap } from '../kubernetes.ts';
-import { clientServiceName, clusterDomainOf, memberSlots, namespaceOf } from '../names.ts';
+import { clientHost, clientServiceName, memberSlots } from '../names.ts';
 import { externalAddress, externalEndpoints } from './external-services.ts';
 
 /**
@@ -20,7 +18,7 @@ export function connectionDetails(
   const endpoints = externalEndpoints(cluster, memberSlots(cluster, sizes));
   const data: Record<string, string> = caBundle === undefined ? {} : { 'ca.crt': caBundle };
   for (const listener of cluster.spec.listeners) {
-    data[`${listener.name}.connect`] = connectString(cluster, listener);
+    data[`${listener.name}.connect`] = `${clientHost(cluster)}:${listener.port}`;
     const addresses = endpoints
       .filter((one) => one.listener === listener)
       .flatMap((one) => externalAddress(one, existing) ?? []);
@@ -33,8 +31,4 @@ export function connectionDetails(
     data,
     immutable: false,
   };
-}
-
-function connectString(cluster: CoordinationCluster, { port }: Listener): string {
-  return `${clientServiceName(cluster)}.${namespaceOf(cluster)}.svc.${clusterDomainOf(cluster)}:${port}`;
 }

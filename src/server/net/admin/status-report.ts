@@ -49,6 +49,7 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     outstandingRequests: status.outstandingRequests,
     greedyClients: status.greedyClients,
     enforcesTenants: status.enforcesTenants,
+    hasTenants: status.hasTenants,
     streamingSnapshot: view.snapshotRequests.streaming,
     uptimeMs: Date.now() - view.startedAtMs,
     logRetention: logRetentionOf(view.config),

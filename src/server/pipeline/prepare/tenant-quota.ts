@@ -11,7 +11,7 @@ interface Reserved {
 }
 
 /**
- * Holds each tenant to its limits for znodes and bytes, whoever writes and whatever `enforceQuota` says. What a proposal adds counts at
+ * Holds each tenant to its limits for znodes and bytes, also against the super user, and without `enforceQuota`. What a proposal adds counts at
  * once, and what it frees only when it is applied. A write that adds nothing always passes.
  */
 export class TenantQuota {

@@ -1,0 +1,52 @@
+import type { CoordinationTenant } from '../../../api/coordination-tenant.ts';
+import { rootOf, TENANT_FINALIZER } from '../../resources/tenants.ts';
+import { isTerminating } from '../shared/objects.ts';
+import { accessObstacle, hasFinalizer } from './ensemble-access.ts';
+import type { ObservedTenant, TableEntry, TableWrite, TenantOutcome, TenantPlan } from './model.ts';
+import { describeCluster, isNamespaceAllowed, ownEntry } from './permissions.ts';
+import { failureFinding, tenantOutcome } from './tenant-status.ts';
+
+/** Keeps the record, which protects the znodes. */
+export const END_LOGIN: TableWrite = { do: 'updateTenant', changes: { passwordHashes: [] } };
+
+/** Ends the login of a deleted tenant, deletes its znodes if the manifest says so, and then lets the resource go. */
+export function planTenantDeletion(tenant: CoordinationTenant, observed: ObservedTenant): TenantPlan {
+  const { cluster, ensemble, error } = observed;
+  const released = (message: string): TenantOutcome => ({
+    events: [{ type: 'Normal', reason: 'TenantDeleted', message }],
+    finalizers: (tenant.metadata.finalizers ?? []).filter((one) => one !== TENANT_FINALIZER),
+  });
+  if (!hasFinalizer(tenant)) return { steps: [], conclude: () => ({ events: [] }) };
+  if (cluster === undefined ? error === undefined : isTerminating(cluster)) {
+    const message = `${describeCluster(tenant)} is deleted. The znodes stay on its volumes and in its backups`;
+    return { steps: [], conclude: () => released(message) };
+  }
+  if (cluster === undefined || ensemble === undefined) {
+    const { reason, message: cause } = accessObstacle(tenant, observed);
+    const message = `The login cannot be ended yet. ${cause}. To delete the resource now and keep the znodes, remove its finalizer`;
+    return { steps: [], conclude: () => tenantOutcome(tenant, observed, { reason, message }) };
+  }
+  if (ownEntry(tenant, ensemble) === undefined) {
+    return { steps: [], conclude: () => released('The ensemble has no login and no znodes of this tenant') };
+  }
+  // A namespace that has lost its permission has no say about the znodes any more.
+  const deletes = tenant.spec.deletionPolicy === 'Delete' && isNamespaceAllowed(tenant, cluster);
+  const message = `The login has ended, and ${rootOf(tenant)} is ${deletes ? 'deleted' : 'kept for the super user'}`;
+  return {
+    steps: [],
+    write: deletes ? { do: 'deleteTenantWithData' } : END_LOGIN,
+    conclude: (failure) =>
+      failure === undefined ? released(message) : tenantOutcome(tenant, observed, failureFinding(tenant, failure)),
+  };
+}
+
+/**
+ * The records with a login whose CoordinationTenant is gone: a restore has brought them back, or a finalizer was removed by hand.
+ *
+ * @param uids Of all CoordinationTenants, read after the table.
+ */
+export function orphanedLogins<Entry extends TableEntry>(table: readonly Entry[], uids: ReadonlySet<string>): Entry[] {
+  return table.filter(
+    ({ owner, passwordHashes }) => owner !== undefined && passwordHashes.length > 0 && !uids.has(owner),
+  );
+}
