@@ -95,7 +95,7 @@ async function inRun(measure: (run: ScenarioRun) => Promise<void>): Promise<void
 async function timelyShare(calm: Application, busy: Application, flood: LoadShape): Promise<number> {
   const { client, ports, home } = calm;
   const root = `${home.path}/steady`;
-  await using writers = await startSteadyLoad({ ...CALM_WRITERS, client, ports, root, login: home.login });
+  const writers = await startSteadyLoad({ ...CALM_WRITERS, client, ports, root, login: home.login });
   const load = await Load.start(busy, flood);
   try {
     await delay(WARM_UP_MS);
@@ -105,6 +105,7 @@ async function timelyShare(calm: Application, busy: Application, flood: LoadShap
     log(`  the flood got ${round(operationsPerSecond)} ops/s`);
     return Math.min(1, timelyWrites / ((CALM_WRITERS.sessions * 1000 * seconds) / CALM_WRITERS.intervalMs));
   } finally {
+    await writers[Symbol.asyncDispose]();
     await load.pause();
     await load.stop();
   }
