@@ -90,7 +90,7 @@ interop: install ## run the tests against Apache ZooKeeper and other clients [TE
 
 interop-core: install ## run the part of `make interop` that is in `make test`
 	@e2e/interop/install.sh core
-	@$(node_test) --test-concurrency=1 $(core_interop)
+	@$(node_test) --test-concurrency=1 --import='$(CURDIR)/src/common/testing/file-timeout.ts' $(core_interop)
 
 package-test: install ## install the programs with npm, as users do [TESTS=glob]
 	@$(node_test) --test-concurrency=1 '$(or $(TESTS),e2e/package/*.test.ts)'

@@ -127,7 +127,8 @@ async function switchServer(size: number, from: ServerKind, to: ServerKind, comp
     assert.ok(!later.has('/members/ephemeral'), 'ephemeral znodes are deleted with their session');
     await reader.close();
   } finally {
-    await before.stop();
+    // Both use one directory, which cannot be removed while a member writes to it.
+    await Promise.all(before.members.map((member) => member.kill()));
     await after.stop();
   }
 }
