@@ -55,15 +55,15 @@ func connectSynced(spec *loadSpec, number int) *zk.Conn {
 	return conn
 }
 
-func (spec *loadSpec) dial(network, address string, timeout time.Duration) (net.Conn, error) {
+// dial ignores the client's timeout of one second. The generator is paused for longer, and the first handshakes of a JVM take longer.
+func (spec *loadSpec) dial(network, address string, _ time.Duration) (net.Conn, error) {
 	if spec.TLS == nil {
-		return net.DialTimeout(network, address, timeout)
+		return net.Dial(network, address)
 	}
 	certificate, err := tls.X509KeyPair([]byte(spec.TLS.Cert), []byte(spec.TLS.Key))
 	check(err)
 	roots := x509.NewCertPool()
 	roots.AppendCertsFromPEM([]byte(spec.TLS.Ca))
-	// Without the timeout: the first handshakes of a JVM take longer than the client's second.
 	return tls.Dial(network, address, &tls.Config{RootCAs: roots, Certificates: []tls.Certificate{certificate}})
 }
 
