@@ -13,6 +13,14 @@ interface WatchedLearner {
   isConnected: boolean;
 }
 
+/** How well a leader has heard a learner. */
+export interface LearnerContact {
+  readonly id: ServerId;
+  readonly isLagging: boolean;
+  /** For how long it has sent nothing on the connection. 0 if that is no longer than usual. */
+  readonly silentMs: number;
+}
+
 /** The connections of a leader's learners since its election, including those that have ended. */
 export class LearnerWatch {
   /** Oldest first. */
@@ -44,14 +52,15 @@ export class LearnerWatch {
     return lost;
   }
 
-  /** A frozen learner stays connected until `syncLimit`, so only its silence shows it. @param heardSinceMs When it must have sent something. */
-  describe(connection: LearnerConnection, heardSinceMs: number): { id: ServerId; isPunctual: boolean } | undefined {
+  /**
+   * A frozen learner stays connected until `syncLimit`, so only its silence shows it.
+   * @param usualSilenceMs For how long a connected learner may send nothing.
+   */
+  describe(connection: LearnerConnection, nowMs: number, usualSilenceMs: number): LearnerContact | undefined {
     const learner = this.#learners.get(connection);
-    return (
-      learner && {
-        id: learner.id,
-        isPunctual: learner.isConnected && !learner.isLagging && learner.heardAtMs >= heardSinceMs,
-      }
-    );
+    if (learner === undefined) return undefined;
+    const { id, isLagging, isConnected, heardAtMs } = learner;
+    const silentMs = nowMs - heardAtMs;
+    return { id, isLagging, silentMs: isConnected && silentMs <= usualSilenceMs ? 0 : silentMs };
   }
 }

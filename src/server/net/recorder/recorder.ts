@@ -210,13 +210,15 @@ export class Recorder implements MemberWitness {
     // After a pause, the sockets may be read before the timers run.
     this.#notePause(nowMs);
     return {
+      atMs: nowMs,
       serverId: this.#options.serverId,
       tickTimeMs: this.#options.tickTimeMs,
       epoch: this.#epoch,
       servingForMs: this.#isServing ? nowMs - this.#sinceMs : undefined,
+      outageMs: this.#isServing ? 0 : nowMs - this.#sinceMs,
       sincePauseMs: nowMs - this.#pause.endMs,
       pauseMs: this.#pause.durationMs,
-      learner: (connection) => this.#learners.describe(connection, nowMs - this.#options.tickTimeMs - TICK_MS),
+      learner: (connection) => this.#learners.describe(connection, nowMs, this.#options.tickTimeMs + TICK_MS),
     };
   }
 
@@ -244,14 +246,16 @@ export class Recorder implements MemberWitness {
       now.monotonicMs,
     ))
       this.#add('delays', { atMs: now.wallMs, type: 'learnerLost', learnerId });
-    if (now.monotonicMs - this.#sampledAtMs > SAMPLE_INTERVAL_MS - TICK_MS / 2) {
+    const isSampleDue = now.monotonicMs - this.#sampledAtMs > SAMPLE_INTERVAL_MS - TICK_MS / 2;
+    if (isSampleDue) {
       this.#sampledAtMs = now.monotonicMs;
       const status = member.status();
       this.#journal.add('samples', reader.sample(status, now));
       for (const event of reader.throttled(status, now)) this.#add('clients', event);
       this.#watchTree(member);
     }
-    void this.#journal.flush();
+    // On a full disk, each attempt formats all unwritten records again, and requests wait for that.
+    if (isSampleDue || this.#journal.error === undefined) void this.#journal.flush();
   }
 
   #watchTree(member: WatchedMember): void {

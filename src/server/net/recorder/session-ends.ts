@@ -8,6 +8,7 @@ import type { EndingSession, WitnessedClient } from '../../pipeline/member-witne
 import { usersOf } from '../../pipeline/sessions/session-origins.ts';
 import { LOCAL_OWNER, NO_OWNER } from '../../pipeline/sessions/session-tracker.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
+import type { LearnerContact } from './learner-watch.ts';
 
 /** How many sessions without a connection are remembered. The others end without a known client. */
 const DISCONNECTED_MAX = 5000;
@@ -27,42 +28,60 @@ const CAUSES: Readonly<Partial<Record<CloseCode, SessionEndCause>>> = {
   stopping: 'memberCutOff',
 };
 
+/**
+ * A client pings after a third of its timeout, and gives up a connection after two thirds. So a member that was away for less than
+ * this share of the timeout has not caused an expiry.
+ */
+const OUTAGE_SHARE_MIN = 1 / 3;
+
 /** What the recorder knows about its member at one moment. */
 export interface Circumstances {
+  /** By the monotonic clock. */
+  readonly atMs: number;
   readonly serverId: ServerId;
   readonly tickTimeMs: number;
   /** That of its last leader. */
   readonly epoch: number;
   /** For how long it has served in its role. Undefined while it does not serve. */
   readonly servingForMs: number | undefined;
+  /** For how long it has not served. 0 while it serves. */
+  readonly outageMs: number;
   /** The time since the end of its last pause, and the length of that pause. */
   readonly sincePauseMs: number;
   readonly pauseMs: number;
   /** On a leader: the server of a learner's connection, also of one that has ended. */
-  learner(connection: LearnerConnection): { readonly id: ServerId; readonly isPunctual: boolean } | undefined;
+  learner(connection: LearnerConnection): LearnerContact | undefined;
 }
 
-interface LastConnection {
+interface EndedConnection {
   readonly client: RecordedClient;
+  /** By the close code alone. */
   readonly cause: SessionEndCause;
+  readonly closeCode: CloseCode | undefined;
   readonly epoch: number;
-  readonly disconnectedAtMs?: number;
-  readonly closeCode?: CloseCode | undefined;
+  readonly disconnectedAtMs: number;
+  /** By the monotonic clock. */
+  readonly endedAtMs: number;
+  /** For how long the member had not answered by then. */
+  readonly unansweredMs: number;
 }
 
 /** Explains the end of sessions, as far as this member can. */
 export class SessionEnds {
   /** Oldest first. */
-  readonly #disconnected = new Map<SessionId, LastConnection>();
+  readonly #disconnected = new Map<SessionId, EndedConnection>();
 
   disconnected(client: WitnessedClient, code: CloseCode | undefined, now: Circumstances, wallMs: number): void {
-    const own = code === undefined ? 'clientGone' : (CAUSES[code] ?? 'clientRejected');
-    // A client gives up on a member that does not answer. After a pause, all clients also seem silent.
-    const wasUnanswered = now.sincePauseMs < now.tickTimeMs || now.servingForMs === undefined;
-    const cause = wasUnanswered && own !== 'clientRejected' ? 'memberCutOff' : own;
-    const last = { client: recordedClient(client), cause, epoch: now.epoch, disconnectedAtMs: wallMs, closeCode: code };
     this.#disconnected.delete(client.sessionId);
-    this.#disconnected.set(client.sessionId, last);
+    this.#disconnected.set(client.sessionId, {
+      client: recordedClient(client),
+      cause: code === undefined ? 'clientGone' : (CAUSES[code] ?? 'clientRejected'),
+      epoch: now.epoch,
+      disconnectedAtMs: wallMs,
+      closeCode: code,
+      endedAtMs: now.atMs,
+      unansweredMs: Math.max(now.outageMs, now.sincePauseMs < now.tickTimeMs ? now.pauseMs : 0),
+    });
     if (this.#disconnected.size <= DISCONNECTED_MAX) return;
     const [oldest = 0n] = this.#disconnected.keys();
     this.#disconnected.delete(oldest);
@@ -71,13 +90,13 @@ export class SessionEnds {
   /** Undefined if the session was closed at another member, and nothing went with it. */
   ended(session: EndingSession, now: Circumstances): SessionEnd | undefined {
     const { header, client, timeoutMs } = session;
-    const last = client === undefined ? this.#disconnected.get(header.sessionId) : openConnection(client, session, now);
+    const last = this.#disconnected.get(header.sessionId);
     this.#disconnected.delete(header.sessionId);
     // A leader, also one of Apache ZooKeeper, expires a session with cxid 0. Few clients ever use that number.
     const isClosed = header.cxid !== 0 || client?.isClosingSession === true;
     const ephemerals = firstEphemerals(session.ephemerals);
-    if (isClosed && last === undefined && ephemerals.ephemeralCount === 0) return undefined;
-    const evidence = last === undefined ? seenFromAfar(session, now) : seenAtConnection(last, session, now);
+    if (isClosed && (client ?? last) === undefined && ephemerals.ephemeralCount === 0) return undefined;
+    const evidence = evidenceOf(session, last, now);
     return {
       type: 'sessionEnded',
       session: formatSessionId(header.sessionId),
@@ -96,26 +115,47 @@ export function recordedClient({ address, identities }: WitnessedClient): Record
 
 type Evidence = Pick<SessionEnd, 'cause' | 'memberId' | 'client' | 'disconnectedAtMs' | 'closeCode'>;
 
-function openConnection(client: WitnessedClient, { timeoutMs }: EndingSession, now: Circumstances): LastConnection {
-  const wasPaused = now.sincePauseMs < timeoutMs && now.pauseMs > timeoutMs / 2;
-  const cause = wasPaused || now.servingForMs === undefined ? 'memberCutOff' : 'clientSilent';
-  return { client: recordedClient(client), cause, epoch: now.epoch };
+function evidenceOf(session: EndingSession, last: EndedConnection | undefined, now: Circumstances): Evidence {
+  if (session.client !== undefined) return seenAtOpenConnection(session.client, session, now);
+  return last === undefined ? seenFromAfar(session, now) : seenAtEndedConnection(last, session, now);
 }
 
-function seenAtConnection({ epoch, ...last }: LastConnection, { header }: EndingSession, now: Circumstances): Evidence {
+function seenAtOpenConnection(client: WitnessedClient, { timeoutMs }: EndingSession, now: Circumstances): Evidence {
+  const wasPaused = now.sincePauseMs < timeoutMs && now.pauseMs > timeoutMs / 2;
+  const cause = wasPaused || now.servingForMs === undefined ? 'memberCutOff' : 'clientSilent';
+  return { client: recordedClient(client), cause, memberId: now.serverId };
+}
+
+function seenAtEndedConnection(last: EndedConnection, session: EndingSession, now: Circumstances): Evidence {
+  const { client, disconnectedAtMs, closeCode } = last;
+  // A client gives up on a member that does not answer. After a pause, all clients also seem silent.
+  const wasUnanswered = last.cause !== 'clientRejected' && last.unansweredMs >= OUTAGE_SHARE_MIN * session.timeoutMs;
+  const cause = wasUnanswered ? 'memberCutOff' : last.cause;
+  // A session that has outlived its connection by more than a timeout of normal operation went on at another member.
+  const undisturbedMs = Math.min(now.atMs - last.endedAtMs, now.servingForMs ?? 0, now.sincePauseMs);
+  if (cause === 'memberCutOff' && undisturbedMs > latestExpiryMs(session, now))
+    return { client, disconnectedAtMs, ...seenFromAfar(session, now) };
   // A member that learns of the expiry while it synchronizes was away. One that serves under a new leader was only in the election.
-  const wasElection = last.closeCode === 'quorumLost' && now.servingForMs !== undefined && epochOf(header.zxid) > epoch;
-  return { ...last, memberId: now.serverId, cause: wasElection ? 'noLeader' : last.cause };
+  const wasElection =
+    closeCode === 'quorumLost' && now.servingForMs !== undefined && epochOf(session.header.zxid) > last.epoch;
+  return { client, disconnectedAtMs, closeCode, memberId: now.serverId, cause: wasElection ? 'noLeader' : cause };
+}
+
+/** A leader rounds a timeout up to a tick, and learns of a client's last request up to a tick late. */
+function latestExpiryMs({ timeoutMs }: EndingSession, now: Circumstances): number {
+  return timeoutMs + 2 * now.tickTimeMs;
 }
 
 /** The leader knows at which member the session was last opened or used for a write. */
-function seenFromAfar({ owner, timeoutMs }: EndingSession, now: Circumstances): Evidence {
+function seenFromAfar(session: EndingSession, now: Circumstances): Evidence {
+  const { owner, timeoutMs } = session;
   if (owner === LOCAL_OWNER) return { cause: 'clientSilent', memberId: now.serverId };
-  // A new leader grants every session its full timeout, rounded up to a tick.
-  const isFirstTimeout = (now.servingForMs ?? Infinity) <= timeoutMs + 2 * now.tickTimeMs;
+  // A new leader grants every session its full timeout.
+  const isFirstTimeout = (now.servingForMs ?? Infinity) <= latestExpiryMs(session, now);
   if (owner === NO_OWNER) return { cause: isFirstTimeout ? 'noLeader' : 'clientSilent' };
   const learner = typeof owner === 'number' ? now.learner(owner) : undefined;
-  return { cause: learner?.isPunctual === false ? 'memberCutOff' : 'clientSilent', memberId: learner?.id };
+  const wasAway = learner !== undefined && (learner.isLagging || learner.silentMs >= OUTAGE_SHARE_MIN * timeoutMs);
+  return { cause: wasAway ? 'memberCutOff' : 'clientSilent', memberId: learner?.id };
 }
 
 function firstEphemerals(paths: Iterable<string>): Pick<SessionEnd, 'ephemerals' | 'ephemeralCount'> {

@@ -1,0 +1,75 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { SessionEndCause } from '../../../common/recorder.ts';
+import { OpCode } from '../../../protocol/opcodes.ts';
+import type { CloseCode } from '../../pipeline/client-connection.ts';
+import type { EndingSession } from '../../pipeline/member-witness.ts';
+import { SessionEnds, type Circumstances } from './session-ends.ts';
+
+const CLIENT = { id: 1, address: '10.0.0.7', sessionId: 7n, identities: [] };
+
+const HEALTHY: Circumstances = {
+  atMs: 0,
+  serverId: 1,
+  tickTimeMs: 2000,
+  epoch: 1,
+  servingForMs: 3_600_000,
+  outageMs: 0,
+  sincePauseMs: Infinity,
+  pauseMs: 0,
+  learner: () => undefined,
+};
+
+const EXPIRY: EndingSession = {
+  header: { sessionId: 7n, cxid: 0, zxid: 2 ** 32 + 5, timeMs: 0, type: OpCode.closeSession },
+  timeoutMs: 30_000,
+  ephemerals: [],
+  client: undefined,
+  owner: undefined,
+};
+
+function causeAfter(
+  code: CloseCode | undefined,
+  atDisconnect: Partial<Circumstances>,
+  atExpiry: Partial<Circumstances> = {},
+): SessionEndCause | undefined {
+  const ends = new SessionEnds();
+  ends.disconnected(CLIENT, code, { ...HEALTHY, ...atDisconnect }, 0);
+  return ends.ended(EXPIRY, { ...HEALTHY, atMs: 31_000, ...atExpiry })?.cause;
+}
+
+test('only a pause or an outage that is long for the session takes the blame from its client', () => {
+  const interruptions = (lengthMs: number): Partial<Circumstances>[] => [
+    { sincePauseMs: 0, pauseMs: lengthMs },
+    { servingForMs: undefined, outageMs: lengthMs },
+  ];
+  for (const short of interruptions(700)) {
+    assert.equal(causeAfter(undefined, short), 'clientGone');
+    assert.equal(causeAfter('clientSilent', short), 'clientSilent');
+    assert.equal(causeAfter('responsesNotRead', short), 'clientSilent');
+  }
+  for (const long of interruptions(25_000)) {
+    assert.equal(causeAfter(undefined, long), 'memberCutOff');
+    assert.equal(causeAfter('clientSilent', long), 'memberCutOff');
+    assert.equal(causeAfter('tooManyWatches', long), 'clientRejected');
+  }
+  assert.equal(causeAfter(undefined, { sincePauseMs: 60_000, pauseMs: 25_000 }), 'clientGone');
+});
+
+test('a member that has dropped a client is not blamed if the session went on elsewhere', () => {
+  assert.equal(causeAfter('sick', {}), 'memberCutOff');
+  assert.equal(causeAfter('sick', {}, { atMs: 600_000 }), 'clientSilent');
+  assert.equal(causeAfter('quorumLost', { epoch: 0 }, { servingForMs: 31_000 }), 'noLeader');
+  assert.equal(causeAfter('quorumLost', { epoch: 0 }, { atMs: 600_000 }), 'clientSilent');
+  // This member was away for all that time, and learns of the expiry only now.
+  assert.equal(causeAfter('quorumLost', {}, { atMs: 600_000, servingForMs: undefined }), 'memberCutOff');
+});
+
+test('a leader does not blame a learner that it lost only just before the expiry', () => {
+  const causeWith = (silentMs: number): SessionEndCause | undefined =>
+    new SessionEnds().ended(
+      { ...EXPIRY, owner: 5 },
+      { ...HEALTHY, learner: () => ({ id: 2, isLagging: false, silentMs }) },
+    )?.cause;
+  assert.deepEqual([0, 3000, 25_000].map(causeWith), ['clientSilent', 'clientSilent', 'memberCutOff']);
+});
