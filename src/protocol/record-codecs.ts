@@ -87,16 +87,27 @@ function decodeAcl(reader: JuteReader): readonly Acl[] {
   return acl;
 }
 
+/** Each forwarded write carries the identities of its connection. A login replaces their array, and nothing modifies one. */
+const ENCODED_IDENTITIES = new WeakMap<readonly Identity[], Uint8Array>();
+
 export function writeIdentities(writer: JuteWriter, identities: readonly Identity[] | null): void {
   if (identities === null) {
     writer.writeInt(-1);
     return;
   }
+  const encoded = identities.length > 1 ? ENCODED_IDENTITIES.get(identities) : undefined;
+  if (encoded !== undefined) {
+    writer.writeRaw(encoded);
+    return;
+  }
+  const start = writer.length;
   writer.writeInt(identities.length);
   for (const identity of identities) {
     writer.writeString(identity.scheme);
     writer.writeString(identity.id);
   }
+  // One identity is only an address, which is encoded faster than it is looked up.
+  if (identities.length > 1) ENCODED_IDENTITIES.set(identities, new Uint8Array(writer.view(start)));
 }
 
 const IDENTITIES = new RepeatedField(decodeIdentities);

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { bytes, data, exactLong, int, long, text, zxid } from '../testing/arbitraries.ts';
 import { codec, testCodecs, bytesCodec } from '../testing/codec-properties.ts';
+import { JuteReader } from '../jute-reader.ts';
 import { fromHex } from '../testing/hex.ts';
 import * as quorum from './packet-codec.ts';
 
@@ -90,4 +91,18 @@ test('old learners omit the later fields of LearnerInfo', () => {
     protocolVersion: 0x10000,
     configVersion: 0,
   });
+});
+
+test('the identities of each connection are written again, after the writer has reused its buffer', () => {
+  const packets = ['alice', 'bob'].map((id) => ({
+    type: 1,
+    zxid: 0,
+    data: null,
+    authinfo: [
+      { scheme: 'ip', id: '10.0.0.7' },
+      { scheme: 'sasl', id },
+    ],
+  }));
+  for (const packet of [...packets, ...packets])
+    assert.deepEqual(quorum.readQuorumPacket(new JuteReader(quorum.encodeQuorumPacket(packet))), packet);
 });
