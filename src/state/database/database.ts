@@ -160,7 +160,10 @@ class TreeDatabase implements Database {
 
   *ephemerals(session: SessionId): Generator<string> {
     const { owners, paths } = this.#tree;
-    for (const id of owners.ephemerals(session)) yield paths.pathOf(id);
+    const ids = owners.ephemerals(session);
+    // Most sessions that end have none, and are spared a second generator.
+    if (ids.size === 0) return;
+    for (const id of ids) yield paths.pathOf(id);
   }
 
   containers(): Iterable<Znode> {

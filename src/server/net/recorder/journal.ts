@@ -113,11 +113,12 @@ export class Journal<Name extends string> {
 
   async #append(name: Name, track: Track): Promise<void> {
     const path = join(this.#directory, name);
-    await mkdir(this.#directory, { mode: 0o750 }).catch((error: unknown) => {
-      if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-    });
     const flags = constants.O_WRONLY | constants.O_CREAT | constants.O_APPEND | SAFE_OPEN;
-    const file = await open(path, flags, DATA_FILE_MODE);
+    const file = await open(path, flags, DATA_FILE_MODE).catch(async (error: unknown) => {
+      if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
+      await mkdir(this.#directory, { mode: 0o750 });
+      return open(path, flags, DATA_FILE_MODE);
+    });
     const lines = track.lines.slice(-track.unwritten);
     track.unwritten = 0;
     try {

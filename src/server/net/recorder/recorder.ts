@@ -44,6 +44,8 @@ const EVENT_TRACKS = (Object.keys(TRACKS) as TrackName[]).filter((name) => name 
 const TICK_MS = 500;
 /** A tick that is this late shows a pause. */
 const PAUSE_MIN_MS = 500;
+/** More would cost a busy member 1 % of its time, and cover a shorter period. */
+const REQUEST_SAMPLES_PER_TICK_MAX = 64;
 const GREEDY_INTERVAL_MS = 60_000;
 /** The greedy clients that get an event in one such interval. */
 const GREEDY_CLIENTS_MAX = 20;
@@ -81,6 +83,7 @@ export class Recorder implements MemberWitness {
   #cpu = process.cpuUsage();
   #pause = { endMs: -Infinity, durationMs: 0 };
   #sampledAtMs = 0;
+  #requestSamplesInTick = 0;
   #epoch = 0;
   #isServing = false;
   #isLeading = false;
@@ -198,7 +201,7 @@ export class Recorder implements MemberWitness {
   }
 
   requestSampled(client: ClientId, frame: Uint8Array): void {
-    this.#requests.add(client, frame, this.#awakeAtMs);
+    if (this.#requestSamplesInTick++ < REQUEST_SAMPLES_PER_TICK_MAX) this.#requests.add(client, frame, this.#awakeAtMs);
   }
 
   #add(track: TrackName, event: RecordedEvent): void {
@@ -236,6 +239,7 @@ export class Recorder implements MemberWitness {
     const now = { monotonicMs: performance.now(), wallMs: Date.now() };
     this.#notePause(now.monotonicMs);
     this.#awakeAtMs = now.monotonicMs;
+    this.#requestSamplesInTick = 0;
     this.#cpu = process.cpuUsage();
     const isAfterPause = now.monotonicMs - this.#pause.endMs < 2 * TICK_MS;
     const slowSync = reader.slowSync(now, isAfterPause ? this.#pause.durationMs + TICK_MS : 0);

@@ -56,6 +56,19 @@ test('only a pause or an outage that is long for the session takes the blame fro
   assert.equal(causeAfter(undefined, { sincePauseMs: 60_000, pauseMs: 25_000 }), 'clientGone');
 });
 
+test('a flood of plain closes is thinned out, but no expiry and no close with ephemerals', () => {
+  const ends = new SessionEnds();
+  const close: EndingSession = { ...EXPIRY, client: { ...CLIENT, isClosingSession: true } };
+  const recorded = (session: EndingSession, atMs: number): number =>
+    Array.from({ length: 1000 }, () => ends.ended(session, { ...HEALTHY, atMs })).filter(Boolean).length;
+  assert.equal(recorded(close, 0), 500);
+  assert.equal(recorded(close, 2000), 0);
+  assert.equal(recorded(close, 5000), 10);
+  assert.equal(recorded({ ...close, ephemerals: ['/lock'] }, 5000), 1000);
+  assert.equal(recorded(EXPIRY, 5000), 1000);
+  assert.equal(recorded(close, 3_600_000), 500);
+});
+
 test('a member that has dropped a client is not blamed if the session went on elsewhere', () => {
   assert.equal(causeAfter('sick', {}), 'memberCutOff');
   assert.equal(causeAfter('sick', {}, { atMs: 600_000 }), 'clientSilent');

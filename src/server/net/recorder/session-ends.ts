@@ -13,6 +13,15 @@ import type { LearnerContact } from './learner-watch.ts';
 /** How many sessions without a connection are remembered. The others end without a known client. */
 const DISCONNECTED_MAX = 5000;
 
+/**
+ * Sessions that close without ephemerals: as many at once as the recorder keeps, and then only a few a second. In a flood of short sessions,
+ * their records would cost 3 % of the member's time, and displace each other within seconds.
+ */
+const PLAIN_CLOSES_MAX = 500;
+const PLAIN_CLOSES_PER_SECOND = 2;
+/** They are admitted in groups, because a write to the file costs more than its records. */
+const PLAIN_CLOSES_INTERVAL_MS = 5000;
+
 const EPHEMERALS_MAX = 20;
 const EPHEMERALS_LENGTH_MAX = 1024;
 const PATH_BYTES_MAX = 256;
@@ -70,6 +79,8 @@ interface EndedConnection {
 export class SessionEnds {
   /** Oldest first. */
   readonly #disconnected = new Map<SessionId, EndedConnection>();
+  /** From then on, {@link PLAIN_CLOSES_MAX} are recorded at once again. */
+  #restedAtMs = -Infinity;
 
   disconnected(client: WitnessedClient, code: CloseCode | undefined, now: Circumstances, wallMs: number): void {
     this.#disconnected.delete(client.sessionId);
@@ -87,7 +98,7 @@ export class SessionEnds {
     this.#disconnected.delete(oldest);
   }
 
-  /** Undefined if the session was closed at another member, and nothing went with it. */
+  /** Undefined if nothing went with a closed session, and it was that of another member or one of a flood. */
   ended(session: EndingSession, now: Circumstances): SessionEnd | undefined {
     const { header, client, timeoutMs } = session;
     const last = this.#disconnected.get(header.sessionId);
@@ -95,7 +106,8 @@ export class SessionEnds {
     // A leader, also one of Apache ZooKeeper, expires a session with cxid 0. Few clients ever use that number.
     const isClosed = header.cxid !== 0 || client?.isClosingSession === true;
     const ephemerals = firstEphemerals(session.ephemerals);
-    if (isClosed && (client ?? last) === undefined && ephemerals.ephemeralCount === 0) return undefined;
+    const isPlain = isClosed && ephemerals.ephemeralCount === 0;
+    if (isPlain && ((client ?? last) === undefined || !this.#admitPlainClose(now.atMs))) return undefined;
     const evidence = evidenceOf(session, last, now);
     return {
       type: 'sessionEnded',
@@ -106,6 +118,15 @@ export class SessionEnds {
       cause: isClosed ? 'closed' : evidence.cause,
       ...ephemerals,
     };
+  }
+
+  #admitPlainClose(atMs: number): boolean {
+    const nowMs = atMs - (atMs % PLAIN_CLOSES_INTERVAL_MS);
+    const costMs = 1000 / PLAIN_CLOSES_PER_SECOND;
+    const restedAtMs = Math.max(this.#restedAtMs, nowMs) + costMs;
+    if (restedAtMs > nowMs + PLAIN_CLOSES_MAX * costMs) return false;
+    this.#restedAtMs = restedAtMs;
+    return true;
   }
 }
 
