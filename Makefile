@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help linux install local up down clean test test-long test-changed package-test interop-core e2e-core-together e2e-core-alone \
-  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-faults bench-floods bench-tenants bench-fleet bench-tree-check bench-archive bench-console screenshot build \
+  check unit sim mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-faults bench-floods bench-tenants bench-recorder bench-fleet bench-tree-check bench-archive bench-console screenshot build \
   e2e-long interop-full generate docs docs-dev format engine cluster image load deploy audit release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
@@ -155,6 +155,10 @@ bench-tenants: export NODE_COMPILE_CACHE =
 bench-tenants: install build ## measure a tenant beside one that floods, and the cost of the boundary [ONLY=floods or cost]
 	@e2e/bench/install.sh
 	@BUNDLE=1 node e2e/bench/tenants.ts $(bench_options)
+
+bench-recorder: install ## measure the recorder's share of the members' work
+	@e2e/bench/install.sh
+	@node e2e/bench/recorder.ts $(addprefix --measure-ms=,$(MEASURE_MS))
 
 bench-tree-check: export NODE_COMPILE_CACHE =
 bench-tree-check: install build ## measure the cost and the duration of the comparison of trees [ZNODES=n,n]

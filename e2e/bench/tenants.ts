@@ -25,7 +25,7 @@ const { values: options } = parseArgs({
     /** `floods` or `cost`. The page is written only if both are measured. */
     only: { type: 'string', default: '' },
     /** Pairs of new ensembles for the cost. Two processes of the same program differ by a few percent for as long as they run. */
-    rounds: { type: 'string', default: '4' },
+    rounds: { type: 'string', default: '8' },
     /** How long each flood is measured. */
     'measure-ms': { type: 'string', default: '10000' },
     'print-only': { type: 'boolean', default: false },
@@ -38,7 +38,7 @@ const COST_MAX = 0.03;
 const WARM_UP_MS = 3000;
 const SETTLE_MS = 40;
 const COST_WINDOW_MS = 250;
-const COST_WINDOWS = 14;
+const COST_WINDOWS = 24;
 const RUN_TIMEOUT_MS = 300_000;
 const CALM_WRITERS = { sessions: 9, outstanding: 1, payloadBytes: 100, intervalMs: 100 };
 
