@@ -23,12 +23,12 @@ const { values: options } = parseArgs({
 });
 
 /** The recorder samples requests, and notes each end of a connection and of a session. */
-const ROWS = [
+const ROWS = new Set([
   'writes, 1 KiB, 30 x 10',
   'reads, 1 KiB, 30 x 10',
   '3 locks, 10 sessions each',
   'connect, read and close, 6 x 1',
-];
+]);
 const RECORDER_FOLDER = '/src/server/net/recorder/';
 const SHARE_MAX = 0.01;
 /** Longer than the recorder keeps every session of a flood. */
@@ -76,12 +76,12 @@ function countSamples(profile: Profiler.Profile, periods: readonly Period[]): vo
 }
 
 async function measure(run: ScenarioRun, periods: Period[]): Promise<void> {
-  const { settings } = operatorSetup({ kind: 'zabkeeper', directory: run.options.directory });
+  const { settings = {} } = operatorSetup({ kind: 'zabkeeper', directory: run.options.directory });
   const ensemble = await prepareEnsemble(run, { settings });
   await Promise.all(ensemble.members.map((member) => member.start({ NODE_OPTIONS: '--cpu-prof' })));
   await ensemble.untilServing();
   const target = await targetOf(ensemble);
-  for (const shape of MAIN_LOADS.filter(({ name }) => ROWS.includes(name))) {
+  for (const shape of MAIN_LOADS.filter(({ name }) => ROWS.has(name))) {
     log(shape.name);
     const load = await Load.start({ ...target, client: 'go-zookeeper' }, shape);
     run.cleanUp.defer(() => load.stop());
