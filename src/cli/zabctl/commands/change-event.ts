@@ -21,8 +21,8 @@ export function changeEvent(timeline: string | undefined, { zxid, bytes }: LogEn
     time: formatTime(header.timeMs),
     session: formatSessionId(header.sessionId),
     ...operationFields(txn),
-    // A leader, also one of Apache ZooKeeper, expires a session with cxid 0.
-    ...(txn.type === OpCode.closeSession && { cause: header.cxid === 0 ? 'expired' : 'closed' }),
+    // A leader, also one of Apache ZooKeeper, expires a session with cxid 0. But a client may give its close that number too.
+    ...(txn.type === OpCode.closeSession && { cause: header.cxid === 0 ? 'expiredOrClosed' : 'closed' }),
   };
 }
 
