@@ -329,6 +329,7 @@ export interface PastZnode extends PastValue {
   readonly stat: StatFields;
   /** The first ones. */
   readonly children: readonly Child[];
+  readonly notes: readonly string[];
 }
 
 export interface Difference extends Pick<TransitionFields, 'type' | 'path'> {

@@ -8,7 +8,7 @@ import { fixedPoint, parsePoint } from '../../command-line/points.ts';
 import { WARNING_PREFIX } from '../../command-line/output.ts';
 import { describeSmallChange } from '../../command-line/small-change.ts';
 import type { JsonLines, TransitionFields, ValueFields } from '../../command-line/znode-json.ts';
-import type { Change, ChangeList, Child, Diff, Difference, PastValue, PastZnode } from '../api.ts';
+import type { Change, ChangeList, Child, Diff, Difference, Installation, PastValue, PastZnode } from '../api.ts';
 import type { Deployment, LookBack } from '../deployment.ts';
 import { Refusal } from '../failures.ts';
 import { ChangeRows, RUN_PAUSE_MS_MAX } from './change-rows.ts';
@@ -54,7 +54,33 @@ export class History {
     this.#deployment = deployment;
   }
 
+  /** A preset can reach beyond the source. The result then is the state at the nearest end, with a note. */
   async znode(query: PastQuery): Promise<PastZnode> {
+    try {
+      return { ...(await this.#znodeAt(query)), notes: [] };
+    } catch (error) {
+      const timeMs = timeOf(parsePoint(query.at ?? 'latest'));
+      if (timeMs === undefined || !isUnavailable(error)) throw error;
+      const ranges = await this.#rangesOf(query);
+      const [first, last] = [ranges[0], ranges.at(-1)];
+      // A data directory does not know the time of its oldest snapshot.
+      const isBefore = timeMs < Date.parse(first?.fromTime ?? first?.toTime ?? '');
+      if (!isBefore && !(timeMs > Date.parse(last?.toTime ?? ''))) throw error;
+      const znode = await this.#znodeAt({ ...query, at: isBefore ? first?.fromZxid : 'latest' });
+      return {
+        ...znode,
+        notes: [isBefore ? oldestStateNote(first) : 'This source ends before that time, so this is its newest state.'],
+      };
+    }
+  }
+
+  /** The ranges are those of the source with transactions. */
+  async #rangesOf({ source }: PastQuery): Promise<Installation['ranges']> {
+    const { sources, ranges } = await this.#deployment.describe();
+    return sources.some(({ id, hasTransactions }) => id === source && hasTransactions) ? ranges : [];
+  }
+
+  async #znodeAt(query: PastQuery): Promise<Omit<PastZnode, 'notes'>> {
     const at = pointOption('at', query.at ?? 'latest');
     const lines: JsonLines['get'][] = [];
     await this.#run('get', at, query, (line) => lines.push(line) > 0);
@@ -115,14 +141,18 @@ export class History {
       (error: unknown) => {
         const [fromZxid, toZxid] = [since, until].map((point) => (timeOf(point) === undefined ? point : undefined));
         const hasTime = fromZxid !== since || toZxid !== until;
-        if (!hasTime || !(error instanceof Refusal) || !error.message.startsWith(UNAVAILABLE_CODE)) throw error;
+        if (!hasTime || !isUnavailable(error)) throw error;
         return list(fromZxid, toZxid);
       },
     );
   }
 
   async diff(query: PastQuery): Promise<Diff> {
-    const { at = 'latest', source, path } = query;
+    const { source, path } = query;
+    // `zabctl diff` would move the start too, but the undo command needs a point that exists.
+    const [first] = await this.#rangesOf(query);
+    const isBefore = (timeOf(parsePoint(query.at ?? 'latest')) ?? Infinity) < Date.parse(first?.fromTime ?? '');
+    const at = (isBefore ? first?.fromZxid : query.at) ?? 'latest';
     const until = pointOption('until', query.until);
     const differences: Difference[] = [];
     const notes = await this.#run(
@@ -143,6 +173,7 @@ export class History {
       ...overwrite,
       ...prune,
     ];
+    if (isBefore) notes.push(oldestStateNote(first));
     const hasMore = differences.length > ROWS_MAX;
     return { differences: differences.slice(0, ROWS_MAX), hasMore, undoCommand: shellJoin(undo), notes };
   }
@@ -201,6 +232,14 @@ async function readLines(
     stop();
     process.off('exit', stop);
   }
+}
+
+function isUnavailable(error: unknown): boolean {
+  return error instanceof Refusal && error.message.startsWith(UNAVAILABLE_CODE);
+}
+
+function oldestStateNote(first: Installation['ranges'][number] | undefined): string {
+  return `This source begins after that time, so its oldest state is used, that of ${first?.fromTime ?? first?.fromZxid}.`;
 }
 
 function timeOf(point: Target | undefined): number | undefined {

@@ -166,3 +166,28 @@ test('undo --skip-counters creates the znodes, and leaves the sequence counter b
   assert.equal((await past(`undo /jobs --to ${point} --yes --skip-counters`)).stdout, 'Create: 1\n  /jobs\nDone\n');
   assert.equal(await nextJob(), '/jobs/0000000000');
 });
+
+test('history and diff show what exists of a period that reaches beyond the source, and undo does not', async (t) => {
+  const archive = await temporaryDirectory(t);
+  const builder = new ArchiveBuilder(new DirectoryObjects(`${archive}/`));
+  const startMs = Date.now() - 120_000;
+  builder.commit(startMs);
+  await builder.beginRange(startMs);
+  builder.commit(startMs + 1000, createTxn('/young'));
+  await builder.sync(startMs + 2000);
+  const archived = (line: string) => zabctl([...line.split(' '), '--from', archive]);
+  const [history, diff, idle, undo, ofDirectory] = await Promise.all([
+    archived('history /young --since -10m'),
+    archived('diff / --since -10m --until -1s'),
+    archived('history /young --since -1m'),
+    archived('undo /young --to -10m --dry-run'),
+    past('history /app --since -10m'),
+  ]);
+  assert.match(history.stdout, /create {2}\/young/);
+  assert.match(history.stderr, /^warning: .* begins after .* uses 0x100000001 /m);
+  assert.equal(diff.stdout, '+ /young\n');
+  assert.match(diff.stderr, /^warning: .* begins after .*\nwarning: .* ends before /m);
+  assert.deepEqual([idle.exitCode, idle.stdout], [0, '']);
+  assert.match(undo.stderr, /^ZK_TARGET_UNAVAILABLE: /m);
+  assert.match(ofDirectory.stdout, /create {2}\/app /);
+});

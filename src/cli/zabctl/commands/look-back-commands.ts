@@ -98,8 +98,8 @@ class Caller {
 
 async function diff(path: string, options: Arguments & { since: string }, caller: Caller): Promise<void> {
   const past = await Past.open(options, caller.options);
-  const since = await past.resolve(options.since);
-  const until = options.until === undefined ? undefined : await past.resolve(options.until);
+  const since = (await past.resolveBound(options.since)).point;
+  const until = options.until === undefined ? undefined : (await past.resolveBound(options.until)).point;
   const older = await past.treeAt(since);
   const printDifferences = (newer: TreeView<LiveZnode>, signal?: AbortSignal): Promise<''> => {
     if ((older.znode(path) ?? newer.znode(path)) === undefined)
@@ -132,8 +132,10 @@ async function history(
       `${source.location} is a backup, which has no transactions; use an archive or a data directory`,
     );
   }
-  const since = options.since === undefined ? undefined : await past.resolve(options.since);
-  const until = await past.resolve(options.until ?? 'latest', since?.timeline);
+  const start = options.since === undefined ? undefined : await past.resolveBound(options.since);
+  // The oldest point may be of an earlier timeline than the one that matters.
+  const since = start?.isBeforeSource === false ? start.point : undefined;
+  const until = (await past.resolveBound(options.until ?? 'latest', since?.timeline)).point;
   let count = 0;
   await withProgress(async (show, clear) => {
     let previous: HistoryPoint | undefined;

@@ -3,6 +3,8 @@ import { openHistory } from '../../../history/sources/open-history.ts';
 import { replayTo } from '../../../history/sources/replay-history.ts';
 import { parseConnectString } from '../../../client/connect-string.ts';
 import { formatPoint, type HistoryPoint, type HistorySource } from '../../../history/timeline/source.ts';
+import { formatTarget } from '../../../history/timeline/target.ts';
+import { CodedError } from '../../../common/errors.ts';
 import { parsePoint } from '../../command-line/points.ts';
 import { rebase, type TreeView } from '../../../state/replay/tree.ts';
 import { invalidArgument } from '../../command-line/arguments.ts';
@@ -56,6 +58,36 @@ export class Past {
   /** @throws CodedError ZK_CLI_ARGUMENTS, ZK_TARGET_UNAVAILABLE */
   async resolve(target: string, timeline = this.#timeline): Promise<HistoryPoint> {
     return await this.source.resolve(parsePoint(target), timeline);
+  }
+
+  /**
+   * Like {@link resolve}, for one end of a period. A time before or after all that the source has becomes its first or last point, with a
+   * warning. A time in a gap stays an error.
+   */
+  async resolveBound(
+    text: string,
+    timeline = this.#timeline,
+  ): Promise<{ point: HistoryPoint; isBeforeSource: boolean }> {
+    const { source } = this;
+    const target = parsePoint(text);
+    try {
+      return { point: await source.resolve(target, timeline), isBeforeSource: false };
+    } catch (error) {
+      if (target.type !== 'time' || !(error instanceof CodedError) || error.code !== 'ZK_TARGET_UNAVAILABLE')
+        throw error;
+      const ranges = (await source.ranges()).filter(({ to }) => timeline === undefined || to.timeline === timeline);
+      const [first, last] = [ranges[0], ranges.at(-1)];
+      if (first === undefined || last === undefined) throw error;
+      // A data directory does not know the time of its oldest snapshot.
+      const isBeforeSource = target.timeMs < (first.from.timeMs ?? first.to.timeMs ?? -Infinity);
+      if (!isBeforeSource && target.timeMs <= (last.to.timeMs ?? Infinity)) throw error;
+      const point = isBeforeSource ? first.from : last.to;
+      const [verb, side] = isBeforeSource ? ['begins', 'after'] : ['ends', 'before'];
+      printWarning(
+        `${source.location} ${verb} ${side} ${formatTarget(target)}, so the result uses ${formatPoint(point)} in place of that time`,
+      );
+      return { point, isBeforeSource };
+    }
   }
 
   /** Says on stderr which transaction a time stands for. */

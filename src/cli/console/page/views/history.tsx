@@ -74,6 +74,7 @@ function PastTree({ past: { source, path, at } }: { past: Past }): ReactNode {
               </>
             }
           >
+            <Notes notes={znode.notes} />
             <ChildList view="history" query={{ source, at, show: 'tree' }}>
               {znode.children}
             </ChildList>
