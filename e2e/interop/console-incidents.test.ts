@@ -81,9 +81,7 @@ describe('incidents before the start of the console', { skip: await mountError()
   let sickId: number;
   let frozenSession: string;
   let archive: string;
-  let beforeDelete: string;
   let access: string[];
-  let admin: string[];
 
   before(async () => {
     const browser = cleanUp.adopt(await launchBrowser(), (each) => each.close());
@@ -96,7 +94,6 @@ describe('incidents before the start of the console', { skip: await mountError()
     cleanUp.defer(() => ensemble.stop());
     await ensemble.startAll();
     access = ['--server', ensemble.connectString, '--auth', AUTH];
-    admin = ['--admin', ensemble.members.map(({ spec }) => spec.ports.admin).join(',')];
     archive = join(ensemble.directory, 'archive');
     archiver = cleanUp.adopt(await Archiver.start(ensemble.members, archive), async (each) => void (await each.stop()));
     await archiver.untilComplete();
@@ -114,7 +111,6 @@ describe('incidents before the start of the console', { skip: await mountError()
       15_000,
       (index) => `/jobs/job-${String(index).padStart(36, '0')}`,
     );
-    beforeDelete = new Date().toISOString();
     for (let beat = 0; beat < 60; beat++) await zk.set('/shop/heartbeat', Buffer.from(String(beat)));
     // One request for each znode, as the recursive deletes of client libraries send.
     const cleaner = new ZooKeeper(ensemble.connectString);
@@ -123,7 +119,7 @@ describe('incidents before the start of the console', { skip: await mountError()
     await cleaner.close();
     await archiver.untilComplete();
 
-    const command = nodeCommand('zabctl', [...access, 'console', ...admin, '--from', archive]);
+    const command = nodeCommand('zabctl', [...access, 'console', '--from', archive]);
     ui = cleanUp.adopt(await ConsoleUnderTest.start(browser, command), (each) => each.stop());
   });
 
@@ -200,7 +196,7 @@ describe('incidents before the start of the console', { skip: await mountError()
       '/shop',
       '--recursive',
       '--since',
-      beforeDelete,
+      '-10m',
       '--from',
       archive,
     );
@@ -249,6 +245,11 @@ describe('incidents before the start of the console', { skip: await mountError()
     await ui.shows(/41 changes in 1 row /);
     await page.getByRole('link', { name: 'Show each' }).click();
     await ui.shows(/41 changes delete \/shop\/queue .* delete \/shop\/queue\/item-39 /);
+    for (const view of ['tree', 'diff']) {
+      await ui.open(`history?show=${view}&path=/zookeeper`);
+      await page.getByRole('button', { name: '1 h' }).click();
+      await ui.shows(/This source begins after that time, so its oldest state is used/);
+    }
     await ui.open('history');
     await page.getByRole('button', { name: 'Pick a time in UTC: Since' }).click();
     await page.locator('[type=datetime-local]').first().fill('2100-01-01T14:03');

@@ -13,7 +13,7 @@ export interface Endpoint {
 export interface MemberEndpoints {
   readonly name: string;
   client(): Promise<Endpoint>;
-  /** Undefined if the admin port is unknown. */
+  /** Undefined if the client port has to name it. */
   readonly admin: (() => Promise<Endpoint>) | undefined;
   /** Why the way to the member has failed last, if that says more than the error of a socket. */
   problem?(): string | undefined;

@@ -60,7 +60,6 @@ async function announce({ members, directory }: Settings, password: string): Pro
   if (stop.aborted) return;
   const connectString = members.map(clientAddress).join(',');
   const zabctl = `${quote(join(CHECKOUT, 'bin/zabctl'))} --server ${connectString}`;
-  const admin = members.map(({ ports }) => ports.admin).join(',');
   const history = quote(members[0]?.directory ?? directory);
   report(`
 The ensemble is ready. Ctrl-C stops it.
@@ -71,7 +70,7 @@ The ensemble is ready. Ctrl-C stops it.
 Try this in another terminal:
 
   ${zabctl} ls /
-  ZABCTL_AUTH=digest:super:${password} ${zabctl} console --admin ${admin} --from ${history}
+  ZABCTL_AUTH=digest:super:${password} ${zabctl} console --from ${history}
 `);
 }
 

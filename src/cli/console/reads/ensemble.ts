@@ -111,7 +111,7 @@ function notesAbout(statuses: readonly MemberStatus[]): string[] {
     notes.push(
       adminProblem === undefined
         ? 'Data limit, memory, disk and certificates come from the admin port. Name it with --admin.'
-        : `The admin port of ${view.name} has no status (${adminProblem}). Check its address and TLS.`,
+        : `The admin port of ${view.name} has no status (${adminProblem}). Check its address and TLS, or name it with --admin.`,
     );
   }
   if (limited.some(({ data }) => data === undefined)) {

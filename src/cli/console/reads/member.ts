@@ -4,6 +4,7 @@ import type { ZooKeeper } from '../../../client/zookeeper.ts';
 import { SESSIONS, SUBTREE } from '../../../common/admin-api.ts';
 import type { AdminStatus, CommandResponse, ConnectedSession } from '../../../common/admin-api.ts';
 import type { DumpResponse, SessionsResponse, SubtreeResponse } from '../../../common/admin-api.ts';
+import { CodedError } from '../../../common/errors.ts';
 import { RECORDER, RECORDER_PARAMETERS, type RecorderResponse } from '../../../common/recorder.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
 import { explainSickness } from '../../../common/sickness.ts';
@@ -18,6 +19,10 @@ const STATUS_TIMEOUT_MS = 5000;
 const LIST_TIMEOUT_MS = 30_000;
 /** A member locks out an address after ten failed logins in a minute, so a rejected one is rarely repeated. */
 const ADMIN_RETRY_MS = 60_000;
+/** An admin port behind a firewall would delay each status by its timeout. */
+const ADMIN_SEARCH_RETRY_MS = 60_000;
+/** These servers name no admin port, and log each HTTP request at a client port as an error. All releases before 0.4 print 0.1.0. */
+const WITHOUT_REFERRAL = /^(Apache|0\.1\.0$)/;
 /** The logins that an admin port takes. */
 const ADMIN_SCHEMES = /^(digest|x509|ip):/;
 
@@ -34,7 +39,7 @@ export interface MemberStatus {
   readonly view: MemberView;
   /** Undefined if the view is from four-letter words. */
   readonly admin?: AdminStatus;
-  /** Why there is none, although the admin port is known. */
+  /** Why there is none. Undefined if the member cannot name its admin port. */
   readonly adminProblem?: string | undefined;
 }
 
@@ -54,6 +59,9 @@ export class Member {
   #adminRejectedAtMs = -Infinity;
   /** By the last status, so that a walk does not ask for a new one between its pages. */
   #hasAdminStatus = false;
+  /** By the last answer to `srvr`. */
+  #namesAdminPort = true;
+  #failedSearch: { readonly atMs: number; readonly problem: string } | undefined;
 
   constructor(endpoints: MemberEndpoints, auth: string | undefined) {
     this.name = endpoints.name;
@@ -124,9 +132,9 @@ export class Member {
     if (!this.#hasAdminStatus && (await this.status.get()).admin === undefined) return undefined;
     try {
       const admin = await this.#admin(LIST_TIMEOUT_MS, this.#auth);
-      const answer = await admin?.command(`${name}?${new URLSearchParams(query).toString()}`);
-      if (typeof answer?.error === 'string') throw new Error(answer.error);
-      return answer as T | undefined;
+      const answer = await admin.command(`${name}?${new URLSearchParams(query).toString()}`);
+      if (typeof answer.error === 'string') throw new Error(answer.error);
+      return answer as T;
     } catch (error) {
       if (!(error instanceof AdminRejection)) throw new Outage(`${this.name} did not answer: ${reasonOf(error)}`);
       // These are about this request only: an earlier release lacks the command, or the path is too long for a URL.
@@ -135,9 +143,9 @@ export class Member {
     }
   }
 
-  async #admin(timeoutMs: number, auth?: string): Promise<AdminClient | undefined> {
-    const endpoint = await this.#endpoints.admin?.();
-    return endpoint && new AdminClient(endpoint.address, { ...endpoint, auth, signal: this.#signal(timeoutMs) });
+  async #admin(timeoutMs: number, auth?: string): Promise<AdminClient> {
+    const endpoint = await (this.#endpoints.admin?.() ?? this.#endpoints.client());
+    return new AdminClient(endpoint.address, { ...endpoint, auth, signal: this.#signal(timeoutMs) });
   }
 
   async #word(word: string, timeoutMs = LIST_TIMEOUT_MS): Promise<string> {
@@ -156,11 +164,14 @@ export class Member {
       if (typeof admin === 'object') return { admin, view: { name, ...viewOf(admin) } };
       const summary = await this.#word('srvr', STATUS_TIMEOUT_MS);
       const metrics = await this.#word('mntr', STATUS_TIMEOUT_MS).catch(() => '');
-      return { adminProblem: admin, view: { name, ...parseStatus(summary + metrics) } };
+      const view = { name, ...parseStatus(summary + metrics) };
+      this.#namesAdminPort = !WITHOUT_REFERRAL.test(view.version ?? '');
+      return { adminProblem: this.#mayAskAdmin ? admin : undefined, view };
     } catch (error) {
       // A new session connects at once when the member is back, and also accepts restored data with a lower zxid.
       void this.close();
       this.#hasAdminStatus = false;
+      this.#failedSearch = undefined;
       this.#lost.abort();
       this.#lost = new AbortController();
       if (error instanceof Outage) return { view: { name, role: 'looking' } };
@@ -168,11 +179,20 @@ export class Member {
     }
   }
 
+  get #mayAskAdmin(): boolean {
+    return this.#endpoints.admin !== undefined || this.#namesAdminPort;
+  }
+
   /** Or why there is none. A timeout is thrown, because a frozen member would cause a second one at its client port. */
   async #adminStatus(): Promise<AdminStatus | string | undefined> {
+    if (!this.#mayAskAdmin) return undefined;
+    const failed = this.#failedSearch;
+    if (failed !== undefined && performance.now() - failed.atMs < ADMIN_SEARCH_RETRY_MS) return failed.problem;
     const admin = await this.#admin(STATUS_TIMEOUT_MS);
-    return await admin?.status().catch((error: unknown) => {
+    return await admin.status().catch((error: unknown) => {
       if (error instanceof Error && error.name === 'AbortError') throw new Error('timeout at the admin port');
+      if (error instanceof CodedError && error.code === 'ZK_MEMBERS_UNAVAILABLE')
+        this.#failedSearch = { atMs: performance.now(), problem: reasonOf(error) };
       return reasonOf(error);
     });
   }

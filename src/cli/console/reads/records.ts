@@ -72,7 +72,7 @@ export class Records {
 function whyAbsent(version = ''): string {
   return version.startsWith('Apache')
     ? 'Apache ZooKeeper records no graphs, events or ends of sessions.'
-    : 'Graphs, events and ends of sessions are missing for some members. They need a release with a recorder, --admin, and the super user in --auth.';
+    : 'Graphs, events and ends of sessions are missing for some members. They need a release with a recorder, a way to the admin port, and the super user in --auth.';
 }
 
 function notesAbout(name: string, { nowMs, fileError }: RecorderResponse): string[] {

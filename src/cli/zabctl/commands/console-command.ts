@@ -8,14 +8,14 @@ import { addSourceOptions } from './past.ts';
 export function addConsoleCommand(program: Command): void {
   const command = consoleCommand(program, 'console').option(
     '--admin <addresses>',
-    'the admin port of all members, or one port or host:port for each of --server',
+    'the admin port of all members, or one port or host:port for each of --server (default: what each client port names)',
   );
   addSourceOptions(command)
     .addHelpText(
       'after',
       examples(
         'zabctl --server zoo1:2181,zoo2:2181,zoo3:2181 console',
-        'zabctl --server zoo1,zoo2,zoo3 console --admin 8080 --from s3://backups/archive/',
+        'zabctl --server zoo1,zoo2,zoo3 console --from s3://backups/archive/',
       ),
     )
     .action(async (options: ConsoleArguments) => {
