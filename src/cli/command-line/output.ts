@@ -10,6 +10,11 @@ export function outputOption(): Option {
   return new Option('-o, --output <format>', 'format of the result').choices(['text', 'json']).default('text');
 }
 
+/** For a command that always prints JSON, so that a script can pass `-o json` to every command. */
+export function jsonOnlyOption(): Option {
+  return new Option('-o, --output <format>', 'format of the result').choices(['json']).default('json');
+}
+
 /** Like {@link printUnchanged}, but text has escapes in place of control characters: it can come from any client or server. */
 export function print(result: string | Uint8Array, consequence?: string): Promise<void> {
   return printUnchanged(typeof result === 'string' ? printable(result) : result, consequence);

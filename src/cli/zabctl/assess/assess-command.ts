@@ -13,7 +13,8 @@ import { openClient, saslLogin } from '../../command-line/open-client.ts';
 import { parseIdentity } from '../../command-line/arguments.ts';
 import { readGlobalOptions, type GlobalOptions } from '../../command-line/global-options.ts';
 import { examples } from '../../command-line/help.ts';
-import { asLines, print } from '../../command-line/output.ts';
+import { asLines, outputOption, print, type OutputArguments } from '../../command-line/output.ts';
+import { jsonLine } from '../../command-line/znode-format.ts';
 import { explainUnsupportedAcls, sampleAcls, type AclSample } from './acl-sample.ts';
 import { describeEnsemble, describeManifest, describeServers, describeTakeOver } from './report.ts';
 
@@ -26,11 +27,26 @@ export function addAssessCommand(program: Command): void {
       'Examine a running ensemble of Apache ZooKeeper without changing it: versions, leader, size, clients, obstacles, and the steps of a take-over. The result is more complete if the servers allow the four-letter words conf, cons and mntr. For a secured ensemble, give the options for TLS and --auth.',
     )
     .argument('<servers>', 'all servers of the ensemble, as host:port,host:port')
+    .addOption(outputOption())
     .addHelpText('after', examples('zabctl assess zk1:2181,zk2:2181,zk3:2181'))
-    .action((servers: string) => assess(servers, readGlobalOptions(program)));
+    .action(async (servers: string, { output }: OutputArguments) => {
+      const report: string[] = [];
+      const show = async (lines: readonly string[]): Promise<void> => {
+        if (output === 'json') report.push(...lines);
+        else await print(asLines(lines));
+      };
+      const { facts, obstacles } = await assess(servers, readGlobalOptions(program), show);
+      if (output === 'json') await print(jsonLine({ ...facts, obstacles, report }));
+      if (obstacles.length > 0) throw new CodedError('ZK_TAKE_OVER_BLOCKED', listObstacles(obstacles));
+    });
 }
 
-async function assess(connectString: string, options: GlobalOptions): Promise<void> {
+/** Programs read the facts: never rename or remove a field. @param show Gets the report for a person, in parts. */
+async function assess(
+  connectString: string,
+  options: GlobalOptions,
+  show: (lines: readonly string[]) => Promise<void>,
+): Promise<{ facts: object; obstacles: string[] }> {
   const { timeoutMs, tls, auth } = options;
   const sasl = auth === undefined ? undefined : saslLogin(parseIdentity(auth));
   const addresses = parseConnectString(connectString).servers.map(({ host, port }) =>
@@ -40,13 +56,23 @@ async function assess(connectString: string, options: GlobalOptions): Promise<vo
     addresses.map((address) => probeServer(address, { timeoutMs, tls, sasl, withDetails: true })),
   );
   const probes = new Map(addresses.map((address, index) => [address, answers[index]]));
-  await print(asLines(describeServers(probes)));
+  await show(describeServers(probes));
 
   const leader = representative(answers);
   const problems = findSourceProblems(resolveWildcards(probes)).map(({ message }) => message);
-  const obstacles = [...problems, explainUnsupportedSettings(leader.settings ?? {})];
+  const obstacles = [...problems, explainUnsupportedSettings(leader.settings ?? {})].filter(
+    (each) => each !== undefined,
+  );
+  const servers = Array.from(probes, ([address, probe]) => ({
+    address,
+    answers: probe !== undefined,
+    mode: probe?.mode,
+    version: probe?.version,
+    connections: probe?.connections,
+  }));
+  const facts = { servers, znodes: leader.znodes, dataBytes: leader.dataBytes };
   const serving = addresses.filter((address) => probes.get(address)?.configuration !== undefined);
-  if (serving.length === 0) throw blocked(obstacles);
+  if (serving.length === 0) return { facts, obstacles };
 
   const clients = await Promise.all(serving.map((address) => sendFourLetterWord(address, 'cons', timeoutMs, tls)));
   const ensemble = {
@@ -55,11 +81,11 @@ async function assess(connectString: string, options: GlobalOptions): Promise<vo
     connections: clients.join(''),
     acls: await readAcls({ ...options, server: serving.join(',') }),
   };
-  obstacles.push(explainUnsupportedAcls(ensemble.acls));
-  const isBlocked = obstacles.some((obstacle) => obstacle !== undefined);
-  const steps = isBlocked ? [] : describeTakeOver(leader, findSourceProblems(probes));
-  await print(asLines([...describeEnsemble(ensemble), ...steps, ...describeManifest(ensemble)]));
-  if (isBlocked) throw blocked(obstacles);
+  const unsupportedAcls = explainUnsupportedAcls(ensemble.acls);
+  if (unsupportedAcls !== undefined) obstacles.push(unsupportedAcls);
+  const steps = obstacles.length > 0 ? [] : describeTakeOver(leader, findSourceProblems(probes));
+  await show([...describeEnsemble(ensemble), ...steps, ...describeManifest(ensemble)]);
+  return { facts, obstacles };
 }
 
 async function readAcls(options: GlobalOptions): Promise<AclSample> {
@@ -69,8 +95,4 @@ async function readAcls(options: GlobalOptions): Promise<AclSample> {
   } finally {
     await zk.close();
   }
-}
-
-function blocked(obstacles: readonly (string | undefined)[]): CodedError {
-  return new CodedError('ZK_TAKE_OVER_BLOCKED', listObstacles(obstacles.filter((obstacle) => obstacle !== undefined)));
 }

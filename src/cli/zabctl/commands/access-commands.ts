@@ -3,7 +3,8 @@ import { DEFAULT_DIGEST_ALGORITHM, DIGEST_ALGORITHMS, type DigestAlgorithm } fro
 import { digestIdentity } from '../../../common/digest-hashes.ts';
 import { parseDigestCredentials } from '../../command-line/arguments.ts';
 import { examples } from '../../command-line/help.ts';
-import { print } from '../../command-line/output.ts';
+import { outputOption, print, type OutputArguments } from '../../command-line/output.ts';
+import { jsonLine } from '../../command-line/znode-format.ts';
 import { readInput } from '../../command-line/input.ts';
 
 const NOTES = `
@@ -24,12 +25,16 @@ export function addAccessCommands(program: Command): void {
         .choices(DIGEST_ALGORITHMS)
         .default(DEFAULT_DIGEST_ALGORITHM),
     )
+    .addOption(outputOption())
     .addHelpText(
       'after',
       NOTES + examples('zabctl digest super:secret', 'zabctl digest --algorithm SHA-256 < credentials.txt'),
     )
-    .action(async (argument: string | undefined, { algorithm }: { algorithm: DigestAlgorithm }) => {
-      const credentials = parseDigestCredentials(new TextDecoder().decode(await readInput(argument)));
-      await print(`${digestIdentity(credentials, algorithm)}\n`);
-    });
+    .action(
+      async (argument: string | undefined, { algorithm, output }: OutputArguments & { algorithm: DigestAlgorithm }) => {
+        const credentials = parseDigestCredentials(new TextDecoder().decode(await readInput(argument)));
+        const digest = digestIdentity(credentials, algorithm);
+        await print(output === 'json' ? jsonLine({ digest, algorithm }) : `${digest}\n`);
+      },
+    );
 }

@@ -9,7 +9,7 @@ import { invalidArgument } from '../../command-line/arguments.ts';
 import { readGlobalOptions } from '../../command-line/global-options.ts';
 import { examples } from '../../command-line/help.ts';
 import { changesOptions } from '../../command-line/look-back-options.ts';
-import { asLines, print, printProgress } from '../../command-line/output.ts';
+import { asLines, jsonOnlyOption, print, printProgress } from '../../command-line/output.ts';
 import { changeEvent } from './change-event.ts';
 import { adminServers } from './members.ts';
 import { addS3Options, dataLogDirOption, s3Options, type S3Arguments } from './store-options.ts';
@@ -30,7 +30,7 @@ export function addChangesCommand(program: Command): void {
     .description(
       'Print committed transactions as JSON lines, without gap or duplicate across leader changes. With a location, read an archive or a data directory instead of the ensemble.',
     );
-  for (const option of [...changesOptions(), dataLogDirOption()]) command.addOption(option);
+  for (const option of [...changesOptions(), dataLogDirOption(), jsonOnlyOption()]) command.addOption(option);
   addS3Options(command)
     .addHelpText(
       'after',

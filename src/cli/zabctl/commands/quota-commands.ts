@@ -7,6 +7,7 @@ import { formatQuota, LIMITS_NAME, parseQuota, QUOTA_ROOT, STATS_NAME } from '..
 import { invalidArgument, parsePath } from '../../command-line/arguments.ts';
 import { examples } from '../../command-line/help.ts';
 import { asLines, outputOption, printWarning, type OutputArguments } from '../../command-line/output.ts';
+import { jsonLine } from '../../command-line/znode-format.ts';
 import type { CommandContext } from './command-context.ts';
 import { parseWritablePath } from './subtree-writes.ts';
 import { treeEntries } from './tree.ts';
@@ -35,7 +36,12 @@ export function addQuotaCommands(program: Command, context: CommandContext): voi
       'Limit the znodes or the bytes of a subtree. Above a soft limit, the leader logs a warning. Above a hard limit, it rejects writes if the servers have enforceQuota. Quotas cannot be nested.',
     )
     .addHelpText('after', examples('zabctl set-quota /app --znodes 10000 --hard-bytes 50000000'))
-    .action((path: string, limits: Limits<number>) => context.run((zk) => setQuota(zk, path, limits)));
+    .action((path: string, options: Limits<number> & OutputArguments) =>
+      context.run(async (zk) => {
+        await setQuota(zk, path, options);
+        return await result(zk, path, options);
+      }),
+    );
 
   program
     .command('list-quota [path]')
@@ -56,12 +62,25 @@ export function addQuotaCommands(program: Command, context: CommandContext): voi
     .alias('delquota')
     .summary('remove a quota, or some of its limits')
     .description('Remove the limits that the options name. Without an option, remove the quota.')
-    .action((path: string, limits: Limits<true>) => context.run((zk) => deleteQuota(zk, path, limits)));
+    .action((path: string, options: Limits<true> & OutputArguments) =>
+      context.run(async (zk) => {
+        const isDeleted = await deleteQuota(zk, path, options);
+        return isDeleted && options.output === 'json'
+          ? jsonLine({ path, deleted: true })
+          : await result(zk, path, options);
+      }),
+    );
 
   for (const { flags, usage, help } of Object.values(LIMITS)) {
     set.option(`${flags} <number>`, help, (text) => parseLimit(flags, text, usage === 'count' ? 1 : 0));
     remove.option(flags, help);
   }
+  for (const command of [set, remove]) command.addOption(outputOption());
+}
+
+/** A change prints nothing as text, and as JSON the line of `list-quota`. */
+async function result(zk: ZooKeeper, path: string, { output }: OutputArguments): Promise<string> {
+  return output === 'json' ? `${await quotaLine(zk, path, output)}\n` : '';
 }
 
 function parseLimit(flags: string, text: string, least: number): number {
@@ -69,7 +88,7 @@ function parseLimit(flags: string, text: string, least: number): number {
   throw invalidArgument(`${flags} '${text}' is not a whole number from ${least}; write it without a unit`);
 }
 
-async function setQuota(zk: ZooKeeper, path: string, limits: Limits<number>): Promise<''> {
+async function setQuota(zk: ZooKeeper, path: string, limits: Limits<number>): Promise<void> {
   const given = LIMIT_NAMES.filter((name) => limits[name] !== undefined);
   if (given.length === 0) throw invalidArgument('name a limit: --znodes, --bytes, --hard-znodes or --hard-bytes');
   if (parseWritablePath(path, zk) === '/') throw invalidArgument('/ cannot have a quota; name a znode below it');
@@ -84,7 +103,6 @@ async function setQuota(zk: ZooKeeper, path: string, limits: Limits<number>): Pr
     const amount = used.get(usage) ?? 0;
     if (amount > (limits[name] ?? 0)) printWarning(`${path} has ${amount} already, which is above ${help}`);
   }
-  return '';
 }
 
 /** The server counts the usage when its znode is created, after that of the limits. */
@@ -114,12 +132,13 @@ async function changeLimits(
   await zk.set(znode, encodeUtf8(formatQuota(pairs)), stat.version);
 }
 
-async function deleteQuota(zk: ZooKeeper, path: string, limits: Limits<true>): Promise<''> {
+/** Returns whether the whole quota is gone. */
+async function deleteQuota(zk: ZooKeeper, path: string, limits: Limits<true>): Promise<boolean> {
   if (!(await quotaPaths(zk)).includes(path)) throw noQuota(path);
   const given = LIMIT_NAMES.filter((name) => limits[name] === true);
   if (given.length > 0) {
     await changeLimits(zk, path, given, () => NO_LIMIT);
-    return '';
+    return false;
   }
   const own = parentOf(quotaZnode(path, LIMITS_NAME));
   const names = (await zk.children(own)).children.filter((name) => name === LIMITS_NAME || name === STATS_NAME);
@@ -129,7 +148,7 @@ async function deleteQuota(zk: ZooKeeper, path: string, limits: Limits<true>): P
   } catch (error) {
     if (!isFailure(error, 'notEmpty') && !isFailure(error, 'noNode')) throw error;
   }
-  return '';
+  return true;
 }
 
 async function quotaLine(zk: ZooKeeper, path: string, format: OutputArguments['output']): Promise<string> {

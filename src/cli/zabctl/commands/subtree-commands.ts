@@ -16,7 +16,7 @@ import { isSystemPath, SYSTEM_PATH, type LiveZnode } from '../../../history/chan
 import { invalidArgument, parsePath } from '../../command-line/arguments.ts';
 import { examples } from '../../command-line/help.ts';
 import { planOptions, tenantOption } from '../../command-line/look-back-options.ts';
-import { asLines, outputOption, print, printLines, printWarning } from '../../command-line/output.ts';
+import { asLines, jsonOnlyOption, outputOption, print, printLines, printWarning } from '../../command-line/output.ts';
 import type { CommandContext } from './command-context.ts';
 import { loginSchemes, readSubtree, writeSubtree, type PlanArguments, type SubtreeWrite } from './subtree-writes.ts';
 import { livePath, pastPath, type TenantArguments } from './tenant-lookup.ts';
@@ -67,6 +67,7 @@ export function addSubtreeCommands(program: Command, context: CommandContext): v
       `Write a subtree with its ACLs and sequence counters as JSON lines, to a new file or to stdout. ${ABOUT_SOURCES}`,
     )
     .addOption(tenantOption())
+    .addOption(jsonOnlyOption())
     .addHelpText(
       'after',
       examples(

@@ -107,3 +107,13 @@ test('delete --release ends the login, and leaves the znodes to their ACLs', asy
   await anonymous.get('/tenants/wiki/page');
   assert.deepEqual([await readTenant(zk, 'wiki'), await validOf('wiki', password)], [undefined, []]);
 });
+
+test('with -o json, a change prints what is stored afterwards', async () => {
+  const json = async (line: string): Promise<unknown> =>
+    JSON.parse(await asSuper('tenant', ...line.split(' '), '-o', 'json'));
+  await newPassword('create', 'billing');
+  await newPassword('rotate', 'billing');
+  assert.partialDeepStrictEqual(await json('set-limits billing --znodes 9'), { passwords: 2, limits: { znodes: 9 } });
+  assert.partialDeepStrictEqual(await json('revoke billing'), { name: 'billing', passwords: 1 });
+  assert.deepEqual(await json('delete billing'), { name: 'billing', root: '/tenants/billing', znodes: 'kept' });
+});

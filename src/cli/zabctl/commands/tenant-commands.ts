@@ -24,7 +24,7 @@ const NO_LIMIT = 'none';
 type LimitArguments = Readonly<Partial<Record<TenantLimit, number | typeof NO_LIMIT>>>;
 type CreateArguments = LimitArguments & OutputArguments & { readonly root?: string; readonly adopt?: true };
 
-interface DeleteArguments {
+interface DeleteArguments extends OutputArguments {
   readonly deleteData?: true;
   readonly release?: true;
 }
@@ -86,7 +86,9 @@ export function addTenantCommands(program: Command, context: CommandContext): vo
       'Change the limits that the options name. A tenant that is above a new limit keeps its znodes, and its writes that add data fail.',
       'zabctl tenant set-limits shop --connections 50 --bytes none',
     ),
-  ).action(change(setLimits));
+  )
+    .addOption(outputOption())
+    .action(change(setLimits));
 
   add(
     'rotate <name>',
@@ -104,6 +106,7 @@ export function addTenantCommands(program: Command, context: CommandContext): vo
     'zabctl tenant revoke shop',
   )
     .option('--newest', 'end the new password instead, for example because it was lost')
+    .addOption(outputOption())
     .action(change(revoke));
 
   add(
@@ -115,6 +118,7 @@ export function addTenantCommands(program: Command, context: CommandContext): vo
   )
     .addOption(new Option('--delete-data', 'also delete its root with all znodes').conflicts('release'))
     .option('--release', 'keep its znodes as ordinary ones, which only their ACLs protect')
+    .addOption(outputOption())
     .action(change(remove));
 }
 
@@ -168,12 +172,21 @@ async function list(zk: ZooKeeper, only: string | undefined, { output }: OutputA
   return (await Promise.all(lines)).join('');
 }
 
-async function setLimits(zk: ZooKeeper, tenant: tenants.StoredTenant, given: LimitArguments): Promise<''> {
+/** A change prints nothing as text, and as JSON the line of `tenant list`. */
+async function result(zk: ZooKeeper, { name }: tenants.StoredTenant, options: OutputArguments): Promise<string> {
+  return options.output === 'json' ? await list(zk, name, options) : '';
+}
+
+async function setLimits(
+  zk: ZooKeeper,
+  tenant: tenants.StoredTenant,
+  given: LimitArguments & OutputArguments,
+): Promise<string> {
   if (TENANT_LIMITS.every((name) => given[name] === undefined)) {
     throw invalidArgument('name a limit, for example --znodes 100000');
   }
   await tenants.updateTenant(zk, tenant, { limits: changedLimits(tenant.limits, given) });
-  return '';
+  return await result(zk, tenant, given);
 }
 
 async function rotate(zk: ZooKeeper, tenant: tenants.StoredTenant, options: OutputArguments): Promise<string> {
@@ -188,22 +201,30 @@ async function rotate(zk: ZooKeeper, tenant: tenants.StoredTenant, options: Outp
   return loginText(name, root, password, options);
 }
 
-async function revoke(zk: ZooKeeper, tenant: tenants.StoredTenant, { newest }: { newest?: true }): Promise<''> {
+async function revoke(
+  zk: ZooKeeper,
+  tenant: tenants.StoredTenant,
+  options: OutputArguments & { newest?: true },
+): Promise<string> {
   const { name, passwordHashes } = tenant;
   if (passwordHashes.length < PASSWORDS_MAX) {
     const message = `tenant ${name} has no previous password; to end its login, use zabctl tenant delete`;
     throw new CodedError('ZK_TENANT_CONFLICT', message);
   }
-  await tenants.updateTenant(zk, tenant, { passwordHashes: passwordHashes.toSpliced(newest === true ? 0 : 1, 1) });
-  return '';
+  await tenants.updateTenant(zk, tenant, {
+    passwordHashes: passwordHashes.toSpliced(options.newest === true ? 0 : 1, 1),
+  });
+  return await result(zk, tenant, options);
 }
 
 async function remove(zk: ZooKeeper, tenant: tenants.StoredTenant, options: DeleteArguments): Promise<string> {
-  if (options.deleteData === true) await tenants.deleteTenantWithData(zk, tenant);
-  else if (options.release === true) await tenants.releaseTenant(zk, tenant);
-  else {
-    await tenants.updateTenant(zk, tenant, { passwordHashes: [] });
-    return `The login has ended. ${tenant.root} is kept for the super user; --delete-data deletes it.\n`;
-  }
-  return '';
+  const { name, root } = tenant;
+  const znodes = options.deleteData === true ? 'deleted' : options.release === true ? 'released' : 'kept';
+  if (znodes === 'deleted') await tenants.deleteTenantWithData(zk, tenant);
+  else if (znodes === 'released') await tenants.releaseTenant(zk, tenant);
+  else await tenants.updateTenant(zk, tenant, { passwordHashes: [] });
+  if (options.output === 'json') return jsonLine({ name, root, znodes });
+  return znodes === 'kept'
+    ? `The login has ended. ${root} is kept for the super user; --delete-data deletes it.\n`
+    : '';
 }

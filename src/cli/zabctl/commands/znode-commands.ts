@@ -209,7 +209,13 @@ export function addZnodeCommands(program: Command, context: CommandContext): voi
     .description(
       'Wait until the connected member has all writes that were committed before, so that reads return them.',
     )
-    .action((path: string | undefined) => context.run((zk) => zk.sync(path).then(() => '')));
+    .addOption(outputOption())
+    .action((path: string | undefined, { output }: OutputArguments) =>
+      context.run(async (zk) => {
+        await zk.sync(path);
+        return output === 'json' ? jsonLine({ path: path ?? '/', synced: true }) : '';
+      }),
+    );
 
   addSubtreeCommands(program, context);
 }
