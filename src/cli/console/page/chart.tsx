@@ -73,7 +73,8 @@ function optionsOf(count: number, format: ChartProps['format'], isBytes: boolean
     height: HEIGHT,
     ms: 1,
     tzDate: (timeMs) => uPlot.tzDate(new Date(timeMs), 'Etc/UTC'),
-    padding: [10, 16, 0, 0],
+    // Half of a time's label fits on the right.
+    padding: [10, 26, 0, 0],
     legend: { show: false },
     cursor: {
       y: false,
