@@ -21,6 +21,17 @@ describe('scaling', () => {
     assert.equal(cluster.claims.size, 5);
   });
 
+  test('names the observers for which it waits', () => {
+    const firstMessage = (replicas: number): string | undefined => {
+      const cluster = readyCluster();
+      cluster.edit({ observers: { replicas } });
+      cluster.run(1);
+      return cluster.status.message;
+    };
+    assert.equal(firstMessage(1), 'Adding test-observer-9: waiting until it has synchronized');
+    assert.equal(firstMessage(2), 'Adding test-observer-9, test-observer-10: waiting until they have synchronized');
+  });
+
   test('shows the phase Scaling, and records an Event for each new voter', () => {
     const cluster = readyCluster({ replicas: 1 });
     cluster.edit({ replicas: 3 });

@@ -212,7 +212,8 @@ function nextObserver(state: ClusterState): RoleDecision {
   );
   if (ready === undefined) {
     const blocked = firstReport(joiners, (slot) => diagnoseJoin(slot, state));
-    return { size: grown, report: blocked ?? changing(`${what}: waiting until they have synchronized`) };
+    const who = joiners.length === 1 ? 'it has' : 'they have';
+    return { size: grown, report: blocked ?? changing(`${what}: waiting until ${who} synchronized`) };
   }
   const message = `${ready.slot.podName} has synchronized and becomes an observer`;
   return {
