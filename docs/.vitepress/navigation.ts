@@ -91,6 +91,7 @@ export const sidebar: DefaultTheme.Sidebar = [
     'explain/operator',
     'explain/threat-model',
     'explain/performance',
+    'explain/feature-costs',
     'explain/comparison',
     'explain/compatibility',
     'explain/limits',

@@ -7,7 +7,7 @@ import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
-import { count, machineName, median, PERFORMANCE_PAGE, spread } from './figures.ts';
+import { count, machineName, median, FEATURE_COSTS_PAGE, spread } from './figures.ts';
 import { runLoad, type LoadWindow } from './load.ts';
 import { serverSettings, targetOf } from './servers.ts';
 
@@ -132,7 +132,7 @@ try {
     ...(await measureReplays(directory)),
   ].join('\n');
   process.stdout.write(`${text}\n`);
-  if (!options['print-only']) await replaceSection(PERFORMANCE_PAGE, 'archive', text);
+  if (!options['print-only']) await replaceSection(FEATURE_COSTS_PAGE, 'archive', text);
 } finally {
   await rm(directory, { recursive: true, force: true });
 }

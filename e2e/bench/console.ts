@@ -7,7 +7,7 @@ import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { createZnodes } from '../interop/support/create-znodes.ts';
-import { count, machineName, median, percent, PERFORMANCE_PAGE, round, spread, table } from './figures.ts';
+import { count, machineName, median, percent, FEATURE_COSTS_PAGE, round, spread, table } from './figures.ts';
 import { Load, type LoadWindow } from './load.ts';
 import { pairedChange, type Change } from './paired-change.ts';
 import { startCpuClock } from './process-usage.ts';
@@ -243,7 +243,7 @@ try {
   ].join('\n\n');
   process.stdout.write(`${text}\n`);
   if (process.exitCode === 1) log('A goal is missed: a first view within a second, or a rise of less than 10 %.');
-  if (!options['print-only']) await replaceSection(PERFORMANCE_PAGE, 'console', text);
+  if (!options['print-only']) await replaceSection(FEATURE_COSTS_PAGE, 'console', text);
 } finally {
   await Promise.all([browser.close(), ensemble.stop()]);
 }

@@ -141,15 +141,14 @@ for (const row of rows) {
 
 const names = kinds.map((kind) => SERVERS[kind]);
 const figures = table(
-  ['fault', ...names, 'target', 'met'],
-  results.map(({ row, outcomes }) => [
-    row.name,
-    ...outcomes.map((outcome) => cell(row, outcome)),
-    describe(row.target),
-    isMet(row.target, outcomes[0]) ? 'yes' : '**no**',
-  ]),
+  ['fault', ...names],
+  results.map(({ row, outcomes }) => [row.name, ...outcomes.map((outcome) => cell(row, outcome))]),
 );
-process.stdout.write(`${figures}\n`);
+const misses = results
+  .filter(({ row, outcomes }) => !isMet(row.target, outcomes[0]))
+  .map(({ row }) => `${row.name}: zabkeeper misses its target of ${describe(row.target)}`);
+process.stdout.write(`${figures}\n\n${misses.join('\n') || 'zabkeeper meets every target of fault-rows.ts.'}\n`);
+if (misses.length > 0) process.exitCode = 1;
 if (!options['print-only'] && rows.length === FAULT_ROWS.length && kinds.length === Object.keys(SERVERS).length) {
   const title = 'Share of the usual writes that succeed within 250 ms';
   const groups = results.map(({ row, outcomes }) => ({

@@ -5,7 +5,7 @@ import { RawConnection } from '../interop/raw/connection.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import { bundleOf } from './commit-bundle.ts';
-import { count, machineName, median, percent, PERFORMANCE_PAGE, round, table } from './figures.ts';
+import { count, machineName, median, percent, FEATURE_COSTS_PAGE, round, table } from './figures.ts';
 import { Load, type LoadShape } from './load.ts';
 import { log } from './scenario.ts';
 import { serverSettings, targetOf } from './servers.ts';
@@ -140,4 +140,4 @@ const head = [
 ];
 const text = `One run on ${machineName()}.\n\n${table(head, rows)}`;
 process.stdout.write(`${text}\n`);
-if (!options['print-only'] && floods.length === FLOODS.length) await replaceSection(PERFORMANCE_PAGE, 'floods', text);
+if (!options['print-only'] && floods.length === FLOODS.length) await replaceSection(FEATURE_COSTS_PAGE, 'floods', text);

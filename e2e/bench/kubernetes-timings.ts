@@ -19,11 +19,11 @@ function row(what: Timing, all: readonly Measurement[]): string {
   const latest = all.filter((one) => one.what === what).slice(-RUNS_MAX);
   const times = latest.map(({ ms }) => ms).toSorted((a, b) => a - b);
   const median = times[Math.floor(times.length / 2)];
-  if (median === undefined) return `| ${what} | ${seconds(TARGETS_MS[what])} | not measured | | |`;
+  if (median === undefined) return `| ${what} | not measured | | |`;
   const spread = `${seconds(times[0] ?? median)} to ${seconds(times.at(-1) ?? median)}`;
   const loads = latest.map(({ load }) => load);
   const busy = `${Math.min(...loads).toFixed(1)} to ${Math.max(...loads).toFixed(1)}`;
-  return `| ${what} | ${seconds(TARGETS_MS[what])} | ${seconds(median)} | ${spread} (${times.length}) | ${busy} |`;
+  return `| ${what} | ${seconds(median)} | ${spread} (${times.length}) | ${busy} |`;
 }
 
 function seconds(ms: number): string {
@@ -42,8 +42,8 @@ const rows = (Object.keys(TARGETS_MS) as Timing[]).map((what) => row(what, measu
 const table = [
   `On a kind cluster of four nodes on one machine of ${availableParallelism()} CPUs; the load is the machine's, for each CPU.`,
   '',
-  '| what | should be | median | lowest to highest (runs) | load |',
-  '|---|---|---|---|---|',
+  '| what | median | lowest to highest (runs) | load |',
+  '|---|---|---|---|',
   ...rows,
 ].join('\n');
 process.stdout.write(`${table}\n`);

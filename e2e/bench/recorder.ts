@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { replaceSection } from '../support/markdown-section.ts';
 import type { Member } from '../support/member.ts';
-import { count, machineName, PERFORMANCE_PAGE, table } from './figures.ts';
+import { count, machineName, FEATURE_COSTS_PAGE, table } from './figures.ts';
 import { Load } from './load.ts';
 import { log, ScenarioRun } from './scenario.ts';
 import { prepareEnsemble, targetOf } from './servers.ts';
@@ -111,4 +111,4 @@ const rows = periods.map(({ name, busySamples, recorderSamples }) => {
 });
 const text = `One run on ${machineName()}.\n\n${table(['workload', 'samples', 'in the recorder', `under ${100 * SHARE_MAX} %`], rows)}`;
 process.stdout.write(`${text}\n`);
-if (!options['print-only']) await replaceSection(PERFORMANCE_PAGE, 'recorder', text);
+if (!options['print-only']) await replaceSection(FEATURE_COSTS_PAGE, 'recorder', text);

@@ -4,7 +4,7 @@ import { Ensemble } from '../support/ensemble.ts';
 import { replaceSection } from '../support/markdown-section.ts';
 import type { Member } from '../support/member.ts';
 import { createZnodes } from '../interop/support/create-znodes.ts';
-import { count, machineName, median, PERFORMANCE_PAGE, table } from './figures.ts';
+import { count, machineName, median, FEATURE_COSTS_PAGE, table } from './figures.ts';
 import { startCpuClock } from './process-usage.ts';
 import { log } from './scenario.ts';
 import { serverSettings } from './servers.ts';
@@ -84,4 +84,4 @@ for (const znodes of options.znodes.split(',')) rows.push(await measure(Number(z
 const head = ['znodes of 100 B', 'interval', 'found within', 'CPU of a round', 'share of a core', 'met'];
 const text = `One run on ${machineName()}.\n\n${table(head, rows)}`;
 process.stdout.write(`${text}\n`);
-if (!options['print-only']) await replaceSection(PERFORMANCE_PAGE, 'tree-check', text);
+if (!options['print-only']) await replaceSection(FEATURE_COSTS_PAGE, 'tree-check', text);

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { freePorts } from '../../../src/common/testing/free-ports.ts';
 import { replaceSection } from '../../support/markdown-section.ts';
 import { waitFor } from '../../support/wait-for.ts';
-import { count, machineName, median, PERFORMANCE_PAGE, RESULTS_FOLDER, round, table } from '../figures.ts';
+import { count, machineName, median, FEATURE_COSTS_PAGE, RESULTS_FOLDER, round, table } from '../figures.ts';
 import { startCpuClock } from '../process-usage.ts';
 import { log } from '../scenario.ts';
 import { ControlPlane, type ApiObject } from './control-plane.ts';
@@ -178,7 +178,7 @@ async function run(): Promise<void> {
   const rows = Object.keys(columns[0] ?? {}).map((name) => [name].concat(columns.map((column) => column[name] ?? '')));
   const text = `One run on ${machineName()}.\n\n${table(['ensembles', ...sizes.map(String)], rows)}\n\n${restart}`;
   process.stdout.write(`${text}\n`);
-  if (!options['print-only']) await replaceSection(PERFORMANCE_PAGE, 'fleet', text);
+  if (!options['print-only']) await replaceSection(FEATURE_COSTS_PAGE, 'fleet', text);
 }
 
 async function watchClusters(): Promise<void> {
