@@ -135,8 +135,8 @@ function exchangeSet(
   fallbacks: readonly SourceSet[] = [],
 ): Action | undefined {
   const { name } = wanted.metadata;
-  const exchanging = (steps: readonly Step[]): Action =>
-    proceed(`Replacing StatefulSet ${name}; its pods keep running`, steps);
+  const effect = wanted.spec.replicas === 0 ? ' to stop its pods' : '; its pods keep running';
+  const exchanging = (steps: readonly Step[]): Action => proceed(`Replacing StatefulSet ${name}${effect}`, steps);
   if (set === undefined) return exchanging([{ do: 'create', kind: 'StatefulSet', object: wanted }]);
   if (isTerminating(set)) return exchanging([]);
   const { uid, generation } = set.metadata;
