@@ -15,6 +15,7 @@ kind := e2e/kind
 reporters = $(if $(TAP),--test-reporter=spec --test-reporter-destination=stdout --test-reporter=tap --test-reporter-destination=$(TAP))
 # TESTS='src/server/zab/**/*.test.ts' selects tests.
 node_test = node --test $(reporters)
+file_timeout = --import='$(CURDIR)/src/common/testing/file-timeout.ts'
 
 # The names of the end-to-end suites in e2e/suites tell how they run: *.alone.test.ts one at a time, because they change nodes, the API
 # server or the deployed operator; *.timed.test.ts with nothing else running, because they measure; *.long.test.ts one at a time and
@@ -72,7 +73,7 @@ check: install ## check format, types, lint, layers, dead code and generated fil
 # The limit is in seconds of CPU for each process. The slowest file needs about 40. By default, Node would leave one core unused.
 unit: install ## run the unit tests [TESTS=glob] [SEED=n repeats their random inputs]
 	@export SEED=$(or $(SEED),$$RANDOM$$RANDOM); ulimit -t 300; \
-	  $(node_test) --test-concurrency=$$(getconf _NPROCESSORS_ONLN) --import='$(CURDIR)/src/unit-test-setup.ts' \
+	  $(node_test) --test-concurrency=$$(getconf _NPROCESSORS_ONLN) $(file_timeout) --import='$(CURDIR)/src/unit-test-setup.ts' \
 	    $(if $(TESTS),'$(TESTS)','src/**/*.test.ts' 'e2e/{long,interop/full}/*.test.ts') || \
 	  { echo "to repeat this run: make unit SEED=$$SEED"; exit 1; }
 
@@ -90,7 +91,7 @@ interop: install ## run the tests against Apache ZooKeeper and other clients [TE
 
 interop-core: install ## run the part of `make interop` that is in `make test`
 	@e2e/interop/install.sh core
-	@$(node_test) --test-concurrency=1 --import='$(CURDIR)/src/common/testing/file-timeout.ts' $(core_interop)
+	@$(node_test) --test-concurrency=1 $(file_timeout) $(core_interop)
 
 package-test: install ## install the programs with npm, as users do [TESTS=glob]
 	@$(node_test) --test-concurrency=1 '$(or $(TESTS),e2e/package/*.test.ts)'

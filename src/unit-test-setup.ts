@@ -1,7 +1,6 @@
 import { isMainThread } from 'node:worker_threads';
-import './common/testing/file-timeout.ts';
 
-// `make unit` loads this before each test file, so that a file that does not end fails under its name and can be repeated. An endless
+// `make unit` loads this before each test file, so that a property that does not end fails under its name and can be repeated. An endless
 // loop lets no timer run: the Makefile limits the CPU time for that.
 
 /** Shrinking a long scenario can take far longer than finding it. */
