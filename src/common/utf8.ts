@@ -22,6 +22,14 @@ const CODES: number[][] = Array.from({ length: LOOP_LENGTH_MAX + 1 }, () => []);
 
 const REPLACEMENT = 0xfffd;
 
+/**
+ * `text.charCodeAt(index)` for loops. V8 has many kinds of strings, such as slices and concatenations. Once a loop has seen five of them, it would look
+ * up the method for each character.
+ */
+export function codeUnitAt(text: string, index: number): number {
+  return String.prototype.charCodeAt.call(text, index);
+}
+
 /** Decodes `bytes[start, end)`. Malformed UTF-8 becomes U+FFFD. */
 export function decodeUtf8(bytes: Uint8Array, start = 0, end = bytes.length): string {
   const codes = CODES[end - start];
@@ -47,7 +55,7 @@ export function writeUtf8(text: string, target: Uint8Array, offset: number): num
   const { length } = text;
   let at = offset;
   for (let i = 0; i < length; i++) {
-    const unit = text.charCodeAt(i);
+    const unit = codeUnitAt(text, i);
     if (unit < 0x80) {
       target[at++] = unit;
     } else if (unit < 0x800) {

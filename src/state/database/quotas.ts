@@ -1,4 +1,4 @@
-import { encodeUtf8 } from '../../common/utf8.ts';
+import { codeUnitAt, encodeUtf8 } from '../../common/utf8.ts';
 import { formatQuota, LIMITS_NAME, parseQuota, QUOTA_ROOT, STATS_NAME } from '../../protocol/quota-format.ts';
 import type { DataTree } from './tree/data-tree.ts';
 import { IntField, NO_NODE, type NodeId, walkSubtree } from './tree/node-records.ts';
@@ -130,12 +130,13 @@ export class Quotas {
   /** Calls `visit` for the path of every ancestor except the root, shortest first, and then for the path itself. */
   #forEachPrefix(path: string, visit: (hash: number, length: number) => void): void {
     let hash = this.#key.hashSeed;
-    for (let i = 0; i < path.length; i++) {
-      const unit = path.charCodeAt(i);
+    const { length } = path;
+    for (let i = 0; i < length; i++) {
+      const unit = codeUnitAt(path, i);
       if (unit === SLASH && i > 0) visit(hash, i);
       hash = hashByte(hash, unit);
     }
-    visit(hash, path.length);
+    visit(hash, length);
   }
 
   #adjustUsage(path: string, addedBytes: number, addedZnodes: number): void {

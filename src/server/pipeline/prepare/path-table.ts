@@ -1,3 +1,4 @@
+import { codeUnitAt } from '../../../common/utf8.ts';
 import { hashByte } from '../../../state/database/tree/path-key.ts';
 
 const BUCKETS_MIN = 1024;
@@ -88,7 +89,8 @@ export class PathTable<Item extends { readonly path: string }> {
 
   #hashOf(path: string): number {
     let hash = this.#hashSeed;
-    for (let i = 0; i < path.length; i++) hash = hashByte(hash, path.charCodeAt(i));
+    const { length } = path;
+    for (let i = 0; i < length; i++) hash = hashByte(hash, codeUnitAt(path, i));
     return hash;
   }
 }

@@ -1,4 +1,4 @@
-import { utf8LengthMax, writeUtf8 } from '../../../common/utf8.ts';
+import { codeUnitAt, utf8LengthMax, writeUtf8 } from '../../../common/utf8.ts';
 import { copyBytes } from '../memory/copy-bytes.ts';
 
 export const SLASH = 0x2f;
@@ -58,7 +58,7 @@ export class PathKey {
     let hash = this.hashSeed;
     this.parentLength = -1;
     for (let i = 0; i < length; i++) {
-      const unit = path.charCodeAt(i);
+      const unit = codeUnitAt(path, i);
       if (unit > 0x7f) return false;
       if (unit === SLASH) {
         this.parentLength = i;
