@@ -15,6 +15,8 @@ kind := e2e/kind
 reporters = $(if $(TAP),--test-reporter=spec --test-reporter-destination=stdout --test-reporter=tap --test-reporter-destination=$(TAP))
 # TESTS='src/server/zab/**/*.test.ts' selects tests.
 node_test = node --test $(reporters)
+# Quotes a text for the shell. Names of rows and scenarios have apostrophes.
+quote = '$(subst ','\'',$(1))'
 file_timeout = --import='$(CURDIR)/src/common/testing/file-timeout.ts'
 
 # The names of the end-to-end suites in e2e/suites tell how they run: *.alone.test.ts one at a time, because they change nodes, the API
@@ -30,7 +32,7 @@ core_interop := $(patsubst %,e2e/interop/%.test.ts,clients differential disk-for
 core_suites := $(patsubst %,e2e/suites/%.test.ts,bad-day backup scaling take-over-in-place rolling-update privileges installation upgrade.alone)
 # Suites that run their own operator use these namespaces, which the deployed operator ignores.
 OWN_OPERATOR := e2e-west,e2e-recovery-crashes,e2e-north,e2e-take-over-faults,e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes,e2e-restricted-a,e2e-restricted-b
-long_tests = node e2e/long/main.ts --only='$(ONLY)' $(if $(LIST),--list) $(core_interop) $(core_suites)
+long_tests = node e2e/long/main.ts --only=$(call quote,$(ONLY)) $(if $(LIST),--list) $(core_interop) $(core_suites)
 on_cluster = $(kind)/with-tools.sh $(node_test)
 
 help: ## list the targets
@@ -79,11 +81,11 @@ unit: install ## run the unit tests [TESTS=glob] [SEED=n repeats their random in
 
 sim: install ## simulate clusters with faults [SEED=n repeats one run] [RUNS=n] [FIRST=seed] [SCENARIO=text]
 	@TAP='$(TAP)' node src/simulation/main.ts $(if $(SEED),--seed=$(SEED)) $(addprefix --runs=,$(or $(RUNS),$(SIM_RUNS))) \
-	  $(if $(FIRST),--first=$(FIRST)) $(if $(SCENARIO),--scenario='$(SCENARIO)')
+	  $(if $(FIRST),--first=$(FIRST)) $(if $(SCENARIO),--scenario=$(call quote,$(SCENARIO)))
 
 mutants: install ## put known defects into the server; each must be detected [ONLY=text] [RUNS=n] [SCENARIO=text]
-	@TAP='$(TAP)' node src/simulation/mutants/main.ts $(if $(ONLY),--only='$(ONLY)') $(if $(RUNS),--runs=$(RUNS)) \
-	  $(if $(SCENARIO),--scenario='$(SCENARIO)')
+	@TAP='$(TAP)' node src/simulation/mutants/main.ts $(if $(ONLY),--only=$(call quote,$(ONLY))) $(if $(RUNS),--runs=$(RUNS)) \
+	  $(if $(SCENARIO),--scenario=$(call quote,$(SCENARIO)))
 
 interop: install ## run the tests against Apache ZooKeeper and other clients [TESTS=glob]
 	@e2e/interop/install.sh
@@ -98,7 +100,7 @@ package-test: install ## install the programs with npm, as users do [TESTS=glob]
 
 interop-full: install build ## run other projects' whole test suites and applications [ONLY=suite]
 	@e2e/interop/install.sh
-	@BUNDLE=1 node e2e/interop/full/main.ts $(if $(ONLY),--only='$(ONLY)')
+	@BUNDLE=1 node e2e/interop/full/main.ts $(if $(ONLY),--only=$(call quote,$(ONLY)))
 
 e2e: e2e-prepare ## run the core of the end-to-end tests on a kind cluster [TESTS=glob selects any suites]
 	@$(if $(TESTS),$(on_cluster) --test-concurrency=1 '$(TESTS)',.ci/parts 'e2e-core-alone e2e-core-together')
@@ -124,7 +126,7 @@ e2e-timed: ## run the suites that measure times
 e2e-long: e2e-prepare ## run the suites named *.long.test.ts
 	@$(on_cluster) --test-concurrency=1 $(long)
 
-bench_options = $(if $(ONLY),--only='$(ONLY)') $(addprefix --rounds=,$(ROUNDS)) $(addprefix --measure-ms=,$(MEASURE_MS)) \
+bench_options = $(if $(ONLY),--only=$(call quote,$(ONLY))) $(addprefix --rounds=,$(ROUNDS)) $(addprefix --measure-ms=,$(MEASURE_MS)) \
   $(addprefix --warm-up-ms=,$(WARM_UP_MS))
 # Without the compile cache, as on a user's machine.
 bench: export NODE_COMPILE_CACHE =
