@@ -110,9 +110,10 @@ test('finding the quota of a deep path reads the path once, not once for each an
       charactersRead += slice.length;
       return slice;
     }
-    override charCodeAt(index: number): number {
+    // Each call of `charCodeAt` converts the object to a string, also a call through the prototype.
+    override toString(): string {
       charactersRead++;
-      return super.charCodeAt(index);
+      return super.toString();
     }
   }
   const path = `/app/x${'/a'.repeat(1000)}`;

@@ -7,17 +7,14 @@ import type { Deployment } from '../deployment.ts';
 import { Ensemble } from './ensemble.ts';
 import { TreeScan } from './tree-scan.ts';
 
-async function startEnsemble(t: TestContext, hasAdmin: boolean) {
+async function startEnsemble(t: TestContext, hasLogin: boolean) {
   const { port, admin, connect } = await startSecuredServer(t);
   const members = [
-    {
-      name: 'one',
-      client: async () => ({ address: `127.0.0.1:${port}` }),
-      admin: hasAdmin ? async () => ({ address: admin }) : undefined,
-    },
+    { name: 'one', client: async () => ({ address: `127.0.0.1:${port}` }), admin: async () => ({ address: admin }) },
   ];
   const ensemble = new Ensemble({
-    auth: `digest:${SUPER_USER.credentials}`,
+    // The admin port gives pages only to a console with a login.
+    auth: hasLogin ? `digest:${SUPER_USER.credentials}` : undefined,
     describe: async () => ({ members }),
   } as unknown as Deployment);
   const zk = connect();
@@ -73,9 +70,9 @@ test('after the tree has grown, the old walk is outdated, and the new one is sho
   await ensemble.close();
 });
 
-for (const hasAdmin of [true, false]) {
-  test(`a walk ${hasAdmin ? 'in pages' : 'as a client'} counts each znode once, also if its place is deleted`, async (t) => {
-    const { ensemble, zk, create } = await startEnsemble(t, hasAdmin);
+for (const hasLogin of [true, false]) {
+  test(`a walk ${hasLogin ? 'in pages' : 'as a client'} counts each znode once, also if its place is deleted`, async (t) => {
+    const { ensemble, zk, create } = await startEnsemble(t, hasLogin);
     const items = childrenOf('/a', 600);
     await create(['/a', ...items, '/b', '/b/c'], 10);
     const { member } = await ensemble.reader();
@@ -89,7 +86,7 @@ for (const hasAdmin of [true, false]) {
     await until('the walk is complete', async () => (await walk.read()).scan.state === 'complete');
     const { index } = await walk.read();
     await ensemble.close();
-    assert.equal(deleted > 0, hasAdmin);
+    assert.equal(deleted > 0, hasLogin);
     const bytes = ['/a', ...items].reduce((sum, path) => sum + 100 + path.length + 10, 0);
     assert.deepEqual(index.sizes('/', 'bytes').parts[0], { path: '/a', bytes, znodes: 601 });
     assert.deepEqual([...index.search('/B')], ['/b', '/b/c']);
