@@ -153,10 +153,12 @@ export class MemberRole {
     const { sessionId } = header;
     const timeoutMs = database.sessions.get(sessionId);
     if (timeoutMs === undefined) return;
+    const ephemeralCount = database.ephemeralCountOf(sessionId);
     step.witness?.sessionEnding({
       header,
       timeoutMs,
-      ephemerals: database.ephemerals(sessionId),
+      ephemeralCount,
+      ephemerals: ephemeralCount === 0 ? [] : database.ephemerals(sessionId),
       client: clients.clientOf(sessionId),
       owner: this.#leader?.sessionOwner(sessionId),
     });

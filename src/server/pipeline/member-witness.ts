@@ -20,6 +20,7 @@ export interface WitnessedClient {
 export interface EndingSession {
   readonly header: TxnHeader;
   readonly timeoutMs: number;
+  readonly ephemeralCount: number;
   readonly ephemerals: Iterable<string>;
   /** Its connection to this member, if one is open. */
   readonly client: (WitnessedClient & { readonly isClosingSession: boolean }) | undefined;

@@ -160,10 +160,11 @@ class TreeDatabase implements Database {
 
   *ephemerals(session: SessionId): Generator<string> {
     const { owners, paths } = this.#tree;
-    const ids = owners.ephemerals(session);
-    // Most sessions that end have none, and are spared a second generator.
-    if (ids.size === 0) return;
-    for (const id of ids) yield paths.pathOf(id);
+    for (const id of owners.ephemerals(session)) yield paths.pathOf(id);
+  }
+
+  ephemeralCountOf(session: SessionId): number {
+    return this.#tree.owners.ephemerals(session).size;
   }
 
   containers(): Iterable<Znode> {

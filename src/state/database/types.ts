@@ -64,6 +64,7 @@ export interface Database {
   quotas(): Iterable<Quota>;
   /** The paths of a session's ephemeral znodes. Transactions may be applied while they are read. */
   ephemerals(session: SessionId): Generator<string>;
+  ephemeralCountOf(session: SessionId): number;
   /**
    * All containers, and all TTL znodes, for the leader to delete those that have expired. Transactions may be applied
    * while they are read, but each znode is only valid until the next `apply`.

@@ -194,8 +194,8 @@ export class Recorder implements MemberWitness {
   }
 
   sessionEnding(session: EndingSession): void {
+    if (!this.#sessionEnds.admit(session, this.#awakeAtMs)) return;
     const end = this.#sessionEnds.ended(session, this.#circumstances());
-    if (end === undefined) return;
     const closed = end.ephemeralCount > 0 ? 'closed-with-ephemerals' : 'closed';
     this.#add(end.cause === 'closed' ? closed : 'expired', { atMs: session.header.timeMs, ...end });
   }

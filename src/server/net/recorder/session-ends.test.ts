@@ -23,6 +23,7 @@ const HEALTHY: Circumstances = {
 const EXPIRY: EndingSession = {
   header: { sessionId: 7n, cxid: 0, zxid: 2 ** 32 + 5, timeMs: 0, type: OpCode.closeSession },
   timeoutMs: 30_000,
+  ephemeralCount: 0,
   ephemerals: [],
   client: undefined,
   owner: undefined,
@@ -32,10 +33,10 @@ function causeAfter(
   code: CloseCode | undefined,
   atDisconnect: Partial<Circumstances>,
   atExpiry: Partial<Circumstances> = {},
-): SessionEndCause | undefined {
+): SessionEndCause {
   const ends = new SessionEnds();
   ends.disconnected(CLIENT, code, { ...HEALTHY, ...atDisconnect }, 0);
-  return ends.ended(EXPIRY, { ...HEALTHY, atMs: 31_000, ...atExpiry })?.cause;
+  return ends.ended(EXPIRY, { ...HEALTHY, atMs: 31_000, ...atExpiry }).cause;
 }
 
 test('only a pause or an outage that is long for the session takes the blame from its client', () => {
@@ -60,13 +61,23 @@ test('a flood of plain closes is thinned out, but no expiry and no close with ep
   const ends = new SessionEnds();
   const close: EndingSession = { ...EXPIRY, client: { ...CLIENT, isClosingSession: true } };
   const recorded = (session: EndingSession, atMs: number): number =>
-    Array.from({ length: 1000 }, () => ends.ended(session, { ...HEALTHY, atMs })).filter(Boolean).length;
+    Array.from({ length: 1000 }, () => ends.admit(session, atMs)).filter(Boolean).length;
   assert.equal(recorded(close, 0), 500);
   assert.equal(recorded(close, 2000), 0);
   assert.equal(recorded(close, 5000), 10);
-  assert.equal(recorded({ ...close, ephemerals: ['/lock'] }, 5000), 1000);
+  assert.equal(recorded({ ...close, ephemeralCount: 1 }, 5000), 1000);
   assert.equal(recorded(EXPIRY, 5000), 1000);
   assert.equal(recorded(close, 3_600_000), 500);
+});
+
+test('a plain close is recorded only by a member that had the client', () => {
+  const ends = new SessionEnds();
+  const close = { ...EXPIRY, header: { ...EXPIRY.header, cxid: 9 } };
+  assert.equal(ends.admit(close, 0), false);
+  ends.disconnected(CLIENT, undefined, HEALTHY, 0);
+  assert.equal(ends.admit(close, 0), true);
+  assert.equal(ends.ended(close, HEALTHY).client?.address, CLIENT.address);
+  assert.equal(ends.admit(close, 0), false);
 });
 
 test('a member that has dropped a client is not blamed if the session went on elsewhere', () => {
@@ -79,10 +90,10 @@ test('a member that has dropped a client is not blamed if the session went on el
 });
 
 test('a leader does not blame a learner that it lost only just before the expiry', () => {
-  const causeWith = (silentMs: number): SessionEndCause | undefined =>
+  const causeWith = (silentMs: number): SessionEndCause =>
     new SessionEnds().ended(
       { ...EXPIRY, owner: 5 },
       { ...HEALTHY, learner: () => ({ id: 2, isLagging: false, silentMs }) },
-    )?.cause;
+    ).cause;
   assert.deepEqual([0, 3000, 25_000].map(causeWith), ['clientSilent', 'clientSilent', 'memberCutOff']);
 });

@@ -98,16 +98,23 @@ export class SessionEnds {
     this.#disconnected.delete(oldest);
   }
 
-  /** Undefined if nothing went with a closed session, and it was that of another member or one of a flood. */
-  ended(session: EndingSession, now: Circumstances): SessionEnd | undefined {
-    const { header, client, timeoutMs } = session;
+  /**
+   * False if nothing goes with a closed session, and it is that of another member or one of a flood. Otherwise, {@link ended} must follow.
+   * @param atMs By the monotonic clock. It may be a second old.
+   */
+  admit(session: EndingSession, atMs: number): boolean {
+    if (session.ephemeralCount > 0 || !isClosed(session)) return true;
+    const { sessionId } = session.header;
+    const wasDisconnected = this.#disconnected.size > 0 && this.#disconnected.has(sessionId);
+    if ((wasDisconnected || session.client !== undefined) && this.#admitPlainClose(atMs)) return true;
+    if (wasDisconnected) this.#disconnected.delete(sessionId);
+    return false;
+  }
+
+  ended(session: EndingSession, now: Circumstances): SessionEnd {
+    const { header, timeoutMs, ephemeralCount } = session;
     const last = this.#disconnected.get(header.sessionId);
     this.#disconnected.delete(header.sessionId);
-    // A leader, also one of Apache ZooKeeper, expires a session with cxid 0. Few clients ever use that number.
-    const isClosed = header.cxid !== 0 || client?.isClosingSession === true;
-    const ephemerals = firstEphemerals(session.ephemerals);
-    const isPlain = isClosed && ephemerals.ephemeralCount === 0;
-    if (isPlain && ((client ?? last) === undefined || !this.#admitPlainClose(now.atMs))) return undefined;
     const evidence = evidenceOf(session, last, now);
     return {
       type: 'sessionEnded',
@@ -115,8 +122,9 @@ export class SessionEnds {
       zxid: formatZxid(header.zxid),
       timeoutMs,
       ...evidence,
-      cause: isClosed ? 'closed' : evidence.cause,
-      ...ephemerals,
+      cause: isClosed(session) ? 'closed' : evidence.cause,
+      ephemerals: firstEphemerals(session.ephemerals),
+      ephemeralCount,
     };
   }
 
@@ -132,6 +140,11 @@ export class SessionEnds {
 
 export function recordedClient({ address, identities }: WitnessedClient): RecordedClient {
   return { address, users: usersOf(identities) };
+}
+
+/** A leader, also one of Apache ZooKeeper, expires a session with cxid 0. Few clients ever use that number. */
+function isClosed({ header, client }: EndingSession): boolean {
+  return header.cxid !== 0 || client?.isClosingSession === true;
 }
 
 type Evidence = Pick<SessionEnd, 'cause' | 'memberId' | 'client' | 'disconnectedAtMs' | 'closeCode'>;
@@ -179,14 +192,13 @@ function seenFromAfar(session: EndingSession, now: Circumstances): Evidence {
   return { cause: wasAway ? 'memberCutOff' : 'clientSilent', memberId: learner?.id };
 }
 
-function firstEphemerals(paths: Iterable<string>): Pick<SessionEnd, 'ephemerals' | 'ephemeralCount'> {
+function firstEphemerals(paths: Iterable<string>): string[] {
   const ephemerals: string[] = [];
-  let [ephemeralCount, length] = [0, 0];
+  let length = 0;
   for (const path of paths) {
-    if (++ephemeralCount > EPHEMERALS_MAX || length > EPHEMERALS_LENGTH_MAX) continue;
     const short = shorten(path, PATH_BYTES_MAX);
-    ephemerals.push(short);
     length += short.length;
+    if (ephemerals.push(short) === EPHEMERALS_MAX || length > EPHEMERALS_LENGTH_MAX) break;
   }
-  return { ephemerals, ephemeralCount };
+  return ephemerals;
 }

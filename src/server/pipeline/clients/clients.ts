@@ -278,7 +278,7 @@ export class Clients {
   move(count: number): void {
     const withSession = [...this.#clients.values()].filter(({ sessionId }) => sessionId !== 0n);
     const { others = [], owners = [] } = Object.groupBy(withSession, ({ sessionId }) =>
-      this.#database.ephemerals(sessionId).next().done === true ? 'others' : 'owners',
+      this.#database.ephemeralCountOf(sessionId) === 0 ? 'others' : 'owners',
     );
     for (const client of [...others, ...owners].slice(0, count))
       this.close(client, { code: 'disconnectRequested', text: 'the client is moved to balance the members' });
