@@ -1,3 +1,4 @@
+import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
@@ -99,6 +100,8 @@ async function measure(run: ScenarioRun, row: FaultRow): Promise<Outcome> {
 async function outcomeOf(kind: Kind, row: FaultRow): Promise<Outcome | undefined> {
   const [warmUpMs, measureMs] = [Number(options['warm-up-ms']), Number(options['measure-ms'])];
   const runOptions = { kind, directory: tmpdir(), warmUpMs, measureMs, isWanted: () => true };
+  // All machines of the lab share one disk, which would stall them all while it writes the gigabytes of an earlier row.
+  execFileSync('sync');
   let outcome: Outcome | undefined;
   const record = async (run: ScenarioRun): Promise<void> => void (outcome = await measure(run, row));
   await ScenarioRun.of(record, runOptions, warmUpMs + measureMs + 180_000);
