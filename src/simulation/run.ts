@@ -167,7 +167,7 @@ function runPhases(context: RunContext, lastingFault: LastingFault | undefined):
 
   log('the faults end');
   stopFaults();
-  const faultsEndedMs = Math.max(scheduler.nowMs, cluster.allResumedAtMs);
+  const faultsEndedMs = Math.max(scheduler.nowMs, cluster.allResumedAtMs, cluster.network.lastSlowArrivalMs);
   scheduler.run(faultsEndedMs + WORKLOAD_AFTER_FAULTS_MS);
   for (const client of workload) client.stop();
   const isQuiet = (): boolean => workload.every((client) => client.isIdle) && cluster.hasConverged();

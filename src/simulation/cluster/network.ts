@@ -54,6 +54,8 @@ interface Direction {
 /** Connections between hosts, with delays, breaks and partitions, which may block one direction only. */
 export class Network {
   conditions: NetworkConditions;
+  /** When the last slow message arrives. Until then it stalls its connection, even if the conditions have improved. */
+  lastSlowArrivalMs = 0;
   /** By port: how long an attempt to connect waits in a partition, as in TCP. Attempts at other ports fail at once. */
   readonly connectTimeoutsMs = new Map<string, number>();
   private readonly scheduler: Scheduler;
@@ -147,7 +149,10 @@ export class Network {
     const { delayMinMs, delayMaxMs, slowProbability } = this.conditions;
     const delayMs =
       this.random.between(delayMinMs, delayMaxMs) + this.extraDelayMs(from, to) + this.lossDelayMs(from, to);
-    return this.random.chance(slowProbability) ? delayMs * this.random.between(2, 100) : delayMs;
+    if (!this.random.chance(slowProbability)) return delayMs;
+    const slowDelayMs = delayMs * this.random.between(2, 100);
+    this.lastSlowArrivalMs = Math.max(this.lastSlowArrivalMs, this.scheduler.nowMs + slowDelayMs);
+    return slowDelayMs;
   }
 
   /** @internal For connections. */

@@ -21,6 +21,11 @@ export function runLastingFault(
   const { cluster, scheduler, history, random, log } = context;
   scheduler.run(scheduler.nowMs + WARM_UP_MS + random.between(0, 1_000));
   const leader = cluster.leader();
+  // The clients of a vanished leader wait for their own timeout. So one client must be elsewhere to show when the ensemble serves again.
+  if (clients.every(({ server }) => server === leader)) {
+    clients[0]?.disconnect();
+    scheduler.run(scheduler.nowMs + WARM_UP_MS);
+  }
   const [first, second, ...rest] = cluster
     .voters()
     .filter((id) => id !== leader)
