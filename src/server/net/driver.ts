@@ -11,6 +11,9 @@ import type { ElectionTransport } from './peer-ports/election-transport.ts';
 import type { LeaderLink } from './peer-ports/leader-link.ts';
 import type { LearnerListener } from './peer-ports/learner-listener.ts';
 import type { MemberMeter } from './monitoring/member-meter.ts';
+import { StepTiming } from './step-timing.ts';
+
+const RESOLVED = Promise.resolve();
 
 /** The network connections through which the driver carries out the member's outputs. */
 export interface Transports {
@@ -42,6 +45,7 @@ export interface DriverEvents {
  * Connects a member, which is a pure state machine, with the real world. It collects everything that happens in one turn of the event
  * loop, passes it to the member in one step, and carries out the step's outputs in order. This makes each turn a batch: one write to
  * each follower, one write to each client, and one request to the log. The driver also owns the clocks and the member's timer.
+ * {@link StepTiming} says when a step need not wait for the end of the turn.
  */
 export class Driver {
   readonly #member: Member;
@@ -50,6 +54,7 @@ export class Driver {
   readonly #events: DriverEvents;
   readonly #logger: Logger;
   readonly #meter: MemberMeter;
+  readonly #timing = new StepTiming();
   #inputs: MemberInput[] = [];
   /** The callbacks of {@link sync}, by token. */
   readonly #syncs = new Map<number, (isSynced: boolean) => void>();
@@ -87,7 +92,7 @@ export class Driver {
   push(input: MemberInput): void {
     if (this.#ended) return;
     this.#inputs.push(input);
-    this.#schedule();
+    this.#schedule(input);
   }
 
   /**
@@ -100,21 +105,26 @@ export class Driver {
     return new Promise((resolve) => this.#syncs.set(token, resolve));
   }
 
-  #schedule(): void {
+  #schedule(input?: MemberInput): void {
     if (this.#scheduled || this.#reloading) return;
     this.#scheduled = true;
-    // setImmediate runs after all sockets of this event loop turn have been read.
-    setImmediate(() => {
-      this.#scheduled = false;
-      this.#runOrFail(() => this.#turn());
-    });
+    // A promise resolves after the present read, and setImmediate runs after all sockets of this event loop turn have been read.
+    if (input !== undefined && this.#timing.mayStepAtOnce(input, performance.now()))
+      void RESOLVED.then(this.#runScheduled);
+    else setImmediate(this.#runScheduled);
   }
+
+  readonly #runScheduled = (): void => {
+    this.#scheduled = false;
+    this.#runOrFail(() => this.#turn());
+  };
 
   #turn(): void {
     if (this.#reloading) return;
     const inputs = this.#inputs;
     this.#inputs = [];
     const now = { monotonicMs: performance.now(), wallMs: Date.now() };
+    this.#timing.stepped(inputs.length, now.monotonicMs);
     for (const input of inputs) this.#meter.input(input, now);
     for (const output of this.#member.step(inputs, now)) {
       this.#meter.output(output, now);

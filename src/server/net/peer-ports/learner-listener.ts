@@ -13,6 +13,7 @@ import type { LearnerConnectionInfo } from '../server-view.ts';
 import { PeerAdmission, type PeerPortOptions } from './peer-admission.ts';
 import { PeerListener } from './peer-listener.ts';
 import type { IncomingPeer } from './peer-security.ts';
+import { LearnerPace } from './learner-pace.ts';
 import { LearnerSender } from './learner-sender.ts';
 import { readDirectly } from '../tcp/direct-io.ts';
 import { closeGracefully } from '../tcp/sockets.ts';
@@ -36,6 +37,7 @@ const HANDSHAKE_PACKET_BYTES_MAX = 1024;
 
 interface Learner extends IncomingPeer {
   readonly sender: LearnerSender;
+  readonly pace: LearnerPace;
   stage: 'unidentified' | 'identified' | 'upToDate';
   readonly port: number;
   readonly establishedAtMs: number;
@@ -84,6 +86,7 @@ export class LearnerListener {
       if (learner === undefined) continue;
       learner.packetsSent++;
       if (packet.type === PacketType.upToDate) learner.stage = 'upToDate';
+      learner.pace.sent(packet);
       learner.sender.send(packet);
     }
   }
@@ -118,9 +121,13 @@ export class LearnerListener {
     }
   }
 
-  /** Sends the packets of this event loop turn. */
+  /** Sends the packets of this event loop turn, except those that a {@link LearnerPace} holds. */
   flush(): void {
-    for (const { sender } of this.#learners.values()) sender.flush();
+    const nowMs = performance.now();
+    for (const { sender, pace } of this.#learners.values()) {
+      if (pace.endTurn(nowMs) === 'hold') sender.flushLater();
+      else sender.flush();
+    }
   }
 
   close(connection: LearnerConnection, reason: string): void {
@@ -165,7 +172,15 @@ export class LearnerListener {
     );
     const counts = { packetsReceived: 0, packetsSent: 0, requestsReceived: 0 };
     const port = socket.remotePort ?? 0;
-    const learner: Learner = { ...peer, sender, port, establishedAtMs: Date.now(), stage: 'unidentified', ...counts };
+    const learner: Learner = {
+      ...peer,
+      sender,
+      pace: new LearnerPace(),
+      port,
+      establishedAtMs: Date.now(),
+      stage: 'unidentified',
+      ...counts,
+    };
     this.#learners.set(connection, learner);
     readDirectly(socket.resume(), (chunk) => {
       try {
@@ -194,6 +209,7 @@ export class LearnerListener {
       this.#events.connected(connection);
     }
     learner.packetsReceived++;
+    learner.pace.received(packet);
     if (packet.type === PacketType.request) learner.requestsReceived++;
     this.#events.packet(connection, packet);
   }
