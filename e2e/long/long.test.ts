@@ -4,6 +4,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import { longParts, selectParts, type Part } from './parts.ts';
 import { runRemaining } from './results.ts';
 
@@ -29,7 +30,7 @@ describe('the parts of the long tier', () => {
   test('are selected by name, by group and by the start of a name', () => {
     assert.equal(selectParts(parts, '').length, parts.length);
     assert.deepEqual(names(selectParts(parts, 'release, seeds')), ['seeds', 'release']);
-    assert.deepEqual(names(selectParts(parts, 'e2e/chart')), ['e2e/chart.alone', 'e2e/chart']);
+    assert.deepEqual(names(selectParts(parts, 'e2e/chart')), ['e2e/chart', 'e2e/chart.alone']);
     assert.ok(names(selectParts(parts, 'full')).includes('full/kafka'));
   });
 
@@ -66,6 +67,21 @@ describe('a run of the long tier', () => {
   test('is resumed where it was interrupted, also if an earlier one has passed', async (t) => {
     const { run } = await setUp(t);
     assert.deepEqual([await run(), await run({ isInterruptedAt: 'b' }), await run()], ['abc', 'ab', 'bc']);
+  });
+
+  test('has up to three parts that share the cluster at a time, and nothing beside any other part', async (t) => {
+    const { file } = await setUp(t);
+    const mixed = 'AbcdeF'.split('').map((name) => ({ name, make: [], sharesCluster: name >= 'a' }));
+    const running = new Set<string>();
+    const atStarts: string[] = [];
+    const results = await runRemaining(mixed, file, 'one', async ({ name }) => {
+      atStarts.push([...running.add(name)].join(''));
+      await nextTurn();
+      running.delete(name);
+      return { hasPassed: true, command: '', durationS: 0, log: '' };
+    });
+    assert.deepEqual(atStarts, ['A', 'b', 'bc', 'bcd', 'cde', 'F']);
+    assert.equal(results.size, mixed.length);
   });
 
   test('starts again if the sources have changed, or the results are damaged', async (t) => {

@@ -1,7 +1,7 @@
 import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { hash, randomInt } from 'node:crypto';
 import { once } from 'node:events';
-import { mkdir, open, readFile } from 'node:fs/promises';
+import { mkdir, open, readFile, type FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { cacheRoot } from '../support/server-programs.ts';
@@ -35,18 +35,32 @@ function identifySources(): string {
   return git('rev-parse', 'HEAD').trim() + (changes === '' ? '' : `+${hash('sha256', changes).slice(0, 12)}`);
 }
 
-async function runPart({ name, make }: Part): Promise<PartResult> {
+async function runMake(args: readonly string[], output: FileHandle): Promise<boolean> {
+  // make passes the variables of its command line on, and ONLY means something else to the parts.
+  const { ONLY: _only, MAKEFLAGS: _flags, ...env } = process.env;
+  const child = spawn('make', ['--no-print-directory', ...args], { env, stdio: ['ignore', output.fd, output.fd] });
+  const [exitCode] = (await once(child, 'exit')) as [number | null];
+  return exitCode === 0;
+}
+
+let isClusterPrepared: Promise<boolean> | undefined;
+
+/** The cluster is prepared once, because preparing it would disturb the suites that already run. */
+async function runOnSharedCluster(args: readonly string[], output: FileHandle): Promise<boolean> {
+  isClusterPrepared ??= runMake(['e2e-prepare'], output);
+  if (await isClusterPrepared) return runMake(['--assume-old=e2e-prepare', ...args], output);
+  await output.write('error: make e2e-prepare failed. Run it alone to see why.\n');
+  return false;
+}
+
+async function runPart({ name, make, sharesCluster }: Part): Promise<PartResult> {
   const log = join(FOLDER, `${name.replace('/', '-')}.log`);
   const command = `make ${make.join(' ')}`;
   print(`${name}: ${command} > ${log}`);
   const startMs = performance.now();
   const output = await open(log, 'w');
-  // make passes the variables of its command line on, and ONLY means something else to the parts.
-  const { ONLY: _only, MAKEFLAGS: _flags, ...env } = process.env;
-  const child = spawn('make', ['--no-print-directory', ...make], { env, stdio: ['ignore', output.fd, output.fd] });
-  const [exitCode] = (await once(child, 'exit')) as [number | null];
+  const hasPassed = await (sharesCluster === true ? runOnSharedCluster : runMake)(make, output);
   await output.close();
-  const hasPassed = exitCode === 0;
   const durationS = Math.round((performance.now() - startMs) / 1000);
   if (!hasPassed) print((await readFile(log, 'utf8')).split('\n').slice(-FAILURE_LINES_PRINTED).join('\n'));
   print(`${hasPassed ? '✔' : '✖'} ${name} (${durationS} s)`);

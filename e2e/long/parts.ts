@@ -2,7 +2,7 @@ import { globSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { suites } from '../interop/full/suites.ts';
 
-/** About half an hour on two cores. */
+/** About a quarter of an hour on two cores. */
 const SIMULATION_RUNS = 5_000;
 
 /** A piece of the long tier that passes or fails as a whole. */
@@ -12,6 +12,8 @@ export interface Part {
   /** The arguments of make that run it alone. */
   readonly make: readonly string[];
   readonly needsMicromamba?: boolean;
+  /** A suite on Kubernetes that changes only its own namespaces, and may run beside others of this kind. */
+  readonly sharesCluster?: boolean;
 }
 
 /**
@@ -26,6 +28,9 @@ export function longParts(coreFiles: readonly string[], firstSeed: number): Part
       .filter((file) => !coreFiles.includes(file))
       .toSorted()
       .map((file) => ({ name: `${group}/${basename(file, '.test.ts')}`, make: [target, `TESTS=${file}`] }));
+  const onKubernetes = partPerFile('e2e', 'e2e/suites/*.test.ts', 'e2e').map((part) =>
+    Object.assign(part, { needsMicromamba: true, sharesCluster: !/\.(alone|long|timed)$/.test(part.name) }),
+  );
   return [
     { name: 'mutants', make: ['mutants'] },
     { name: 'seeds', make: ['sim', `FIRST=${firstSeed}`, `RUNS=${SIMULATION_RUNS}`] },
@@ -33,7 +38,8 @@ export function longParts(coreFiles: readonly string[], firstSeed: number): Part
     ...partPerFile('package', 'e2e/package/*.test.ts', 'package-test'),
     ...partPerFile('interop', 'e2e/interop/*.test.ts', 'interop'),
     ...suites.map(({ name }) => ({ name: `full/${name}`, make: ['interop-full', `ONLY=${name}`] })),
-    ...partPerFile('e2e', 'e2e/suites/*.test.ts', 'e2e').map((part) => Object.assign(part, { needsMicromamba: true })),
+    ...onKubernetes.filter(({ sharesCluster }) => sharesCluster),
+    ...onKubernetes.filter(({ sharesCluster }) => !sharesCluster),
     { name: 'release', make: ['release-test'], needsMicromamba: true },
   ];
 }

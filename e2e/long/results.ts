@@ -1,6 +1,10 @@
-import { readFile, rename, writeFile } from 'node:fs/promises';
+import { renameSync, writeFileSync } from 'node:fs';
+import { readFile } from 'node:fs/promises';
 import { z } from 'zod';
 import type { Part } from './parts.ts';
+
+/** The suites mostly wait for Kubernetes. More of them would overload two cores. */
+const SHARING_PARTS_MAX = 3;
 
 const partResult = z.object({ hasPassed: z.boolean(), command: z.string(), durationS: z.number(), log: z.string() });
 const results = z.object({ sources: z.string(), parts: z.record(z.string(), partResult) });
@@ -34,13 +38,25 @@ export async function runRemaining(
   const saved = await loadResults(file, sources);
   if (parts.every(({ name }) => saved.parts[name]?.hasPassed)) for (const { name } of parts) delete saved.parts[name];
   const selected = new Map<string, PartResult>();
-  for (const part of parts) {
+  const runAndSave = async (part: Part): Promise<void> => {
     const earlier = saved.parts[part.name];
     const result = earlier?.hasPassed ? earlier : await run(part);
     selected.set(part.name, result);
     saved.parts[part.name] = result;
-    await writeFile(`${file}.partial`, `${JSON.stringify(saved, null, 2)}\n`);
-    await rename(`${file}.partial`, file);
+    writeFileSync(`${file}.partial`, `${JSON.stringify(saved, null, 2)}\n`);
+    renameSync(`${file}.partial`, file);
+  };
+  const running = new Set<Promise<void>>();
+  for (const part of parts) {
+    if (part.sharesCluster === true) {
+      if (running.size === SHARING_PARTS_MAX) await Promise.race(running);
+      const finished: Promise<void> = runAndSave(part).finally(() => running.delete(finished));
+      running.add(finished);
+    } else {
+      await Promise.all(running);
+      await runAndSave(part);
+    }
   }
+  await Promise.all(running);
   return selected;
 }
