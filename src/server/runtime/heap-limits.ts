@@ -16,10 +16,10 @@ const HEAP_GROWING_PERCENT = 150;
 
 /**
  * Large values fill that room within milliseconds, because each is a buffer. So the room doubles while full collections follow each other
- * closely, and halves when they are rare. It then holds no more than the garbage of about half a second.
+ * closely, and halves when they are rare. It then holds no more than the garbage of about two seconds.
  */
-const DOUBLE_BELOW_MS = 150;
-const HALVE_ABOVE_MS = 600;
+const DOUBLE_BELOW_MS = 500;
+const HALVE_ABOVE_MS = 2_000;
 const DOUBLINGS_MAX = 3;
 
 /** @param sinceLastMs The time between the last two full collections. */

@@ -33,7 +33,7 @@ async function run(script: string, flags: readonly string[] = [], nodeOptions = 
 
 it('the old generation gets more room while full collections follow each other closely, and loses it in a rest', () => {
   let doublings = 0;
-  const gapsMs = [Infinity, 50, 50, 300, 50, 50, 700, 300, 50, 10_000];
+  const gapsMs = [Infinity, 50, 400, 1_000, 50, 50, 2_500, 1_000, 50, 10_000];
   assert.deepEqual(
     gapsMs.map((gapMs) => (doublings = nextDoublings(doublings, gapMs))),
     [0, 1, 2, 2, 3, 3, 2, 2, 3, 0],

@@ -104,7 +104,7 @@ export interface StorageDurations {
   readonly recent: Float64Array;
 }
 
-/** The counters since the start of the server. `syncMs` are the durations of fdatasync on the log. */
+/** The counters since the start of the server. `syncMs` are the durations of fdatasync on the log, mostly with the write before it. */
 export type StorageMetrics = Readonly<Record<CounterName, number>> & {
   readonly syncMs: StorageDurations;
   readonly snapshotMs: StorageDurations;

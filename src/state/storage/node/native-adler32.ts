@@ -1,3 +1,4 @@
+import { loadThroughFfi } from './ffi.ts';
 import { adler32At, type Checksum } from '../formats/adler32.ts';
 
 /** Below this length, a call into C takes longer than the sum in JavaScript. */
@@ -14,19 +15,11 @@ export function fastAdler32At(view: DataView, start: number, end: number): numbe
 
 /** Node exports the symbols of zlib for addons, but `node:zlib` lacks this one. Undefined without `node:ffi`. */
 export function loadNativeAdler32(): Checksum | undefined {
-  // Node's warning about an experimental module would be the only line of the log that is not JSON.
-  const emitWarning = process.emitWarning.bind(process);
-  process.emitWarning = () => undefined;
-  try {
-    const { dlopen } = process.getBuiltinModule('node:ffi');
+  return loadThroughFfi(({ dlopen }): Checksum => {
     const { functions } = dlopen(null, { adler32: { arguments: ['u64', 'pointer', 'u32'], return: 'u64' } });
     // Chromium's zlib detects the features of the processor in the call that returns the start value.
     const startValue = functions.adler32(0n, null, 0);
     return (view, start, end) =>
       Number(functions.adler32(startValue, new Uint8Array(view.buffer, view.byteOffset + start), end - start));
-  } catch {
-    return undefined;
-  } finally {
-    process.emitWarning = emitWarning;
-  }
+  });
 }

@@ -18,6 +18,8 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { CodedError } from '../../../common/errors.ts';
 import type { Disk, DiskFile } from '../types.ts';
+import { DirectAppender } from './direct-appender.ts';
+import { PageCacheWindow } from './page-cache.ts';
 
 /** A real directory. Every call blocks, so use it in a worker thread, or before the server begins to serve clients. */
 export class NodeDisk implements Disk {
@@ -101,13 +103,17 @@ export class NodeDisk implements Disk {
 class NodeFile implements DiskFile {
   readonly #path: string;
   readonly #file: number;
+  readonly #cache: PageCacheWindow;
+  #direct: DirectAppender | undefined;
 
   constructor(path: string, file: number) {
     this.#path = path;
     this.#file = file;
+    this.#cache = new PageCacheWindow(file);
   }
 
   write(offset: number, parts: readonly Uint8Array[]): void {
+    this.#direct?.fileChanged();
     guard('write', this.#path, () => {
       const total = parts.reduce((sum, part) => sum + part.length, 0);
       const written = writevSync(this.#file, parts, offset);
@@ -115,16 +121,27 @@ class NodeFile implements DiskFile {
     });
   }
 
+  appendAndSync(offset: number, bytes: Uint8Array): void {
+    const direct = (this.#direct ??= new DirectAppender(this.#path));
+    if (!guard('write', this.#path, () => direct.tryAppend(offset, bytes))) this.write(offset, [bytes]);
+    this.sync();
+    this.#cache.advanceTo(offset);
+  }
+
   sync(): void {
     guard('sync', this.#path, () => fdatasyncSync(this.#file));
   }
 
   truncate(size: number): void {
+    this.#direct?.fileChanged();
     guard('truncate', this.#path, () => ftruncateSync(this.#file, size));
   }
 
   close(): void {
-    guard('close', this.#path, () => closeSync(this.#file));
+    guard('close', this.#path, () => {
+      this.#direct?.close();
+      closeSync(this.#file);
+    });
   }
 
   /** Continues after a partial write. If the cause persists, such as a full disk, the next write fails with the reason. */
