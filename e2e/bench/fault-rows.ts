@@ -40,7 +40,6 @@ export const FAULT_ROWS: readonly FaultRow[] = [
   { name: 'the leader is cut from one follower', fault: cutFromOne, target: { share: 0.97, pauseMs: 2000 } },
   { name: 'the leader loses 30 % of its packets', ...LOSS },
   { name: 'the leader runs for 0.1 s of each second', ...CPU },
-  { name: 'a client keeps 100 writes of 500 kB outstanding', fault: 'greedy client', target: { share: 0.95 } },
   { name: "a follower's disk hangs", ...DISK, victim: 'follower' },
   { name: 'a follower loses 30 % of its packets', ...LOSS, victim: 'follower' },
   { name: 'a follower runs for 0.1 s of each second', ...CPU, victim: 'follower' },
@@ -48,4 +47,6 @@ export const FAULT_ROWS: readonly FaultRow[] = [
   { name: 'five voters: only one reaches all others', fault: onlyOneReachesAll, voters: 5, target: { share: 0.8 } },
   { name: "TLS: the leader's disk hangs", ...DISK, hasTls: true },
   { name: "TLS: the leader's node vanishes", ...NODE, hasTls: true },
+  // Last, because its gigabytes keep the machine's disk busy for a while, also after a sync.
+  { name: 'a client keeps 100 writes of 500 kB outstanding', fault: 'greedy client', target: { share: 0.95 } },
 ];
