@@ -99,6 +99,8 @@ export class PeerContext {
   lostLeader: ServerId | undefined;
   /** The previous leader if it did not answer in time. The next election prefers every other server for a while. */
   unresponsiveLeader: ServerId | undefined;
+  /** Whether that leader was silent or late although it sends heartbeats, so that the other voters may leave it too. */
+  hasLeaderStalled = false;
   /** True from `truncateAndReload` to `reloaded`. The contents of the log are unknown meanwhile. */
   isReloading = false;
   /** Since when this server has been without a quorum; Infinity while it serves. */

@@ -33,6 +33,12 @@ const NON_VOTER_RESEND_MAX_MS = 1_000;
 const AVOID_UNRESPONSIVE_MS = 3_000;
 
 /**
+ * The same for a leader that has stalled, if a quorum is reachable without it. This server does not join it meanwhile either. A leader that
+ * loses packets loses its followers one by one. If each returned at once, they would never be free at the same time to elect another.
+ */
+export const AVOID_STALLED_MS = 6_000;
+
+/**
  * How long to wait after a failed synchronization before joining an established leader again. Without this delay, a
  * server that its leader rejects would reconnect in a tight loop.
  */
@@ -71,7 +77,8 @@ export class Election implements Role {
   readonly #lostLeader: ServerId | undefined;
   /** A server whose votes do not count as better yet. See {@link AVOID_UNRESPONSIVE_MS}. */
   #avoided: ServerId | undefined;
-  readonly #avoidUntilMs: number;
+  readonly #hasAvoidedStalled: boolean;
+  readonly #startedAtMs: number;
   #resendAtMs = 0;
   #resendMs = RESEND_MIN_MS;
 
@@ -85,8 +92,10 @@ export class Election implements Role {
     this.#lostLeader = context.lostLeader;
     context.lostLeader = undefined;
     this.#avoided = context.unresponsiveLeader;
-    this.#avoidUntilMs = context.nowMs + AVOID_UNRESPONSIVE_MS;
+    this.#hasAvoidedStalled = context.hasLeaderStalled;
+    this.#startedAtMs = context.nowMs;
     context.unresponsiveLeader = undefined;
+    context.hasLeaderStalled = false;
     this.#proposal = this.#ownVote();
   }
 
@@ -96,8 +105,13 @@ export class Election implements Role {
   }
 
   get deadlineMs(): number {
-    const avoidUntilMs = this.#avoided === undefined ? Number.POSITIVE_INFINITY : this.#avoidUntilMs;
-    return Math.min(this.#decideAtMs, this.#resendAtMs, avoidUntilMs);
+    return Math.min(this.#decideAtMs, this.#resendAtMs, this.#avoidUntilMs);
+  }
+
+  get #avoidUntilMs(): number {
+    if (this.#avoided === undefined) return Number.POSITIVE_INFINITY;
+    const isReplaceable = this.#hasAvoidedStalled && this.#stranded.reachesQuorumWithout(this.#avoided);
+    return this.#startedAtMs + (isReplaceable ? AVOID_STALLED_MS : AVOID_UNRESPONSIVE_MS);
   }
 
   start(): void {
@@ -113,7 +127,7 @@ export class Election implements Role {
       this.#elect(this.#proposal);
       return;
     }
-    if (this.#avoided !== undefined && nowMs >= this.#avoidUntilMs) this.#stopAvoiding();
+    if (nowMs >= this.#avoidUntilMs) this.#stopAvoiding();
     if (nowMs < this.#resendAtMs) return;
     this.#sendVoteToAll();
     this.#resendMs = Math.min(this.#resendMs * 2, this.#canVote ? RESEND_MAX_MS : NON_VOTER_RESEND_MAX_MS);
@@ -190,6 +204,7 @@ export class Election implements Role {
   /** Adopts the best vote of this round, which may be for the server that was avoided until now. */
   #stopAvoiding(): void {
     this.#avoided = undefined;
+    if (this.#hasAvoidedStalled) this.#resendAtMs = this.#context.nowMs;
     let best = this.#proposal;
     for (const vote of this.#roundVotes.values()) {
       if (vote.state === PeerState.looking && this.#isBetter(vote, best)) best = vote;
@@ -201,6 +216,7 @@ export class Election implements Role {
   }
 
   #receiveEstablishedVote(from: ServerId, vote: Vote): void {
+    if (this.#hasAvoidedStalled && vote.leader === this.#avoided) return;
     if (vote.electionEpoch === this.#context.round) {
       this.#roundVotes.set(from, vote);
       if (this.#isEstablished(vote, this.#roundVotes)) {

@@ -273,7 +273,7 @@ class Peer implements ZabPeer {
     if (!fence.admitsVote(from, notification)) return;
     const role = this.#role;
     const isLooking = notification.state === PeerState.looking;
-    if (role instanceof Learner) role.voteReceived(from);
+    if (role instanceof Learner) role.voteReceived(from, notification);
     if (role instanceof Election && this.#adoptNewerConfigs(notification)) return;
     const fromVoter = this.#context.isVoterId(from);
     if (fromVoter && isLooking) {

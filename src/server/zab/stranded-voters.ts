@@ -42,6 +42,11 @@ export class StrandedVoters {
     return !this.#isQuorumWith(heard.map(([id]) => id));
   }
 
+  /** Whether the voters that have answered in this election form a quorum with this server, even without the given one. */
+  reachesQuorumWithout(excluded: ServerId): boolean {
+    return this.#isQuorumWith(this.#heardAtMs.keys().filter((id) => id !== excluded));
+  }
+
   get formQuorumWithSelf(): boolean {
     return this.#stranded.size > 0 && this.#isQuorumWith(this.#stranded);
   }

@@ -232,8 +232,7 @@ export const SLOW_MEMBERS: readonly LastingFault[] = [
     name: 'the leader loses 30 % of its packets',
     inject: (target) => losePackets(target, target.leader),
     outageMaxMs: 6_000,
-    // A long stall may end the leadership before the server is known to be sick, and it can then win again.
-    electionsMax: 3,
+    electionsMax: 1,
   },
   {
     name: 'the leader runs for 0.1 s of each second',

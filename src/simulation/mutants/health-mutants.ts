@@ -1,6 +1,7 @@
 import { replace } from './mutant.ts';
 import type { Mutant, TestName } from './mutant.ts';
 
+const ELECTION = 'server/zab/election.ts';
 const HEALTH = 'server/zab/health/health.ts';
 const LEADER = 'server/zab/health/leader-health.ts';
 const LEARNER = 'server/zab/health/learner-health.ts';
@@ -92,7 +93,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   {
     name: 'health: a sick follower is elected',
     killedBy: healthTest('a sick follower gives the others a second to elect a leader without it'),
-    replacements: [replace('server/zab/learner/learner.ts', 'this.#health?.end();', '')],
+    replacements: [replace('server/zab/learner/learner.ts', 'this.#health?.end(', 'void (')],
   },
   {
     name: 'health: a follower that reconnects looks punctual',
@@ -146,6 +147,31 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   {
     name: 'health: a follower on an overloaded host makes its leader resign',
     killedBy: healthTest('a follower on an overloaded host does not make its leader resign'),
-    replacements: [replace(LEARNER, ' && !health.isOverloaded', '')],
+    replacements: [replace(LEARNER, 'punctual.isQuorum() && !health.isOverloaded', 'punctual.isQuorum()')],
+  },
+  {
+    name: 'health: a follower returns at once to a leader that has stalled',
+    killedBy: healthTest('a follower returns to a leader that has stalled only after six seconds'),
+    replacements: [replace(ELECTION, 'this.#hasAvoidedStalled && vote.leader === this.#avoided', 'false')],
+  },
+  {
+    name: 'health: a follower avoids a leader that has not stalled',
+    killedBy: healthTest('a follower returns to a leader that has stalled only after six seconds'),
+    replacements: [replace(LEARNER, '!hasStalled || ', '')],
+  },
+  {
+    name: 'health: a leader that has stalled is avoided for long although the quorum needs it',
+    killedBy: healthTest('a leader that has stalled can win again sooner if the quorum needs it'),
+    replacements: [replace(ELECTION, ' && this.#stranded.reachesQuorumWithout(this.#avoided)', '')],
+  },
+  {
+    name: 'health: a follower stays patient while the others wait for it to elect another leader',
+    killedBy: healthTest('a follower loses its patience when another one has left the leader'),
+    replacements: [replace(LEARNER, 'nowMs < this.#othersWaitUntilMs', 'false')],
+  },
+  {
+    name: 'health: a restarted server takes the patience of a follower',
+    killedBy: healthTest('a follower loses its patience when another one has left the leader'),
+    replacements: [replace(LEARNER, ' || electionEpoch <= vote.electionEpoch', '')],
   },
 ];

@@ -84,6 +84,58 @@ test('a follower that was paused does not blame its leader, and syncLimit stays 
   assert.ok(hasLine(peer.trace, ELECTION));
 });
 
+test('a follower returns to a leader that has stalled only after six seconds', () => {
+  for (const [gapMs, waitMs] of [
+    [HEARTBEAT_MS, 0],
+    [600, 6_000],
+  ] as const) {
+    const peer = servingFollower();
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    peer.advance(gapMs);
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    peer.step('the connection breaks', { type: 'leaderClosed', reason: 'reset' });
+    const leftAtMs = peer.nowMs;
+    for (let second = 0; second < 10; second++) {
+      peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+      peer.receiveVote(3, PeerState.leading, 3, 0, 1, 4);
+      if (hasLine(peer.trace, 'is FOLLOWING')) break;
+      peer.advance(1_000);
+    }
+    assert.equal(peer.nowMs - leftAtMs, waitMs);
+  }
+});
+
+test('a leader that has stalled can win again sooner if the quorum needs it', () => {
+  const peer = servingFollower();
+  peer.receiveFromLeader(heartbeat(Verdict.healthy));
+  peer.advance(1_000);
+  peer.receiveVote(3, PeerState.looking, 3, EPOCH + 1, 1, 5);
+  peer.advance(2_999);
+  assert.ok(!hasLine(peer.trace, 'is FOLLOWING'));
+  peer.advance(201);
+  assert.ok(hasLine(peer.trace, 'is FOLLOWING'));
+});
+
+test('a follower loses its patience when another one has left the leader', () => {
+  const [restarted, hasLeft] = [1, 5];
+  for (const [round, isOverloaded, leaves] of [
+    [hasLeft, false, true],
+    [hasLeft, true, false],
+    [restarted, false, false],
+  ] as const) {
+    const peer = servingFollower();
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    peer.advance(900);
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    if (isOverloaded) peer.step('the load rises', { type: 'hostOverloaded', tasksPerCpu: 3 });
+    peer.receiveVote(2, PeerState.looking, 2, 0, 1, round);
+    peer.advance(999);
+    assert.ok(!hasLine(peer.trace, ELECTION));
+    peer.advance(1);
+    assert.equal(hasLine(peer.trace, ELECTION), leaves);
+  }
+});
+
 test('one learner without heartbeats ends them for all, until it has left', () => {
   const peer = servingLeader(true);
   assert.equal(peer.leaseUntilMs, Infinity);

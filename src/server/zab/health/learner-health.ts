@@ -1,6 +1,13 @@
 import type { ServerId } from '../../../common/types.ts';
-import { PacketType, PeerState, Verdict, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import {
+  PacketType,
+  PeerState,
+  Verdict,
+  type Notification,
+  type QuorumPacket,
+} from '../../../protocol/quorum/messages.ts';
 import type { PeerContext } from '../context.ts';
+import { AVOID_STALLED_MS } from '../election.ts';
 import { packet } from '../packets.ts';
 import { QuorumSet } from '../quorum-tracker.ts';
 import { StallMeter } from './stall-meter.ts';
@@ -26,6 +33,11 @@ export class LearnerHealth {
   #probeUntilMs = Number.NEGATIVE_INFINITY;
   readonly #probed = new Map<ServerId, StallMeter>();
   #hasReported = false;
+  #stalledAtMs = Number.NEGATIVE_INFINITY;
+  /** When each voter that has left this leader sent its last vote. */
+  readonly #leftAtMs = new Map<ServerId, number>();
+  /** Until when the voters that have left would form a quorum with this server. */
+  #othersWaitUntilMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: PeerContext, leader: ServerId) {
     const { health, nowMs } = context;
@@ -38,11 +50,23 @@ export class LearnerHealth {
     return this.#verdict !== Verdict.none;
   }
 
-  /** How long the leader may be silent. A slow leader may resign after a report, and the end of its connection may be slow too. */
+  /**
+   * How long the leader may be silent. A slow leader may resign after a report, and the end of its connection may be slow too. And
+   * earlier delays earn no patience if other voters have seen them too, and wait for this server to elect another leader.
+   */
   get silenceLimitMs(): number {
-    const { health, syncLimitMs } = this.#context;
+    const { health, nowMs, syncLimitMs } = this.#context;
     if (!this.hasHeartbeats) return syncLimitMs;
-    return this.#hasReported ? Math.min(health.limits.silenceMinMs, syncLimitMs) : health.silenceLimitMs;
+    const isImpatient = this.#hasReported || (nowMs < this.#othersWaitUntilMs && !health.isOverloaded);
+    return isImpatient ? Math.min(health.limits.silenceMinMs, syncLimitMs) : health.silenceLimitMs;
+  }
+
+  /** Notes the time between two messages of the leader. */
+  noteGap(gapMs: number): void {
+    if (!this.hasHeartbeats) return;
+    const { health, nowMs } = this.#context;
+    health.noteGap(gapMs);
+    if (gapMs > health.limits.stallMs) this.#stalledAtMs = nowMs;
   }
 
   receivePing({ data }: QuorumPacket): void {
@@ -67,8 +91,16 @@ export class LearnerHealth {
   }
 
   /** Any election message of a probed voter counts as its answer. */
-  receiveVote(from: ServerId): void {
-    this.#probed.get(from)?.noteReply(this.#context.nowMs);
+  receiveVote(from: ServerId, { state, electionEpoch }: Notification): void {
+    const { nowMs, serverId, vote, quorumMemberships } = this.#context;
+    this.#probed.get(from)?.noteReply(nowMs);
+    // A server that has restarted votes in an old round.
+    if (state !== PeerState.looking || electionEpoch <= vote.electionEpoch || !this.#context.isVoterId(from)) return;
+    this.#leftAtMs.set(from, nowMs);
+    const willing = new QuorumSet(quorumMemberships);
+    willing.add(serverId);
+    for (const [id, atMs] of this.#leftAtMs) if (nowMs < atMs + AVOID_STALLED_MS) willing.add(id);
+    if (willing.isQuorum()) this.#othersWaitUntilMs = nowMs + AVOID_STALLED_MS;
   }
 
   tick(): void {
@@ -80,10 +112,16 @@ export class LearnerHealth {
     else this.#probed.clear();
   }
 
-  /** A sick server takes part in the next election only if the others cannot end it without this server. */
-  end(): void {
-    const { health } = this.#context;
+  /** @param silentMs The time since the last message of the leader. */
+  end(silentMs: number): void {
+    const { health, nowMs, isVoter } = this.#context;
+    // A sick server takes part in the next election only if the others cannot end it without this server.
     if (health.sickness?.cause === 'slowReplies') health.abstainFor(health.limits.silenceMinMs);
+    const hasStalled = silentMs > health.limits.stallMs || nowMs < this.#stalledAtMs + health.limits.sickMs;
+    // The stalls that a sick server sees are its own.
+    if (!hasStalled || !this.hasHeartbeats || !isVoter || health.sickness !== undefined) return;
+    this.#context.unresponsiveLeader = this.#leader;
+    this.#context.hasLeaderStalled = true;
   }
 
   /** A probe is a vote of round 0. Every server answers it, and none counts it, because elections begin with round 1. */

@@ -1,6 +1,6 @@
 import type { ServerId } from '../../../common/types.ts';
 import { makeZxid } from '../../../common/zxid.ts';
-import { PacketType, PeerState, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { PacketType, PeerState, type Notification, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import type { PeerContext, Role } from '../context.ts';
 import { LearnerHealth } from '../health/learner-health.ts';
@@ -116,12 +116,12 @@ export class Learner implements Role {
     } else this.#context.startElection(`${this.#upstreamName} timed out (${this.#detailedPhase})`);
   }
 
-  voteReceived(from: ServerId): void {
-    this.#health?.receiveVote(from);
+  voteReceived(from: ServerId, notification: Notification): void {
+    this.#health?.receiveVote(from, notification);
   }
 
   end(): void {
-    this.#health?.end();
+    this.#health?.end(this.#context.nowMs - this.#lastReceivedAtMs);
     this.observerMaster?.end();
     if (this.#isConnectionOpen) this.#context.emit({ type: 'disconnectLeader' });
   }
@@ -155,8 +155,7 @@ export class Learner implements Role {
   }
 
   received(message: QuorumPacket | ProposalBatch): void {
-    if (this.#health?.hasHeartbeats === true)
-      this.#context.health.noteGap(this.#context.nowMs - this.#lastReceivedAtMs);
+    this.#health?.noteGap(this.#context.nowMs - this.#lastReceivedAtMs);
     this.#lastReceivedAtMs = this.#context.nowMs;
     try {
       if (message instanceof ProposalBatch) this.#receiveBatch(message);
