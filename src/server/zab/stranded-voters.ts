@@ -44,7 +44,7 @@ export class StrandedVoters {
 
   /** Whether the voters that have answered in this election form a quorum with this server, even without the given one. */
   reachesQuorumWithout(excluded: ServerId): boolean {
-    return this.#isQuorumWith(this.#heardAtMs.keys().filter((id) => id !== excluded));
+    return this.#isQuorumWith([...this.#heardAtMs.keys()].filter((id) => id !== excluded));
   }
 
   get formQuorumWithSelf(): boolean {
