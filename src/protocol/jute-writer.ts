@@ -12,6 +12,13 @@ const RESTART_BYTES = 64 * 1024;
 /** Up to this length, a loop is faster than a view and a call of `set`. */
 const LOOP_BYTES_MAX = 64;
 
+/** Sets a 64-bit integer that is exact in a JavaScript number. */
+export function setExactLong(view: DataView, at: number, value: number): void {
+  const high = Math.floor(value / WORD);
+  view.setInt32(at, high);
+  view.setInt32(at + 4, value - high * WORD);
+}
+
 /**
  * Writes jute, see `JuteReader`. The buffer grows as needed, and `reset` reuses it, so one writer can encode many
  * records without allocating.
@@ -69,10 +76,14 @@ export class JuteWriter {
 
   /** Writes a 64-bit integer that is exact in a JavaScript number. */
   writeExactLong(value: number): void {
-    const high = Math.floor(value / WORD);
     const at = this.#reserve(8);
-    this.#view.setInt32(at, high);
-    this.#view.setInt32(at + 4, value - high * WORD);
+    setExactLong(this.#view, at, value);
+  }
+
+  /** Adds `count` bytes at {@link length}, which the caller sets in the result. This is faster than a call for each field of a record. */
+  append(count: number): DataView {
+    this.#reserve(count);
+    return this.#view;
   }
 
   writeBuffer(value: Uint8Array | null): void {

@@ -3,6 +3,9 @@ import type { JuteWriter } from './jute-writer.ts';
 import type { Acl, Identity, Stat, StatPersisted } from './records.ts';
 import { RepeatedField } from './repeated-field.ts';
 
+/** The size of a Stat in replies. */
+export const STAT_BYTES = 68;
+
 /** The size of a StatPersisted in snapshots and in znode digests. */
 export const STAT_PERSISTED_BYTES = 60;
 

@@ -23,6 +23,36 @@ function framed(frames: readonly Uint8Array[]): Uint8Array {
   return writer.copy();
 }
 
+test('the memory of a chunk that the splitter copies may be reused', () => {
+  let copiedChunks = 0;
+  fc.assert(
+    fc.property(
+      fc.array(fc.uint8Array({ maxLength: 50, size: 'max' }), { maxLength: 8 }),
+      fc.array(fc.nat(), { maxLength: 20 }),
+      (frames, cuts) => {
+        const bytes = framed(frames);
+        const starts = frames.map((_, index) => framed(frames.slice(0, index)).length);
+        const points = [...cuts.map((cut) => cut % (bytes.length + 1)), ...starts, bytes.length].sort((a, b) => a - b);
+        const { frames: seen, sink } = recorder();
+        const splitter = new FrameSplitter(sink, 50, true);
+        for (const [index, end] of points.slice(1).entries()) {
+          const chunk = bytes.slice(points[index], end);
+          const isCopied = splitter.copiesAll(chunk);
+          if (isCopied && !splitter.inFrame) copiedChunks++;
+          splitter.push(chunk);
+          if (isCopied) chunk.fill(0xff);
+        }
+        assert.deepEqual(
+          seen.map((frame) => Array.from(frame)),
+          frames.map((frame) => Array.from(frame)),
+        );
+      },
+    ),
+    { numRuns: 500 },
+  );
+  assert.ok(copiedChunks > 0, 'the first chunk of a frame needs no copy of its own');
+});
+
 test('the frame splitter finds frames regardless of how the bytes are split', () => {
   fc.assert(
     fc.property(

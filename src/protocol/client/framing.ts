@@ -1,5 +1,5 @@
 import { CodedError } from '../../common/errors.ts';
-import { throwMalformed } from '../jute-reader.ts';
+import { int32At, throwMalformed } from '../jute-reader.ts';
 
 /** Receives what a {@link FrameSplitter} finds, in the order of the bytes. */
 export interface FrameSink {
@@ -50,9 +50,12 @@ export class FrameSplitter {
     return this.#frameLength > 0 || this.#lengthBytes > 0;
   }
 
-  /** How many of the next bytes belong to an incomplete frame. They are copied, so their memory may be reused. */
-  get missingBytes(): number {
-    return this.#frameLength === 0 ? 0 : this.#frameLength - this.#arrived;
+  /** Whether all bytes of the next chunk belong to one frame that spans several chunks. They are copied, so their memory may be reused. */
+  copiesAll(chunk: Uint8Array): boolean {
+    if (this.#frameLength > 0) return chunk.length <= this.#frameLength - this.#arrived;
+    // The first bytes of a stream may be a four-letter word.
+    if (this.#atStart || this.#lengthBytes > 0 || chunk.length < 4) return false;
+    return int32At(chunk, 0) > chunk.length - 4;
   }
 
   /**

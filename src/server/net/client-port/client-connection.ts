@@ -99,7 +99,7 @@ export class ClientConnection {
     readDirectly(socket, (chunk) => {
       if (this.#closed) return;
       events.received(chunk.length);
-      this.#receive(splitter, chunk.length <= splitter.missingBytes ? chunk : REQUESTS.copy(chunk));
+      this.#receive(splitter, splitter.copiesAll(chunk) ? chunk : REQUESTS.copy(chunk));
     });
     socket.on('error', (error) => this.#end({ code: undefined, text: error.message }));
     socket.on('close', () => this.#end({ code: undefined, text: 'the client closed the connection' }));

@@ -1,11 +1,9 @@
+import { STAT_BYTES } from '../../../protocol/record-codecs.ts';
 import { NamespaceMap, namespaceOf } from '../../pipeline/services/namespaces.ts';
 import { Summary } from './summary.ts';
 
 /** Further namespaces are not measured: clients can create any number, and each needs memory and a line for each quantile. */
 const NAMESPACES_MAX = 100;
-
-/** ZooKeeper's DataTree.STAT_OVERHEAD_BYTES. */
-const STAT_BYTES = 68;
 
 /**
  * The bytes of reads and writes by namespace, as ZooKeeper calls the znodes below the root. They show which application causes the load.

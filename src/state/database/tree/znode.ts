@@ -1,6 +1,7 @@
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
-import type { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { setExactLong, type JuteWriter } from '../../../protocol/jute-writer.ts';
+import { STAT_BYTES } from '../../../protocol/record-codecs.ts';
 import type { Acl, Stat } from '../../../protocol/records.ts';
 import type { Znode, ZnodeChildren } from '../types.ts';
 import type { DataTree } from './data-tree.ts';
@@ -103,18 +104,20 @@ export class TreeZnode implements Znode, ZnodeChildren {
   writeStat(writer: JuteWriter): void {
     const stat = this.#tree.records.stat(this.#id);
     const isSession = ownerKind(stat.ownerHigh, stat.ownerLow) === 'session';
-    writer.writeExactLong(stat.czxid);
-    writer.writeExactLong(stat.mzxid);
-    writer.writeExactLong(stat.ctimeMs);
-    writer.writeExactLong(stat.mtimeMs);
-    writer.writeInt(stat.version);
-    writer.writeInt(wireCversion(stat));
-    writer.writeInt(stat.aversion);
-    writer.writeInt(isSession ? stat.ownerHigh : 0);
-    writer.writeInt(isSession ? stat.ownerLow : 0);
-    writer.writeInt(this.dataLength);
-    writer.writeInt(stat.childCount);
-    writer.writeExactLong(stat.pzxid);
+    const at = writer.length;
+    const view = writer.append(STAT_BYTES);
+    setExactLong(view, at, stat.czxid);
+    setExactLong(view, at + 8, stat.mzxid);
+    setExactLong(view, at + 16, stat.ctimeMs);
+    setExactLong(view, at + 24, stat.mtimeMs);
+    view.setInt32(at + 32, stat.version);
+    view.setInt32(at + 36, wireCversion(stat));
+    view.setInt32(at + 40, stat.aversion);
+    view.setInt32(at + 44, isSession ? stat.ownerHigh : 0);
+    view.setInt32(at + 48, isSession ? stat.ownerLow : 0);
+    view.setInt32(at + 52, this.dataLength);
+    view.setInt32(at + 56, stat.childCount);
+    setExactLong(view, at + 60, stat.pzxid);
   }
 
   writeChildNames(writer: JuteWriter): void {
