@@ -3,7 +3,7 @@ import { round, spread, table } from './figures.ts';
 import { COLUMNS, findRow, known, PEERS, ratioCell, valueOf, type Results } from './results.ts';
 import { FAILOVER_PAUSE } from './scenarios/failover.ts';
 import { treeRow } from './scenarios/large-tree.ts';
-import { IDLE_MEMORY, LARGE_MEMORY, LOADED_MEMORY, WINDOWS } from './scenarios/throughput.ts';
+import { IDLE_MEMORY, LARGE_MEMORY, LARGE_WINDOWS, LOADED_MEMORY, WINDOWS } from './scenarios/throughput.ts';
 import { MAIN_LOADS } from './workloads.ts';
 
 // The results of `make bench` for users, without targets.
@@ -33,7 +33,7 @@ export function renderSummary({ runs, subject, machine }: Results): string {
   });
   return [
     `![${TITLE}](${SUMMARY_PICTURE})`,
-    `The table has operations a second on ${machine}: the median of ${WINDOWS} rounds, and in brackets the lowest and the highest.`,
+    `The table has operations a second on ${machine}: the median of ${WINDOWS} rounds, or of ${LARGE_WINDOWS} for large values. The lowest and the highest round are in brackets.`,
     table(['workload', subject, ...PEERS, 'times Apache'], rates),
     table(['figure', subject, ...PEERS], others),
   ].join('\n\n');

@@ -25,6 +25,8 @@ export const LARGE_MEMORY = 'memory of a member after the large values';
 /** In multiples of `warmUpMs`. */
 export const WARM_UP_FACTOR_MAX = 40;
 export const WINDOWS = 5;
+/** Large writes saturate the disk, and one of its stalls can halve the rate of a window. */
+export const LARGE_WINDOWS = 15;
 
 /** After a change of turns, the queues of the next server fill. */
 const SETTLE_MS = 150;
@@ -124,7 +126,8 @@ async function measureRow(run: ScenarioRun, turns: Turns, target: LoadTarget, sh
     await started.pause();
     return started;
   });
-  for (let count = 0; count < WINDOWS; count++) {
+  const windows = LARGE_LOADS.includes(shape) ? LARGE_WINDOWS : WINDOWS;
+  for (let count = 0; count < windows; count++) {
     await turns.take(async () => {
       load.resume();
       await delay(SETTLE_MS);
