@@ -21,9 +21,10 @@ export async function freePorts(count: number): Promise<number[]> {
   while (ports.length < count) {
     // Not Math.random, which a test beside this one may have mocked.
     const port = randomInt(LOWEST_PORT, HIGHEST_PORT + 1);
-    if (allocated.has(port) || !(await isFree(port))) continue;
+    if (allocated.has(port)) continue;
+    // Before the probe, during which another call may choose the same port.
     allocated.add(port);
-    ports.push(port);
+    if (await isFree(port)) ports.push(port);
   }
   return ports;
 }
