@@ -2,13 +2,12 @@ import { connect, type Socket } from 'node:net';
 import { RawConnection } from '../interop/raw/connection.ts';
 import { JuteWriter } from '../interop/raw/jute.ts';
 import { requestFrame } from '../interop/raw/operations.ts';
-import type { IdleSessionsCommand, IdleSessionsResult } from './idle-sessions.ts';
+import { PING_INTERVAL_MS, type IdleSessionsCommand, type IdleSessionsResult } from './idle-sessions.ts';
 
 // The child process of IdleSessions. A minimal client, so that it uses little of the CPU that it shares with the servers.
 
 const CONNECTING_MAX = 200;
 const TIMEOUT_MS = 40_000;
-const PING_INTERVAL_MS = 10_000;
 const PING_SLICES = 100;
 const WATCH_EVENT_XID = -1;
 const connectFrame = new JuteWriter()

@@ -2,6 +2,9 @@ import { fork, type ChildProcess } from 'node:child_process';
 import { join } from 'node:path';
 import { killOnExit } from '../support/kill-on-exit.ts';
 
+/** Each session pings once in this time. */
+export const PING_INTERVAL_MS = 10_000;
+
 export interface IdleSessionsOptions {
   readonly ports: readonly number[];
   readonly sessions: number;

@@ -63,11 +63,12 @@ async function measureRound(scenario: Scenario, round: number): Promise<RunResul
     log(`round ${round}, ${scenario.name}: ${kind}`);
     const { directory } = options;
     const conditions = { kind, directory, warmUpMs, measureMs, isWanted: (row: string) => isWanted(scenario, row) };
-    const { measurements, failures } = await ScenarioRun.of(
-      (run) => scenario.measure(run, turns),
-      conditions,
-      runTimeoutMs,
-    );
+    const measureAndCleanUp = async (run: ScenarioRun): Promise<void> => {
+      await scenario.measure(run, turns);
+      // Deleting the logs stalls the disk, which would slow the last window of another server.
+      await turns.take(() => run.cleanUp.disposeAsync());
+    };
+    const { measurements, failures } = await ScenarioRun.of(measureAndCleanUp, conditions, runTimeoutMs);
     return { scenario: scenario.name, column, measurements, failures };
   };
   if (scenario.takesTurns === true) return await Promise.all(servers.map(measureWith));

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { createZnodes } from '../../interop/support/create-znodes.ts';
-import { IdleSessions } from '../idle-sessions.ts';
+import { IdleSessions, PING_INTERVAL_MS } from '../idle-sessions.ts';
 import { runLoad } from '../load.ts';
 import { JAVA_COMPILER_THREAD, residentMib, startCpuClock } from '../process-usage.ts';
 import type { Scenario } from '../scenario.ts';
@@ -23,16 +23,16 @@ export const sessions: Scenario = {
   rows: [OPEN, MEMORY, PROCESSOR, SETS, WATCHES],
   roundsMax: 1,
   measure: async (run) => {
-    const { warmUpMs, measureMs } = run.options;
     const target = await targetOf(await startEnsemble(run));
     const { ports, pids } = target;
     await createZnodes(ports[0] ?? 0, 1, () => PATH);
     const idleSessions = new IdleSessions({ ports, sessions: SESSIONS, path: PATH });
     run.cleanUp.defer(() => idleSessions.stop());
     run.record(OPEN, (await idleSessions.run('open')) / 1000, 's');
-    await delay(2 * warmUpMs);
+    // The first cycle of pings has the collections that follow the opening.
+    await delay(PING_INTERVAL_MS);
     const [startMs, cpuMs] = [performance.now(), startCpuClock(pids)];
-    await delay(measureMs);
+    await delay(PING_INTERVAL_MS);
     run.record(
       PROCESSOR,
       (100 * (cpuMs() - cpuMs(JAVA_COMPILER_THREAD))) / (performance.now() - startMs),
