@@ -20,8 +20,8 @@ quote = '$(subst ','\'',$(1))'
 file_timeout = --import='$(CURDIR)/src/common/testing/file-timeout.ts'
 
 # The names of the end-to-end suites in e2e/suites tell how they run: *.alone.test.ts one at a time, because they change nodes, the API
-# server or the deployed operator; *.timed.test.ts with nothing else running, because they measure; *.long.test.ts one at a time and
-# never in `make e2e`; all others in parallel, each in its own namespaces.
+# server or the deployed operator; *.timed.test.ts with nothing else running, because they measure; *.long.test.ts one at a time, for
+# either reason or because they need the cores; all others in parallel, each in its own namespaces.
 suites := $(wildcard e2e/suites/*.test.ts)
 alone := $(filter %.alone.test.ts,$(suites))
 timed := $(filter %.timed.test.ts,$(suites))
