@@ -29,7 +29,8 @@ mkdir -p "$data"
 if [ "$ZOO_ENABLE_AUTH" = yes ]; then
   echo "authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider" >>"$config"
   echo "Server { org.apache.zookeeper.server.auth.DigestLoginModule required user_$ZOO_SERVER_USERS=\"$ZOO_SERVER_PASSWORDS\"; };" >"$config.jaas"
-  JDK_JAVA_OPTIONS+=" -Djava.security.auth.login.config=$config.jaas"
+  # In FIPS mode, which is its default, version 3.9 refuses DIGEST-MD5.
+  JDK_JAVA_OPTIONS+=" -Djava.security.auth.login.config=$config.jaas -Dzookeeper.fips-mode=false"
 fi
 # A JAAS file can refer to ${pod}.
 exec java -Dpod="$HOSTNAME" -Dlogback.configurationFile=/opt/zookeeper/logback.xml -cp '/opt/zookeeper/lib/*' \
