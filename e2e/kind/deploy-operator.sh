@@ -25,7 +25,7 @@ END
 {
   # --force-conflicts reverts manual changes to the operator's objects.
   kubectl kustomize "$overlay" | sed "s#zabkeeper:dev#$image#" | kubectl apply --server-side --force-conflicts -f - &&
-    kubectl wait --for=condition=Established --timeout=30s -f "$sources/crds"
+    kubectl kustomize "$sources/crds" | kubectl wait --for=condition=Established --timeout=30s -f -
 } >"$cache/deploy.log" 2>&1 || {
   cat "$cache/deploy.log" >&2
   die "the cluster of context '$context' rejected the operator's manifests; see the errors above."
