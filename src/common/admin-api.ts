@@ -1,4 +1,4 @@
-import type { Greed } from './greed.ts';
+import type { Greed, WaitReason } from './greed.ts';
 import type { ClientOperation } from './client-operation.ts';
 import type { TimelineJson } from './timeline.ts';
 import type { TlsStatus } from './tls-status.ts';
@@ -261,6 +261,7 @@ export interface ConnectedSession {
   readonly watchedPaths?: readonly string[] | undefined;
   /** Only while the member slows the client because it takes more than its share. */
   readonly greed?: Greed | undefined;
+  readonly waitsFor?: WaitReason | undefined;
   /** The most frequent first. Absent unless the client is busy enough to appear in the sample. */
   readonly operations?: readonly ClientOperation[] | undefined;
 }

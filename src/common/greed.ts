@@ -31,3 +31,21 @@ export function describeGreedCause(cause: string): string {
 export function describeGreed({ cause, used, limit }: Greed): string {
   return `${used} ${describeGreedCause(cause)} (limit ${limit})`;
 }
+
+const WAIT_REASONS = {
+  ownReplies: 'its client to receive earlier replies',
+  ownWrites: 'an earlier write of its session',
+  tenantRate: 'the request rate of its tenant',
+  reads: 'its share of reads',
+  requests: 'its share of outstanding requests',
+  requestThrottle: 'requestThrottleLimit',
+  heavyWrites: 'its turn among heavy writes',
+} as const;
+
+/** What the next request of a connection waits for. */
+export type WaitReason = keyof typeof WAIT_REASONS;
+
+/** Completes "waits for". */
+export function describeWait(reason: string): string {
+  return Object.hasOwn(WAIT_REASONS, reason) ? WAIT_REASONS[reason as WaitReason] : reason;
+}

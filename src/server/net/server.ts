@@ -33,6 +33,7 @@ import { Driver } from './driver.ts';
 import { writeDynamicConfiguration } from './dynamic-configuration.ts';
 import { watchCpuTimes } from './cpu-times.ts';
 import { ListenAddresses } from './listen-addresses.ts';
+import { jointObserver } from './joint-observer.ts';
 import { memberConfig } from './member-config.ts';
 import { MemberMeter } from './monitoring/member-meter.ts';
 import { RecoveryMeter } from './monitoring/recovery-meter.ts';
@@ -148,9 +149,7 @@ export class ZooServer {
     this.#member = createMember(
       memberConfig(config, own, logger),
       random,
-      this.#stateMeter,
-      options.auditLog,
-      this.#recorder,
+      jointObserver(this.#stateMeter, this.#recorder, options.auditLog),
     );
     this.#storage = this.#openStorage();
     this.#clients = new ClientListener(

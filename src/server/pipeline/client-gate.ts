@@ -51,7 +51,7 @@ export class ClientGate {
   changeSickness(sickness: Sickness | undefined): void {
     const previous = this.#sickness;
     this.#sickness = sickness;
-    this.#step.witness?.sicknessChanged(sickness);
+    this.#step.observer.sicknessChanged?.(sickness);
     if (sickness === undefined) {
       this.#step.log('info', 'this server is no longer sick', { cause: previous?.cause });
       return;

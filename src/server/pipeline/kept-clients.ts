@@ -1,11 +1,11 @@
 import type { Database } from '../../state/database/types.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
 import type { ClientId, CloseReason } from './client-connection.ts';
-import type { Client } from './clients/client.ts';
+import type { Client } from './connections/client.ts';
 import type { Clients } from './clients/clients.ts';
-import type { Dialect } from './clients/dialect.ts';
-import type { ReplyBuffer } from './clients/reply-buffer.ts';
-import type { QuorumService } from './clients/request-service.ts';
+import type { Dialect } from './connections/dialect.ts';
+import type { ReplyBuffer } from './connections/reply-buffer.ts';
+import type { QuorumService } from './connections/request-service.ts';
 import type { LearnerService } from './services/learner-service.ts';
 import type { Step } from './step.ts';
 

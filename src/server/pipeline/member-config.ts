@@ -1,11 +1,10 @@
+import type { Zxid } from '../../common/zxid.ts';
+import type { ReconfigRequest } from '../../protocol/client/requests.ts';
 import type { SaslCrypto } from '../../security/sasl/mechanism.ts';
-import type { ZabConfig } from '../zab/types.ts';
+import type { Membership, ZabConfig } from '../zab/types.ts';
 import type { DigestAuth } from './auth/authenticate.ts';
 import type { LoginSettings } from './auth/login-settings.ts';
-import type { ConnectionThrottleConfig, LargeRequestConfig, RequestThrottleConfig } from './clients/throttle-config.ts';
-import type { ChangeMembership } from './prepare/prepare-context.ts';
-import type { BatchDelay } from './services/batch-pacer.ts';
-import type { ContainerSettings } from './services/container-reaper.ts';
+import type { ConnectionThrottleConfig, LargeRequestConfig, RequestThrottleConfig } from './throttle-config.ts';
 import type { SessionPasswords } from './sessions/session-password.ts';
 
 /** The configuration of a member. */
@@ -100,3 +99,31 @@ export interface TreeCheckSettings {
   /** For simulation runs: how much of the tree is hashed in one step. */
   readonly sliceBytes?: number;
 }
+
+/** When the leader deletes container and TTL znodes. */
+export interface ContainerSettings {
+  /** Time between checks (`znode.container.checkIntervalMs`). */
+  readonly checkIntervalMs: number;
+  /** `znode.container.maxPerMinute` */
+  readonly deletionsPerMinuteMax: number;
+  /**
+   * A container that never had a child is deleted after this time (`znode.container.maxNeverUsedIntervalMs`). 0 keeps it
+   * forever.
+   */
+  readonly neverUsedTimeoutMs: number;
+}
+
+/** When a leader lets a small batch wait for more requests. */
+export interface BatchDelay {
+  /** With fewer uncommitted proposals, a batch never waits. */
+  readonly outstandingMin: number;
+  /** How long it waits at most. */
+  readonly delayMs: number;
+}
+
+/**
+ * Applies a reconfig request to the current configuration. The result has the given version.
+ *
+ * @throws CodedError ZK_CONFIG_INVALID if the request is invalid.
+ */
+export type ChangeMembership = (current: string, request: ReconfigRequest, version: Zxid) => Membership;

@@ -4,14 +4,14 @@ import type { Database } from '../../state/database/types.ts';
 import { createAccess } from './auth/access.ts';
 import { ClientGate } from './client-gate.ts';
 import { Clients } from './clients/clients.ts';
-import { ReplyBuffer } from './clients/reply-buffer.ts';
-import { SessionLeases } from './clients/session-leases.ts';
+import { ReplyBuffer } from './connections/reply-buffer.ts';
+import { SessionLeases } from './connections/session-leases.ts';
 import { WriteResponder } from './clients/write-responder.ts';
 import { DigestLog } from './digest-log.ts';
 import { KeptClients } from './kept-clients.ts';
 import type { MemberConfig } from './member-config.ts';
 import { MemberRole, type MemberRoleDependencies } from './member-role.ts';
-import type { MemberWitness } from './member-witness.ts';
+import type { MemberObserver } from './member-observer.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { KeeperReads } from './reads/keeper-reads.ts';
 import { ReadResponder } from './reads/read-responder.ts';
@@ -40,14 +40,17 @@ export interface MemberParts {
   readonly treeCheck: TreeCheck;
 }
 
-/** How the parts reach the ZAB peer, the metrics, the audit log and the recorder. */
-type MemberCallbacks = Pick<MemberRoleDependencies, 'learners' | 'deferZabInput' | 'observer' | 'auditor'> &
-  TreeCheckPeer & { readonly witness: MemberWitness | undefined };
+/** How the parts reach the ZAB peer. */
+type MemberCallbacks = Pick<MemberRoleDependencies, 'learners' | 'deferZabInput'> & TreeCheckPeer;
 
 /** Creates the parts of a member and connects them. Some refer to later ones, through functions that run only in a step. */
-export function createMemberParts(config: MemberConfig, random: Random, callbacks: MemberCallbacks): MemberParts {
-  const { observer } = callbacks;
-  const step = new Step(callbacks.witness);
+export function createMemberParts(
+  config: MemberConfig,
+  random: Random,
+  observer: MemberObserver,
+  callbacks: MemberCallbacks,
+): MemberParts {
+  const step = new Step(observer);
   const access = createAccess(config);
   const database = createDatabase({
     watchSink: (event, watchers, acl) => events.fire(event, watchers, acl),
@@ -70,18 +73,7 @@ export function createMemberParts(config: MemberConfig, random: Random, callback
   );
   const writes = new WriteResponder(database, replies);
   const sessionIds = new SessionIds(config.zab.serverId, random);
-  const clients: Clients = new Clients(
-    config,
-    database,
-    step,
-    replies,
-    leases,
-    reads,
-    writes,
-    sessionIds,
-    random,
-    observer ?? {},
-  );
+  const clients: Clients = new Clients(config, database, step, replies, leases, reads, writes, sessionIds, random);
   const events: WatchEvents = new WatchEvents(access, replies, clients, observer);
   const digests = config.digestEnabled === true ? new DigestLog() : undefined;
   const snapshots = new SnapshotSchedule(

@@ -7,11 +7,11 @@ import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
 import type { LogEntry, Txn, TxnHeader } from '../../protocol/transactions.ts';
 import type { LearnerStatus, Membership, ZabInput, ZabOutput, ZabRole } from '../zab/types.ts';
 import type { Access } from './auth/access.ts';
-import type { PendingRequest } from './clients/client.ts';
+import type { PendingRequest } from './connections/client.ts';
 import type { Clients } from './clients/clients.ts';
-import type { Dialect } from './clients/dialect.ts';
+import type { Dialect } from './connections/dialect.ts';
 import { SESSION_MOVED } from './clients/request-order.ts';
-import type { QuorumService } from './clients/request-service.ts';
+import type { QuorumService } from './connections/request-service.ts';
 import type { DigestLog } from './digest-log.ts';
 import { QUORUM_LOST, type KeptClients } from './kept-clients.ts';
 import type { ReconfigContext } from './prepare/prepare-context.ts';
@@ -27,7 +27,7 @@ import type { Step } from './step.ts';
 import { TenantSupport } from './tenant-support.ts';
 import type { TreeCheck } from './tree-check/tree-check.ts';
 import type { MemberConfig } from './member-config.ts';
-import type { MemberObserver, WriteAuditor } from './member-observer.ts';
+import type { MemberObserver } from './member-observer.ts';
 
 /** The parts of a member that its role uses. */
 export interface MemberRoleDependencies {
@@ -41,8 +41,6 @@ export interface MemberRoleDependencies {
   readonly digests: DigestLog | undefined;
   readonly treeCheck: TreeCheck;
   readonly tags: RequestTags;
-  readonly observer: Partial<MemberObserver> | undefined;
-  readonly auditor: WriteAuditor | undefined;
   /** Returns the connected learners if this member leads. */
   readonly learners: () => readonly LearnerStatus[];
   /** Passes an input to the ZAB peer after it has finished the current one. */
@@ -122,8 +120,9 @@ export class MemberRole {
    * @param committed False if another leader may still discard the entry. No client gets a reply then.
    */
   deliver(entry: LogEntry, committed: boolean): void {
-    const { auditor, database, clients, keptClients, digests, observer, snapshots, step } = this.#dependencies;
-    observer?.onApplied?.(entry, committed, database.lastZxid);
+    const { database, clients, keptClients, digests, snapshots, step } = this.#dependencies;
+    const { observer } = step;
+    observer.onApplied?.(entry, committed, database.lastZxid);
     const proposal = this.#leader?.takeProposal(entry.zxid);
     const { header, txn } = proposal ?? decodeLogEntry(entry.bytes);
     if (header.type === OpCode.closeSession && committed) this.#reportEnding(header);
@@ -137,8 +136,8 @@ export class MemberRole {
     if (committed) digests?.record(entry.zxid, database);
     if (!hasClients) return;
     if (isServed) {
-      observer?.onCommitted?.(step.wallMs - header.timeMs);
-      if (observer?.onWrite !== undefined) reportWrites(txn, observer);
+      observer.onCommitted?.(step.wallMs - header.timeMs);
+      if (observer.onWrite !== undefined) reportWrites(txn, observer);
     }
     this.#leader?.handleApplied(header);
     const request = proposal?.request ?? (this.#learner ?? keptClients.former)?.takeRequestOf(header);
@@ -146,7 +145,7 @@ export class MemberRole {
     if (request === undefined) this.#noteOtherWriter(header);
     else this.#complete(request, entry.zxid, txn.type === OpCode.error ? txn.error : ReplyCode.ok, result);
     if (ephemerals.length > 0)
-      keptClients.whenCommitted(() => auditor?.ephemeralsDeleted(header.sessionId, ephemerals));
+      keptClients.whenCommitted(() => observer.ephemeralsDeleted?.(header.sessionId, ephemerals));
     if (header.type === OpCode.closeSession) clients.handleSessionClosed(header.sessionId);
   }
 
@@ -156,7 +155,7 @@ export class MemberRole {
     const timeoutMs = database.sessions.get(sessionId);
     if (timeoutMs === undefined) return;
     const ephemeralCount = database.ephemeralCountOf(sessionId);
-    step.witness?.sessionEnding({
+    step.observer.sessionEnding?.({
       header,
       timeoutMs,
       ephemeralCount,
@@ -181,15 +180,15 @@ export class MemberRole {
     }
     keptClients.whenCommitted(() => {
       this.origins.record(request, zxid);
-      this.#dependencies.auditor?.writeCompleted(request, error, result);
+      this.#dependencies.step.observer.writeCompleted?.(request, error, result);
     });
     clients.completeRequest(request, error, result);
   }
 
   /** The ephemeral znodes that a closeSession transaction will delete, if they are to be reported. */
   #endingEphemerals({ type, sessionId }: TxnHeader): readonly string[] {
-    const { auditor, database } = this.#dependencies;
-    return type === OpCode.closeSession && auditor !== undefined ? [...database.ephemerals(sessionId)] : [];
+    const { step, database } = this.#dependencies;
+    return type === OpCode.closeSession && step.observer.ephemeralsDeleted ? [...database.ephemerals(sessionId)] : [];
   }
 
   handleLearnerPacket({ connection, server, packet }: Extract<ZabOutput, { type: 'fromLearner' }>): void {
@@ -217,8 +216,8 @@ export class MemberRole {
   }
 
   #startServing(role: Exclude<ZabRole, { state: 'looking' }>): void {
-    const { config, database, access, clients, keptClients, step, observer } = this.#dependencies;
-    observer?.onServing?.();
+    const { config, database, access, clients, keptClients, step } = this.#dependencies;
+    step.observer.onServing?.();
     const { text, version } = this.#membership;
     if (text !== '') database.setConfig(text, version, step.wallMs);
     this.#tenants.update();
@@ -277,7 +276,7 @@ export class MemberRole {
   }
 }
 
-function reportWrites(txn: Txn, observer: Partial<MemberObserver>): void {
+function reportWrites(txn: Txn, observer: MemberObserver): void {
   switch (txn.type) {
     case OpCode.create:
     case OpCode.create2:

@@ -1,6 +1,6 @@
 import type { GreedyClient, Patience, Sickness, SyncedLearner } from '../../common/admin-api.ts';
 import type { SessionOrigin } from '../../common/change-stream.ts';
-import type { Greed } from '../../common/greed.ts';
+import type { Greed, WaitReason } from '../../common/greed.ts';
 import type { TenantLimits, TenantUsage } from '../../common/tenants.ts';
 import type { Timeline } from '../../common/timeline.ts';
 import type { SessionId } from '../../common/types.ts';
@@ -79,6 +79,7 @@ export interface ClientInfo {
   readonly expiresMs: number;
   /** Undefined unless the member slows the client because it takes more than its share. */
   readonly greed: Greed | undefined;
+  readonly waitsFor?: WaitReason | undefined;
 }
 
 /** Counters since the start, for metrics. */

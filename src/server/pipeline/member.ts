@@ -9,7 +9,7 @@ import { checkAdminAccess, type AdminAccess } from './auth/admin-access.ts';
 import type { Origin } from './auth/authenticate.ts';
 import type { ClientGate } from './client-gate.ts';
 import type { Clients } from './clients/clients.ts';
-import type { ReplyBuffer } from './clients/reply-buffer.ts';
+import type { ReplyBuffer } from './connections/reply-buffer.ts';
 import { ensembleStatus } from './ensemble-status.ts';
 import { inspectMember, memberStatus } from './member-inspection.ts';
 import { createMemberParts, type MemberParts } from './member-parts.ts';
@@ -22,29 +22,16 @@ import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { Step } from './step.ts';
 import { enforcesTenants } from './tenant-support.ts';
 import type { MemberConfig } from './member-config.ts';
-import type { MemberObserver, WriteAuditor } from './member-observer.ts';
+import type { MemberObserver } from './member-observer.ts';
 import type { ClientInfo, Inspection, EnsembleStatus, MemberStatus, ZxidDigest } from './member-status.ts';
-import type { MemberWitness } from './member-witness.ts';
 import type { Member, MemberInput, MemberOutput, MemberPersistOperation, Now, StateReceiver } from './types.ts';
 
 /** How often a member without requests continues the compaction of its memory. */
 const COMPACTION_INTERVAL_MS = 2;
 
-/**
- * Creates a member of an ensemble as a pure state machine. See {@link Member}.
- *
- * @param observer Callbacks for metrics and for checkers in tests.
- * @param auditor Callbacks for the audit log, if there is one.
- * @param witness Callbacks for the recorder.
- */
-export function createMember(
-  config: MemberConfig,
-  random: Random,
-  observer?: Partial<MemberObserver>,
-  auditor?: WriteAuditor,
-  witness?: MemberWitness,
-): Member {
-  return new ZabMember(config, random, observer, auditor, witness);
+/** Creates a member of an ensemble as a pure state machine. See {@link Member}. */
+export function createMember(config: MemberConfig, random: Random, observer: MemberObserver = {}): Member {
+  return new ZabMember(config, random, observer);
 }
 
 class ZabMember implements Member {
@@ -66,17 +53,8 @@ class ZabMember implements Member {
   readonly #incomingSnapshot: IncomingSnapshot;
   #hasStopped = false;
 
-  constructor(
-    config: MemberConfig,
-    random: Random,
-    observer: Partial<MemberObserver> | undefined,
-    auditor: WriteAuditor | undefined,
-    witness: MemberWitness | undefined,
-  ) {
-    const parts = createMemberParts(config, random, {
-      observer,
-      auditor,
-      witness,
+  constructor(config: MemberConfig, random: Random, observer: MemberObserver) {
+    const parts = createMemberParts(config, random, observer, {
       learners: () => this.learners(),
       isQuorum: (ids) => this.#zab?.isQuorum(ids) === true,
       deferZabInput: (input) => this.#deferredZabInputs.push(input),
@@ -270,7 +248,7 @@ class ZabMember implements Member {
         this.#role.leader?.handleLeadershipConfirmed(output.token);
         break;
       case 'role':
-        if (output.electionReason !== undefined) this.#step.witness?.electionStarted(output.electionReason);
+        if (output.electionReason !== undefined) this.#step.observer.electionStarted?.(output.electionReason);
         this.#readOnlyMode.changeRole(output.role);
         this.#role.change(output.role);
         break;
@@ -356,14 +334,14 @@ class ZabMember implements Member {
     this.#readOnlyMode.startIfDue();
     if (this.#clients.nextDeadlineMs() <= nowMs) this.#clients.closeIdle();
     do {
-      if (!keptClients.areWaiting) this.#clients.admitWaiting();
+      this.#clients.admitWaiting();
       this.#clients.renewLeases();
       for (const input of this.#deferredZabInputs.splice(0)) this.#stepZab(input);
       this.#role.leader?.finishStep((input) => this.#stepZab(input));
     } while (
       this.#deferredZabInputs.length > 0 ||
       this.#role.leader?.hasUnfinishedWork === true ||
-      (this.#clients.canAdmitWaiting && !keptClients.areWaiting)
+      this.#clients.canAdmitWaiting
     );
     // Without a quorum, the tree can have transactions that were never committed.
     if (this.#clients.serving && !this.#readOnlyMode.isActive && this.#snapshots.startIfDue()) {

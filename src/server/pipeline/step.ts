@@ -1,8 +1,8 @@
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import type { Ticket } from '../zab/types.ts';
 import type { MemberCounts } from './member-status.ts';
-import type { MemberWitness } from './member-witness.ts';
-import { NamespaceMap, QUOTA_NAMESPACES_MAX } from './services/namespaces.ts';
+import type { MemberObserver } from './member-observer.ts';
+import { NamespaceMap, QUOTA_NAMESPACES_MAX } from './namespaces.ts';
 import type { MemberOutput, MemberPersistOperation, Now } from './types.ts';
 
 type Append = Extract<MemberPersistOperation, { type: 'append' }>;
@@ -40,11 +40,11 @@ export class Step {
     sicknesses: { slowDisk: 0, slowReplies: 0 },
     quotaRejections: new NamespaceMap(QUOTA_NAMESPACES_MAX),
   };
-  readonly witness: MemberWitness | undefined;
+  readonly observer: MemberObserver;
   #lastAppend: AppendOutput | undefined;
 
-  constructor(witness?: MemberWitness) {
-    this.witness = witness;
+  constructor(observer: MemberObserver = {}) {
+    this.observer = observer;
   }
 
   begin(now: Now): void {

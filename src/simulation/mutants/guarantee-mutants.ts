@@ -2,7 +2,7 @@ import { replace } from './mutant.ts';
 import type { Mutant } from './mutant.ts';
 
 const CLIENTS = 'server/pipeline/clients/clients.ts';
-const LEASES = 'server/pipeline/clients/session-leases.ts';
+const LEASES = 'server/pipeline/connections/session-leases.ts';
 const LEADER = 'server/pipeline/services/leader-service.ts';
 
 /** Defects that break the order of a session, give a lock two owners, or keep a lock from being released. */
@@ -37,7 +37,7 @@ export const GUARANTEE_MUTANTS: readonly Mutant[] = [
   {
     name: 'guarantees: a lease begins when it is granted',
     killedBy: {
-      file: 'server/pipeline/clients/session-leases.test.ts',
+      file: 'server/pipeline/connections/session-leases.test.ts',
       name: 'a lease that arrives late has already ended',
     },
     replacements: [replace(LEASES, 'lease.confirmedMs = requestedMs', 'lease.confirmedMs = this.#step.nowMs')],
@@ -45,7 +45,7 @@ export const GUARANTEE_MUTANTS: readonly Mutant[] = [
   {
     name: 'guarantees: a session that is ending gets a lease',
     killedBy: {
-      file: 'server/pipeline/clients/session-leases.test.ts',
+      file: 'server/pipeline/connections/session-leases.test.ts',
       name: 'a session whose end is proposed gets no lease',
     },
     replacements: [replace(LEASES, 'ended.has(sessionId)', 'false')],
@@ -54,7 +54,7 @@ export const GUARANTEE_MUTANTS: readonly Mutant[] = [
     name: 'guarantees: a revoked client keeps its session as a guest',
     killedBy: 'tenants',
     replacements: [
-      replace('server/pipeline/clients/tenant-connections.ts', 'client.unprovenEphemeral !== undefined || ', ''),
+      replace('server/pipeline/logins/tenant-connections.ts', 'client.unprovenEphemeral !== undefined || ', ''),
     ],
   },
   {

@@ -17,7 +17,7 @@ export const OBSERVER_MASTER_MUTANTS: readonly Mutant[] = [
   {
     name: 'an observer master does not pass on the heartbeats of its observers',
     killedBy: {
-      file: 'server/pipeline/clients/session-leases.test.ts',
+      file: 'server/pipeline/connections/session-leases.test.ts',
       name: 'without leases, the replies to PING keep sessions alive, also through an observer master',
     },
     replacements: [

@@ -58,7 +58,7 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
   {
     name: 'the leader ignores which sessions its followers report as alive',
     killedBy: {
-      file: 'server/pipeline/clients/session-leases.test.ts',
+      file: 'server/pipeline/connections/session-leases.test.ts',
       name: 'without leases, the replies to PING keep sessions alive, also through an observer master',
     },
     replacements: [

@@ -1,14 +1,14 @@
 import { replace } from './mutant.ts';
 import type { Mutant, TestName } from './mutant.ts';
 
-const FAIR_SHARES = 'server/pipeline/clients/fair-shares.ts';
-const BACKPRESSURE = 'server/pipeline/clients/client-backpressure.ts';
+const FAIR_SHARES = 'server/pipeline/scheduler/shares.ts';
+const SCHEDULER = 'server/pipeline/scheduler/scheduler.ts';
 
 const WAITING_MEMORY =
   'if the waiting requests of all clients take too much memory, the clients with the most are closed';
 
 function fairSharesTest(name: string): TestName {
-  return { file: 'server/pipeline/clients/fair-shares.test.ts', name };
+  return { file: 'server/pipeline/scheduler/fair-shares.test.ts', name };
 }
 
 /** Defects of the limits for requests and new sessions, and of fair shares. */
@@ -17,7 +17,11 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     name: 'a request overtakes an earlier one of the same client that has to wait',
     killedBy: 'throttling',
     replacements: [
-      replace(BACKPRESSURE, 'if (!client.isPaused) {', 'if (!client.isPaused || this.#throttle.waiting.has(client)) {'),
+      replace(
+        SCHEDULER,
+        'this.#backlogs.size === 0 ? undefined',
+        "this.backlogOf(client)?.reason === 'requestThrottle' && isOnlyForReply(frame) ? undefined",
+      ),
     ],
   },
   {
@@ -27,7 +31,7 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
       replace(
         'server/pipeline/clients/request-router.ts',
         'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);',
-        'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);\n    this.process(client, frame);',
+        'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);\n    this.process(client, frame, 0);',
       ),
     ],
   },
@@ -37,33 +41,33 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
       file: 'server/pipeline/lock-release.test.ts',
       name: 'on a leader, a client with too many waiting requests to be heard has to reconnect',
     },
-    replacements: [replace(BACKPRESSURE, '(waitsForServer || !client.isBehind)', 'false')],
+    replacements: [replace(SCHEDULER, '(waitsForServer || !client.isBehind)', 'false')],
   },
   {
     name: 'fair shares: a short request overtakes a write of the same client that waits for its turn',
     killedBy: 'throttling',
     replacements: [
       replace(
-        BACKPRESSURE,
-        'if (!client.isPaused) {',
-        'if (!client.isPaused || (this.#shares.waiting.has(client) && frame.length < 40)) {',
+        SCHEDULER,
+        'this.#backlogs.size === 0 ? undefined',
+        "this.backlogOf(client)?.reason === 'heavyWrites' && frame.length < 40 ? undefined",
       ),
     ],
   },
   {
     name: 'fair shares: the weight of a completed write is never released',
     killedBy: fairSharesTest('clients with large writes take turns'),
-    replacements: [replace('server/pipeline/clients/clients.ts', 'this.#order.heavyWrites.remove(request);', '')],
+    replacements: [replace('server/pipeline/clients/clients.ts', 'this.#shares.releaseWrite(request);', '')],
   },
   {
     name: 'fair shares: at the limit, all clients with outstanding requests wait',
     killedBy: fairSharesTest('at the limit of outstanding requests, a second client still gets an equal share'),
-    replacements: [replace(FAIR_SHARES, ' && own * busyClients >= limit', '')],
+    replacements: [replace(FAIR_SHARES, ' && account.outstanding * this.#busyAccounts >= max', '')],
   },
   {
     name: 'fair shares: a heavy write overtakes those that wait for their turn',
     killedBy: fairSharesTest('a large write does not overtake one that waits, even if there is room when it arrives'),
-    replacements: [replace(FAIR_SHARES, 'this.#waiting.size === 0 && ', '')],
+    replacements: [replace(SCHEDULER, 'line.isOccupied(account)', 'false')],
   },
   {
     name: 'fair shares: the writers of other members do not count as other clients',
@@ -75,34 +79,39 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
   {
     name: 'fair shares: watch events do not weigh on the client that causes them',
     killedBy: fairSharesTest('small writes that cause many watch events count as heavy'),
-    replacements: [replace('server/pipeline/clients/heavy-writes.ts', ' + events * EVENT_BYTES', '')],
+    replacements: [replace(FAIR_SHARES, ' + events * EVENT_BYTES', '')],
   },
   {
     name: 'fair shares: a client gets any number of short reads in a step',
     killedBy: fairSharesTest(
       'a client gets a thousand short reads in a step, and is named if it keeps asking for more',
     ),
-    replacements: [replace('server/pipeline/clients/request-order.ts', 'client.readsInStep++;', '')],
+    replacements: [replace(FAIR_SHARES, 'account.reads++;', '')],
   },
   {
     name: 'fair shares: the waiting requests of all clients have no bound',
     killedBy: fairSharesTest(WAITING_MEMORY),
-    replacements: [replace(BACKPRESSURE, 'if (this.#deferredBytes <= bytesMax) return;', 'return;')],
+    replacements: [replace(SCHEDULER, 'this.#bytes > this.#bytesMax', 'false')],
   },
   {
     name: 'fair shares: the waiting requests of a closed client count for ever',
     killedBy: fairSharesTest(WAITING_MEMORY),
-    replacements: [replace(BACKPRESSURE, 'this.#countDeferred(client, -client.deferredBytes);', '')],
+    replacements: [replace(SCHEDULER, 'this.#count(backlog, -backlog.bytes);', '')],
   },
   {
     name: 'fair shares: the clients with the fewest waiting requests are closed',
     killedBy: fairSharesTest(WAITING_MEMORY),
-    replacements: [replace(BACKPRESSURE, 'b.deferredBytes - a.deferredBytes', 'a.deferredBytes - b.deferredBytes')],
+    replacements: [replace(SCHEDULER, 'b.bytes - a.bytes', 'a.bytes - b.bytes')],
   },
   {
     name: 'fair shares: long reads behind a write have no bound in bytes',
     killedBy: fairSharesTest('long reads behind a write wait as frames, whose bytes are bounded'),
-    replacements: [replace(FAIR_SHARES, '!this.#mustDeferRead(client, frame)', 'true')],
+    replacements: [replace(FAIR_SHARES, 'isLongRead || ', '')],
+  },
+  {
+    name: 'fair shares: each connection has a share of its own',
+    killedBy: fairSharesTest('ten connections of one address get the turns of one for large writes'),
+    replacements: [replace(FAIR_SHARES, 'this.#accounts.get(name) ?? ', '')],
   },
   {
     name: 'any number of clients connects at once',

@@ -45,12 +45,12 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
         'this.#replies.late.push([client, start, end]);',
       ),
       replace(
-        'server/pipeline/clients/reply-buffer.ts',
+        'server/pipeline/connections/reply-buffer.ts',
         'readonly #pendingClients = new Fifo<Client>();',
         'readonly #pendingClients = new Fifo<Client>(); readonly late = [];',
       ),
       replace(
-        'server/pipeline/clients/reply-buffer.ts',
+        'server/pipeline/connections/reply-buffer.ts',
         'flush(outputs: MemberOutput[]): void {',
         'flush(outputs: MemberOutput[]): void { for (const each of this.late.splice(0)) this.sendFrame(...each);',
       ),

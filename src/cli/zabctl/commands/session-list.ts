@@ -1,7 +1,7 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { AdminClient } from '../../../client/admin-client.ts';
 import { SESSIONS, type ConnectedSession, type SessionsResponse } from '../../../common/admin-api.ts';
-import { describeGreed } from '../../../common/greed.ts';
+import { describeGreed, describeWait } from '../../../common/greed.ts';
 import { describeClient, describeOperations } from '../../../common/recorded-events.ts';
 import { printableLine } from '../../../common/text.ts';
 import { formatTime } from '../../../history/timeline/target.ts';
@@ -44,8 +44,12 @@ export async function readSessions(members: Members, options: GlobalOptions, id?
 
 export function sessionTable(sessions: readonly ListedSession[]): string {
   const rows = sessions.map((session) => {
-    const { id, serverId, requestsPerSecond, watches = 0, greed, operations = [] } = session;
-    const notes = [greed && `slowed: ${describeGreed(greed)}`, describeOperations(operations)].filter(Boolean);
+    const { id, serverId, requestsPerSecond, watches = 0, greed, waitsFor, operations = [] } = session;
+    const notes = [
+      greed && `slowed: ${describeGreed(greed)}`,
+      waitsFor && `waits for ${describeWait(waitsFor)}`,
+      describeOperations(operations),
+    ].filter(Boolean);
     return [id, serverId, clientOf(session), requestsPerSecond, watches, notes.join('; ')].map((cell) =>
       printableLine(String(cell)),
     );
@@ -54,7 +58,7 @@ export function sessionTable(sessions: readonly ListedSession[]): string {
 }
 
 export function sessionDetails(session: ListedSession): string {
-  const { greed, operations = [], watchedPaths = [] } = session;
+  const { greed, waitsFor, operations = [], watchedPaths = [] } = session;
   const lines = [
     `session = ${session.id}`,
     `member = ${session.serverId}`,
@@ -63,6 +67,7 @@ export function sessionDetails(session: ListedSession): string {
     `timeoutMs = ${session.timeoutMs}`,
     `requestsPerSecond = ${session.requestsPerSecond}`,
     ...(greed === undefined ? [] : [`slowed = ${describeGreed(greed)}`]),
+    ...(waitsFor === undefined ? [] : [`waitsFor = ${describeWait(waitsFor)}`]),
     ...operations.map((operation) => `operation = ${describeOperations([operation])}`),
     `watches = ${session.watches ?? 0}`,
     ...watchedPaths.map((path) => `watch = ${path}`),

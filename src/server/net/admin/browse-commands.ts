@@ -33,19 +33,25 @@ export function sessionsFields(view: ServerView, query: URLSearchParams): Comman
   const sessions = openConnections(view)
     .filter(([{ sessionId }]) => sessionId !== 0n && (id === null || id === formatSessionId(sessionId)))
     .filter(([{ client }]) => path === null || isWatching(path, client))
-    .map(([{ client, sessionId, address, identities, received, timeoutMs, greed }, connection]): ConnectedSession => ({
-      id: formatSessionId(sessionId),
-      address,
-      port: connection.port,
-      users: usersOf(identities),
-      received,
-      connectedAtMs: connection.establishedAtMs,
-      timeoutMs,
-      greed,
-      operations: operations.get(client),
-      watches: watchedPathCountOf(client),
-      watchedPaths: id === null ? undefined : firstPage(watchedPaths(client), (each) => each.length),
-    }));
+    .map(
+      ([
+        { client, sessionId, address, identities, received, timeoutMs, greed, waitsFor },
+        connection,
+      ]): ConnectedSession => ({
+        id: formatSessionId(sessionId),
+        address,
+        port: connection.port,
+        users: usersOf(identities),
+        received,
+        connectedAtMs: connection.establishedAtMs,
+        timeoutMs,
+        greed,
+        waitsFor,
+        operations: operations.get(client),
+        watches: watchedPathCountOf(client),
+        watchedPaths: id === null ? undefined : firstPage(watchedPaths(client), (each) => each.length),
+      }),
+    );
   return { sessions };
 }
 

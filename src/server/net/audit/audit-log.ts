@@ -1,7 +1,7 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { ApplyResult } from '../../../state/database/types.ts';
-import type { ClientWrite, WriteAuditor } from '../../pipeline/member-observer.ts';
+import type { ClientWrite, MemberObserver } from '../../pipeline/member-observer.ts';
 import type { Identity } from '../../../protocol/records.ts';
 import { userName } from '../user-name.ts';
 import { auditedOperations } from './audited-operations.ts';
@@ -16,7 +16,7 @@ const EPHEMERAL_DELETION = 'ephemeralZNodeDeletionOnSessionCloseOrExpire';
  * The audit log. As in ZooKeeper, each server logs the changes of its own clients, and the deletion of all ephemeral znodes. The user of what a
  * server does by itself is the one that runs its process.
  */
-export class AuditLog implements WriteAuditor {
+export class AuditLog implements MemberObserver {
   readonly #write: WriteAuditLine;
   readonly #serverUser = userName();
 

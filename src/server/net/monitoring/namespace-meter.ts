@@ -1,5 +1,5 @@
 import { STAT_BYTES } from '../../../protocol/record-codecs.ts';
-import { NamespaceMap, namespaceOf } from '../../pipeline/services/namespaces.ts';
+import { NamespaceMap, namespaceOf } from '../../pipeline/namespaces.ts';
 import { Summary } from './summary.ts';
 
 /** Further namespaces are not measured: clients can create any number, and each needs memory and a line for each quantile. */

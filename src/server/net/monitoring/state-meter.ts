@@ -7,7 +7,7 @@ import { Summary } from './summary.ts';
  * Measures how committed transactions spread, to this server and as watch events to its clients, and how throttles delay
  * clients.
  */
-export class StateMeter implements Omit<MemberObserver, 'onApplied' | 'onServing'> {
+export class StateMeter implements MemberObserver {
   readonly propagationMs = new Summary();
   readonly replyBytes = new Summary();
   readonly namespaces = new NamespaceMeter();

@@ -15,7 +15,7 @@ import { shorten } from '../../../common/text.ts';
 import type { ServerId } from '../../../common/types.ts';
 import { VERSION } from '../../../common/version.ts';
 import type { ClientId, CloseCode } from '../../pipeline/client-connection.ts';
-import type { EndingSession, MemberWitness, WitnessedClient } from '../../pipeline/member-witness.ts';
+import type { EndingSession, MemberObserver, WitnessedClient } from '../../pipeline/member-observer.ts';
 import type { Member } from '../../pipeline/types.ts';
 import type { LearnerConnection, ZabRole } from '../../zab/types.ts';
 import { Journal } from './journal.ts';
@@ -73,7 +73,7 @@ interface WatchedMember extends Pick<Member, 'status' | 'inspect' | 'learners' |
 }
 
 /** Remembers the key figures and the notable events of a member's last hours. Times are by the monotonic clock, except in records. */
-export class Recorder implements MemberWitness {
+export class Recorder implements MemberObserver {
   readonly #options: RecorderOptions;
   readonly #journal: Journal<TrackName>;
   readonly #sessionEnds = new SessionEnds();

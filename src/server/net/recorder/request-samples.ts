@@ -4,7 +4,7 @@ import { decodeUtf8 } from '../../../common/utf8.ts';
 import { int32At } from '../../../protocol/jute-reader.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { ClientId } from '../../pipeline/client-connection.ts';
-import { readRequestType, REQUEST_HEADER_BYTES } from '../../pipeline/clients/client.ts';
+import { readRequestType, REQUEST_HEADER_BYTES } from '../../pipeline/connections/client.ts';
 
 /** For all clients together, so the busy ones have most of them. */
 const SAMPLES_MAX = 1024;

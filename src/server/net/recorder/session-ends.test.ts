@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { SessionEndCause } from '../../../common/recorder.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { CloseCode } from '../../pipeline/client-connection.ts';
-import type { EndingSession } from '../../pipeline/member-witness.ts';
+import type { EndingSession } from '../../pipeline/member-observer.ts';
 import { SessionEnds, type Circumstances } from './session-ends.ts';
 
 const CLIENT = { id: 1, address: '10.0.0.7', sessionId: 7n, identities: [] };

@@ -4,7 +4,7 @@ import { shorten } from '../../../common/text.ts';
 import type { ServerId, SessionId } from '../../../common/types.ts';
 import { epochOf, formatZxid } from '../../../common/zxid.ts';
 import type { CloseCode } from '../../pipeline/client-connection.ts';
-import type { EndingSession, WitnessedClient } from '../../pipeline/member-witness.ts';
+import type { EndingSession, WitnessedClient } from '../../pipeline/member-observer.ts';
 import { usersOf } from '../../pipeline/sessions/session-origins.ts';
 import { LOCAL_OWNER, NO_OWNER } from '../../pipeline/sessions/session-tracker.ts';
 import type { LearnerConnection } from '../../zab/types.ts';

@@ -1,10 +1,11 @@
 import type { CloseReason } from '../client-connection.ts';
+import type { Scheduler } from '../scheduler/scheduler.ts';
 import { ExpiryQueue } from '../sessions/expiry-queue.ts';
 import type { Step } from '../step.ts';
-import type { Client, CloseClient } from './client.ts';
-import type { RequestService } from './request-service.ts';
-import type { SessionLeases } from './session-leases.ts';
-import type { TenantConnections } from './tenant-connections.ts';
+import type { Client, CloseClient } from '../connections/client.ts';
+import type { RequestService } from '../connections/request-service.ts';
+import type { SessionLeases } from '../connections/session-leases.ts';
+import type { TenantConnections } from '../logins/tenant-connections.ts';
 
 /** A connection without a session is closed after this time without a frame (ZooKeeper's sessionlessCnxnTimeout). */
 const SESSIONLESS_TIMEOUT_MS = 10_000;
@@ -59,11 +60,14 @@ export class ClientTimeouts {
     return this.#expiry.nextDeadlineMs();
   }
 
-  closeSilent(): void {
+  closeSilent(scheduler: Scheduler): void {
     const { nowMs } = this.#step;
     for (const client of this.#expiry.poll(nowMs, Infinity)) {
       const timeoutMs = client.timeoutMs || SESSIONLESS_TIMEOUT_MS;
-      this.#close(client, this.#tenants.lacksLogin(client) ? noLogin(timeoutMs) : timeoutReason(client, timeoutMs));
+      this.#close(
+        client,
+        this.#tenants.lacksLogin(client) ? noLogin(timeoutMs) : timeoutReason(scheduler, client, timeoutMs),
+      );
     }
   }
 }
@@ -74,8 +78,9 @@ function noLogin(timeoutMs: number): CloseReason {
 }
 
 /** Only a client that this server reads from is known to be silent. */
-function timeoutReason({ flow, deferredFrames }: Client, timeoutMs: number): CloseReason {
-  if (flow !== 'paused') return { code: 'clientSilent', text: `the client sent nothing for ${timeoutMs} ms` };
-  const text = `the client has read too little of its responses for ${timeoutMs} ms, and ${deferredFrames.length} requests wait`;
+function timeoutReason(scheduler: Scheduler, client: Client, timeoutMs: number): CloseReason {
+  const backlog = scheduler.backlogOf(client);
+  if (backlog?.flow !== 'paused') return { code: 'clientSilent', text: `the client sent nothing for ${timeoutMs} ms` };
+  const text = `the client has read too little of its responses for ${timeoutMs} ms, and ${backlog.frames.length} requests wait`;
   return { code: 'responsesNotRead', text };
 }

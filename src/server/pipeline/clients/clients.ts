@@ -4,29 +4,25 @@ import type { Random, SessionId } from '../../../common/types.ts';
 import type { ApplyResult, Database } from '../../../state/database/types.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
+import { Scheduler } from '../scheduler/scheduler.ts';
+import { Shares } from '../scheduler/shares.ts';
 import type { SessionIds } from '../sessions/session-ids.ts';
 import type { Step } from '../step.ts';
 import type { ClientId, CloseCode, CloseReason } from '../client-connection.ts';
 import type { MemberConfig } from '../member-config.ts';
-import type { MemberObserver } from '../member-observer.ts';
 import type { ClientInfo } from '../member-status.ts';
-import { ClientBackpressure, hasUnsubmittedRequests, REPLY_BYTES_PER_STEP } from './client-backpressure.ts';
 import { ClientTimeouts } from './client-timeouts.ts';
-import { Client, describeClient, PendingRequest, type CloseClient } from './client.ts';
-import { FairShares, HEAVY_BYTES_MAX } from './fair-shares.ts';
-import { GreedyClients } from './greedy-clients.ts';
-import { countEvents, HeavyWrites } from './heavy-writes.ts';
-import { LimitLog } from './limit-log.ts';
-import { Logins } from './logins.ts';
-import type { ReplyBuffer } from './reply-buffer.ts';
+import { Client, describeClient, PendingRequest, type CloseClient } from '../connections/client.ts';
+import { LimitLog } from '../limit-log.ts';
+import { Logins } from '../logins/logins.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import { RequestOrder } from './request-order.ts';
 import { RequestRouter } from './request-router.ts';
-import type { LeaseService, ReadService, RequestService } from './request-service.ts';
-import { RequestThrottle } from './request-throttle.ts';
+import type { LeaseService, ReadService, RequestService } from '../connections/request-service.ts';
 import { SessionAdmission } from './session-admission.ts';
-import type { SessionLeases } from './session-leases.ts';
+import type { SessionLeases } from '../connections/session-leases.ts';
 import { SessionOpener } from './session-opener.ts';
-import { TenantConnections } from './tenant-connections.ts';
+import { TenantConnections } from '../logins/tenant-connections.ts';
 import type { WriteResponder } from './write-responder.ts';
 
 const SHUTTING_DOWN: CloseReason = { code: 'stopping', text: 'this server is stopping' };
@@ -40,7 +36,7 @@ const REJECTIONS: ReadonlySet<CloseCode> = new Set([
 
 /**
  * The client connections of this member. Accepts and closes them, and connects the other parts of this folder.
- * A frame goes through {@link ClientBackpressure} to the {@link RequestRouter}.
+ * A frame goes through the {@link Scheduler} to the {@link RequestRouter}.
  */
 export class Clients {
   readonly tenants: TenantConnections;
@@ -53,10 +49,8 @@ export class Clients {
   readonly #leases: SessionLeases;
   readonly #order: RequestOrder;
   readonly #logins: Logins;
-  readonly #throttle: RequestThrottle;
-  readonly #shares: FairShares;
-  readonly #greedy: GreedyClients;
-  readonly #backpressure: ClientBackpressure;
+  readonly #shares: Shares;
+  readonly #scheduler: Scheduler;
   readonly #opener: SessionOpener;
   readonly #router: RequestRouter;
   readonly #timeouts: ClientTimeouts;
@@ -74,7 +68,6 @@ export class Clients {
     writeResponder: WriteResponder,
     sessionIds: SessionIds,
     random: Random,
-    observer: Partial<MemberObserver>,
   ) {
     this.#config = config;
     this.#database = database;
@@ -83,46 +76,35 @@ export class Clients {
     this.#leases = leases;
     const close = this.#close;
     const limitLog = new LimitLog(step);
-    const heavyWrites = new HeavyWrites(config.heavyBytesMax ?? HEAVY_BYTES_MAX);
-    this.#order = new RequestOrder(readService, writeResponder, close, heavyWrites, config.largeRequests);
-    this.tenants = new TenantConnections(database, this.#clients, this.#order, limitLog, close, (client, reason) =>
+    this.#shares = new Shares(config, step);
+    this.#order = new RequestOrder(readService, writeResponder, close, this.#shares, config.largeRequests);
+    this.tenants = new TenantConnections(database, this.#clients, limitLog, close, (client, reason) =>
       this.#endSession(client, reason),
     );
     this.#logins = new Logins(config, replies, step.counts, this.tenants, close);
-    this.#throttle = new RequestThrottle(config.requestThrottle, this.#order, step, limitLog);
-    this.#greedy = new GreedyClients(step, limitLog);
-    this.#shares = new FairShares(config.outstandingRequestsMax, this.#order, this.#greedy, step);
-    const admission = new SessionAdmission(config.connectionThrottle, random, step, limitLog, observer);
+    const admission = new SessionAdmission(config.connectionThrottle, random, step, limitLog);
     this.#opener = new SessionOpener(config, database, step, replies, sessionIds, admission, {
       close,
       accepted: (client) => this.#timeouts.handleAccepted(client),
-      replay: (client, frame) => this.#backpressure.handleFrame(client, frame),
+      replay: (client, frame) => this.#scheduler.handleFrame(client, frame),
     });
     this.#router = new RequestRouter({
       opener: this.#opener,
       logins: this.#logins,
       order: this.#order,
-      throttle: this.#throttle,
-      shares: this.#shares,
+      waitMaxMs: config.requestThrottle?.waitMaxMs ?? Infinity,
       tenants: this.tenants,
       replies,
       limitLog,
       step,
-      observer,
       close,
     });
-    this.#backpressure = new ClientBackpressure(
-      config.replyBytesPerStep ?? REPLY_BYTES_PER_STEP,
-      {
-        throttle: this.#throttle,
-        shares: this.#shares,
-        greedy: this.#greedy,
-        waitingBytesMax: config.waitingBytesMax ?? Infinity,
-      },
-      step,
-      this.#router,
-      (client) => this.#remove(client),
-    );
+    this.#scheduler = new Scheduler(config, this.#shares, step, limitLog, {
+      process: (client, frame, waitedMs) => this.#router.process(client, frame, waitedMs),
+      keepAlive: (client) => this.#timeouts.keepAlive(client, this.#router.service),
+      finished: (client) => this.#remove(client),
+      close,
+    });
     this.#timeouts = new ClientTimeouts(config.zab.tickTimeMs, leases, this.tenants, step, close);
   }
 
@@ -134,7 +116,7 @@ export class Clients {
   startServing(service: RequestService, epoch: number, leases: LeaseService | undefined): void {
     this.#leases.start(leases, this.all());
     this.#router.service = service;
-    this.#order.heavyWrites.restart(this.all());
+    this.#shares.restart();
     this.#opener.start(epoch);
   }
 
@@ -142,7 +124,7 @@ export class Clients {
   startReadOnly(service: RequestService): void {
     this.#leases.start(undefined, []);
     this.#router.service = service;
-    this.#order.heavyWrites.restart(this.all());
+    this.#shares.restart();
     this.#opener.start(undefined);
   }
 
@@ -165,7 +147,7 @@ export class Clients {
 
   /** Requests that wait for their reply. */
   get outstandingRequests(): number {
-    return this.#order.outstanding;
+    return this.#shares.outstanding;
   }
 
   /** Replies and events since the start. */
@@ -191,16 +173,19 @@ export class Clients {
   }
 
   list(): ClientInfo[] {
-    return [...this.#clients.values()].map((client) => describeClient(client, this.#greedy.greedOf(client)));
+    return [...this.#clients.values()].map((client) =>
+      describeClient(client, this.#scheduler.greedy.greedOf(client), this.#scheduler.backlogOf(client)?.reason),
+    );
   }
 
   listGreedy(): GreedyClient[] {
-    return this.#greedy.list();
+    return this.#scheduler.greedy.list();
   }
 
   handleConnect(id: ClientId, address: string, security: ConnectionSecurity | undefined): void {
     const client = new Client(id, address);
     this.#logins.handleConnect(client, security);
+    this.#shares.assign(client);
     this.#clients.set(id, client);
     this.#timeouts.handleConnect(client);
     if (this.#isShuttingDown) this.close(client, SHUTTING_DOWN);
@@ -209,9 +194,7 @@ export class Clients {
   /** The connection was closed by the client. The writes that have arrived are still carried out. */
   handleDisconnect(id: ClientId): void {
     const client = this.#clients.get(id);
-    if (client === undefined) return;
-    if (hasUnsubmittedRequests(client)) this.#backpressure.continueDisconnected(client);
-    else this.#remove(client);
+    if (client !== undefined) this.#scheduler.handleDisconnect(client);
   }
 
   handleFrame(id: ClientId, frame: Uint8Array): void {
@@ -225,7 +208,7 @@ export class Clients {
       const text = `a frame of ${frame.length} bytes exceeds jute.maxbuffer (${this.#config.maxFrameBytes} bytes)`;
       this.close(client, { code: 'requestTooLarge', text });
     } else {
-      this.#backpressure.handleFrame(client, frame);
+      this.#scheduler.handleFrame(client, frame);
       this.#timeouts.keepAlive(client, this.#router.service);
     }
   }
@@ -233,7 +216,7 @@ export class Clients {
   /** A client has not received much of what was sent to it. */
   handleBehind(id: ClientId): void {
     const client = this.#clients.get(id);
-    if (client !== undefined) this.#backpressure.handleBehind(client);
+    if (client !== undefined) this.#scheduler.handleReading(client, true);
   }
 
   /** A paused client has received a further part of what was sent to it, or a client whose frames wait has sent another one. */
@@ -248,7 +231,7 @@ export class Clients {
     if (client === undefined || this.#isShuttingDown) return;
     // A full socket drains only if the client reads.
     if (client.isBehind) this.#timeouts.keepAlive(client, this.#router.service);
-    this.#backpressure.handleDrain(client);
+    this.#scheduler.handleReading(client, false);
   }
 
   /** Replies to the ConnectRequest of a client, once it is known whether its session is valid. */
@@ -257,7 +240,7 @@ export class Clients {
     this.#timeouts.handleSessionOpen(client);
     for (const frame of client.earlyFrames.splice(0)) {
       if (this.#clients.has(client.id) && this.#router.service !== undefined)
-        this.#backpressure.handleFrame(client, frame);
+        this.#scheduler.handleFrame(client, frame);
     }
     this.#noteReply(client);
   }
@@ -265,7 +248,7 @@ export class Clients {
   /** Completes a write or sync, and replies to it and to the reads after it. */
   completeRequest(request: PendingRequest, error: number, result: ApplyResult | undefined): void {
     const { client } = request;
-    this.#order.heavyWrites.remove(request);
+    this.#shares.releaseWrite(request);
     if (client.phase === 'closed') return;
     if (request.type === OpCode.createSession) this.completeHandshake(client, error === ReplyCode.ok);
     else this.#order.complete(request, error, result, this.#router.service);
@@ -279,8 +262,7 @@ export class Clients {
    * @param events The watch events that it has caused on this member.
    */
   noteCommitted(request: PendingRequest | undefined, events: number): void {
-    if (request === undefined) this.#shares.noteForeignWrite();
-    else countEvents(request.client, events);
+    this.#shares.noteCommitted(request?.client, events);
   }
 
   /** Closes the connection of a closed session, unless the client itself closed the session: it gets a reply first. */
@@ -319,9 +301,7 @@ export class Clients {
   /** Closes clients that were silent for too long, or that waited too long for a quorum. */
   closeIdle(): void {
     this.#opener.rejectLate();
-    this.#router.closeOverdueClients();
-    this.#backpressure.review((client) => this.#timeouts.keepAlive(client, this.#router.service));
-    this.#timeouts.closeSilent();
+    this.#timeouts.closeSilent(this.#scheduler);
   }
 
   /** Asks the leader for the leases that are due. */
@@ -334,22 +314,21 @@ export class Clients {
       this.#timeouts.nextDeadlineMs(),
       this.#opener.nextDeadlineMs,
       this.#leases.deadlineMs,
-      this.#backpressure.nextReviewMs,
-      this.#throttle.nextCheckMs,
-      this.#shares.tenants.nextDeadlineMs,
+      this.#router.service === undefined ? Infinity : this.#scheduler.deadlineMs,
     );
   }
 
   /** True if {@link admitWaiting} can let a request in. */
   get canAdmitWaiting(): boolean {
-    return this.#backpressure.canAdmitWaiting;
+    return this.#router.service !== undefined && this.#scheduler.canGiveTurn;
   }
 
   /** Continues with the clients and requests that had to wait, as far as the limits allow, and bounds the memory of the others. */
   admitWaiting(): void {
-    this.#backpressure.admitWaiting();
-    this.#backpressure.shed(this.#close);
-    if (this.#router.service !== undefined) this.#opener.admitWaiting(this.#router.service);
+    const { service } = this.#router;
+    if (service === undefined) return;
+    this.#scheduler.giveTurns();
+    this.#opener.admitWaiting(service);
   }
 
   /** How likely a client that connects is dropped at random. */
@@ -358,7 +337,7 @@ export class Clients {
   }
 
   #noteReply(client: Client): void {
-    if (client.isDisconnected && client.phase !== 'closed') this.#backpressure.continueDisconnected(client);
+    if (client.isDisconnected && client.phase !== 'closed') this.#scheduler.handleDisconnect(client);
   }
 
   /** If an election loses this request, the session expires instead. See {@link TenantConnections.lacksLogin}. */
@@ -371,12 +350,12 @@ export class Clients {
 
   #remove(client: Client, reason?: CloseReason): void {
     if (client.phase === 'open' && this.#database.sessions.has(client.sessionId))
-      this.#step.witness?.clientDisconnected(client, reason?.code);
+      this.#step.observer.clientDisconnected?.(client, reason?.code);
     client.phase = 'closed';
     this.#replies.remove(client);
     client.sasl?.release?.();
-    this.#backpressure.remove(client);
-    this.#clients.delete(client.id);
+    this.#scheduler.remove(client);
+    if (this.#clients.delete(client.id)) this.#shares.leave(client);
     this.#opener.remove(client);
     this.#timeouts.remove(client);
     this.#database.watches.removeWatcher(client.id);

@@ -1,5 +1,5 @@
 import type { Random } from '../../../common/types.ts';
-import type { ConnectionThrottleConfig } from './throttle-config.ts';
+import type { ConnectionThrottleConfig } from '../throttle-config.ts';
 
 /** What happens with a client that requests a session. `wait`: there will be a token for it soon. */
 export type Admission = 'admit' | 'wait' | 'drop';

@@ -5,8 +5,8 @@ import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { isSessionPassword, PASSWORD_BYTES, sessionPassword } from '../sessions/session-password.ts';
 import type { CloseReason } from '../client-connection.ts';
 import type { MemberConfig } from '../member-config.ts';
-import type { Client } from './client.ts';
-import type { ReplyBuffer } from './reply-buffer.ts';
+import type { Client } from '../connections/client.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 
 /** The session id in a ConnectRequest, after protocolVersion (4 bytes), lastZxidSeen (8) and timeOut (4). */
 const SESSION_ID_OFFSET = 16;

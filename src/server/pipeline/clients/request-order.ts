@@ -1,12 +1,11 @@
 import type { ApplyResult } from '../../../state/database/types.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { CloseReason } from '../client-connection.ts';
-import { REPLY_BYTES_PER_STEP } from './client-backpressure.ts';
-import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient, type ConnectedTenant } from './client.ts';
-import type { HeavyWrites } from './heavy-writes.ts';
-import { QUEUED_READ_COST_MAX, readCost, requestKind } from '../request-types.ts';
-import type { ReadService, RequestService } from './request-service.ts';
-import type { LargeRequestConfig } from './throttle-config.ts';
+import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient } from '../connections/client.ts';
+import { QUEUED_READ_COST_MAX, readCost, REPLY_BYTES_PER_STEP, requestKind } from '../request-types.ts';
+import type { Shares } from '../scheduler/shares.ts';
+import type { ReadService, RequestService } from '../connections/request-service.ts';
+import type { LargeRequestConfig } from '../throttle-config.ts';
 import type { WriteResponder } from './write-responder.ts';
 
 const SESSION_CLOSED: CloseReason = { code: 'sessionClosed', text: 'the client has closed its session' };
@@ -36,13 +35,11 @@ const REPLIES_TOO_LARGE: CloseReason = {
  * progress. Corresponds to ZooKeeper's CommitProcessor.
  */
 export class RequestOrder {
-  readonly heavyWrites: HeavyWrites;
+  readonly #shares: Shares;
   readonly #readService: ReadService;
   readonly #writeResponder: WriteResponder;
   readonly #close: CloseClient;
   readonly #largeRequests: LargeRequestConfig;
-  #outstanding = 0;
-  #busyClients = 0;
   #largeBytes = 0;
 
   /** @param largeRequests Undefined for no limit. */
@@ -50,29 +47,18 @@ export class RequestOrder {
     readService: ReadService,
     writeResponder: WriteResponder,
     close: CloseClient,
-    heavyWrites: HeavyWrites,
+    shares: Shares,
     largeRequests: LargeRequestConfig = { thresholdBytes: Infinity, totalBytesMax: Infinity },
   ) {
     this.#readService = readService;
     this.#writeResponder = writeResponder;
     this.#close = close;
-    this.heavyWrites = heavyWrites;
+    this.#shares = shares;
     this.#largeRequests = largeRequests;
-  }
-
-  /** Requests that wait for their reply. */
-  get outstanding(): number {
-    return this.#outstanding;
-  }
-
-  /** The clients with outstanding requests. All connections of a tenant count as one. */
-  get busyClients(): number {
-    return this.#busyClients;
   }
 
   handleRead(client: Client, xid: number, type: number, frame: Uint8Array): void {
     if (client.pendingRequests.length === 0) {
-      client.readsInStep++;
       this.#readService.respond(client, xid, type, frame, REQUEST_HEADER_BYTES, client.identities);
     } else {
       const bytes = Math.max(
@@ -90,9 +76,7 @@ export class RequestOrder {
     if (type === OpCode.closeSession) client.isClosingSession = true;
     if (client.pendingRequests.length === 0 || frame.length > client.longestWriteBytes)
       client.longestWriteBytes = frame.length;
-    const request = this.#enqueue(client, xid, type, frame, false);
-    this.heavyWrites.add(request);
-    this.#submit(request, service);
+    this.#submit(this.#enqueue(client, xid, type, frame, false), service);
   }
 
   /** Replies with an error instead of processing the request, in the order of requests. */
@@ -124,10 +108,7 @@ export class RequestOrder {
     const { pendingRequests } = client;
     for (let next = pendingRequests.peek(); next?.isReady === true; next = pendingRequests.peek()) {
       pendingRequests.shift();
-      this.#outstanding--;
-      const { tenant } = client;
-      if ((tenant === undefined ? pendingRequests.length : --tenant.outstanding) === 0) this.#busyClients--;
-      this.#releaseLarge(next);
+      this.#release(next);
       if (next.type === OpCode.sync) client.pendingSyncs--;
       this.#respond(client, next);
       if (client.phase === 'closed') return;
@@ -135,41 +116,25 @@ export class RequestOrder {
     if (service !== undefined) this.#submitRequestsBehindSync(client, service);
   }
 
-  /** From now on, the requests of a connection count as those of a tenant. */
-  joinTenant(client: Client, tenant: ConnectedTenant): void {
-    const { length } = client.pendingRequests;
-    if (length > 0 && tenant.outstanding > 0) this.#busyClients--;
-    tenant.outstanding += length;
-    client.tenant = tenant;
-  }
-
   /** Drops the requests of a closed connection. */
   removeClient(client: Client): void {
-    const { pendingRequests, tenant } = client;
-    this.#outstanding -= pendingRequests.length;
-    if (tenant !== undefined) tenant.outstanding -= pendingRequests.length;
-    if (pendingRequests.length > 0 && (tenant?.outstanding ?? 0) === 0) this.#busyClients--;
-    if (this.#largeBytes > 0) {
-      for (let next = pendingRequests.shift(); next !== undefined; next = pendingRequests.shift()) {
-        this.#releaseLarge(next);
-      }
-    }
-    pendingRequests.clear();
-    for (const unsubmitted of client.requestsBehindSync.toArray()) this.heavyWrites.remove(unsubmitted);
+    for (const request of client.pendingRequests.toArray()) this.#release(request);
+    client.pendingRequests.clear();
+    for (const unsubmitted of client.requestsBehindSync.toArray()) this.#shares.releaseWrite(unsubmitted);
     client.requestsBehindSync.clear();
   }
 
   #enqueue(client: Client, xid: number, type: number, frame: Uint8Array, isReady: boolean): PendingRequest {
     const request = new PendingRequest(client, xid, type, frame, REQUEST_HEADER_BYTES, isReady);
-    const { tenant } = client;
-    if ((tenant === undefined ? client.pendingRequests.length : tenant.outstanding++) === 0) this.#busyClients++;
     client.pendingRequests.push(request);
-    this.#outstanding++;
+    this.#shares.addOutstanding(request);
     if (frame.length > this.#largeRequests.thresholdBytes) this.#largeBytes += frame.length;
     return request;
   }
 
-  #releaseLarge({ frame }: PendingRequest): void {
+  #release(request: PendingRequest): void {
+    const { frame } = request;
+    this.#shares.removeOutstanding(request);
     if (frame.length > this.#largeRequests.thresholdBytes) this.#largeBytes -= frame.length;
   }
 

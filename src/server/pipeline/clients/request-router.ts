@@ -1,41 +1,37 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
-import type { MemberObserver } from '../member-observer.ts';
-import { REQUESTS_PER_SAMPLE } from '../member-witness.ts';
+import { REQUESTS_PER_SAMPLE } from '../member-observer.ts';
 import type { Step } from '../step.ts';
-import type { FrameHandler } from './client-backpressure.ts';
 import {
   readRequestType,
   readRequestXid,
   REQUEST_HEADER_BYTES,
   type Client,
   type CloseClient,
-  type DeferredFrame,
-} from './client.ts';
-import { typeInDialect } from './dialect.ts';
-import type { FairShares } from './fair-shares.ts';
-import type { LimitLog } from './limit-log.ts';
-import type { Logins } from './logins.ts';
-import type { ReplyBuffer } from './reply-buffer.ts';
+} from '../connections/client.ts';
+import { typeInDialect } from '../connections/dialect.ts';
+import type { LimitLog } from '../limit-log.ts';
+import type { Logins } from '../logins/logins.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import { requestKind } from '../request-types.ts';
 import type { RequestOrder } from './request-order.ts';
-import type { RequestService } from './request-service.ts';
-import type { RequestThrottle } from './request-throttle.ts';
+import type { RequestService } from '../connections/request-service.ts';
 import type { SessionOpener } from './session-opener.ts';
-import type { TenantConnections } from './tenant-connections.ts';
+import type { TenantConnections } from '../logins/tenant-connections.ts';
+
+/** In ZooKeeper, setWatches can fail with ThrottledOp too, and the client's watches are then lost without notice. */
+const NEVER_TOO_LATE = new Set<number>([OpCode.ping, OpCode.closeSession, OpCode.setWatches, OpCode.setWatches2]);
 
 /** Where a {@link RequestRouter} passes frames, and what it needs to reject them. */
 export interface RequestRouterDependencies {
   readonly opener: SessionOpener;
   readonly logins: Logins;
   readonly order: RequestOrder;
-  readonly throttle: RequestThrottle;
-  readonly shares: FairShares;
+  readonly waitMaxMs: number;
   readonly tenants: TenantConnections;
   readonly replies: ReplyBuffer;
   readonly limitLog: LimitLog;
   readonly step: Step;
-  readonly observer: Partial<MemberObserver>;
   readonly close: CloseClient;
 }
 
@@ -43,19 +39,17 @@ export interface RequestRouterDependencies {
  * Decides what a frame is: a handshake, a login, a read or a write. Passes it on to the part that processes it, or
  * rejects it because it is malformed, too large or too late.
  */
-export class RequestRouter implements FrameHandler {
+export class RequestRouter {
   /** Undefined while this member serves no clients. */
   service: RequestService | undefined;
   readonly #opener: SessionOpener;
   readonly #logins: Logins;
   readonly #order: RequestOrder;
-  readonly #throttle: RequestThrottle;
-  readonly #shares: FairShares;
+  readonly #waitMaxMs: number;
   readonly #tenants: TenantConnections;
   readonly #replies: ReplyBuffer;
   readonly #limitLog: LimitLog;
   readonly #step: Step;
-  readonly #observer: Partial<MemberObserver>;
   readonly #close: CloseClient;
   #requestsUntilSample = REQUESTS_PER_SAMPLE;
 
@@ -63,43 +57,20 @@ export class RequestRouter implements FrameHandler {
     this.#opener = dependencies.opener;
     this.#logins = dependencies.logins;
     this.#order = dependencies.order;
-    this.#throttle = dependencies.throttle;
-    this.#shares = dependencies.shares;
+    this.#waitMaxMs = dependencies.waitMaxMs;
     this.#tenants = dependencies.tenants;
     this.#replies = dependencies.replies;
     this.#limitLog = dependencies.limitLog;
     this.#step = dependencies.step;
-    this.#observer = dependencies.observer;
     this.#close = dependencies.close;
   }
 
-  process(client: Client, frame: Uint8Array): void {
+  process(client: Client, frame: Uint8Array, waitedMs: number): void {
     const { service } = this;
-    const { tenant, replyBytes } = client;
-    if (client.phase === 'open' && service !== undefined) this.#processRequest(client, frame, service);
-    else if (client.phase !== 'closed') this.#opener.handleFrame(client, frame, service);
-    if (tenant !== undefined)
-      this.#shares.tenants.charge(tenant, readRequestType(frame), client.replyBytes - replyBytes);
-  }
-
-  /** Processes a frame that had to wait because its client was paused. */
-  processLate(client: Client, deferred: DeferredFrame): void {
-    const { frame, sinceMs } = deferred;
-    this.#observer.onRequestDelayed?.(this.#step.nowMs - sinceMs);
-    if (this.#throttle.isOverdue(client, deferred)) this.closeOverdue(client);
-    else if (client.phase === 'open' && this.#throttle.isTooLate(deferred)) this.#rejectLate(client, frame);
-    else this.process(client, frame);
-  }
-
-  /** Closes the clients whose oldest waiting request is overdue. */
-  closeOverdueClients(): void {
-    for (const client of this.#throttle.overdueClients()) this.closeOverdue(client);
-  }
-
-  closeOverdue(client: Client): void {
-    this.#step.counts.requestsDropped++;
-    const text = `a request has waited longer than the session timeout of ${client.timeoutMs} ms`;
-    this.#close(client, { code: 'requestOverdue', text });
+    if (client.phase === 'closed') return;
+    if (client.phase !== 'open' || service === undefined) this.#opener.handleFrame(client, frame, service);
+    else if (waitedMs > this.#waitMaxMs && !NEVER_TOO_LATE.has(readRequestType(frame))) this.#rejectLate(client, frame);
+    else this.#processRequest(client, frame, service);
   }
 
   #rejectLate(client: Client, frame: Uint8Array): void {
@@ -134,7 +105,6 @@ export class RequestRouter implements FrameHandler {
       this.#rejectLarge(client, frame);
       return;
     }
-    if (type !== OpCode.ping) this.#shares.noteRequest(client);
     if (type !== OpCode.ping && --this.#requestsUntilSample === 0) this.#sample(client, frame);
     const acceptedType = typeInDialect(type, client.dialect);
     const kind = requestKind(acceptedType);
@@ -161,7 +131,7 @@ export class RequestRouter implements FrameHandler {
 
   #sample(client: Client, frame: Uint8Array): void {
     this.#requestsUntilSample = REQUESTS_PER_SAMPLE;
-    this.#step.witness?.requestSampled(client.id, frame);
+    this.#step.observer.requestSampled?.(client.id, frame);
   }
 
   #rejectLarge(client: Client, frame: Uint8Array): void {

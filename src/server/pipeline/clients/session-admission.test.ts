@@ -5,7 +5,7 @@ import { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import type { TestClient } from '../testing/test-client.ts';
 import { ConnectionThrottle } from './connection-throttle.ts';
-import type { ConnectionThrottleConfig } from './throttle-config.ts';
+import type { ConnectionThrottleConfig } from '../throttle-config.ts';
 
 /** Ten clients at once, and a hundred per second. */
 const CONFIG: ConnectionThrottleConfig = {

@@ -1,11 +1,10 @@
 import type { Random } from '../../../common/types.ts';
 import type { Step } from '../step.ts';
-import type { MemberObserver } from '../member-observer.ts';
-import type { Client } from './client.ts';
+import type { Client } from '../connections/client.ts';
 import { ConnectionThrottle, type Admission } from './connection-throttle.ts';
 import { isRenewal } from './handshake.ts';
-import type { LimitLog } from './limit-log.ts';
-import type { ConnectionThrottleConfig } from './throttle-config.ts';
+import type { LimitLog } from '../limit-log.ts';
+import type { ConnectionThrottleConfig } from '../throttle-config.ts';
 
 /**
  * How long a client waits for a token before it is rejected. A rejected client pauses before it reconnects, and may
@@ -31,22 +30,14 @@ export class SessionAdmission {
   readonly #throttle: ConnectionThrottle | undefined;
   readonly #step: Step;
   readonly #limitLog: LimitLog;
-  readonly #observer: Partial<MemberObserver>;
   readonly #waiting = new Map<Client, WaitingClient>();
   #nextAdmissionMs = Infinity;
 
   /** @param config Undefined for no limit. */
-  constructor(
-    config: ConnectionThrottleConfig | undefined,
-    random: Random,
-    step: Step,
-    limitLog: LimitLog,
-    observer: Partial<MemberObserver>,
-  ) {
+  constructor(config: ConnectionThrottleConfig | undefined, random: Random, step: Step, limitLog: LimitLog) {
     this.#throttle = config === undefined ? undefined : new ConnectionThrottle(config, random);
     this.#step = step;
     this.#limitLog = limitLog;
-    this.#observer = observer;
   }
 
   /** How likely a client is dropped at random. */
@@ -59,7 +50,7 @@ export class SessionAdmission {
     if (this.#throttle === undefined) return 'admit';
     const { nowMs } = this.#step;
     const admission = this.#throttle.request(isRenewal(frame), nowMs, this.#waiting.size > 0);
-    this.#observer.onSessionRequested?.(this.#throttle.deficit);
+    this.#step.observer.onSessionRequested?.(this.#throttle.deficit);
     if (admission === 'admit') return admission;
     this.#limitLog.report('connectionMaxTokens', 'clients wait or are rejected because too many connect at once', {
       address: client.address,

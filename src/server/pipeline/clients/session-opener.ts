@@ -5,10 +5,10 @@ import type { CloseReason } from '../client-connection.ts';
 import type { MemberConfig } from '../member-config.ts';
 import { type SessionIds } from '../sessions/session-ids.ts';
 import type { Step } from '../step.ts';
-import { createSessionRequest, type Client } from './client.ts';
+import { createSessionRequest, type Client } from '../connections/client.ts';
 import { acceptConnectRequest, checkSessionPassword, writeHandshakeReply } from './handshake.ts';
-import type { ReplyBuffer } from './reply-buffer.ts';
-import type { RequestService } from './request-service.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
+import type { RequestService } from '../connections/request-service.ts';
 import type { SessionAdmission } from './session-admission.ts';
 
 /**

@@ -5,9 +5,9 @@ import { writeGetDataResponse } from '../../../protocol/client/responses.ts';
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { writeStat } from '../../../protocol/record-codecs.ts';
-import type { PendingRequest } from './client.ts';
+import type { PendingRequest } from '../connections/client.ts';
 import { keeperResults } from './keeper-results.ts';
-import type { ReplyBuffer } from './reply-buffer.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import type { WriteOpCode } from '../request-types.ts';
 
 /** Whether the connection stays open after a reply. */

@@ -2,7 +2,6 @@ import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { ownerHigh, ownerKind, ownerLow } from '../../../state/database/tree/ephemeral-owner.ts';
 import type { MultiOperation } from '../../../protocol/client/multi.ts';
-import type { ReconfigRequest } from '../../../protocol/client/requests.ts';
 import type { OpCode } from '../../../protocol/opcodes.ts';
 import type { Identity } from '../../../protocol/records.ts';
 import type { Txn } from '../../../protocol/transactions.ts';
@@ -10,6 +9,7 @@ import type { Membership } from '../../zab/types.ts';
 import type { DataSizeSettings } from './data-size-limit.ts';
 import type { QuotaSettings } from './quota-check.ts';
 import type { OnTenantFull } from './tenant-quota.ts';
+import type { ChangeMembership } from '../member-config.ts';
 
 /** Properties of the request that is being prepared. */
 export interface PrepareContext {
@@ -34,13 +34,6 @@ export interface ReconfigContext {
   isQuorumSynced(membership: Membership): boolean;
   readonly changeMembership: ChangeMembership;
 }
-
-/**
- * Applies a reconfig request to the current configuration. The result has the given version.
- *
- * @throws CodedError ZK_CONFIG_INVALID if the request is invalid.
- */
-export type ChangeMembership = (current: string, request: ReconfigRequest, version: Zxid) => Membership;
 
 /** The part of the member's configuration that preparing requests needs. */
 export interface PrepareSettings extends QuotaSettings {

@@ -9,7 +9,7 @@ import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import type { TestClient } from '../testing/test-client.ts';
-import type { ChangeMembership } from './prepare-context.ts';
+import type { ChangeMembership } from '../member-config.ts';
 
 const NO_CHANGE: ReconfigRequest = { joiningServers: null, leavingServers: null, newMembers: null, configVersion: -1 };
 

@@ -15,8 +15,8 @@ import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
 import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import type { Access } from '../auth/access.ts';
-import type { Client } from '../clients/client.ts';
-import type { Dialect } from '../clients/dialect.ts';
+import type { Client } from '../connections/client.ts';
+import type { Dialect } from '../connections/dialect.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import { MULTI_READ_BYTES_MAX, VISITED_ZNODE_BYTES } from './read-limits.ts';
 import type { WatchRequests } from './watch-requests.ts';
@@ -36,7 +36,7 @@ export class KeeperReads {
   readonly #access: Access;
   readonly #watchRequests: WatchRequests;
   readonly #offer: () => Dialect;
-  readonly #observer: Partial<MemberObserver> | undefined;
+  readonly #observer: MemberObserver;
 
   /** @param offer Returns the dialect that this member supports at the moment. */
   constructor(
@@ -44,7 +44,7 @@ export class KeeperReads {
     access: Access,
     watchRequests: WatchRequests,
     offer: () => Dialect,
-    observer: Partial<MemberObserver> | undefined,
+    observer: MemberObserver,
   ) {
     this.#database = database;
     this.#access = access;
@@ -76,7 +76,7 @@ export class KeeperReads {
     const writer = new JuteWriter();
     client.replyBytes += filterCost(read, znode);
     writeResult(writer, read, znode);
-    this.#observer?.onRead?.(read.path, writer.length);
+    this.#observer.onRead?.(read.path, writer.length);
     return writer.view();
   }
 

@@ -15,11 +15,11 @@ import { writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
 import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
 import { isAboveRoot } from '../auth/boundary.ts';
-import { REPLY_BYTES_PER_STEP } from '../clients/client-backpressure.ts';
-import type { Client, CloseClient } from '../clients/client.ts';
-import type { ReplyBuffer } from '../clients/reply-buffer.ts';
-import type { ReadService } from '../clients/request-service.ts';
-import type { TenantConnections } from '../clients/tenant-connections.ts';
+import { REPLY_BYTES_PER_STEP } from '../request-types.ts';
+import type { Client, CloseClient } from '../connections/client.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
+import type { ReadService } from '../connections/request-service.ts';
+import type { TenantConnections } from '../logins/tenant-connections.ts';
 import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { KeeperReads, ReadOutcome } from './keeper-reads.ts';
@@ -30,8 +30,6 @@ import type { WatchRequests } from './watch-requests.ts';
 /** Length prefix of each child name in a reply. */
 const STRING_LENGTH_BYTES = 4;
 
-type ReadObserver = Pick<Partial<MemberObserver>, 'onRead'>;
-
 /** Replies to reads from this member's database. Corresponds to ZooKeeper's FinalRequestProcessor. */
 export class ReadResponder implements ReadService {
   readonly #database: Database;
@@ -41,7 +39,7 @@ export class ReadResponder implements ReadService {
   readonly #keeperReads: KeeperReads;
   readonly #tenants: () => TenantConnections;
   readonly #close: CloseClient;
-  readonly #observer: ReadObserver | undefined;
+  readonly #observer: MemberObserver;
 
   constructor(
     database: Database,
@@ -51,7 +49,7 @@ export class ReadResponder implements ReadService {
     keeperReads: KeeperReads,
     tenants: () => TenantConnections,
     close: CloseClient,
-    observer: ReadObserver | undefined,
+    observer: MemberObserver,
   ) {
     this.#database = database;
     this.#access = access;
@@ -164,7 +162,7 @@ export class ReadResponder implements ReadService {
     const writer = this.#begin(client, xid);
     znode.writeData(writer);
     znode.writeStat(writer);
-    this.#observer?.onRead?.(path, znode.dataLength);
+    this.#observer.onRead?.(path, znode.dataLength);
     return this.#end();
   }
 
@@ -181,7 +179,7 @@ export class ReadResponder implements ReadService {
     if (watch && !this.#watchRequests.set(client, 'data', path)) return ReplyCode.systemError;
     if (znode === undefined) return this.#lifetime(client, xid, markedZnode(path), identities);
     znode.writeStat(this.#begin(client, xid));
-    this.#observer?.onRead?.(path, 0);
+    this.#observer.onRead?.(path, 0);
     return this.#end();
   }
 
@@ -203,7 +201,7 @@ export class ReadResponder implements ReadService {
     const writer = this.#begin(client, xid);
     const start = writer.length;
     znode.writeChildNames(writer);
-    this.#observer?.onRead?.(path, writer.length - start);
+    this.#observer.onRead?.(path, writer.length - start);
     if (type === OpCode.getChildren2) znode.writeStat(writer);
     return this.#end();
   }

@@ -3,7 +3,7 @@ import { encodeUtf8 } from '../../../common/utf8.ts';
 import { writeGetDataResponse } from '../../../protocol/client/responses.ts';
 import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { EMPTY_STAT } from '../../../protocol/records.ts';
-import type { TenantConnections } from '../clients/tenant-connections.ts';
+import type { TenantConnections } from '../logins/tenant-connections.ts';
 
 /** The body of the reply to a getData of a {@link tenantUsagePath}; undefined for any other path. The boundary admits only the super user. */
 export function readTenantUsage(tenants: TenantConnections, path: string): Uint8Array | undefined {

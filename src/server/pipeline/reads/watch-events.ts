@@ -5,7 +5,7 @@ import { KeeperState, Perm, ReplyCode, SpecialXid } from '../../../protocol/opco
 import type { Acl } from '../../../protocol/records.ts';
 import type { Access } from '../auth/access.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { ReplyBuffer } from '../clients/reply-buffer.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import type { MemberObserver } from '../member-observer.ts';
 
 /**
@@ -17,14 +17,9 @@ export class WatchEvents {
   readonly #access: Access;
   readonly #replies: ReplyBuffer;
   readonly #clients: Clients;
-  readonly #observer: Pick<Partial<MemberObserver>, 'onWatchEvent'> | undefined;
+  readonly #observer: MemberObserver;
 
-  constructor(
-    access: Access,
-    replies: ReplyBuffer,
-    clients: Clients,
-    observer: Pick<Partial<MemberObserver>, 'onWatchEvent'> | undefined,
-  ) {
+  constructor(access: Access, replies: ReplyBuffer, clients: Clients, observer: MemberObserver) {
     this.#access = access;
     this.#replies = replies;
     this.#clients = clients;
@@ -48,6 +43,6 @@ export class WatchEvents {
       this.#replies.sendFrame(client, start, end);
       notified++;
     }
-    this.#observer?.onWatchEvent?.(event.type, notified, end - start);
+    this.#observer.onWatchEvent?.(event.type, notified, end - start);
   }
 }

@@ -1,8 +1,8 @@
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { ErrorCode } from '../../../common/error-codes.ts';
 import type { Watches } from '../../../state/database/types.ts';
-import type { Client } from '../clients/client.ts';
-import type { TenantConnections } from '../clients/tenant-connections.ts';
+import type { Client } from '../connections/client.ts';
+import type { TenantConnections } from '../logins/tenant-connections.ts';
 import type { Step } from '../step.ts';
 
 /** Above this multiple of the quota no client gets another watch. */

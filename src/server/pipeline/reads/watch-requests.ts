@@ -4,8 +4,8 @@ import { writeWatcherEvent } from '../../../protocol/client/responses.ts';
 import { EventType, KeeperState, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
 import type { Acl, Identity } from '../../../protocol/records.ts';
 import type { Access } from '../auth/access.ts';
-import type { Client } from '../clients/client.ts';
-import type { ReplyBuffer } from '../clients/reply-buffer.ts';
+import type { Client } from '../connections/client.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import type { WatchQuota } from './watch-quota.ts';
 
 /** ZooKeeper's WatcherType, by its number in requests. */

@@ -1,10 +1,4 @@
-/** When a leader lets a small batch wait for more requests. */
-export interface BatchDelay {
-  /** With fewer uncommitted proposals, a batch never waits. */
-  readonly outstandingMin: number;
-  /** How long it waits at most. */
-  readonly delayMs: number;
-}
+import type { BatchDelay } from '../member-config.ts';
 
 export const DEFAULT_BATCH_DELAY: BatchDelay = { outstandingMin: 8, delayMs: 1 };
 

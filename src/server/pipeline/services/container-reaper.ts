@@ -1,23 +1,11 @@
 import { ttlMsOf } from '../../../state/database/tree/ephemeral-owner.ts';
 import type { Database, Znode } from '../../../state/database/types.ts';
+import type { ContainerSettings } from '../member-config.ts';
 
 const MINUTE_MS = 60_000;
 
 /** Znodes checked in one step. The limit keeps a million containers from delaying requests and heartbeats. */
 export const ZNODES_PER_STEP_MAX = 2000;
-
-/** When the leader deletes container and TTL znodes. */
-export interface ContainerSettings {
-  /** Time between checks (`znode.container.checkIntervalMs`). */
-  readonly checkIntervalMs: number;
-  /** `znode.container.maxPerMinute` */
-  readonly deletionsPerMinuteMax: number;
-  /**
-   * A container that never had a child is deleted after this time (`znode.container.maxNeverUsedIntervalMs`). 0 keeps it
-   * forever.
-   */
-  readonly neverUsedTimeoutMs: number;
-}
 
 /** The defaults of ZooKeeper. */
 export const DEFAULT_CONTAINER_SETTINGS: ContainerSettings = {

@@ -17,12 +17,12 @@ import {
 import type { Txn, TxnHeader } from '../../../protocol/transactions.ts';
 import type { LearnerConnection, ZabInput } from '../../zab/types.ts';
 import type { Access } from '../auth/access.ts';
-import type { Client, PendingRequest } from '../clients/client.ts';
+import type { Client, PendingRequest } from '../connections/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import { requestKind } from '../request-types.ts';
 import { SESSION_MOVED } from '../clients/request-order.ts';
-import type { LeaseService, LeasesRenewed, QuorumService } from '../clients/request-service.ts';
-import { EXPIRY_GRACE_MS } from '../clients/session-leases.ts';
+import type { LeaseService, LeasesRenewed, QuorumService } from '../connections/request-service.ts';
+import { EXPIRY_GRACE_MS } from '../connections/session-leases.ts';
 import type { PrepareSettings } from '../prepare/prepare-context.ts';
 import { Preparer, type WriteRequest } from '../prepare/preparer.ts';
 import { LOCAL_OWNER, SessionTracker, type SessionOwner } from '../sessions/session-tracker.ts';

@@ -14,9 +14,9 @@ import {
 } from '../../../protocol/quorum/packet-codec.ts';
 import type { TxnHeader } from '../../../protocol/transactions.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
-import type { Client, PendingRequest } from '../clients/client.ts';
+import type { Client, PendingRequest } from '../connections/client.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { LeaseService, LeasesRenewed, QuorumService } from '../clients/request-service.ts';
+import type { LeaseService, LeasesRenewed, QuorumService } from '../connections/request-service.ts';
 import type { Step } from '../step.ts';
 import type { RequestTags } from './request-tags.ts';
 import { claimSession } from './session-claims.ts';

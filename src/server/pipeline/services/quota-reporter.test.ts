@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { retainedBytes } from '../../../common/testing/retained-bytes.ts';
-import { QUOTA_NAMESPACES_MAX } from './namespaces.ts';
+import { QUOTA_NAMESPACES_MAX } from '../namespaces.ts';
 import type { QuotaExcess } from '../prepare/quota-check.ts';
 import { Step } from '../step.ts';
 import { QuotaReporter } from './quota-reporter.ts';

@@ -1,8 +1,8 @@
 import type { ErrorCode } from '../../../common/error-codes.ts';
 import { detached, shorten } from '../../../common/text.ts';
-import { LimitLog } from '../clients/limit-log.ts';
-import type { TenantConnections } from '../clients/tenant-connections.ts';
-import { namespaceOf } from './namespaces.ts';
+import { LimitLog } from '../limit-log.ts';
+import type { TenantConnections } from '../logins/tenant-connections.ts';
+import { namespaceOf } from '../namespaces.ts';
 import type { DataSizeSettings } from '../prepare/data-size-limit.ts';
 import type { QuotaExcess } from '../prepare/quota-check.ts';
 import type { OnTenantFull } from '../prepare/tenant-quota.ts';

@@ -1,8 +1,8 @@
 import type { ApplyResult } from '../../../state/database/types.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
-import type { Client, PendingRequest } from '../clients/client.ts';
+import type { Client, PendingRequest } from '../connections/client.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { RequestService } from '../clients/request-service.ts';
+import type { RequestService } from '../connections/request-service.ts';
 
 /** The result of closing a session that the ensemble does not know. */
 export const SESSION_CLOSED: ApplyResult = {

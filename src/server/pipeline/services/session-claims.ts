@@ -2,8 +2,8 @@ import { writeMultiRequest } from '../../../protocol/client/multi.ts';
 import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { ApplyResult } from '../../../state/database/types.ts';
-import { PendingRequest } from '../clients/client.ts';
-import type { RequestService } from '../clients/request-service.ts';
+import { PendingRequest } from '../connections/client.ts';
+import type { RequestService } from '../connections/request-service.ts';
 
 /** A write that changes nothing, and that every leader accepts only from the owner of the session. */
 const CLAIM_BODY = ((): Uint8Array => {

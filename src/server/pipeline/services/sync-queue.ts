@@ -1,7 +1,7 @@
 import { Fifo } from '../../../common/fifo.ts';
 import { counterOf, type Zxid } from '../../../common/zxid.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
-import type { PendingRequest } from '../clients/client.ts';
+import type { PendingRequest } from '../connections/client.ts';
 
 /** A sync that the member itself has requested. */
 export interface MemberSync {

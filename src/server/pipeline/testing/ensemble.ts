@@ -172,8 +172,8 @@ export class Ensemble {
   }
 
   /** Returns a client with an open session. */
-  connectClient(id: ServerId, options: Parameters<TestClient['connect']>[0] = {}): TestClient {
-    const client = this.openConnection(id);
+  connectClient(id: ServerId, options: Parameters<TestClient['connect']>[0] = {}, address?: string): TestClient {
+    const client = this.openConnection(id, address);
     client.connect(options);
     this.run();
     assert(client.sessionId !== 0n, `server ${id} opened no session: ${client.closeReason ?? 'it did not reply'}`);

@@ -1,4 +1,4 @@
-import type { Step } from '../step.ts';
+import type { Step } from './step.ts';
 
 /** A limit that acts on many clients or requests is logged at most this often. */
 const LOG_INTERVAL_MS = 60_000;

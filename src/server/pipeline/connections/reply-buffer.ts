@@ -28,9 +28,9 @@ export class ReplyBuffer {
   #withholdsAll = false;
   readonly #leases: SessionLeases;
   #framesSent = 0;
-  readonly #observer: Pick<Partial<MemberObserver>, 'onReply'> | undefined;
+  readonly #observer: MemberObserver;
 
-  constructor(leases: SessionLeases, observer: Pick<Partial<MemberObserver>, 'onReply'> | undefined) {
+  constructor(leases: SessionLeases, observer: MemberObserver) {
     this.#leases = leases;
     this.#observer = observer;
   }
@@ -57,7 +57,7 @@ export class ReplyBuffer {
 
   end(): void {
     this.writer.endLength(this.#start);
-    this.#observer?.onReply?.(this.writer.length - this.#start - LENGTH_BYTES);
+    this.#observer.onReply?.(this.writer.length - this.#start - LENGTH_BYTES);
     if (this.#client !== undefined) this.sendFrame(this.#client, this.#start, this.writer.length);
   }
 
@@ -139,7 +139,6 @@ export class ReplyBuffer {
     }
     // Only now, so that backpressure bounds the withheld replies too.
     client.replyBytes = 0;
-    client.readsInStep = 0;
     if (client.replySegments.length === 0) return;
     outputs.push({ type: 'toClient', client: client.id, bytes: this.#join(client.replySegments) });
     client.replySegments = [];

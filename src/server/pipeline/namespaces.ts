@@ -1,4 +1,4 @@
-import { detached, shorten } from '../../../common/text.ts';
+import { detached, shorten } from '../../common/text.ts';
 
 /** A name can be as long as a frame, and metrics repeat it in many lines. */
 const NAMESPACE_BYTES_MAX = 256;

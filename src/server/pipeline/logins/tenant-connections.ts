@@ -10,9 +10,8 @@ import { Boundary } from '../auth/boundary.ts';
 import type { CloseReason } from '../client-connection.ts';
 import type { TenantStatus } from '../member-status.ts';
 import { usersOf } from '../sessions/session-origins.ts';
-import { ConnectedTenant, REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
-import type { LimitLog } from './limit-log.ts';
-import type { RequestOrder } from './request-order.ts';
+import { ConnectedTenant, REQUEST_HEADER_BYTES, type Client, type CloseClient } from '../connections/client.ts';
+import type { LimitLog } from '../limit-log.ts';
 
 /** A tenant whose password a client has proved. */
 export interface TenantLogin {
@@ -24,7 +23,6 @@ export interface TenantLogin {
 export class TenantConnections {
   readonly boundary: Boundary;
   readonly #database: Database;
-  readonly #order: RequestOrder;
   readonly #limitLog: LimitLog;
   readonly #close: CloseClient;
   readonly #endSession: CloseClient;
@@ -38,7 +36,6 @@ export class TenantConnections {
   constructor(
     database: Database,
     clients: ReadonlyMap<unknown, Client>,
-    order: RequestOrder,
     limitLog: LimitLog,
     close: CloseClient,
     endSession: CloseClient,
@@ -46,7 +43,6 @@ export class TenantConnections {
     this.boundary = new Boundary(database);
     this.#database = database;
     this.#clients = clients;
-    this.#order = order;
     this.#limitLog = limitLog;
     this.#close = close;
     this.#endSession = endSession;
@@ -128,7 +124,7 @@ export class TenantConnections {
         const text = `tenant ${name} has reached its limit of ${connections} connections to this member: close some, or raise the limit`;
         return { code: 'tooManyTenantConnections', text };
       }
-      this.#order.joinTenant(client, tenant);
+      client.tenant = tenant;
       tenant.watchesAtMost += this.#database.watches.pathCountOf(client.id);
     }
     tenant.connections.set(client, passwordHash);

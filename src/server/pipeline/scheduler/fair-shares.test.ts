@@ -22,8 +22,9 @@ function start(config: EnsembleConfig = {}) {
   const ensemble = Ensemble.startServing(3, { ...LIMITS, ...config });
   const { leader } = ensemble;
   const [server = 0] = ensemble.followers;
-  const connect = (id = server): TestClient => ensemble.connectClient(id, { timeoutMs: 40_000 });
-  const [greedy, other] = [connect(), connect()];
+  const connect = (id = server, address?: string): TestClient =>
+    ensemble.connectClient(id, { timeoutMs: 40_000 }, address);
+  const [greedy, other] = [connect(), connect(server, '10.0.0.2')];
   send.create(other, '/greedy');
   send.create(other, '/other');
   ensemble.run();
@@ -351,4 +352,69 @@ test('long reads behind a write wait as frames, whose bytes are bounded', () => 
   assert.equal(outstanding, 1);
   ensemble.advance(100);
   assert.ok(reads.every((xid) => greedy.reply(xid)?.error === ReplyCode.noNode));
+});
+
+test('ten connections of one address get the turns of one for large writes', () => {
+  const { ensemble, connect, other } = start();
+  const clients = Array.from({ length: 10 }, () => connect());
+  const writes = clients.map((client) => flood(client, 10, LARGE));
+  const others = flood(other, 3, LARGE);
+  ensemble.advance(1000);
+  const before = (xid: number) =>
+    clients.reduce((sum, client, at) => sum + countBefore(client, writes[at] ?? [], zxidOf(other, xid)), 0);
+  assert.deepEqual(others.map(before), [6, 7, 8]);
+});
+
+test('a login has one share from all addresses, and two logins behind one proxy have one each', () => {
+  for (const [user, address, outstanding] of [
+    ['first', '10.0.0.3', 20 + 1],
+    ['second', '127.0.0.1', 20 + 10],
+  ] as const) {
+    const { ensemble, server, connect, greedy, admitted } = start();
+    const second = connect(server, address);
+    send.auth(greedy, 'digest', 'first:secret');
+    send.auth(second, 'digest', `${user}:secret`);
+    ensemble.run();
+    assert.equal(
+      admitted(() => [flood(greedy, 100), flood(second, 100)]),
+      outstanding,
+    );
+  }
+});
+
+test('the reads of an address share one step, in turns, and a modest client of that address does not wait', () => {
+  const { ensemble, connect } = start();
+  const clients = Array.from({ length: 10 }, () => connect());
+  const modest = connect();
+  const takeReplies = () => clients.map(({ received }) => received.splice(0).length);
+  for (const client of clients) for (let i = 0; i < 1500; i++) send.exists(client, '/');
+  const read = send.exists(modest, '/');
+  ensemble.turn();
+  assert.equal(modest.reply(read)?.error, ReplyCode.ok);
+  assert.deepEqual(takeReplies(), [1000, 1, 1, 1, 1, 1, 1, 1, 1, 1]);
+  ensemble.turn();
+  assert.deepEqual(takeReplies(), [112, 112, 104, 96, 96, 96, 96, 96, 96, 96]);
+});
+
+test('many clients behind one proxy with one write each do not wait', () => {
+  const { connect, admitted } = start();
+  const clients = Array.from({ length: 50 }, () => connect());
+  assert.equal(
+    admitted(() => clients.map((client) => flood(client, 1))),
+    50,
+  );
+});
+
+test('each waiting connection shows its reason, until the wait ends', () => {
+  const { ensemble, server, connect, greedy, other, admitted } = start();
+  const reader = connect();
+  const reasons = () =>
+    ensemble
+      .member(server)
+      .clients()
+      .map(({ waitsFor }) => waitsFor);
+  admitted(() => [flood(other, 10, LARGE), flood(greedy, 30), flood(reader, 1), send.exists(reader, `/${LARGE}`)]);
+  assert.deepEqual(reasons(), ['requests', 'heavyWrites', 'ownWrites']);
+  ensemble.advance(1000);
+  assert.deepEqual(reasons(), [undefined, undefined, undefined]);
 });

@@ -4,7 +4,7 @@ import { ReplyCode } from '../../../protocol/opcodes.ts';
 import { Ensemble } from '../testing/ensemble.ts';
 import { send } from '../testing/requests.ts';
 import { startSingleMember } from '../testing/single-member.ts';
-import type { RequestThrottleConfig } from './throttle-config.ts';
+import type { RequestThrottleConfig } from '../throttle-config.ts';
 
 const TWO_AT_ONCE: RequestThrottleConfig = {
   outstandingMax: 2,

@@ -1,5 +1,5 @@
 import { Fifo } from '../../../common/fifo.ts';
-import type { Greed, GreedCause } from '../../../common/greed.ts';
+import type { Greed, WaitReason } from '../../../common/greed.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import type { ApplyResult, Tenant } from '../../../state/database/types.ts';
@@ -9,8 +9,9 @@ import type { SaslMechanism } from '../../../security/sasl/mechanism.ts';
 import type { Expirable } from '../sessions/expiry-queue.ts';
 import type { RecordedOrigin } from '../sessions/session-origins.ts';
 import type { TrackedSession } from '../sessions/session-tracker.ts';
-import type { ClientFlow, ClientId, CloseReason } from '../client-connection.ts';
+import type { ClientId, CloseReason } from '../client-connection.ts';
 import type { ClientInfo, TenantCounts } from '../member-status.ts';
+import { Account } from './account.ts';
 import type { Dialect } from './dialect.ts';
 
 /**
@@ -79,21 +80,11 @@ export class Client implements Expirable {
    * Bytes of replies and events that are written and not sent. Expensive work with a short reply counts as bytes too.
    */
   replyBytes = 0;
-  /** Reads that were answered in this step without waiting for a write. */
-  readsInStep = 0;
-  /** The weight of its heavy writes in progress. See `HeavyWrites`. */
-  heavyBytes = 0;
+  account: Account;
+  /** The reply to its last request, if that was answered at once. */
+  lastReadBytes = 0;
   /** The watch events that one of its recent writes has caused on this member, on average. */
   eventBytesPerWrite = 0;
-  /** Undefined until it has to wait because it takes more than its share. */
-  waits: Waits | undefined;
-  /** The client requested more than it has received, or more than its share. Its frames wait in {@link deferredFrames}. */
-  isPaused = false;
-  readonly deferredFrames = new Fifo<DeferredFrame>();
-  /** The memory of {@link deferredFrames}. */
-  deferredBytes = 0;
-  /** What the last output `clientFlow` has said. */
-  flow: ClientFlow = 'open';
   /** Between the inputs `clientBehind` and `clientDrained`. */
   isBehind = false;
   /** The client has disconnected, but its waiting writes are still processed. */
@@ -121,6 +112,7 @@ export class Client implements Expirable {
   constructor(id: ClientId, address: string) {
     this.id = id;
     this.address = address;
+    this.account = new Account(address);
     this.identities = [{ scheme: 'ip', id: address }];
   }
 }
@@ -141,19 +133,9 @@ export class ConnectedTenant {
   record: Tenant;
   /** Each with the hash of the password that it has proved. */
   readonly connections = new Map<Client, string>();
-  /** The connections whose next request waits for the tenant's share, in the order of their turns. */
-  readonly waiting = new Set<Client>();
-  /** The pending requests of all connections. */
-  outstanding = 0;
+  readonly account: Account;
   /** Not lowered when a watch ends. The watches are counted again when this reaches the limit. */
   watchesAtMost = 0;
-  /** The step to which the following four fields belong. */
-  stepNumber = -1;
-  requestsInStep = 0;
-  replyBytesInStep = 0;
-  /** The requests that `requestsPerSecond` allows now, and when they were last added. */
-  tokens = 0;
-  filledMs = -Infinity;
   readonly counts: TenantCounts = {
     requests: 0,
     requestsDelayed: 0,
@@ -167,11 +149,12 @@ export class ConnectedTenant {
 
   constructor(record: Tenant) {
     this.record = record;
+    this.account = new Account(record.name, this);
   }
 }
 
 /** The state of a connection for administrators. */
-export function describeClient(client: Client, greed: Greed | undefined): ClientInfo {
+export function describeClient(client: Client, greed: Greed | undefined, waitsFor: WaitReason | undefined): ClientInfo {
   return {
     client: client.id,
     address: client.address,
@@ -185,28 +168,8 @@ export function describeClient(client: Client, greed: Greed | undefined): Client
     lastZxid: client.lastZxid,
     expiresMs: client.expiresMs,
     greed,
+    waitsFor,
   };
-}
-
-/** The recent waits of a client, which `GreedyClients` keeps. */
-export interface Waits {
-  /** The evidence of the last one. */
-  cause: GreedCause;
-  used: number;
-  limit: number;
-  /** Undefined while the client does not wait. */
-  sinceMs: number | undefined;
-  windowStartMs: number;
-  inWindowMs: number;
-  totalMs: number;
-  greedyUntilMs: number;
-}
-
-/** A frame that waits because its client is paused. */
-export interface DeferredFrame {
-  readonly frame: Uint8Array;
-  /** When the frame arrived. */
-  readonly sinceMs: number;
 }
 
 /** Closes the connection of a client, after the replies that are already written. */
@@ -230,6 +193,7 @@ function readInt(bytes: Uint8Array, at: number): number {
 /** A request that waits for its reply: a write, a sync, or a read after one of them. */
 export class PendingRequest {
   readonly client: Client;
+  readonly account: Account;
   readonly sessionId: SessionId;
   readonly xid: number;
   readonly type: number;
@@ -247,11 +211,10 @@ export class PendingRequest {
   result: ApplyResult | undefined;
   /** The share of a read in {@link Client.queuedReadCost}. */
   readCost = 0;
-  /** The share of a write in {@link Client.heavyBytes}. */
-  heavyBytes = 0;
 
   constructor(client: Client, xid: number, type: number, frame: Uint8Array, offset: number, isReady: boolean) {
     this.client = client;
+    this.account = client.account;
     this.sessionId = client.sessionId;
     this.xid = xid;
     this.type = type;

@@ -10,8 +10,8 @@ import { authenticate, certificateIdentities, isUserPassword, saslIdentities } f
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
 import type { MemberConfig } from '../member-config.ts';
 import type { MemberCounts } from '../member-status.ts';
-import { REQUEST_HEADER_BYTES, type Client, type CloseClient } from './client.ts';
-import type { ReplyBuffer } from './reply-buffer.ts';
+import { REQUEST_HEADER_BYTES, type Client, type CloseClient } from '../connections/client.ts';
+import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import type { TenantConnections, TenantLogin } from './tenant-connections.ts';
 
 /** Maximum size of a client's identities. Every write carries them, and `auth` in an ACL expands to them. */
