@@ -163,7 +163,7 @@ bench-quick: install build ## compare the working tree with a commit [BASE=commi
 	@node e2e/bench/quick.ts $(if $(BASE),--base='$(BASE)') $(bench_options)
 
 bench-faults: export NODE_COMPILE_CACHE =
-bench-faults: install build ## measure what clients experience while a member is sick; needs root [ONLY=text|text] [SERVERS=zabkeeper,apache,etcd]
+bench-faults: install build ## measure what clients experience while a member is sick; needs root [ONLY=text|text] [ROUNDS=n] [SERVERS=zabkeeper,neighbour,apache,etcd]
 	@e2e/interop/install.sh core
 	@e2e/support/lab/install.sh
 	@e2e/bench/install.sh

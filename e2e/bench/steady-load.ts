@@ -25,6 +25,7 @@ export interface SessionReport {
   readonly timelyWrites: number;
   readonly pauseMaxMs: number;
   readonly expirations: number;
+  readonly reconnects: number;
 }
 
 export interface SteadyLoad extends AsyncDisposable {

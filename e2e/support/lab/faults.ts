@@ -1,3 +1,4 @@
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Lab, Machine } from './lab.ts';
 import { CLIENT_ADDRESS, type Network } from './network.ts';
 
@@ -57,23 +58,39 @@ export const onlyOneReachesAll: Fault = ({ network, victim, others }) => {
   );
 };
 
-/** The process runs for a tenth of each second. */
-export const starvedCpu: Fault = ({ victim: { pid } }) => {
-  let timer: NodeJS.Timeout;
-  const pause = (): void => {
-    process.kill(pid, 'SIGSTOP');
-    timer = setTimeout(resume, 900);
+export function ownPacketLoss(share: number): Fault {
+  return ({ network, victim }) => {
+    victim.host.dropOwnPackets(share);
+    return () => network.heal();
   };
-  const resume = (): void => {
-    process.kill(pid, 'SIGCONT');
-    timer = setTimeout(pause, 100);
-  };
-  pause();
-  return () => {
-    clearTimeout(timer);
-    process.kill(pid, 'SIGCONT');
-  };
+}
+
+export const pausedProcess: Fault = ({ victim: { pid } }) => {
+  process.kill(pid, 'SIGSTOP');
+  return () => void process.kill(pid, 'SIGCONT');
 };
+
+/** A fault that ends by itself, and begins again after each period if there is one. */
+export function briefly(fault: Fault, durationMs: number, periodMs?: number): Fault {
+  return (scene) => {
+    const cured = new AbortController();
+    const wait = (ms: number): Promise<boolean> => delay(ms, true, { signal: cured.signal }).catch(() => false);
+    const done = (async (): Promise<void> => {
+      do {
+        const cure = await fault(scene);
+        await wait(durationMs);
+        await cure();
+      } while (periodMs !== undefined && (await wait(periodMs - durationMs)));
+    })();
+    return () => {
+      cured.abort();
+      return done;
+    };
+  };
+}
+
+/** The process runs for a tenth of each second. */
+export const starvedCpu: Fault = briefly(pausedProcess, 900, 1000);
 
 /** @param victim The index of a machine. */
 export function sceneOf({ network, machines }: Lab, pids: readonly number[], victim: number): Scene {

@@ -31,6 +31,13 @@ export class Host {
     this.launcher = ['nsenter', `--net=${namespaceFile}`];
   }
 
+  /** Drops a share of the packets in this host's own firewall. Its kernel then knows at once which ones it has not sent. */
+  dropOwnPackets(share: number): void {
+    const chance = ['-m', 'statistic', '--mode', 'random', '--probability', String(share)];
+    for (const chain of ['INPUT', 'OUTPUT'])
+      run(...this.launcher, 'iptables', '-t', 'mangle', '-A', chain, ...chance, '-j', 'DROP');
+  }
+
   /** Forwards a port of the test's loopback interface to the same port of this host, so that clients need to know nothing of the lab. */
   publish(port: number): void {
     const match = ['-d', '127.0.0.1', '-p', 'tcp', '--dport', String(port)];

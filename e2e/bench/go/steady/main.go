@@ -32,6 +32,7 @@ type loadSpec struct {
 type writer interface {
 	write(key string) error
 	expirations() int
+	connects() int
 }
 
 type sessionReport struct {
@@ -39,6 +40,7 @@ type sessionReport struct {
 	TimelyWrites int     `json:"timelyWrites"`
 	PauseMaxMs   float64 `json:"pauseMaxMs"`
 	Expirations  int     `json:"expirations"`
+	Reconnects   int     `json:"reconnects"`
 }
 
 type session struct {
@@ -133,9 +135,17 @@ func main() {
 	var spec loadSpec
 	check(json.Unmarshal([]byte(os.Args[1]), &spec))
 	sessions := make([]*session, spec.Sessions)
+	var starting sync.WaitGroup
 	for number := range sessions {
-		sessions[number] = start(&spec, number)
+		starting.Add(1)
+		go func() {
+			defer starting.Done()
+			sessions[number] = start(&spec, number)
+		}()
+		// The sessions write evenly spaced.
+		time.Sleep(10 * time.Millisecond)
 	}
+	starting.Wait()
 	fmt.Println()
 	input := bufio.NewScanner(os.Stdin)
 	mark := func(moment func(*session) *time.Time) {
@@ -149,6 +159,10 @@ func main() {
 		}
 	}
 	mark(func(s *session) *time.Time { return &s.windowStart })
+	connectsBefore := make([]int, len(sessions))
+	for number, s := range sessions {
+		connectsBefore[number] = s.connects()
+	}
 	mark(func(s *session) *time.Time { return &s.windowEnd })
 	deadline := time.Now().Add(recoveryMax)
 	reports := make([]sessionReport, len(sessions))
@@ -160,6 +174,7 @@ func main() {
 		}
 		reports[number] = s.report
 		reports[number].Expirations = s.expirations()
+		reports[number].Reconnects = s.connects() - connectsBefore[number]
 		s.Unlock()
 	}
 	check(json.NewEncoder(os.Stdout).Encode(reports))

@@ -40,17 +40,20 @@ type zooKeeperWriter struct {
 	conn    *zk.Conn
 	value   []byte
 	expired atomic.Int32
+	opened  atomic.Int32
 }
 
 func openZooKeeper(spec *loadSpec, addresses []string, value []byte) writer {
 	w := &zooKeeperWriter{value: value}
-	countExpirations := func(event zk.Event) {
+	countEvents := func(event zk.Event) {
 		if event.State == zk.StateExpired {
 			w.expired.Add(1)
+		} else if event.State == zk.StateHasSession {
+			w.opened.Add(1)
 		}
 	}
 	conn, _, err := zk.Connect(addresses, sessionTimeout, zk.WithHostProvider(&orderedHosts{addresses, -1, -1}),
-		zk.WithEventCallback(countExpirations), zk.WithLogger(log.New(io.Discard, "", 0)))
+		zk.WithEventCallback(countEvents), zk.WithLogger(log.New(io.Discard, "", 0)))
 	check(err)
 	if spec.Login != "" {
 		check(conn.AddAuth("digest", []byte(spec.Login)))
@@ -68,6 +71,7 @@ func (w *zooKeeperWriter) write(key string) error {
 }
 
 func (w *zooKeeperWriter) expirations() int { return int(w.expired.Load()) }
+func (w *zooKeeperWriter) connects() int    { return int(w.opened.Load()) }
 
 // etcdWriter stays with one member until a write fails. The client's own balancer would send a share of all writes to the sick member.
 type etcdWriter struct {
@@ -99,3 +103,5 @@ func (w *etcdWriter) write(key string) error {
 
 // These writers hold no lease.
 func (w *etcdWriter) expirations() int { return 0 }
+
+func (w *etcdWriter) connects() int { return int(w.moves.Load()) }
