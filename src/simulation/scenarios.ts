@@ -1,5 +1,6 @@
 import type { FaultSchedule } from './faults/nemesis.ts';
 import { CUT_LINKS, SHARED_TROUBLE, SICK_DISKS, SLOW_MEMBERS, type LastingFault } from './lasting/lasting-faults.ts';
+import { SHORT_FAULTS } from './lasting/short-faults.ts';
 
 /**
  * The kind of a simulation run: which faults it has, and how its ensemble and its clients differ from one run to another. Every
@@ -362,6 +363,7 @@ export const SCENARIOS: readonly [Scenario, ...Scenario[]] = [
   { ...LASTING, name: 'lasting: cut links', lastingFaults: CUT_LINKS },
   { ...LASTING, name: 'lasting: slow members', lastingFaults: SLOW_MEMBERS },
   { ...LASTING, name: 'lasting: shared trouble', lastingFaults: SHARED_TROUBLE },
+  { ...LASTING, name: 'short faults', lastingFaults: SHORT_FAULTS },
 ];
 
 /** The scenario of a seed. Odd seeds have mixed faults, and the even ones take turns with all other scenarios. */

@@ -48,6 +48,8 @@ export const Verdict = {
   lagging: 2,
   /** No quorum replies to the leader in time. The follower must find out whether the other voters reply to it in time. */
   probePeers: 3,
+  /** The leader hears nothing from this learner, or from no quorum. For the learner, that is like a silent leader. */
+  unheard: 4,
 } as const;
 
 /** A packet between a leader and a learner. Null fields are encoded as length -1. */

@@ -18,6 +18,11 @@ const REACTIONS: Readonly<Record<Sickness['cause'], string>> = {
   slowReplies: 'it sheds its clients until its replies are punctual again; check its CPU and its network',
 };
 
+const OUT_OF_TOUCH: Sickness = {
+  cause: 'slowReplies',
+  evidence: 'it has lost the contact with its leader or its quorum',
+};
+
 const SICK: CloseReason = { code: 'sick', text: 'this server is sick; another member can serve the client' };
 const TOO_MUCH_HELD: CloseReason = {
   code: 'quorumLost',
@@ -45,6 +50,7 @@ export class ClientGate {
 
   /** Late replies are how a partition begins. They must not keep the member from serving read-only clients during that partition. */
   get sickness(): Sickness | undefined {
+    if (this.#keptClients.isOutOfTouch) return this.#sickness ?? OUT_OF_TOUCH;
     return this.#sickness?.cause === 'slowReplies' && this.#readOnlyMode.isActive ? undefined : this.#sickness;
   }
 

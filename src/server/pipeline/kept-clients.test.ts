@@ -71,20 +71,20 @@ test('requests that the lost leader never received are answered in order, on any
 
 test('a write that was only logged takes effect once, and clients learn of it when it is committed', () => {
   const ensemble = start();
-  const [writer, watcher] = [ensemble.connectClient(FOLLOWER), ensemble.connectClient(FOLLOWER)];
+  const [writer, watcher] = [ensemble.connectClient(SUCCESSOR), ensemble.connectClient(SUCCESSOR)];
   send.getChildren(watcher, '/', true);
   ensemble.run();
   const xid = send.create(writer, '/a', SEQUENTIAL);
   proposeOnly(ensemble);
-  ensemble.pause(SUCCESSOR);
+  const resumeDisks = ensemble.stallDisks();
   ensemble.crash(LEADER);
   ensemble.advance(100);
-  assert.ok(ensemble.member(FOLLOWER).inspect().znode('/a0000000000'));
+  assert.ok(ensemble.member(SUCCESSOR).inspect().znode('/a0000000000'));
   watcher.ping();
   ensemble.run();
   assert.deepEqual([writer.received.length, watcher.received.length], [0, 1]);
 
-  ensemble.resume(SUCCESSOR);
+  resumeDisks();
   ensemble.untilServing();
   assert.deepEqual(outcomes(writer), allOk([xid]));
   assert.deepEqual(
@@ -98,7 +98,7 @@ test('clients learn nothing of an entry that the next leader discards', () => {
   // Without an entry of the lost leader's epoch, the next one sends a snapshot instead of TRUNC.
   for (const by of ['trunc', 'snap']) {
     const ensemble = start(5);
-    const client = ensemble.connectClient(FOLLOWER);
+    const client = ensemble.connectClient(FOLLOWER, { timeoutMs: 40_000 });
     if (by === 'snap') {
       ensemble.input(5, { type: 'transferLeadership' });
       ensemble.advance(1_000);
@@ -112,10 +112,16 @@ test('clients learn nothing of an entry that the next leader discards', () => {
     ensemble.turn();
     ensemble.turn();
     ensemble.crash(leader);
-    ensemble.run();
-    ensemble.pause(FOLLOWER);
+    // Only a member that is elected applies entries that are not committed.
+    const resumeDisks = ensemble.stallDisks();
     for (const id of others) ensemble.start(id);
-    ensemble.advance(300);
+    ensemble.advance(500);
+    assert.ok(ensemble.member(FOLLOWER).inspect().znode('/a'));
+    ensemble.pause(FOLLOWER);
+    for (const id of others) ensemble.crash(id);
+    resumeDisks();
+    for (const id of others) ensemble.start(id);
+    ensemble.advance(2_500);
     ensemble.resume(FOLLOWER);
     ensemble.untilServing();
     assert.ok(
@@ -128,13 +134,54 @@ test('clients learn nothing of an entry that the next leader discards', () => {
   }
 });
 
+test('a leader that was replaced during a pause keeps its clients, and their discarded writes take effect once', () => {
+  const ensemble = start();
+  const [client, other] = [ensemble.connectClient(LEADER), ensemble.connectClient(FOLLOWER)];
+  send.exists(client, '/other', true);
+  ensemble.run();
+  ensemble.pause(LEADER);
+  const xids = [send.create(client, '/a', SEQUENTIAL), send.path(client, OpCode.sync, '/'), send.create(client, '/b')];
+  send.create(other, '/other');
+  for (let i = 0; i < 1_500; i++) send.setData(other, '/other', '');
+  ensemble.advance(2_500);
+  assert.equal(other.replies.length, 1_501);
+  ensemble.resume(LEADER);
+  ensemble.advance(300);
+  assert.deepEqual(outcomes(client).slice(1), allOk(xids));
+  assert.equal(client.events.length, 1);
+  assert.deepEqual(created(ensemble), ['a0000000001', 'b', 'other']);
+});
+
+test('a member that hears no quorum keeps its role, takes no new client, and lets each go after a third of its timeout', () => {
+  for (const id of [FOLLOWER, LEADER]) {
+    const ensemble = start();
+    const clients = [9_000, 18_000].map((timeoutMs) => ensemble.connectClient(id, { timeoutMs }));
+    const areOpen = () => clients.map(({ closeReason }) => closeReason === undefined);
+    const { epoch } = ensemble.member(id).status();
+    const silent = id === LEADER ? FOLLOWER : LEADER;
+    ensemble.crash(SUCCESSOR);
+    ensemble.pause(silent);
+    ensemble.advance(2_900);
+    clients.push(ensemble.openConnection(id));
+    ensemble.run();
+    assert.deepEqual(areOpen(), [true, true, false]);
+    ensemble.advance(400);
+    ensemble.resume(silent);
+    ensemble.advance(1_000);
+    assert.deepEqual(areOpen(), [false, true, false]);
+    const status = ensemble.member(id).status();
+    assert.deepEqual([status.epoch, status.sickness], [epoch, undefined]);
+  }
+});
+
 test('the connections are closed if no leader is elected soon, or if the new one does not serve soon', () => {
-  for (const [isElected, waitMs] of [
-    [false, 650],
-    [true, 1_500],
+  for (const [isElected, timeoutMs, waitMs] of [
+    [false, 4_200, 1_400],
+    [true, 4_200, 1_500],
+    [true, 9_000, 3_000],
   ] as const) {
     const ensemble = start();
-    const client = ensemble.connectClient(FOLLOWER);
+    const client = ensemble.connectClient(FOLLOWER, { timeoutMs });
     ensemble.crash(LEADER);
     if (isElected) {
       do ensemble.turn();

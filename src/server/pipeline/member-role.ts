@@ -5,7 +5,7 @@ import { isMalformed } from '../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
 import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
 import type { LogEntry, Txn, TxnHeader } from '../../protocol/transactions.ts';
-import type { LearnerStatus, Membership, ZabInput, ZabOutput, ZabRole } from '../zab/types.ts';
+import type { Contact, LearnerStatus, Membership, ZabInput, ZabOutput, ZabRole } from '../zab/types.ts';
 import type { Access } from './auth/access.ts';
 import type { PendingRequest } from './connections/client.ts';
 import type { Clients } from './clients/clients.ts';
@@ -95,8 +95,9 @@ export class MemberRole {
     return this.#localSessions.count(this.#dependencies.step.nowMs);
   }
 
-  change(role: ZabRole): void {
-    this.#stopServing();
+  /** @param contact That of the previous role. It has one only with heartbeats, and then all members claim their sessions. */
+  change(role: ZabRole, contact: Contact | undefined): void {
+    this.#stopServing(contact);
     this.#current = role;
     if (role.state !== 'looking') this.#dependencies.keptClients.noteLeader();
     if (role.state !== 'looking' && role.serving) this.#startServing(role);
@@ -246,15 +247,16 @@ export class MemberRole {
   }
 
   /** Unless the clients are kept, their outstanding requests are dropped without a reply, because the outcome is unknown. */
-  #stopServing(): void {
+  #stopServing(contact: Contact | undefined): void {
     const { clients, keptClients } = this.#dependencies;
     if (!clients.serving) return;
     clients.stopServing();
     this.#leader?.end();
-    const [learner, role] = [this.#learner, this.#current];
+    const [former, role] = [this.#leader ?? this.#learner, this.#current];
     this.#leader = undefined;
     this.#learner = undefined;
-    if (learner?.hasHeartbeats === true && role.state !== 'looking') keptClients.keep(learner, role.epoch);
+    const mayKeep = contact !== undefined && !clients.isShuttingDown;
+    if (mayKeep && former !== undefined && role.state !== 'looking') keptClients.keep(former, role.epoch, contact);
     else clients.closeAll(QUORUM_LOST);
   }
 

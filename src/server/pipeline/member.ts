@@ -141,9 +141,8 @@ class ZabMember implements Member {
   }
 
   #handleInputs(inputs: readonly MemberInput[]): void {
-    const { keptClients } = this.#parts;
-    if (this.#step.nowMs >= keptClients.deadlineMs) keptClients.close();
     for (const input of inputs) if (!this.#gate.hold(input)) this.#handleInput(input);
+    this.#parts.keptClients.review(this.#zab?.contact());
     for (let next = this.#gate.release(); next; next = this.#gate.release()) this.#handleInput(next);
   }
 
@@ -250,7 +249,7 @@ class ZabMember implements Member {
       case 'role':
         if (output.electionReason !== undefined) this.#step.observer.electionStarted?.(output.electionReason);
         this.#readOnlyMode.changeRole(output.role);
-        this.#role.change(output.role);
+        this.#role.change(output.role, output.contact);
         break;
       case 'sickness':
         this.#gate.changeSickness(output.sickness);
@@ -331,6 +330,9 @@ class ZabMember implements Member {
     const { nowMs } = this.#step;
     const { keptClients } = this.#parts;
     if (nowMs >= this.#readOnlyMode.deadlineMs) keptClients.close();
+    // Kept clients can outlast a truncation only if the state has none of its entries.
+    const isLooking = this.#zab !== undefined && this.#role.current.state === 'looking';
+    if (isLooking && !keptClients.areWaiting) this.#stepZab({ type: 'deliverLog' });
     this.#readOnlyMode.startIfDue();
     if (this.#clients.nextDeadlineMs() <= nowMs) this.#clients.closeIdle();
     do {

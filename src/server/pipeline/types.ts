@@ -106,6 +106,7 @@ export type MemberPersistOperation =
   | { readonly type: 'append'; readonly entries: LogEntries }
   | { readonly type: 'acceptedEpoch'; readonly epoch: number }
   | { readonly type: 'currentEpoch'; readonly epoch: number }
+  | { readonly type: 'truncate'; readonly zxid: Zxid }
   | { readonly type: 'installSnapshot'; readonly source: StateSnapshot };
 
 /** An action that {@link Member.step} requests from the driver. */

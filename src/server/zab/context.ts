@@ -13,6 +13,7 @@ import { isVoter, votersOf } from './membership.ts';
 import { TimelineFence } from './timeline-fence.ts';
 import { NO_PROPOSAL, type Vote } from './vote.ts';
 import type {
+  Contact,
   LearnerConnection,
   LearnerStatus,
   Membership,
@@ -299,11 +300,16 @@ export class PeerContext {
     this.#outputs.push(output);
   }
 
-  reportRole(role: ZabRole, electionReason?: string): void {
+  reportRole(role: ZabRole, electionReason?: string, contact?: Contact): void {
     const isServing = role.state !== 'looking' && role.serving;
     this.notServingSinceMs = isServing ? Number.POSITIVE_INFINITY : Math.min(this.notServingSinceMs, this.nowMs);
     if (isServing) this.health.noteServing();
-    this.emit({ type: 'role', role, ...(electionReason !== undefined && { electionReason }) });
+    this.emit({
+      type: 'role',
+      role,
+      ...(electionReason !== undefined && { electionReason }),
+      ...(contact && { contact }),
+    });
   }
 
   persist(operations: readonly PersistOperation[]): Ticket {

@@ -23,6 +23,9 @@ export const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
 /** Entries are dropped in groups, so a little more stays. */
 const TRIM_ABOVE_BYTES = HISTORY_BYTES_MAX * 1.125;
 
+/** See {@link History.postponeTrim}. By default, these are the writes of a few seconds on a busy ensemble. */
+const POSTPONED_TRIM_FACTOR = 64;
+
 /** The newest `count` entries, or fewer if they would exceed {@link HISTORY_BYTES_MAX}. */
 export function newestEntries(entries: readonly LogEntry[], count: number): LogEntry[] {
   let first = entries.length;
@@ -51,6 +54,7 @@ export class History {
   /** Of the entries in the segments before that one. */
   #deliveredCount = 0;
   #deliveredBytes = 0;
+  #trimFactor = 2;
   #baseZxid: Zxid = 0;
   #lastLoggedZxid: Zxid = 0;
   #lastDeliveredZxid: Zxid = 0;
@@ -113,6 +117,25 @@ export class History {
     this.#lastLoggedZxid = lastZxidOf(segment);
   }
 
+  /** Removes the entries after `zxid`. Returns false, and removes none, if one is delivered or the log has no such zxid. */
+  truncate(zxid: Zxid): boolean {
+    if (zxid < this.#lastDeliveredZxid) return false;
+    const partial = this.#segments[this.#nextSegment];
+    const kept = partial === undefined ? [] : this.between(firstZxidOf(partial) - 1, zxid);
+    const delivered = this.#lastDeliveredZxid;
+    if ((kept.at(-1)?.zxid ?? delivered) !== zxid) return false;
+    this.#segments = this.#segments.slice(0, this.#nextSegment).concat(kept);
+    this.#nextOffset = 0;
+    this.#lastLoggedZxid = zxid;
+    for (const entry of kept) if (entry.zxid <= delivered) this.#completeSegment(entry);
+    return true;
+  }
+
+  /** Keeps many more entries, once. The limit in bytes stays. */
+  postponeTrim(): void {
+    this.#trimFactor = POSTPONED_TRIM_FACTOR;
+  }
+
   /** Marks the next entry as delivered and returns it; undefined if it is beyond `through` or not logged yet. */
   deliverNext(through: Zxid): LogEntry | undefined {
     const segment = this.#segments[this.#nextSegment];
@@ -163,10 +186,12 @@ export class History {
     this.#nextOffset = 0;
     this.#deliveredCount += countOf(segment);
     this.#deliveredBytes += bytesOf(segment);
-    if (this.#deliveredCount > this.#entriesMin * 2 || this.#deliveredBytes > TRIM_ABOVE_BYTES) this.#trim();
+    if (this.#deliveredCount > this.#entriesMin * this.#trimFactor || this.#deliveredBytes > TRIM_ABOVE_BYTES)
+      this.#trim();
   }
 
   #trim(): void {
+    this.#trimFactor = 2;
     let dropped = 0;
     for (const segment of this.#segments) {
       const count = this.#deliveredCount - countOf(segment);

@@ -11,6 +11,7 @@ import { Leader } from './leader/leader.ts';
 import { Learner } from './learner/learner.ts';
 import { MasterRotation } from './learner/master-rotation.ts';
 import type {
+  Contact,
   LearnerConnection,
   LearnerStatus,
   RecoveredState,
@@ -126,6 +127,10 @@ class Peer implements ZabPeer {
     return this.#role instanceof Leader || this.#role instanceof Learner ? this.#role.patience : undefined;
   }
 
+  contact(): Contact | undefined {
+    return this.#role instanceof Leader || this.#role instanceof Learner ? this.#role.contact : undefined;
+  }
+
   #process(input: ZabInput): void {
     assert((this.#role === undefined) === (input.type === 'start'), `the input '${input.type}' is out of order`);
     this.#dispatch(input);
@@ -180,6 +185,9 @@ class Peer implements ZabPeer {
         return;
       case 'transferLeadership':
         this.#asLeader(input.type).transferLeadership(input.to);
+        return;
+      case 'deliverLog':
+        this.#context.deliver(this.#context.history.lastLoggedZxid, false);
         return;
       case 'stepDown':
         if (!(this.#role instanceof Election)) this.#context.startElection(input.reason);
@@ -337,14 +345,13 @@ class Peer implements ZabPeer {
   #startElection(reason: string): void {
     const context = this.#context;
     const hasSyncFailed = this.#role instanceof Learner && !this.#role.hasServed;
+    const contact = this.contact();
     this.#role?.end();
     context.log('info', 'starting a leader election', {
       reason,
       lastLoggedZxid: formatZxid(context.history.lastLoggedZxid),
     });
-    context.reportRole({ state: 'looking' }, reason);
-    // A vote covers the whole log, committed or not, so the state must contain all of it before this server can lead.
-    context.deliver(context.history.lastLoggedZxid, false);
+    context.reportRole({ state: 'looking' }, reason, contact);
     if (context.health.decideToAbstain()) {
       context.transferVote = undefined;
       this.#role = new Abstention(context);
@@ -372,6 +379,8 @@ class Peer implements ZabPeer {
       return;
     }
     this.#earlyConnections.clear();
+    // A vote covers the whole log, committed or not, so the state must contain all of it before this server can lead.
+    context.deliver(context.history.lastLoggedZxid, false);
     const leader = new Leader(context, isUnelected);
     this.#role = leader;
     leader.start();

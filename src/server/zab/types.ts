@@ -194,6 +194,8 @@ export type ZabInput =
    * it is connected and has logged all proposals within a tick.
    */
   | { readonly type: 'transferLeadership'; readonly to?: ServerId | undefined }
+  /** During an election: deliver the rest of the log, uncommitted. Otherwise that happens only if this server is elected. */
+  | { readonly type: 'deliverLog' }
   /** Stop leading or following and start an election, for example before the zxid counter overflows. */
   | { readonly type: 'stepDown'; readonly reason: string };
 
@@ -202,6 +204,8 @@ export type PersistOperation =
   | { readonly type: 'append'; readonly entries: LogEntries }
   | { readonly type: 'acceptedEpoch'; readonly epoch: number }
   | { readonly type: 'currentEpoch'; readonly epoch: number }
+  /** Remove the log entries after `zxid`. None of them was delivered. */
+  | { readonly type: 'truncate'; readonly zxid: Zxid }
   /**
    * Write the state that the leader sent after SNAP as a snapshot at `zxid`, make it durable, and only then delete all
    * log entries beyond `zxid`. Also delete older snapshots and log entries: they may belong to a discarded history, and
@@ -262,7 +266,7 @@ export type ZabOutput =
   /** This configuration is logged on some server but not known to be committed. Be ready to connect to its servers. */
   | { readonly type: 'nextConfiguration'; readonly membership: Membership }
   /** The role of the peer changed. It serves clients only while `serving` is true. `looking` has a reason, for people. */
-  | { readonly type: 'role'; readonly role: ZabRole; readonly electionReason?: string }
+  | { readonly type: 'role'; readonly role: ZabRole; readonly electionReason?: string; readonly contact?: Contact }
   /** This server has become sick, or with undefined healthy again. A sick server sheds its clients, even if its role is serving. */
   | { readonly type: 'sickness'; readonly sickness: Sickness | undefined }
   /** On a serving leader: a REQUEST, REVALIDATE, LEASE or PING from a synchronized learner, for the layer above. */
@@ -354,4 +358,13 @@ export interface ZabPeer {
   currentEpoch(): number;
   /** Undefined during an election. */
   patience(): Patience | undefined;
+  /** Undefined unless this server serves, with heartbeats. */
+  contact(): Contact | undefined;
+}
+
+/** The contact of a learner with its leader, or of a leader with a quorum. */
+export interface Contact {
+  readonly lastMs: number;
+  /** Whether the silence has outlasted this server's patience. */
+  readonly isLost: boolean;
 }

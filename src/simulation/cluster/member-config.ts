@@ -65,7 +65,7 @@ export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMembe
   const { connectionThrottle: _connections, requestThrottle: _requests, heavyBytesMax: _heavy, ...settings } = config;
   return {
     ...settings,
-    zab: { ...config.zab, tickTimeMs: DEFAULT_TICK_TIME_MS, syncLimitTicks: 5 },
+    zab: { ...config.zab, tickTimeMs: DEFAULT_TICK_TIME_MS, syncLimitTicks: 5, committedLogEntries: 500 },
     outstandingRequestsMax: 1_000,
     snapshotEveryTransactions: 100_000,
     readOnlyAfterMs: undefined,

@@ -29,6 +29,8 @@ export interface LastingFault {
   /** The same for each client of a follower, during the whole fault. */
   readonly bystanderOutageMaxMs?: number;
   readonly electionsMax: number;
+  /** No member that still runs at the end may have lost a client. */
+  readonly keepsClients?: true;
   /** The clients have the shortest timeout that a server allows, and lose their sessions. */
   readonly expiresSessions?: true;
 }

@@ -41,6 +41,7 @@ export function runLastingFault(
   const followers = [first, second, ...rest] as const;
   log(`lasting fault: ${fault.name} (leader ${leader}, followers ${followers.join(' ')})`);
   const bystanders = clients.filter(({ server }) => server !== undefined && followers.includes(server));
+  const serversBefore = new Map(clients.map((client) => [client, client.server]));
   const sick = fault.inject({ cluster, random, leader, followers, clients: clients.map(({ host }) => host), later });
 
   const halfTimeMs = startMs + FAULT_MS / 2;
@@ -62,6 +63,10 @@ export function runLastingFault(
     const ownOutageMs = longestOutageMs(own, startMs, endMs);
     if (ownOutageMs <= (fault.bystanderOutageMaxMs ?? Infinity)) continue;
     violations.push(`no write of ${host}, a client of a follower, was answered for ${formatMs(ownOutageMs)}`);
+  }
+  for (const [{ host, connectedSinceMs }, server] of fault.keepsClients ? serversBefore : []) {
+    if (server === undefined || cluster.statusOf(server) === undefined || connectedSinceMs < startMs) continue;
+    violations.push(`server ${server} has lost ${host}`);
   }
   const elections = history.leaders.filter(({ atMs }) => atMs >= startMs).length;
   if (elections > fault.electionsMax) violations.push(`${elections} leaders were elected`);

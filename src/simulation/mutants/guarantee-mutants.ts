@@ -20,9 +20,7 @@ export const GUARANTEE_MUTANTS: readonly Mutant[] = [
   {
     name: 'guarantees: a client counts as alive while its requests wait',
     killedBy: 'tenants',
-    replacements: [
-      replace('server/pipeline/clients/client-backpressure.ts', "client.flow === 'paused' && (waits", '(waits'),
-    ],
+    replacements: [replace('server/pipeline/scheduler/scheduler.ts', "backlog.flow === 'paused' && (waits", '(waits')],
   },
   {
     name: 'guarantees: a learner answers without a lease',
@@ -65,7 +63,7 @@ export const GUARANTEE_MUTANTS: readonly Mutant[] = [
   {
     name: 'guarantees: the requests that wait when a connection ends are dropped',
     killedBy: 'client churn',
-    replacements: [replace(CLIENTS, 'if (hasUnsubmittedRequests(client))', 'if (false)')],
+    replacements: [replace(CLIENTS, 'undefined) this.#scheduler.handleDisconnect(', 'undefined) this.#remove(')],
   },
   {
     name: 'guarantees: the writes behind a sync are forgotten while their connection goes on',

@@ -6,6 +6,8 @@ const HEALTH = 'server/zab/health/health.ts';
 const LEADER = 'server/zab/health/leader-health.ts';
 const LEARNER = 'server/zab/health/learner-health.ts';
 
+const PROBES = 'server/zab/health/voter-probes.ts';
+
 const healthTest = (name: string): TestName => ({ file: 'server/zab/health/health.test.ts', name });
 
 /** Defects of the rules for sick members: the ensemble does not heal itself, or the cure does harm. */
@@ -82,7 +84,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   {
     name: 'health: a slow leader resigns although the others are slow too',
     killedBy: 'lasting: shared trouble',
-    replacements: [replace(LEARNER, 'if (stalls.scoreMs(nowMs) === 0) punctual.add(id);', 'punctual.add(id);')],
+    replacements: [replace(LEARNER, ' && this.#probes.isQuorumPunctual', '')],
   },
   {
     name: 'health: a slow leader resigns again and again',
@@ -146,7 +148,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   {
     name: 'health: a starved follower makes its leader resign',
     killedBy: healthTest('a starved follower does not make its leader resign'),
-    replacements: [replace(LEARNER, 'punctual.isQuorum() && !health.isStarved', 'punctual.isQuorum()')],
+    replacements: [replace(LEARNER, ' && !health.isStarved', '')],
   },
   {
     name: 'health: a follower returns at once to a leader that has stalled',
@@ -156,7 +158,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   {
     name: 'health: a follower avoids a leader that has not stalled',
     killedBy: healthTest('a follower returns to a leader that has stalled only after six seconds'),
-    replacements: [replace(LEARNER, '!hasStalled || ', '')],
+    replacements: [replace(LEARNER, '!this.#hasLeaderStalled || ', '')],
   },
   {
     name: 'health: a leader that has stalled is avoided for long although the quorum needs it',
@@ -166,11 +168,31 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   {
     name: 'health: a follower stays patient while the others wait for it to elect another leader',
     killedBy: healthTest('a follower loses its patience when another one has left the leader'),
-    replacements: [replace(LEARNER, 'nowMs < this.#othersWaitUntilMs', 'false')],
+    replacements: [replace(LEARNER, 'probes.hasQuorumLeft', 'false')],
   },
   {
     name: 'health: a restarted server takes the patience of a follower',
     killedBy: healthTest('a follower loses its patience when another one has left the leader'),
-    replacements: [replace(LEARNER, ' || electionEpoch <= vote.electionEpoch', '')],
+    replacements: [replace(PROBES, 'electionEpoch > vote.electionEpoch', 'isLooking')],
+  },
+  {
+    name: 'health: a leader is given up although no other quorum exists',
+    killedBy: 'short faults',
+    replacements: [replace(LEARNER, 'this.#isDoubtShared ? Math', 'true ? Math')],
+  },
+  {
+    name: 'health: one pause makes a follower shed its clients',
+    killedBy: 'short faults',
+    replacements: [replace(LEADER, 'link.stalls.hasStalledRepeatedly', 'true')],
+  },
+  {
+    name: 'health: followers stay with a leader that does not hear them',
+    killedBy: 'lasting: cut links',
+    replacements: [replace(LEARNER, 'verdict === Verdict.unheard', 'false')],
+  },
+  {
+    name: 'health: a follower stays with a stalled leader that another one has left',
+    killedBy: 'short faults',
+    replacements: [replace(LEARNER, '!follows ||', 'true ||')],
   },
 ];

@@ -10,19 +10,19 @@ const keptTest = (name: string): TestName => ({ file: 'server/pipeline/kept-clie
 const DISCARDED = keptTest('clients learn nothing of an entry that the next leader discards');
 const ABANDONED = keptTest('a write on an abandoned connection does not follow a write or a sync of the moved session');
 
-/** Defects of a learner that keeps its clients through an election. */
+/** Defects of a member that keeps its clients through an election. */
 export const KEPT_CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'kept clients: a learner closes its clients at each election',
     killedBy: 'lasting: cut links',
-    replacements: [replace(ROLE, 'learner?.hasHeartbeats === true', 'false')],
+    replacements: [replace(ROLE, 'contact !== undefined', 'false')],
   },
   {
     name: 'kept clients: they wait for ever',
     killedBy: keptTest(
       'the connections are closed if no leader is elected soon, or if the new one does not serve soon',
     ),
-    replacements: [replace(KEPT, 'wait.hasLeader ? WAIT_MAX_MS : ELECTION_MAX_MS', 'Infinity')],
+    replacements: [replace(KEPT, 'client.timeoutMs * TIMEOUT_SHARE', 'Infinity')],
   },
   {
     name: 'kept clients: a write that the new history contains is submitted again',
@@ -40,7 +40,7 @@ export const KEPT_CLIENT_MUTANTS: readonly Mutant[] = [
   {
     name: 'kept clients: replies and events are sent before their entries are committed',
     killedBy: DISCARDED,
-    replacements: [replace(KEPT, 'this.#replies.withholdAll(this.#step.outputs);', '')],
+    replacements: [replace(KEPT, 'this.#replies.withholdAll(outputs);', '')],
   },
   {
     name: 'kept clients: they stay although the log is truncated',
@@ -90,5 +90,20 @@ export const KEPT_CLIENT_MUTANTS: readonly Mutant[] = [
       name: 'the owner of a lock that stays connected through an election keeps the lock',
     },
     replacements: [replace(LEARNER, 'client.isInNextPing = false;\n    this.touch(client);', '')],
+  },
+  {
+    name: 'kept clients: a replaced leader closes them',
+    killedBy: 'short faults',
+    replacements: [replace(ROLE, '[this.#leader ?? this.#learner,', '[this.#learner,')],
+  },
+  {
+    name: 'kept clients: a truncation always reloads the state',
+    killedBy: 'short faults',
+    replacements: [replace(MEMBER, 'isLooking && !keptClients.areWaiting', 'isLooking')],
+  },
+  {
+    name: 'kept clients: a leader forgets the requests that it drops for a transfer',
+    killedBy: 'graceful shutdowns',
+    replacements: [replace('server/pipeline/services/leader-service.ts', ', ...this.#dropped]', ']')],
   },
 ];

@@ -28,8 +28,8 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/clients/request-order.ts',
-        'if (client.pendingRequests.length === 0) {\n      client.readsInStep',
-        'if (client.pendingRequests.length >= 0) {\n      client.readsInStep',
+        'if (client.pendingRequests.length === 0) {\n      this.#readService',
+        'if (client.pendingRequests.length >= 0) {\n      this.#readService',
       ),
     ],
   },

@@ -57,7 +57,7 @@ export const TENANT_MUTANTS: readonly Mutant[] = [
   mutant(
     'any password selects a tenant',
     ENTERS,
-    `${PIPELINE}/clients/tenant-connections.ts`,
+    `${PIPELINE}/logins/tenant-connections.ts`,
     'equalsInConstantTime(given, hash)',
     'true',
   ),
@@ -92,7 +92,7 @@ export const TENANT_MUTANTS: readonly Mutant[] = [
   mutant(
     'a connection outlasts its password',
     ofTenants('during a rotation both passwords work, and the end of one closes only its connections'),
-    `${PIPELINE}/clients/tenant-connections.ts`,
+    `${PIPELINE}/logins/tenant-connections.ts`,
     'hashes.includes(hash)',
     'hashes.length > 0',
   ),

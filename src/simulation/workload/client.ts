@@ -50,6 +50,7 @@ const RECONNECT_DELAY_MAX_MS = 400;
 export class SimulatedClient {
   readonly host: Host;
   sessionId: SessionId = 0n;
+  connectedSinceMs = -1;
   /** Whether the session was opened by a server without a quorum. */
   isReadOnly = false;
   /** Called after every connect and reconnect. */
@@ -72,7 +73,6 @@ export class SimulatedClient {
   private readonly pendingCalls: { readonly xid: number; readonly call: Call }[] = [];
   private readonly watches = new ClientWatches();
   private lastReceivedMs = 0;
-  private connectedSinceMs = -1;
   private timer: Scheduled | undefined;
   private isStopped = false;
   private readonly scheduler: Scheduler;

@@ -141,6 +141,10 @@ export class Clients {
     this.#opener.closeWaitingForQuorum(SHUTTING_DOWN);
   }
 
+  get isShuttingDown(): boolean {
+    return this.#isShuttingDown;
+  }
+
   get count(): number {
     return this.#clients.size;
   }

@@ -1,5 +1,6 @@
 import type { TouchedSession } from '../../../protocol/quorum/packet-codec.ts';
 import type { Identity } from '../../../protocol/records.ts';
+import type { TxnHeader } from '../../../protocol/transactions.ts';
 import type { Client, PendingRequest } from './client.ts';
 
 /**
@@ -28,6 +29,14 @@ export interface RequestService {
 export interface QuorumService extends RequestService {
   /** Continues with a client whose connection has stayed open through an election. */
   adopt(client: Client): void;
+}
+
+/** A service whose epoch has ended. It still knows the requests of this member's clients. */
+export interface FormerService {
+  /** Removes and returns the request that has led to this transaction, if there is one. */
+  takeRequestOf(header: TxnHeader): PendingRequest | undefined;
+  /** The writes without a transaction and the syncs without an answer, in the order of each session. */
+  unanswered(): PendingRequest[];
 }
 
 /** Receives the sessions that got no lease. */

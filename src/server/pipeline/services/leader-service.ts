@@ -21,7 +21,7 @@ import type { Client, PendingRequest } from '../connections/client.ts';
 import type { Clients } from '../clients/clients.ts';
 import { requestKind } from '../request-types.ts';
 import { SESSION_MOVED } from '../clients/request-order.ts';
-import type { LeaseService, LeasesRenewed, QuorumService } from '../connections/request-service.ts';
+import type { FormerService, LeaseService, LeasesRenewed, QuorumService } from '../connections/request-service.ts';
 import { EXPIRY_GRACE_MS } from '../connections/session-leases.ts';
 import type { PrepareSettings } from '../prepare/prepare-context.ts';
 import { Preparer, type WriteRequest } from '../prepare/preparer.ts';
@@ -69,7 +69,7 @@ export interface Proposal {
  * Serves the requests of clients and learners on the leader: prepares and proposes writes, confirms syncs, and tracks
  * sessions. Each epoch has its own instance.
  */
-export class LeaderService implements QuorumService, LeaseService {
+export class LeaderService implements QuorumService, LeaseService, FormerService {
   readonly #database: Database;
   readonly #clients: Clients;
   readonly #step: Step;
@@ -82,6 +82,8 @@ export class LeaderService implements QuorumService, LeaseService {
   readonly #containerReaper: ContainerReaper;
   readonly #syncs: SyncQueue;
   readonly #proposals = new Fifo<Proposal>();
+  /** The requests of this member's clients since a transfer has begun. */
+  readonly #dropped: PendingRequest[] = [];
   readonly #batch = new EntryBatch();
   readonly #pacer: BatchPacer;
   /** It is proposed in the step that prepared it. `TreeCheck` relies on that. */
@@ -158,6 +160,7 @@ export class LeaderService implements QuorumService, LeaseService {
   }
 
   submit(request: PendingRequest): void {
+    if (this.#isTransferringLeadership) this.#dropped.push(request);
     this.#propose(
       {
         sessionId: request.sessionId,
@@ -174,6 +177,7 @@ export class LeaderService implements QuorumService, LeaseService {
 
   sync(request: PendingRequest): void {
     if (this.#hasPeers) claimSession(request, this);
+    if (this.#isTransferringLeadership) this.#dropped.push(request);
     this.#addSync({ request });
   }
 
@@ -208,6 +212,15 @@ export class LeaderService implements QuorumService, LeaseService {
     if (next === undefined || next.header.zxid !== zxid) return undefined;
     this.#proposals.shift();
     return next;
+  }
+
+  takeRequestOf({ zxid }: TxnHeader): PendingRequest | undefined {
+    return this.takeProposal(zxid)?.request;
+  }
+
+  unanswered(): PendingRequest[] {
+    const writes = this.#proposals.toArray().flatMap(({ request }) => request ?? []);
+    return [...writes, ...this.#syncs.requests(), ...this.#dropped];
   }
 
   /** Updates the leader's state after a transaction was applied to the database. */

@@ -1,7 +1,7 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { SessionId } from '../../../common/types.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
-import { OWN_CLIENTS, PacketType, Verdict, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
+import { OWN_CLIENTS, PacketType, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import {
   decodeForwardedRequest,
   decodeRevalidateRequest,
@@ -16,7 +16,7 @@ import type { TxnHeader } from '../../../protocol/transactions.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
 import type { Client, PendingRequest } from '../connections/client.ts';
 import type { Clients } from '../clients/clients.ts';
-import type { LeaseService, LeasesRenewed, QuorumService } from '../connections/request-service.ts';
+import type { FormerService, LeaseService, LeasesRenewed, QuorumService } from '../connections/request-service.ts';
 import type { Step } from '../step.ts';
 import type { RequestTags } from './request-tags.ts';
 import { claimSession } from './session-claims.ts';
@@ -29,7 +29,7 @@ const SYNC_OF_ROOT = Uint8Array.of(0, 0, 0, 1, 0x2f);
  * Serves the requests of clients on a follower or observer: forwards writes and syncs to the leader. An observer
  * master does the same for the clients of its observers. There is a new instance each time the member starts to serve.
  */
-export class LearnerService implements QuorumService, LeaseService {
+export class LearnerService implements QuorumService, LeaseService, FormerService {
   readonly #clients: Clients;
   readonly #step: Step;
   readonly #tags: RequestTags;
@@ -45,17 +45,11 @@ export class LearnerService implements QuorumService, LeaseService {
   readonly #leases = new Fifo<LeasesRenewed | LearnerConnection>();
   #touchedClients: Client[] = [];
   readonly #touchedOnObservers = new Map<SessionId, TouchedSession>();
-  #hasHeartbeats = false;
 
   constructor(clients: Clients, step: Step, tags: RequestTags) {
     this.#tags = tags;
     this.#clients = clients;
     this.#step = step;
-  }
-
-  /** Whether the leader sends heartbeats, which it does only if all its learners claim their sessions. */
-  get hasHeartbeats(): boolean {
-    return this.#hasHeartbeats;
   }
 
   touch(client: Client): void {
@@ -109,16 +103,12 @@ export class LearnerService implements QuorumService, LeaseService {
     this.touch(client);
   }
 
-  /** The forwarded writes without a transaction, and then the syncs of clients without an answer. */
+  /** No write is submitted while a sync of its client is in progress, so the writes come first. */
   unanswered(): PendingRequest[] {
     const syncs = this.#syncs.toArray().filter((waiter) => typeof waiter === 'object' && 'client' in waiter);
     return [...this.#forwardedRequests.toArray(), ...syncs];
   }
 
-  /**
-   * Removes and returns the request that led to this transaction; undefined if it did not come from a client of this
-   * server.
-   */
   takeRequestOf(header: TxnHeader): PendingRequest | undefined {
     const next = this.#forwardedRequests.peek();
     if (next === undefined || next.tag !== header.cxid || next.sessionId !== header.sessionId) return undefined;
@@ -128,8 +118,6 @@ export class LearnerService implements QuorumService, LeaseService {
   handleLeaderPacket(packet: QuorumPacket): void {
     switch (packet.type) {
       case PacketType.ping: {
-        const verdict = packet.data?.[0];
-        if (verdict !== undefined) this.#hasHeartbeats = verdict !== Verdict.none;
         const data = encodeTouchedSessions([...this.#touchedClients, ...this.#touchedOnObservers.values()]);
         this.#touchedOnObservers.clear();
         for (const client of this.#touchedClients) client.isInNextPing = false;

@@ -43,6 +43,11 @@ export class SyncQueue {
     return this.#hasUnconfirmed;
   }
 
+  /** Those of the leader's own clients. */
+  requests(): PendingRequest[] {
+    return this.#queue.toArray().flatMap(({ waiter }) => ('request' in waiter ? waiter.request : []));
+  }
+
   add(zxid: Zxid, waiter: SyncWaiter): void {
     this.#hasUnconfirmed = true;
     this.#queue.push({ waiter, token: this.#token + 1, zxid });

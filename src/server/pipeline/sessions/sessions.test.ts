@@ -263,8 +263,7 @@ test('a leader without a quorum closes its clients without a reply, and rejects 
   const client = ensemble.connectClient(leader);
   for (const id of followers) ensemble.crash(id);
   const write = send.create(client, '/lost');
-  ensemble.until('the leader still serves its client', () => client.closeReason !== undefined);
-  assert.equal(client.reply(write), undefined);
+  ensemble.until('the leader still leads', () => ensemble.member(leader).status().role.state === 'looking');
   const late = ensemble.openConnection(leader);
   late.connect();
   ensemble.run();
@@ -275,6 +274,8 @@ test('a leader without a quorum closes its clients without a reply, and rejects 
   later.connect();
   ensemble.run();
   assert.match(later.closeReason ?? '', /not serving/);
+  ensemble.until('the leader still has its client', () => client.closeReason !== undefined);
+  assert.equal(client.reply(write), undefined);
 });
 
 test('a client that connects during an election is served after it', () => {

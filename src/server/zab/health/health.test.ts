@@ -59,6 +59,25 @@ function reply(peer: PeerHarness, followers: readonly number[], durationMs: numb
   }
 }
 
+/** Advances the clock of a follower while the other follower sends probes too. */
+function shareDoubt(peer: PeerHarness, durationMs: number): void {
+  for (let leftMs = durationMs; leftMs > 0; leftMs -= 100) {
+    peer.receiveVote(2, PeerState.looking, 3, 0, 1, 0);
+    peer.advance(Math.min(100, leftMs));
+  }
+}
+
+test('a follower stays with a silent leader until a quorum without that leader doubts it', () => {
+  const peer = servingFollower();
+  peer.receiveFromLeader(heartbeat(Verdict.healthy));
+  peer.advance(5_000);
+  peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+  peer.advance(200);
+  assert.ok(!hasLine(peer.trace, ELECTION));
+  shareDoubt(peer, 200);
+  assert.ok(hasLine(peer.trace, ELECTION));
+});
+
 test('a follower leaves a silent leader after a second, but only while that leader sends heartbeats', () => {
   for (const [pings, limitMs] of [
     [[heartbeat(Verdict.healthy)], 1_000],
@@ -67,7 +86,7 @@ test('a follower leaves a silent leader after a second, but only while that lead
   ] as const) {
     const peer = servingFollower();
     peer.receiveFromLeader(...pings);
-    peer.advance(limitMs - 1);
+    shareDoubt(peer, limitMs - 1);
     assert.ok(!hasLine(peer.trace, ELECTION));
     peer.advance(1);
     assert.ok(hasLine(peer.trace, ELECTION));
@@ -78,7 +97,7 @@ test('a follower that was paused does not blame its leader, and syncLimit stays 
   const peer = servingFollower();
   peer.receiveFromLeader(heartbeat(Verdict.healthy));
   peer.nowMs += 5_000;
-  peer.advance(4_999);
+  shareDoubt(peer, 4_999);
   assert.ok(!hasLine(peer.trace, ELECTION));
   peer.advance(1);
   assert.ok(hasLine(peer.trace, ELECTION));
@@ -125,11 +144,11 @@ test('a follower loses its patience when another one has left the leader', () =>
   ] as const) {
     const peer = servingFollower();
     peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    peer.receiveVote(2, PeerState.looking, 2, 0, 1, round);
     peer.advance(900);
     peer.receiveFromLeader(heartbeat(Verdict.healthy));
     if (isStarved) starve(peer);
-    peer.receiveVote(2, PeerState.looking, 2, 0, 1, round);
-    peer.advance(999);
+    shareDoubt(peer, 999);
     assert.ok(!hasLine(peer.trace, ELECTION));
     peer.advance(1);
     assert.equal(hasLine(peer.trace, ELECTION), leaves);
@@ -138,14 +157,15 @@ test('a follower loses its patience when another one has left the leader', () =>
 
 test('one learner without heartbeats ends them for all, until it has left', () => {
   const peer = servingLeader(true);
-  peer.advance(5_000);
-  assert.ok(!hasLine(peer.trace, ELECTION));
+  const pingsInASecond = () =>
+    peer.traceOf(() => reply(peer, [2], 1_000)).filter((line) => /to learner.*PING/.test(line)).length;
+  assert.equal(pingsInASecond(), 1);
   peer.step('server 1 disconnects', { type: 'learnerClosed', connection: 1 });
-  peer.advance(2_500);
-  assert.ok(hasLine(peer.trace, 'no quorum of followers has replied within 1000 ms'));
+  reply(peer, [2], 1_000);
+  assert.equal(pingsInASecond(), 1 + 5);
 });
 
-test('a leader keeps a silent follower until syncLimit, and tells it to shed its clients', () => {
+test('a leader keeps a silent follower until syncLimit, and reports it as lagging', () => {
   const peer = servingLeader();
   reply(peer, [2], 9_000);
   assert.deepEqual(
@@ -305,7 +325,7 @@ test('a follower waits longer for its leader if it is starved, and not if it is 
     const peer = servingFollower();
     starve(peer, ranMs, waitedMs);
     peer.receiveFromLeader(heartbeat(Verdict.healthy));
-    peer.advance(limitMs - 100);
+    shareDoubt(peer, limitMs - 100);
     assert.ok(!hasLine(peer.trace, ELECTION));
     peer.advance(100);
     assert.ok(hasLine(peer.trace, ELECTION));

@@ -148,10 +148,9 @@ export class Health {
     return this.#host.nowMs < this.#starvedUntilMs;
   }
 
-  /** Ends the current role. The limit doubles for a while, so that a wrong suspicion is not repeated again and again. */
-  giveUpOnSilence(reason: string): void {
+  /** The limit doubles for a while, so that a wrong suspicion is not repeated again and again. */
+  noteGivenUp(): void {
     this.noteGap((2 * this.silenceLimitMs) / PATIENCE_FACTOR);
-    this.#host.startElection(reason);
   }
 
   get #recentDelayMs(): number {

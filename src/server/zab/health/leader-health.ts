@@ -4,6 +4,7 @@ import { PacketType, Verdict } from '../../../protocol/quorum/messages.ts';
 import type { PeerContext } from '../context.ts';
 import type { LearnerHandler } from '../leader/learner-handler.ts';
 import type { LearnerTable } from '../leader/learner-table.ts';
+import type { Contact } from '../types.ts';
 import { LearnerLink } from './learner-link.ts';
 
 /** Sends a ping with a {@link Verdict} to a learner. */
@@ -18,6 +19,8 @@ export class LeaderHealth {
   readonly #send: SendHeartbeat;
   /** The newest link of each voter, also after its connection has ended. */
   readonly #voterLinks = new Map<ServerId | undefined, LearnerLink>();
+  /** Set while no quorum replies. */
+  #silentSinceMs: number | undefined;
 
   constructor(context: PeerContext, learners: LearnerTable, send: SendHeartbeat) {
     this.#context = context;
@@ -33,6 +36,11 @@ export class LeaderHealth {
   get patience(): Patience {
     const { health } = this.#context;
     return health.patienceOf(health.silenceLimitMs, this.isActive);
+  }
+
+  get contact(): Contact | undefined {
+    if (!this.isActive) return undefined;
+    return { lastMs: this.#silentSinceMs ?? this.#context.nowMs, isLost: this.#silentSinceMs !== undefined };
   }
 
   /** Starts or ends the heartbeats. Call this when a learner starts to serve, and periodically, because learners leave. */
@@ -69,18 +77,27 @@ export class LeaderHealth {
       this.#context.startElection('too few followers are connected for a quorum');
       return;
     }
-    const { silenceLimitMs } = health;
-    // A single silent learner stays connected until syncLimit, because a new synchronization may cost it a snapshot.
-    const hasQuorum = this.#learners.hasQuorum(({ link, lastReceivedAtMs }) => {
-      return link === undefined || nowMs - lastReceivedAtMs < silenceLimitMs;
-    });
-    if (!hasQuorum) {
-      health.abstainFor(health.limits.silenceMinMs);
-      health.giveUpOnSilence(`no quorum of followers has replied within ${Math.round(silenceLimitMs)} ms`);
-      return;
-    }
+    // Silent learners stay connected until syncLimit. If they can form a quorum without this server, they leave by themselves.
+    if (this.#learners.hasQuorum((handler) => this.#isHeard(handler))) this.#silentSinceMs = undefined;
+    else this.#silentSinceMs ??= nowMs - health.silenceLimitMs;
     health.checkDiskLag(health.limits.diskLagMs);
     this.#sendHeartbeats();
+  }
+
+  /** A voter has started a later election. */
+  voterLeft(voter: ServerId): void {
+    const { health, nowMs } = this.#context;
+    const link = this.#voterLinks.get(voter);
+    if (link === undefined) return;
+    link.leftAtMs = nowMs;
+    const stays = (handler: LearnerHandler): boolean =>
+      nowMs - (handler.link?.leftAtMs ?? -Infinity) > health.limits.silenceMinMs && this.#isHeard(handler);
+    if (!this.#learners.hasQuorum(stays))
+      this.#context.startElection(`server ${voter} has left, and no quorum remains`);
+  }
+
+  #isHeard({ link, lastReceivedAtMs }: LearnerHandler): boolean {
+    return link === undefined || this.#context.nowMs - lastReceivedAtMs < this.#context.health.silenceLimitMs;
   }
 
   /** Notes a packet of a serving learner. A forwarded request is no reply: it does not show that the learner receives anything. */
@@ -105,8 +122,9 @@ export class LeaderHealth {
       const { link, serverId, isVoter } = handler;
       if (link === undefined) continue;
       const scoreMs = link.stalls.scoreMs(nowMs);
-      const isLagging = link.isLagging ? scoreMs > 0 && !isQuorumSick : scoreMs >= sickMs && mayBlame;
-      if (isLagging && !link.isLagging) {
+      link.isLagging = link.mustShed ? scoreMs > 0 && !isQuorumSick : scoreMs > sickMs && mayBlame;
+      const mustShed = link.isLagging && (link.mustShed || link.stalls.hasStalledRepeatedly);
+      if (mustShed && !link.mustShed) {
         const fields = { learner: serverId, stalledMs: Math.round(scoreMs) };
         this.#context.log(
           'warn',
@@ -114,8 +132,9 @@ export class LeaderHealth {
           fields,
         );
       }
-      link.isLagging = isLagging;
-      if (isLagging) this.#send(handler, Verdict.lagging);
+      link.mustShed = mustShed;
+      if (mustShed) this.#send(handler, Verdict.lagging);
+      else if (this.#silentSinceMs !== undefined || !this.#isHeard(handler)) this.#send(handler, Verdict.unheard);
       else this.#send(handler, needsProbes && isVoter ? Verdict.probePeers : Verdict.healthy);
     }
   }

@@ -1,23 +1,10 @@
 import type { Patience } from '../../../common/admin-api.ts';
 import type { ServerId } from '../../../common/types.ts';
-import {
-  PacketType,
-  PeerState,
-  Verdict,
-  type Notification,
-  type QuorumPacket,
-} from '../../../protocol/quorum/messages.ts';
+import { PacketType, Verdict, type Notification, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import type { PeerContext } from '../context.ts';
-import { AVOID_STALLED_MS } from '../election.ts';
 import { packet } from '../packets.ts';
-import { QuorumSet } from '../quorum-tracker.ts';
-import { StallMeter } from './stall-meter.ts';
-
-/** A new leader must be clearly better: the score of a probed voter rises if it stalls for more than a ninth of the time. */
-const PROBE_DRAIN_RATE = 1 / 8;
-
-/** How many probes a voter must answer in time before it counts as punctual. */
-const PUNCTUAL_PROBES_MIN = 6;
+import type { Contact } from '../types.ts';
+import { VoterProbes } from './voter-probes.ts';
 
 /** Probes continue for this many heartbeats after the last request, so that a short calm does not erase what they have found. */
 const PROBE_HEARTBEATS = 50;
@@ -32,18 +19,22 @@ export class LearnerHealth {
   readonly #probationUntilMs: number;
   #verdict: number = Verdict.none;
   #probeUntilMs = Number.NEGATIVE_INFINITY;
-  readonly #probed = new Map<ServerId, StallMeter>();
+  readonly #probes: VoterProbes;
   #hasReported = false;
   #stalledAtMs = Number.NEGATIVE_INFINITY;
-  /** When each voter that has left this leader sent its last vote. */
-  readonly #leftAtMs = new Map<ServerId, number>();
-  /** Until when the voters that have left would form a quorum with this server. */
-  #othersWaitUntilMs = Number.NEGATIVE_INFINITY;
+  #heardAtMs: number;
+  /** Since when the verdict `unheard` counts as silence. */
+  #unheardSinceMs = Number.POSITIVE_INFINITY;
+  /** What the probes have found: other voters want another leader too, and they wait for this server. */
+  #isDoubtShared = false;
+  #doOthersWait = false;
 
   constructor(context: PeerContext, leader: ServerId) {
     const { health, nowMs } = context;
     this.#context = context;
     this.#leader = leader;
+    this.#probes = new VoterProbes(context, leader);
+    this.#heardAtMs = nowMs;
     this.#probationUntilMs = health.sickness === undefined ? nowMs : nowMs + 2 * health.limits.sickMs;
   }
 
@@ -55,21 +46,53 @@ export class LearnerHealth {
    * How long the leader may be silent. A slow leader may resign after a report, and the end of its connection may be slow too. And
    * earlier delays earn no patience if other voters have seen them too, and wait for this server to elect another leader.
    */
-  get silenceLimitMs(): number {
-    const { health, nowMs, syncLimitMs } = this.#context;
+  get #silenceLimitMs(): number {
+    const { health, syncLimitMs } = this.#context;
     if (!this.hasHeartbeats) return syncLimitMs;
-    const isImpatient = this.#hasReported || nowMs < this.#othersWaitUntilMs;
+    const isImpatient = this.#hasReported || this.#doOthersWait;
     return isImpatient ? Math.min(health.limits.silenceMinMs, syncLimitMs) : health.silenceLimitMs;
   }
 
   get patience(): Patience {
-    return this.#context.health.patienceOf(this.silenceLimitMs, this.hasHeartbeats);
+    return this.#context.health.patienceOf(this.#silenceLimitMs, this.hasHeartbeats);
   }
 
-  /** Notes the time between two messages of the leader. */
-  noteGap(gapMs: number): void {
-    if (!this.hasHeartbeats) return;
+  /** A leader is given up before `syncLimit` only if a quorum without it wants another one. */
+  get leaveAtMs(): number {
+    const latestMs = this.#heardAtMs + this.#context.syncLimitMs;
+    return this.#isDoubtShared ? Math.min(latestMs, this.#contactMs + this.#silenceLimitMs) : latestMs;
+  }
+
+  get contact(): Contact | undefined {
+    if (!this.hasHeartbeats) return undefined;
+    const isLost = this.#isSilent && this.#context.nowMs >= this.#contactMs + this.#silenceLimitMs;
+    // The others still have their leader, so the clients of this server have nothing to wait for.
+    const isAlone = isLost && !this.#isDoubtShared && this.#context.isVoter && this.#probes.doesQuorumAnswer;
+    return { lastMs: isAlone ? Number.NEGATIVE_INFINITY : this.#contactMs, isLost };
+  }
+
+  get #contactMs(): number {
+    return Math.min(this.#heardAtMs, this.#unheardSinceMs);
+  }
+
+  get #isSilent(): boolean {
+    return this.#context.nowMs - this.#contactMs > this.#context.health.limits.stallMs;
+  }
+
+  get #hasLeaderStalled(): boolean {
+    return this.#isSilent || this.#context.nowMs < this.#stalledAtMs + this.#context.health.limits.sickMs;
+  }
+
+  get silenceEvidence(): string {
+    if (this.#unheardSinceMs < this.#heardAtMs) return 'does not hear this server, or hears no quorum';
+    return `has sent no heartbeat for ${Math.round(this.#context.nowMs - this.#heardAtMs)} ms`;
+  }
+
+  noteMessage(): void {
     const { health, nowMs } = this.#context;
+    const gapMs = nowMs - this.#heardAtMs;
+    this.#heardAtMs = nowMs;
+    if (!this.hasHeartbeats) return;
     health.noteGap(gapMs);
     if (gapMs > health.limits.stallMs) this.#stalledAtMs = nowMs;
   }
@@ -88,24 +111,31 @@ export class LearnerHealth {
 
   #receiveVerdict(verdict: number): void {
     const { health, nowMs } = this.#context;
-    const { heartbeatMs } = health.limits;
+    const { heartbeatMs, silenceMinMs } = health.limits;
     this.#verdict = verdict;
+    // The verdict may have waited in a socket. The leader gets two heartbeats to take it back.
+    const sinceMs = Math.min(this.#unheardSinceMs, nowMs + 2 * heartbeatMs - silenceMinMs);
+    this.#unheardSinceMs = verdict === Verdict.unheard ? sinceMs : Number.POSITIVE_INFINITY;
     if (verdict === Verdict.probePeers) this.#probeUntilMs = nowMs + PROBE_HEARTBEATS * heartbeatMs;
     else this.#hasReported = false;
     this.deadlineMs = this.hasHeartbeats ? Math.min(this.deadlineMs, nowMs + heartbeatMs) : Number.POSITIVE_INFINITY;
   }
 
-  /** Any election message of a probed voter counts as its answer. */
-  receiveVote(from: ServerId, { state, electionEpoch }: Notification): void {
-    const { nowMs, serverId, vote, quorumMemberships } = this.#context;
-    this.#probed.get(from)?.noteReply(nowMs);
-    // A server that has restarted votes in an old round.
-    if (state !== PeerState.looking || electionEpoch <= vote.electionEpoch || !this.#context.isVoterId(from)) return;
-    this.#leftAtMs.set(from, nowMs);
-    const willing = new QuorumSet(quorumMemberships);
-    willing.add(serverId);
-    for (const [id, atMs] of this.#leftAtMs) if (nowMs < atMs + AVOID_STALLED_MS) willing.add(id);
-    if (willing.isQuorum()) this.#othersWaitUntilMs = nowMs + AVOID_STALLED_MS;
+  receiveVote(from: ServerId, notification: Notification): void {
+    const hadVoterLeft = this.#probes.hasVoterLeft;
+    this.#probes.receive(from, notification);
+    this.#readProbes();
+    // That voter counts on this one. The leader may be back by now, but to return to it would cost that voter its clients.
+    const follows = !hadVoterLeft && this.#probes.hasVoterLeft && this.#hasLeaderStalled;
+    if (!follows || !this.hasHeartbeats) return;
+    this.#context.lostLeader = this.#leader;
+    this.#context.startElection(`leader ${this.#leader} has stalled, and server ${from} has left it`);
+  }
+
+  #readProbes(): void {
+    const probes = this.#probes;
+    this.#isDoubtShared = probes.hasVoterLeft || probes.doesQuorumDoubt;
+    this.#doOthersWait = probes.hasQuorumLeft;
   }
 
   tick(): void {
@@ -113,36 +143,23 @@ export class LearnerHealth {
     if (nowMs < this.deadlineMs) return;
     health.noteTimer(this.deadlineMs);
     this.deadlineMs = nowMs + health.limits.heartbeatMs;
-    if (nowMs < this.#probeUntilMs) this.#probe();
-    else this.#probed.clear();
+    if (nowMs < this.#probeUntilMs || this.#isSilent) this.#probes.send();
+    else this.#probes.stop();
+    this.#readProbes();
+    this.#hasReported = this.#verdict === Verdict.probePeers && this.#probes.isQuorumPunctual && !health.isStarved;
+    if (this.#hasReported) this.#context.emit({ type: 'sendToLeader', packet: packet(PacketType.peersPunctual, 0) });
   }
 
-  /** @param silentMs The time since the last message of the leader. */
-  end(silentMs: number): void {
-    const { health, nowMs, isVoter } = this.#context;
+  end(): void {
+    const { health, isVoter } = this.#context;
+    if (this.contact?.isLost === true) health.noteGivenUp();
     // A sick server takes part in the next election only if the others cannot end it without this server.
     if (health.sickness?.cause === 'slowReplies') health.abstainFor(health.limits.silenceMinMs);
-    const hasStalled = silentMs > health.limits.stallMs || nowMs < this.#stalledAtMs + health.limits.sickMs;
     // The stalls that a sick server sees are its own.
-    if (!hasStalled || !this.hasHeartbeats || !isVoter || health.sickness !== undefined) return;
+    if (!this.#hasLeaderStalled || !this.hasHeartbeats || !isVoter || health.sickness !== undefined) return;
     this.#context.unresponsiveLeader = this.#leader;
     this.#context.hasLeaderStalled = true;
-  }
-
-  /** A probe is a vote of round 0. Every server answers it, and none counts it, because elections begin with round 1. */
-  #probe(): void {
-    const { health, nowMs, serverId, vote, voters, quorumMemberships } = this.#context;
-    const initialScoreMs = PUNCTUAL_PROBES_MIN * health.limits.heartbeatMs * PROBE_DRAIN_RATE;
-    const punctual = new QuorumSet(quorumMemberships);
-    punctual.add(serverId);
-    for (const id of voters) {
-      if (id === serverId || id === this.#leader) continue;
-      const stalls = this.#probed.get(id) ?? new StallMeter(health.limits, PROBE_DRAIN_RATE, initialScoreMs, nowMs);
-      this.#probed.set(id, stalls);
-      if (stalls.scoreMs(nowMs) === 0) punctual.add(id);
-      this.#context.sendVote(id, { ...vote, state: PeerState.looking, electionEpoch: 0 });
-    }
-    this.#hasReported = this.#verdict === Verdict.probePeers && punctual.isQuorum() && !health.isStarved;
-    if (this.#hasReported) this.#context.emit({ type: 'sendToLeader', packet: packet(PacketType.peersPunctual, 0) });
+    // That leader may be back soon, and can keep its clients only if it needs no snapshot.
+    this.#context.history.postponeTrim();
   }
 }

@@ -7,8 +7,12 @@ const DRAIN_RATE = 1 / 2;
 /** What a leader knows of the health of one serving learner. */
 export class LearnerLink {
   readonly stalls: StallMeter;
-  /** Whether the leader tells it to shed its clients. */
+  /** Whether it is silent or late while a quorum is punctual. */
   isLagging = false;
+  /** Whether the leader tells it to shed its clients. One pause is no reason for that, however long. */
+  mustShed = false;
+  /** When it last voted for another leader. Its connection may take seconds longer to end. */
+  leftAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param previous Of the learner's previous connection. A learner that reconnects because of stalls must not look punctual. */
   constructor(limits: HealthLimits, previous: LearnerLink | undefined, nowMs: number) {

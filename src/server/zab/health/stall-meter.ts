@@ -9,6 +9,7 @@ export class StallMeter {
   readonly #drainRate: number;
   #scoreMs: number;
   #repliedAtMs: number;
+  #stalledAtMs = Number.NEGATIVE_INFINITY;
 
   /** @param drainRate How much a punctual millisecond takes from the score. */
   constructor(limits: HealthLimits, drainRate: number, scoreMs: number, nowMs: number) {
@@ -23,7 +24,17 @@ export class StallMeter {
     const gapMs = nowMs - this.#repliedAtMs;
     this.#scoreMs = Math.min(this.scoreMs(nowMs), this.#scoreMs + this.#limits.sickMs / 2);
     this.#repliedAtMs = nowMs;
+    if (gapMs > this.#limits.stallMs) this.#stalledAtMs = nowMs;
     return gapMs;
+  }
+
+  /** Whether the score comes from more than one stall that is over. */
+  get hasStalledRepeatedly(): boolean {
+    return this.#scoreMs > this.#limits.sickMs / 2;
+  }
+
+  hasStalledLately(nowMs: number): boolean {
+    return nowMs - this.#repliedAtMs > this.#limits.stallMs || nowMs < this.#stalledAtMs + this.#limits.sickMs;
   }
 
   /** Includes a stall that still lasts. */

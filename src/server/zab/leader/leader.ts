@@ -8,7 +8,7 @@ import type { LearnerMaster, PeerContext, Role } from '../context.ts';
 import { leaderInfoPacket, packet, upToDatePacket } from '../packets.ts';
 import { throwViolation } from '../protocol-violation.ts';
 import { QuorumSet } from '../quorum-tracker.ts';
-import type { LearnerConnection, LearnerStatus, Ticket } from '../types.ts';
+import type { Contact, LearnerConnection, LearnerStatus, Ticket } from '../types.ts';
 import { Broadcast } from './broadcast.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
 import type { LearnerHandler } from './learner-handler.ts';
@@ -83,6 +83,10 @@ export class Leader implements Role, LearnerMaster {
     return this.#broadcast.health.patience;
   }
 
+  get contact(): Contact | undefined {
+    return this.#broadcast.health.contact;
+  }
+
   get deadlineMs(): number {
     const ownMs = Math.min(this.#nextPingMs, this.#phaseDeadlineMs, this.#stepDownDeadlineMs, this.#yieldAtMs);
     return Math.min(ownMs, this.#learners.deadlineMs, this.#broadcast.health.deadlineMs);
@@ -136,8 +140,9 @@ export class Leader implements Role, LearnerMaster {
    */
   voterStartedElection(voter: ServerId, round: number, peerEpoch: number): void {
     this.#votedEpochs.set(voter, peerEpoch);
-    if (this.#phase === 'broadcast') return;
     const { nowMs, config, vote } = this.#context;
+    if (round > vote.electionEpoch) this.#broadcast.health.voterLeft(voter);
+    if (this.#phase === 'broadcast') return;
     const deadlineMs = this.#startedAtMs + config.tickTimeMs;
     if (nowMs >= deadlineMs) this.#stepDownWithoutQuorum();
     else if (round > vote.electionEpoch) this.#stepDownDeadlineMs = deadlineMs;

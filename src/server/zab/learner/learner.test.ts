@@ -281,12 +281,14 @@ test('the input stepDown disconnects a follower from its leader, and does nothin
   assert.equal(peer.traceOf(() => peer.step('again', { type: 'stepDown', reason: 'a test' })).length, 1);
 });
 
-test('a learner that loses its leader delivers uncommitted entries and votes with its whole log', () => {
+test('a learner that loses its leader votes with its whole log, and delivers uncommitted entries only on request', () => {
   const peer = servingLearner();
   peer.receiveFromLeader(packets.proposal(entry(makeZxid(2, 1), 'a')), packets.proposal(entry(makeZxid(2, 2), 'b')));
   peer.receiveFromLeader(packets.commit(makeZxid(2, 1)));
   const lines = peer.traceOf(() => peer.step('the leader disconnects', { type: 'leaderClosed', reason: 'reset' }));
-  assert.ok(hasLine(lines, 'delivers 2.2=b (not known to be committed)'));
+  assert.ok(!hasLine(lines, 'delivers'));
+  peer.step('no client is kept', { type: 'deliverLog' });
+  assert.ok(hasLine(peer.trace, 'delivers 2.2=b (not known to be committed)'));
   assert.ok(hasLine(lines, 'vote to 2: LOOKING for server 1, epoch 2, 2.2'), 'its vote contains the last logged zxid');
 });
 

@@ -7,7 +7,7 @@ import type { PeerContext, Role } from '../context.ts';
 import { LearnerHealth } from '../health/learner-health.ts';
 import { votersOf } from '../membership.ts';
 import { entryPacket, leaderFeaturesOf } from '../packets.ts';
-import type { Ticket } from '../types.ts';
+import type { Contact, Ticket } from '../types.ts';
 import { isProtocolError, throwViolation } from '../protocol-violation.ts';
 import { LearnerLog } from './learner-log.ts';
 import type { MasterRotation } from './master-rotation.ts';
@@ -84,11 +84,15 @@ export class Learner implements Role {
     return this.#health?.patience;
   }
 
+  get contact(): Contact | undefined {
+    return this.#health?.contact;
+  }
+
   get #phaseDeadlineMs(): number {
     // Writing a large snapshot may take long.
     if (this.#synchronization.waitsForDisk) return Number.POSITIVE_INFINITY;
     if (this.#phase === 'waitingToRedial') return this.#lastReceivedAtMs + DIAL_RETRY_MS;
-    return this.#lastReceivedAtMs + (this.#health?.silenceLimitMs ?? this.#context.initLimitMs);
+    return this.#health?.leaveAtMs ?? this.#lastReceivedAtMs + this.#context.initLimitMs;
   }
 
   get #detailedPhase(): Phase | SynchronizationPhase {
@@ -116,9 +120,8 @@ export class Learner implements Role {
     }
     this.#context.unresponsiveLeader = this.#upstream;
     if (this.#health?.hasHeartbeats === true) {
-      const silentMs = Math.round(this.#context.nowMs - this.#lastReceivedAtMs);
       this.#context.lostLeader = this.#upstream;
-      this.#context.health.giveUpOnSilence(`${this.#upstreamName} has sent no heartbeat for ${silentMs} ms`);
+      this.#context.startElection(`${this.#upstreamName} ${this.#health.silenceEvidence}`);
     } else this.#context.startElection(`${this.#upstreamName} timed out (${this.#detailedPhase})`);
   }
 
@@ -127,7 +130,7 @@ export class Learner implements Role {
   }
 
   end(): void {
-    this.#health?.end(this.#context.nowMs - this.#lastReceivedAtMs);
+    this.#health?.end();
     this.observerMaster?.end();
     if (this.#isConnectionOpen) this.#context.emit({ type: 'disconnectLeader' });
   }
@@ -161,7 +164,7 @@ export class Learner implements Role {
   }
 
   received(message: QuorumPacket | ProposalBatch): void {
-    this.#health?.noteGap(this.#context.nowMs - this.#lastReceivedAtMs);
+    this.#health?.noteMessage();
     this.#lastReceivedAtMs = this.#context.nowMs;
     try {
       if (message instanceof ProposalBatch) this.#receiveBatch(message);

@@ -220,6 +220,12 @@ export class Synchronization {
       const snapshot = formatZxid(snapshotZxid);
       throwViolation(`the leader requested a truncation to ${formatZxid(zxid)}, which is before snapshot ${snapshot}`);
     }
+    // The state stays if it has none of these entries, and so can the clients.
+    if (zxid > 0 && this.#context.nextMembership === undefined && history.truncate(zxid)) {
+      this.#context.persist([{ type: 'truncate', zxid }]);
+      this.#beginHistoryAfter(zxid, 'receivingHistory');
+      return;
+    }
     this.#beginHistoryAfter(zxid, 'truncating');
     this.#context.isReloading = true;
     this.#context.emit({ type: 'truncateAndReload', zxid });

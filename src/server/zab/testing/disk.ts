@@ -90,6 +90,9 @@ export class TestDisk {
       case 'currentEpoch':
         this.currentEpoch = operation.epoch;
         return;
+      case 'truncate':
+        this.log = this.log.filter(({ zxid }) => zxid <= operation.zxid);
+        return;
       case 'installSnapshot':
         this.snapshot = { zxid: operation.zxid, state: operation.state };
         this.log = [];

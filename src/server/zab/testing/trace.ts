@@ -74,6 +74,8 @@ export function showOperation(operation: PersistOperation): string {
       return `accepted epoch ${operation.epoch}`;
     case 'currentEpoch':
       return `current epoch ${operation.epoch}`;
+    case 'truncate':
+      return `the end of its log at ${showZxid(operation.zxid)}`;
     case 'installSnapshot':
       return `snapshot ${showZxid(operation.zxid)}`;
   }
