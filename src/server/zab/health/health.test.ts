@@ -353,3 +353,16 @@ test('a starved follower does not make its leader resign', () => {
   }
   assert.ok(!hasLine(peer.trace, 'to leader: PEERSPUNCTUAL'));
 });
+
+test('after two stalls of its network a leader resigns, but not after two pauses of its own', () => {
+  for (const isPaused of [false, true]) {
+    const peer = servingLeader();
+    for (const stalls of [1, 2]) {
+      if (isPaused) peer.nowMs += 500;
+      else peer.advance(500);
+      reply(peer, [1, 2], 2_000);
+      peer.receiveFromLearner(2, packet(PacketType.peersPunctual, 0));
+      assert.equal(hasLine(peer.trace, ELECTION), stalls === 2 && !isPaused);
+    }
+  }
+});

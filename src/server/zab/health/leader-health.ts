@@ -7,6 +7,9 @@ import type { LearnerTable } from '../leader/learner-table.ts';
 import type { Contact } from '../types.ts';
 import { LearnerLink } from './learner-link.ts';
 
+/** Within this many heartbeats, three long stalls of one learner, or two that leave no quorum, are a pattern. */
+const PATTERN_HEARTBEATS = 30;
+
 /** Sends a ping with a {@link Verdict} to a learner. */
 export type SendHeartbeat = (handler: LearnerHandler, verdict: number) => void;
 
@@ -21,6 +24,8 @@ export class LeaderHealth {
   readonly #voterLinks = new Map<ServerId | undefined, LearnerLink>();
   /** Set while no quorum replies. */
   #silentSinceMs: number | undefined;
+  /** When this process has last run late. */
+  #pausedAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(context: PeerContext, learners: LearnerTable, send: SendHeartbeat) {
     this.#context = context;
@@ -72,6 +77,7 @@ export class LeaderHealth {
     const { health, nowMs } = this.#context;
     if (nowMs < this.deadlineMs) return;
     health.noteTimer(this.deadlineMs);
+    if (nowMs - this.deadlineMs > health.limits.heartbeatMs / 2) this.#pausedAtMs = nowMs;
     this.deadlineMs = nowMs + health.limits.heartbeatMs;
     if (!this.#learners.hasQuorum()) {
       this.#context.startElection('too few followers are connected for a quorum');
@@ -114,7 +120,7 @@ export class LeaderHealth {
   #sendHeartbeats(): void {
     const { health, nowMs } = this.#context;
     const { suspectMs, sickMs } = health.limits;
-    const isQuorumPunctual = this.#hasQuorumBelow(suspectMs);
+    const isQuorumPunctual = this.#hasQuorumBelow(suspectMs) && this.#hasQuorumWithStalls(0);
     const isQuorumSick = !isQuorumPunctual && !this.#hasQuorumBelow(sickMs);
     const mayBlame = isQuorumPunctual && !health.isStarved;
     const needsProbes = !isQuorumPunctual && health.mayResign;
@@ -122,8 +128,10 @@ export class LeaderHealth {
       const { link, serverId, isVoter } = handler;
       if (link === undefined) continue;
       const scoreMs = link.stalls.scoreMs(nowMs);
-      link.isLagging = link.mustShed ? scoreMs > 0 && !isQuorumSick : scoreMs > sickMs && mayBlame;
-      const mustShed = link.isLagging && (link.mustShed || link.stalls.hasStalledRepeatedly);
+      const stalls = this.#recentStallsOf(link);
+      const isRepeated = stalls >= 3 || (scoreMs > sickMs && link.stalls.hasStalledRepeatedly);
+      const mustShed = link.mustShed ? (scoreMs > 0 || stalls > 0) && !isQuorumSick : isRepeated && mayBlame;
+      link.isLagging = mustShed || (scoreMs > sickMs && mayBlame);
       if (mustShed && !link.mustShed) {
         const fields = { learner: serverId, stalledMs: Math.round(scoreMs) };
         this.#context.log(
@@ -144,13 +152,27 @@ export class LeaderHealth {
     return this.#learners.hasQuorum(({ link }) => link !== undefined && link.stalls.scoreMs(nowMs) < scoreMs);
   }
 
+  #hasQuorumWithStalls(countMax: number): boolean {
+    return this.#learners.hasQuorum(({ link }) => link === undefined || this.#recentStallsOf(link) <= countMax);
+  }
+
+  /** Stalls up to a pause of this process do not count: another leader might have the same long tasks. */
+  #recentStallsOf({ stalls }: LearnerLink): number {
+    const { health, nowMs } = this.#context;
+    const { heartbeatMs, stallMs } = health.limits;
+    return stalls.longStallsSince(
+      Math.max(nowMs - PATTERN_HEARTBEATS * heartbeatMs, this.#pausedAtMs + stallMs),
+      nowMs,
+    );
+  }
+
   /** Late replies alone do not show which end is slow. A follower that gets punctual replies from a quorum does. */
   #resignIfSlow({ serverId, isVoter }: LearnerHandler): void {
     const { health } = this.#context;
     const { sickMs } = health.limits;
-    if (!isVoter || !health.mayResign || this.#hasQuorumBelow(sickMs)) return;
+    if (!isVoter || !health.mayResign || (this.#hasQuorumBelow(sickMs) && this.#hasQuorumWithStalls(1))) return;
     health.resign(
-      `as the leader, it has waited ${sickMs} ms or more for late replies of its followers, ` +
+      `as the leader, it has waited again and again for late replies of its followers, ` +
         `while server ${serverId} gets punctual replies from a quorum`,
     );
   }

@@ -103,7 +103,7 @@ export class LearnerHealth {
     const verdict = data?.[0];
     if (verdict !== undefined) this.#receiveVerdict(verdict);
     if (this.#verdict === Verdict.lagging) {
-      const evidence = `its replies to leader ${this.#leader} were late for ${health.limits.sickMs} ms or more, while a quorum was punctual`;
+      const evidence = `its replies to leader ${this.#leader} were late again and again, while a quorum was punctual`;
       health.fallSick({ cause: 'slowReplies', evidence });
     } else if (nowMs >= this.#probationUntilMs) health.recover();
     health.checkDiskLag(this.hasHeartbeats ? health.limits.diskLagMs : Math.max(syncLimitMs, health.limits.diskLagMs));
