@@ -160,6 +160,7 @@ bench-curves: install build ## measure how the cost grows with voters, sessions,
 
 bench-quick: export NODE_COMPILE_CACHE =
 bench-quick: install build ## compare the working tree with a commit [BASE=commit] [ONLY=text|text] [ROUNDS=n] [MEASURE_MS=n] [WARM_UP_MS=n]
+	@e2e/bench/install.sh
 	@node e2e/bench/quick.ts $(if $(BASE),--base='$(BASE)') $(bench_options)
 
 bench-faults: export NODE_COMPILE_CACHE =

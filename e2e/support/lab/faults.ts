@@ -80,7 +80,8 @@ export function briefly(fault: Fault, durationMs: number, periodMs?: number): Fa
         const cure = await fault(scene);
         await wait(durationMs);
         await cure();
-      } while (periodMs !== undefined && (await wait(periodMs - durationMs)));
+        if (periodMs === undefined) return;
+      } while (await wait(periodMs - durationMs));
     })();
     return () => {
       cured.abort();

@@ -1,5 +1,6 @@
 import type { Sickness } from '../../common/admin-api.ts';
 import { Fifo } from '../../common/fifo.ts';
+import type { Contact } from '../zab/types.ts';
 import type { ClientId, CloseReason } from './client-connection.ts';
 import type { Clients } from './clients/clients.ts';
 import type { KeptClients } from './kept-clients.ts';
@@ -38,6 +39,7 @@ export class ClientGate {
   readonly #readOnlyMode: ReadOnlyMode;
   readonly #step: Step;
   #sickness: Sickness | undefined;
+  #isOutOfTouch = false;
   readonly #held = new Fifo<ClientInput>();
   #heldBytes = 0;
 
@@ -50,7 +52,7 @@ export class ClientGate {
 
   /** Late replies are how a partition begins. They must not keep the member from serving read-only clients during that partition. */
   get sickness(): Sickness | undefined {
-    if (this.#keptClients.isOutOfTouch) return this.#sickness ?? OUT_OF_TOUCH;
+    if (this.#isOutOfTouch) return this.#sickness ?? OUT_OF_TOUCH;
     return this.#sickness?.cause === 'slowReplies' && this.#readOnlyMode.isActive ? undefined : this.#sickness;
   }
 
@@ -70,6 +72,19 @@ export class ClientGate {
       clients: this.#clients.count,
     });
     this.#clients.closeAll(SICK);
+  }
+
+  /** A member without contact counts as sick, but `KeptClients` decides when its clients go. */
+  noteContact(contact: Contact | undefined): void {
+    this.#keptClients.review(contact);
+    if (this.#isOutOfTouch === this.#keptClients.isOutOfTouch) return;
+    this.#isOutOfTouch = !this.#isOutOfTouch;
+    if (this.#sickness !== undefined) return;
+    this.#step.observer.sicknessChanged?.(this.sickness);
+    if (!this.#isOutOfTouch) return;
+    this.#step.counts.sicknesses.slowReplies++;
+    const reaction = 'it takes no new client; check its network and the other members';
+    this.#step.log('warn', `this server is sick: ${reaction}`, { ...OUT_OF_TOUCH });
   }
 
   /** Closes a new connection if this member is sick, so that the client tries another member at once. */

@@ -43,7 +43,7 @@ export class KeptClients {
   readonly #step: Step;
   #wait: Wait | undefined;
   /** Set while the member has lost the contact with its quorum, in an election or before one. */
-  #outage: { readonly contactMs: number; reviewAtMs: number } | undefined;
+  #outage: { readonly contactMs: number; reviewAtMs: number; hasLasted?: true } | undefined;
 
   constructor(clients: Clients, replies: ReplyBuffer, database: Database, step: Step) {
     this.#clients = clients;
@@ -65,9 +65,9 @@ export class KeptClients {
     return this.areWaiting && this.#clients.get(id)?.phase === 'open';
   }
 
-  /** Whether the member still has its role, but hears no leader or no quorum. */
+  /** Whether the member still has its role, but has heard no leader or no quorum for longer than an election takes. */
   get isOutOfTouch(): boolean {
-    return this.#outage !== undefined && !this.areWaiting;
+    return this.#outage?.hasLasted === true && !this.areWaiting;
   }
 
   /** When {@link review} is due. */
@@ -99,6 +99,7 @@ export class KeptClients {
     else if (!this.areWaiting) this.#outage = undefined;
     const outage = this.#outage;
     if (outage === undefined || nowMs < outage.reviewAtMs) return;
+    outage.hasLasted = true;
     outage.reviewAtMs = Infinity;
     // During an election, new clients wait by their own rules.
     for (const client of this.areWaiting ? this.#open() : this.#clients.all()) {

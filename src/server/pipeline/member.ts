@@ -142,7 +142,7 @@ class ZabMember implements Member {
 
   #handleInputs(inputs: readonly MemberInput[]): void {
     for (const input of inputs) if (!this.#gate.hold(input)) this.#handleInput(input);
-    this.#parts.keptClients.review(this.#zab?.contact());
+    this.#gate.noteContact(this.#zab?.contact());
     for (let next = this.#gate.release(); next; next = this.#gate.release()) this.#handleInput(next);
   }
 

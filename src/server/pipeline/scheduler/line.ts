@@ -31,7 +31,10 @@ export class Line {
   }
 
   get roomInMs(): number {
-    return this.#waiting.keys().reduce((ms, each) => Math.min(ms, this.#shares.roomInMs(this.limit, each)), Infinity);
+    return [...this.#waiting.keys()].reduce(
+      (ms, each) => Math.min(ms, this.#shares.roomInMs(this.limit, each)),
+      Infinity,
+    );
   }
 
   add(client: Client): void {
