@@ -91,6 +91,7 @@ describe('the recorder', () => {
     await waitFor('the election is recorded', async () =>
       (await run(leader, 'events')).includes(`Member ${leader.spec.id} began an election: too few followers`),
     );
+    await client.closed;
     await Promise.all([follower.start(), other.start()]);
     await ensemble.untilServing();
     assert.equal((await endOf(client, leader, follower, other)).cause, 'noLeader');

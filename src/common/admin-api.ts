@@ -66,8 +66,8 @@ export const MEMBER_STATES = ['leader', 'follower', 'observer', 'standalone', 'l
 
 /** Why a member sheds its clients and is not ready, although it runs. */
 export interface Sickness {
-  /** `slowDisk`: its disk lags behind those of a quorum. `slowReplies`: its CPU or its network stalls, while a quorum is punctual. */
-  readonly cause: 'slowDisk' | 'slowReplies';
+  /** `sickness.ts` explains each cause. */
+  readonly cause: 'slowDisk' | 'slowReplies' | 'noContact';
   /** What was measured, as a sentence about the member. */
   readonly evidence: string;
 }

@@ -18,6 +18,11 @@ const TEXTS: Readonly<Record<Sickness['cause'], SicknessText>> = {
     reaction: 'The member has disconnected its clients, and accepts clients again when it replies in time',
     remedy: 'If this lasts, check its CPU limit and the network of its node',
   },
+  noContact: {
+    symptom: 'it hears no leader, or as the leader no quorum',
+    reaction: 'The member takes no new client, and disconnects each client after a third of its session timeout',
+    remedy: 'If this repeats, check the network of its node, and the other members',
+  },
 };
 
 const UNKNOWN: SicknessText = {

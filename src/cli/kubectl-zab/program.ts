@@ -150,7 +150,7 @@ function addOperationCommands(program: Command): void {
   operation('promote <member>', 60)
     .summary('make a follower the leader')
     .description(
-      'Transfer the leadership to a synchronized follower. Clients of the former leader reconnect and keep their sessions.',
+      'Transfer the leadership to a synchronized follower. Clients keep their sessions, and usually their connections.',
     )
     .action(action(findMember, promote));
 

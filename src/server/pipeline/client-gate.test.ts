@@ -36,7 +36,7 @@ test('a follower that stalls sheds its clients, says why, and returns by itself'
     ensemble.advance(100);
   }
   assert.equal(status().sickness?.cause, 'slowReplies');
-  assert.deepEqual(status().counts.sicknesses, { slowDisk: 0, slowReplies: 1 });
+  assert.deepEqual(status().counts.sicknesses, { slowDisk: 0, slowReplies: 1, noContact: 0 });
   assert.match(client.closeReason ?? '', /is sick/);
   const rejected = ensemble.openConnection(follower);
   ensemble.run();

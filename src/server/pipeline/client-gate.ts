@@ -17,13 +17,10 @@ const INPUT_OVERHEAD_BYTES = 128;
 const REACTIONS: Readonly<Record<Sickness['cause'], string>> = {
   slowDisk: 'it sheds its clients and leaves the ensemble until its disk has caught up; check the volume',
   slowReplies: 'it sheds its clients until its replies are punctual again; check its CPU and its network',
+  noContact: 'it takes no new client; check its network and the other members',
 };
 
-const OUT_OF_TOUCH: Sickness = {
-  cause: 'slowReplies',
-  evidence: 'it has lost the contact with its leader or its quorum',
-};
-
+const OUT_OF_TOUCH: Sickness = { cause: 'noContact', evidence: 'the silence has outlasted its patience' };
 const SICK: CloseReason = { code: 'sick', text: 'this server is sick; another member can serve the client' };
 const TOO_MUCH_HELD: CloseReason = {
   code: 'quorumLost',
@@ -57,21 +54,9 @@ export class ClientGate {
   }
 
   changeSickness(sickness: Sickness | undefined): void {
-    const previous = this.#sickness;
+    this.#report(sickness, this.#sickness);
     this.#sickness = sickness;
-    this.#step.observer.sicknessChanged?.(sickness);
-    if (sickness === undefined) {
-      this.#step.log('info', 'this server is no longer sick', { cause: previous?.cause });
-      return;
-    }
-    const { cause, evidence } = sickness;
-    this.#step.counts.sicknesses[cause]++;
-    this.#step.log('warn', `this server is sick: ${REACTIONS[cause]}`, {
-      cause,
-      evidence,
-      clients: this.#clients.count,
-    });
-    this.#clients.closeAll(SICK);
+    if (sickness !== undefined) this.#clients.closeAll(SICK);
   }
 
   /** A member without contact counts as sick, but `KeptClients` decides when its clients go. */
@@ -80,11 +65,17 @@ export class ClientGate {
     if (this.#isOutOfTouch === this.#keptClients.isOutOfTouch) return;
     this.#isOutOfTouch = !this.#isOutOfTouch;
     if (this.#sickness !== undefined) return;
-    this.#step.observer.sicknessChanged?.(this.sickness);
-    if (!this.#isOutOfTouch) return;
-    this.#step.counts.sicknesses.slowReplies++;
-    const reaction = 'it takes no new client; check its network and the other members';
-    this.#step.log('warn', `this server is sick: ${reaction}`, { ...OUT_OF_TOUCH });
+    // An election is no recovery.
+    if (this.#clients.serving) this.#report(this.sickness, OUT_OF_TOUCH);
+  }
+
+  #report(sickness: Sickness | undefined, previous: Sickness | undefined): void {
+    this.#step.observer.sicknessChanged?.(sickness);
+    if (sickness === undefined)
+      return this.#step.log('info', 'this server is no longer sick', { cause: previous?.cause });
+    this.#step.counts.sicknesses[sickness.cause]++;
+    const fields = { ...sickness, clients: this.#clients.count };
+    this.#step.log('warn', `this server is sick: ${REACTIONS[sickness.cause]}`, fields);
   }
 
   /** Closes a new connection if this member is sick, so that the client tries another member at once. */

@@ -165,6 +165,7 @@ test('a member that hears no quorum keeps its role, takes no new client, and let
     clients.push(ensemble.openConnection(id));
     ensemble.run();
     assert.deepEqual(areOpen(), [true, true, false]);
+    assert.equal(ensemble.member(id).status().sickness?.cause, 'noContact');
     ensemble.advance(400);
     ensemble.resume(silent);
     ensemble.advance(1_000);

@@ -37,7 +37,7 @@ export class Step {
     requestsDropped: 0,
     largeRequestsRejected: 0,
     dataSizeRejections: 0,
-    sicknesses: { slowDisk: 0, slowReplies: 0 },
+    sicknesses: { slowDisk: 0, slowReplies: 0, noContact: 0 },
     quotaRejections: new NamespaceMap(QUOTA_NAMESPACES_MAX),
   };
   readonly observer: MemberObserver;

@@ -50,7 +50,7 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
   list.gauges(
     'zabkeeper_sick',
     sicknesses.map(([cause]) => [cause, Number(cause === sickness?.cause)]),
-    '1 while the server sheds its clients because it is sick, else 0; by cause: slowDisk or slowReplies',
+    '1 while the server sheds its clients because it is sick, else 0; by cause: slowDisk, slowReplies or noContact',
   );
   list.counters('zabkeeper_sicknesses_total', sicknesses, 'Times that the server has become sick, by cause');
   list.decimalGauges(
