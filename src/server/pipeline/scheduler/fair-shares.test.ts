@@ -418,3 +418,14 @@ test('each waiting connection shows its reason, until the wait ends', () => {
   ensemble.advance(1000);
   assert.deepEqual(reasons(), [undefined, undefined, undefined]);
 });
+
+test('a client gets no new share by repeating its login', () => {
+  const { greedy, admitted } = start();
+  const outstanding = admitted(() => {
+    for (let i = 0; i < 100; i++) {
+      send.auth(greedy, 'digest', 'user:secret');
+      flood(greedy, 1);
+    }
+  });
+  assert.equal(outstanding, 20);
+});

@@ -220,8 +220,8 @@ export class Scheduler {
     const { replyBytes, identities, phase } = client;
     this.#host.process(client, frame, waitedMs);
     if (phase !== 'open' || client.phase === 'closed') return;
-    if (client.identities === identities) this.#shares.charge(client, frame, client.replyBytes - replyBytes);
-    else this.#shares.assign(client);
+    this.#shares.charge(client, frame, client.replyBytes - replyBytes);
+    if (client.identities !== identities) this.#shares.assign(client);
   }
 
   #dropsAt(obstacle: Line | WaitReason | undefined, { isDisconnected }: Client): boolean {

@@ -138,10 +138,12 @@ export class Shares {
 
   /** Moves a connection to the account of its tenant, or else of its first login, or else of its address. */
   assign(client: Client): void {
-    this.leave(client);
     const [name = client.address] = usersOf(client.identities);
-    client.account = client.tenant?.account ?? this.#accounts.get(name) ?? new Account(name);
-    if (client.tenant === undefined && client.account.connections++ === 0) this.#accounts.set(name, client.account);
+    // Found before the connection leaves, so that a repeated login brings no empty account.
+    const account = client.tenant?.account ?? this.#accounts.get(name) ?? new Account(name);
+    this.leave(client);
+    client.account = account;
+    if (client.tenant === undefined && account.connections++ === 0) this.#accounts.set(name, account);
   }
 
   leave({ account }: Client): void {
