@@ -36,7 +36,7 @@ export function drawCharts(axis: Axis, panels: readonly Panel[]): string {
   ].join('\n');
 }
 
-const BARS = ['#2f81f7', '#d9730d', INK];
+const BARS = ['#2f81f7', '#d9730d', INK, '#8250df'];
 
 /** Draws a group of horizontal bars for each label, with a share from 0 to 1 and a text for each name. The texts must not contain markup. */
 export function drawBars(

@@ -366,3 +366,28 @@ test('after two stalls of its network a leader resigns, but not after two pauses
     }
   }
 });
+
+test('a starved leader does not resign after two stalls, and keeps its clients when it does resign', () => {
+  const peer = servingLeader();
+  starve(peer);
+  for (let stalls = 0; stalls < 2; stalls++) {
+    peer.advance(500);
+    reply(peer, [1, 2], 400);
+  }
+  peer.receiveFromLearner(2, packet(PacketType.peersPunctual, 0));
+  assert.ok(!hasLine(peer.trace, ELECTION));
+  reply(peer, [1, 2], 3_000, 600);
+  peer.receiveFromLearner(2, packet(PacketType.peersPunctual, 0));
+  assert.ok(hasLine(peer.trace, ELECTION) && !hasLine(peer.trace, 'is sick'));
+});
+
+test('the probes during one pause of the leader do not count for a report', () => {
+  const peer = servingFollower();
+  peer.receiveFromLeader(heartbeat(Verdict.healthy));
+  for (let beat = 0; beat < 18; beat++) {
+    if (beat >= 15) peer.receiveFromLeader(heartbeat(Verdict.probePeers));
+    peer.advance(HEARTBEAT_MS);
+    peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+  }
+  assert.ok(!hasLine(peer.trace, 'to leader: PEERSPUNCTUAL'));
+});

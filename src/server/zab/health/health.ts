@@ -197,8 +197,9 @@ export class Health {
     const doubledMs = Math.min(2 * this.#resignationPauseMs, RESIGNATION_PAUSE_MAX_MS);
     this.#resignationPauseMs = isRepeated ? doubledMs : RESIGNATION_PAUSE_MIN_MS;
     this.#resignedAtMs = nowMs;
-    this.abstainFor(3 * this.limits.silenceMinMs);
-    this.fallSick({ cause: 'slowReplies', evidence });
+    // The work of a leader may be what has starved this server. It keeps its clients, and the next leader judges it.
+    this.abstainFor((this.isStarved ? 1 : 3) * this.limits.silenceMinMs);
+    if (!this.isStarved) this.fallSick({ cause: 'slowReplies', evidence });
     this.#host.startElection(evidence);
   }
 

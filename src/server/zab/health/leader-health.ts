@@ -77,7 +77,7 @@ export class LeaderHealth {
     const { health, nowMs } = this.#context;
     if (nowMs < this.deadlineMs) return;
     health.noteTimer(this.deadlineMs);
-    if (nowMs - this.deadlineMs > health.limits.heartbeatMs / 2) this.#pausedAtMs = nowMs;
+    if (this.#isRunningLate) this.#pausedAtMs = nowMs;
     this.deadlineMs = nowMs + health.limits.heartbeatMs;
     if (!this.#learners.hasQuorum()) {
       this.#context.startElection('too few followers are connected for a quorum');
@@ -156,8 +156,15 @@ export class LeaderHealth {
     return this.#learners.hasQuorum(({ link }) => link === undefined || this.#recentStallsOf(link) <= countMax);
   }
 
+  /** After a pause, packets can be processed before the timer. */
+  get #isRunningLate(): boolean {
+    const { health, nowMs } = this.#context;
+    return health.isStarved || nowMs - this.deadlineMs > health.limits.heartbeatMs / 2;
+  }
+
   /** Stalls up to a pause of this process do not count: another leader might have the same long tasks. */
   #recentStallsOf({ stalls }: LearnerLink): number {
+    if (this.#isRunningLate) return 0;
     const { health, nowMs } = this.#context;
     const { heartbeatMs, stallMs } = health.limits;
     return stalls.longStallsSince(

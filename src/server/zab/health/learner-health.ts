@@ -116,6 +116,8 @@ export class LearnerHealth {
     // The verdict may have waited in a socket. The leader gets two heartbeats to take it back.
     const sinceMs = Math.min(this.#unheardSinceMs, nowMs + 2 * heartbeatMs - silenceMinMs);
     this.#unheardSinceMs = verdict === Verdict.unheard ? sinceMs : Number.POSITIVE_INFINITY;
+    // What the probes have found during one long task of the leader does not show that its slowness lasts.
+    if (verdict === Verdict.probePeers && nowMs >= this.#probeUntilMs) this.#probes.stop();
     if (verdict === Verdict.probePeers) this.#probeUntilMs = nowMs + PROBE_HEARTBEATS * heartbeatMs;
     else this.#hasReported = false;
     this.deadlineMs = this.hasHeartbeats ? Math.min(this.deadlineMs, nowMs + heartbeatMs) : Number.POSITIVE_INFINITY;
