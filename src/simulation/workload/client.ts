@@ -2,7 +2,7 @@ import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import type { ServerId, SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import { readConnectResponse, writeConnectRequest } from '../../protocol/client/connect.ts';
-import { JuteReader } from '../../protocol/jute-reader.ts';
+import { isMalformed, JuteReader } from '../../protocol/jute-reader.ts';
 import { JuteWriter } from '../../protocol/jute-writer.ts';
 import { OpCode, SpecialXid } from '../../protocol/opcodes.ts';
 import { writeSetWatches2Request, writeSetWatchesRequest } from '../../protocol/client/requests.ts';
@@ -231,8 +231,13 @@ export class SimulatedClient {
     this.lastReceivedMs = this.scheduler.nowMs;
     for (const frame of splitFrames(bytes)) {
       if (connection !== this.connection) return;
-      if (connection.isEstablished) this.receiveReply(frame);
-      else this.receiveConnectResponse(connection, frame);
+      try {
+        if (connection.isEstablished) this.receiveReply(frame);
+        else this.receiveConnectResponse(connection, frame);
+      } catch (error) {
+        if (!isMalformed(error)) throw error;
+        this.history.contradictions.push(`${this.host} got a reply that does not fit its request`);
+      }
     }
   }
 
