@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import type { Browser } from 'playwright-core';
 import { ConsoleUnderTest, launchBrowser } from '../console/browser.ts';
-import { archivedNow, startArchivedCluster } from './support/archived-cluster.ts';
+import { archivedNow, RESOURCES_FOR_BULK, startArchivedCluster } from './support/archived-cluster.ts';
 import type { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { loseVolume } from './support/faults.ts';
@@ -35,12 +35,15 @@ async function assertOnEveryMember(path: string, value: string): Promise<void> {
 before(async () => {
   browser = await launchBrowser();
   // A restore and a recovery each wait for the longest session timeout.
-  client = await startArchivedCluster(cluster, { maxSessionTimeout: 6000 });
-  await Promise.all([client.run('subtree', address, '/app', 'create', '2000'), zabctl('create /config right')]);
+  client = await startArchivedCluster(cluster, { maxSessionTimeout: 15_000 }, { resources: RESOURCES_FOR_BULK });
+  await client.run('subtree', address, '/app', 'create', '2000');
+  // zabctl takes its CPU time from the member in whose container it runs, so it runs alone.
+  await zabctl('create /config right');
   application = await describeApplication();
   assert.match(application, /"count": 2002,/);
   beforeMistake = await archivedNow(cluster);
-  await Promise.all([client.run('subtree', address, '/app', 'delete'), zabctl('set /config wrong')]);
+  await client.run('subtree', address, '/app', 'delete');
+  await zabctl('set /config wrong');
   await archivedNow(cluster);
 });
 

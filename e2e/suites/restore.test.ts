@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
-import { archivedNow, archiveStatus } from './support/archived-cluster.ts';
+import { archivedNow, archiveStatus, RESOURCES_FOR_BULK } from './support/archived-cluster.ts';
 import { createBackup, waitForBackup } from './support/backups.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
@@ -47,7 +47,12 @@ before(async () => {
   await S3Server.createCredentials(namespace, 'backup-credentials');
   // Short sessions shorten each restore.
   const config = { maxSessionTimeout: 15_000 };
-  spec = { config, archive: { destination: s3.destination() }, ...(await manifestOf(GUIDE, 'With GitOps')) };
+  spec = {
+    config,
+    resources: RESOURCES_FOR_BULK,
+    archive: { destination: s3.destination() },
+    ...(await manifestOf(GUIDE, 'With GitOps')),
+  };
   await apply(cluster.manifest(spec));
   await cluster.waitUntilReady();
 });

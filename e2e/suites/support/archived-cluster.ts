@@ -6,12 +6,22 @@ import { apply } from './kubectl.ts';
 import { recreateNamespace } from './namespaces.ts';
 import { S3Server } from './s3-server.ts';
 
+/**
+ * For members that get transactions of 1,000 operations from clients with short sessions. The first one takes 0.4 s of CPU time,
+ * which can last 8 s on a busy node with the default request of 50m.
+ */
+export const RESOURCES_FOR_BULK = { requests: { cpu: '250m', memory: '256Mi' }, limits: { memory: '1Gi' } };
+
 /** Creates an ensemble with an archive in a bucket, and returns a pod for its clients. */
-export async function startArchivedCluster(cluster: ClusterUnderTest, config: object): Promise<ClientPod> {
+export async function startArchivedCluster(
+  cluster: ClusterUnderTest,
+  config: object,
+  spec: object = {},
+): Promise<ClientPod> {
   const { namespace } = cluster;
   await recreateNamespace(namespace);
   const [s3, client] = await Promise.all([S3Server.start(namespace), ClientPod.start(namespace)]);
-  await apply(cluster.manifest({ config, archive: { destination: s3.destination() } }));
+  await apply(cluster.manifest({ config, archive: { destination: s3.destination() }, ...spec }));
   await cluster.waitUntilReady();
   return client;
 }
