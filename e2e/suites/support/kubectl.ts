@@ -86,7 +86,8 @@ function pathOf({ root, plural }: Resource, namespace: string): string {
 }
 
 async function read<T>(path: string): Promise<T | undefined> {
-  proxy ??= startProxy();
+  const proxy = proxies.get(context()) ?? startProxy();
+  proxies.set(context(), proxy);
   const response = await fetch(`${await proxy}${path}`, { signal: AbortSignal.timeout(60_000) });
   if (response.ok) return (await response.json()) as T;
   const body = await response.text();
@@ -94,7 +95,8 @@ async function read<T>(path: string): Promise<T | undefined> {
   throw new Error(`GET ${path}: ${body}`);
 }
 
-let proxy: Promise<string> | undefined;
+/** By context, because a suite may use several clusters. */
+const proxies = new Map<string, Promise<string>>();
 
 /** Starts `kubectl proxy`, which runs until this process exits. Resolves with its URL. */
 async function startProxy(): Promise<string> {
