@@ -19,19 +19,17 @@ export interface CommittedFacts {
   readonly closed: ReadonlySet<SessionId>;
 }
 
-export function committedFacts({ committedLog, committedMs, appliedEntries }: History): CommittedFacts {
+export function committedFacts(history: History): CommittedFacts {
   const zxidsOfValue = new Map<string, Zxid[]>();
   const endedMs = new Map<SessionId, number>();
   const [expired, closed] = [new Set<SessionId>(), new Set<SessionId>()];
-  for (const zxid of committedLog.zxids()) {
-    const entry = appliedEntries.get(zxid);
-    if (entry === undefined) continue;
-    const { header, txn } = decodeLogEntry(entry.bytes);
-    const { sessionId, cxid } = header;
+  for (const { bytes, atMs } of committedEntries(history)) {
+    const { header, txn } = decodeLogEntry(bytes);
+    const { sessionId, cxid, zxid } = header;
     if (txn.type === OpCode.createSession) endedMs.set(sessionId, Infinity);
     if (txn.type === OpCode.closeSession) {
       (cxid === 0 ? expired : closed).add(sessionId);
-      if (endedMs.get(sessionId) === Infinity) endedMs.set(sessionId, committedMs.get(zxid) ?? Infinity);
+      if (endedMs.get(sessionId) === Infinity) endedMs.set(sessionId, atMs);
     }
     const write = txn.type === OpCode.multi ? txn.parts[0] : txn;
     if (write === undefined || !('data' in write) || !write.data?.length || write.data.length > VALUE_BYTES_MAX)
@@ -40,4 +38,22 @@ export function committedFacts({ committedLog, committedMs, appliedEntries }: Hi
     zxidsOfValue.set(value, [...(zxidsOfValue.get(value) ?? []), zxid]);
   }
   return { zxidsOfValue, endedMs, expired, closed };
+}
+
+interface CommittedEntry {
+  readonly bytes: Uint8Array;
+  readonly atMs: number;
+}
+
+/** In order. Includes the entries that a quorum had only in a snapshot: they count as committed with the next reported one. */
+function committedEntries({ committedLog, committedMs, appliedEntries }: History): CommittedEntry[] {
+  return committedLog.zxids().flatMap((zxid) => {
+    const atMs = committedMs.get(zxid) ?? Infinity;
+    const chain: CommittedEntry[] = [];
+    for (let entry = appliedEntries.get(zxid); entry !== undefined; entry = appliedEntries.get(entry.previousZxid)) {
+      chain.unshift({ bytes: entry.bytes, atMs });
+      if (committedLog.has(entry.previousZxid)) break;
+    }
+    return chain;
+  });
 }
