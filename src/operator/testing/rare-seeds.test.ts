@@ -11,6 +11,8 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [2259, 'waiting observers get a StatefulSet again after a log volume is added', /deletes StatefulSet test-observer/],
   [2346, 'a lost status does not wait for a deleted volume that is in use', /delete pvc[^]*the status is lost/],
   [2383, 'a restore after a lost status uses a new epoch', /is cancelled[^]*the status is lost[^]*Restoring/],
+  [2728, 'a stuck pod does not hide the observer on the node of a voter', /test-3@\S+\(terminating\).*test-5@none/],
+  [2743, 'a lost status and unreachable members are no outage', /cannot reach any member[^]*the status is lost/],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

@@ -22,12 +22,12 @@ const ZONE_ATTEMPTS_MS = 60_000;
 /** Ends a pod without a vote that has a node which a waiting voter could use. The voter is in the scheduler's queue before the successor. */
 export function evictRival(state: ClusterState): DutyResult {
   const { members, setAside, now } = state;
+  // A pod that cannot end frees no node, and must not hide a pod that would.
+  const others = [...members, ...setAside].filter(({ diagnosis }) => diagnosis?.problem !== 'PodStuckTerminating');
   for (const voter of members.filter(({ isVoter, isOutdated }) => isVoter && !isOutdated)) {
-    const rivals = [...members, ...setAside].filter(
-      (other) => mustYield(other, voter, state) && isInTheWay(other, voter, state),
-    );
+    const rivals = others.filter((other) => mustYield(other, voter, state) && isInTheWay(other, voter, state));
     const rival = rivals.find(({ hasLivePod }) => !hasLivePod) ?? rivals.at(-1);
-    if (rival?.pod === undefined || rival.diagnosis?.problem === 'PodStuckTerminating') continue;
+    if (rival?.pod === undefined) continue;
     // A pod from before the replacement still counts dead zones, and could not use the free node.
     if (taintAwareRules(voter.pod) < taintAwareRules(state.observed.statefulSet?.spec.template))
       return { steps: deleteIfUnchanged('Pod', voter.pod), occupiesMembers: true };

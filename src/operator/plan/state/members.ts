@@ -21,7 +21,7 @@ import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
 import { diagnosePod, failedInitContainer, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { absentForeignVoters, foreignVoters, isForeignId } from './foreign-servers.ts';
-import { currentMembership, isListed, type Membership } from './membership.ts';
+import { currentMembership, INITIAL_VERSION, isListed, type Membership } from './membership.ts';
 import type { Stage } from './stage.ts';
 import { observedSet } from './stateful-sets.ts';
 
@@ -184,6 +184,8 @@ export function summarizeMembers(
     members.filter((one) => one.isVoter && (one.report?.serving ?? one.isPodReady)).length +
     foreignVoters(membership).length -
     absent.length;
+  // Without a status and without a report, the voters are a guess. Any ready pod may then belong to a quorum.
+  const isGuess = membership.version === INITIAL_VERSION && members.every(({ report }) => report === undefined);
   return {
     members,
     // A leader that has just been removed from the configuration leads until it has transferred its leadership.
@@ -198,7 +200,7 @@ export function summarizeMembers(
     servingForeignVoters,
     servingVoters,
     hasQuorum,
-    isQuorumUnknown: !hasQuorum && silent.length > 0 && mayServe >= majorityOf(membership.voters.length),
+    isQuorumUnknown: !hasQuorum && silent.length > 0 && (isGuess || mayServe >= majorityOf(membership.voters.length)),
     isComplete: members.every((member) => !member.isListed || takesClients(member)),
   };
 }

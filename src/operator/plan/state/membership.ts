@@ -13,7 +13,7 @@ export interface Membership extends MembershipStatus {
 }
 
 /** The version of the list in zoo.cfg; the first leader of an ensemble replaces it (ZOOKEEPER-1783). */
-const INITIAL_VERSION = '0';
+export const INITIAL_VERSION = '0';
 
 /** The configuration in force. @param leader The report of the leader, or of a member that serves under a foreign one. */
 export function currentMembership(
