@@ -130,8 +130,10 @@ e2e-prepare: linux cluster load deploy ## prepare a cluster for the end-to-end t
 e2e-core-alone:
 	@$(on_cluster) --test-concurrency=1 $(filter $(alone),$(core_suites))
 
+# The suites limit the pauses of writes, and all their members share the machine's disk and cores. So no image is loaded beside them.
 e2e-core-together:
-	@$(on_cluster) --test-concurrency=3 $(filter-out $(alone),$(core_suites))
+	@$(kind)/build-apache-image.sh && sync
+	@$(on_cluster) --test-concurrency=2 $(filter-out $(alone),$(core_suites))
 
 e2e-together: ## run the suites that may run in parallel, three at a time
 	@$(on_cluster) --test-concurrency=3 $(together)

@@ -5,6 +5,7 @@ import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { eventMessages } from './support/events.ts';
 import { damageLog, loseVolume, pauseProcess, resumeProcess } from './support/faults.ts';
+import { runCommands } from './support/guide.ts';
 import { apply, kubectl, list } from './support/kubectl.ts';
 import { Writer } from './support/writer.ts';
 
@@ -48,7 +49,9 @@ async function whileWriting(what: string, change: () => Promise<void>): Promise<
   const pauseMs = await writer.measurePause(change);
   const seconds = Math.round((performance.now() - startedMs) / 1000);
   process.stdout.write(`${what}: ${seconds} s; writes paused for at most ${pauseMs} ms\n`);
-  assert.ok(pauseMs <= ELECTION_MAX_MS, `writes paused for ${pauseMs} ms`);
+  if (pauseMs <= ELECTION_MAX_MS) return;
+  const events = await runCommands(cluster.namespace, 'kubectl zab events || true');
+  assert.fail(`writes paused for ${pauseMs} ms; the members have recorded:\n${events}`);
 }
 
 test('kubectl scale changes the number of voters, also while an earlier change is in progress', async () => {
