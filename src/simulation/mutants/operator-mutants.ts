@@ -25,7 +25,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   ),
   mutant(
     'waits for a StatefulSet controller that is stuck',
-    'a voter gets no pod',
+    'the operator keeps writing',
     inPlan('duties/pod-creation.ts', '(!isOwn || lacksClaim)', 'false'),
   ),
   mutant(
