@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { removeBackupSource, startBackupSource } from './support/backup-source.ts';
-import { createBackup, createBackupVolume, getBackup, waitForBackup } from './support/backups.ts';
+import { createBackup, createBackupVolume, getBackup, senderRole, waitForBackup } from './support/backups.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { apply, kubectl } from './support/kubectl.ts';
 import { S3Server } from './support/s3-server.ts';
@@ -32,15 +32,13 @@ after(async () => {
 test('backups to a bucket and to a volume are taken from a follower and verified', async () => {
   await createBackupVolume(namespace, 'backups', '256Mi');
   await createBackup(namespace, 'to-bucket', { clusterRef, destination: s3.destination() });
+  // One at a time: while one follower sends a snapshot, a hiccup of the other one rightly leaves the next backup to the leader.
+  const inBucket = await waitForBackup(namespace, 'to-bucket');
   const volume = { volume: { claimName: 'backups', path: 'of/zoo' } };
   await createBackup(namespace, 'to-volume', { clusterRef, destination: volume });
-  const [inBucket, onVolume] = await Promise.all([
-    waitForBackup(namespace, 'to-bucket'),
-    waitForBackup(namespace, 'to-volume'),
-  ]);
-  const leader = await cluster.leader();
+  const onVolume = await waitForBackup(namespace, 'to-volume');
   for (const { status } of [inBucket, onVolume]) {
-    assert.notEqual(status.member, leader);
+    assert.equal(await senderRole(namespace, status), 'following');
     assert.match(status.member ?? '', /^zoo-[0-2]$/);
     assert.match(status.zxid ?? '', /^0x[0-9a-f]+$/);
     assert.ok((status.sizeBytes ?? 0) > 36_000_000, `${status.sizeBytes} bytes`);

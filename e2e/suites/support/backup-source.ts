@@ -1,6 +1,7 @@
+import { waitFor } from '../../support/wait-for.ts';
 import { ClientPod } from './client-pod.ts';
-import type { ClusterUnderTest } from './cluster.ts';
-import { kubectl } from './kubectl.ts';
+import type { ClusterUnderTest, PodObject } from './cluster.ts';
+import { kubectl, list } from './kubectl.ts';
 import { S3Server } from './s3-server.ts';
 import { Writer } from './writer.ts';
 
@@ -15,7 +16,28 @@ export async function startBackupSource(cluster: ClusterUnderTest): Promise<{ s3
   ]);
   // More data than the buffers between a member and the S3 server can hold: when an upload stalls, the member is still sending.
   await client.run('populate', cluster.address, '/bulk', '40', '900000');
+  await untilMembersResolve(cluster);
   return { s3, writer: await Writer.start(client, cluster.address, '/written') };
+}
+
+/**
+ * Members look each other up before their pods exist, and each replica of CoreDNS keeps the answer "no such name" for 30 s. Until then
+ * a Job may find only the leader.
+ */
+async function untilMembersResolve({ namespace, name }: ClusterUnderTest): Promise<void> {
+  const servers = (await list<PodObject>('kube-system', 'pods', 'k8s-app=kube-dns')).map(({ status }) => status.podIP);
+  const hosts = [0, 1, 2].map((ordinal) => `${name}-${ordinal}.${name}-peers.${namespace}.svc.cluster.local`);
+  const script = `
+    for (const server of ${JSON.stringify(servers)}) {
+      const resolver = new dns.promises.Resolver();
+      resolver.setServers([server]);
+      for (const host of ${JSON.stringify(hosts)}) resolver.resolve4(host);
+    }`;
+  await waitFor(
+    'each replica of CoreDNS knows each member',
+    () => kubectl(['-n', namespace, 'exec', `${name}-0`, '--', 'node', '-e', script]).then(() => true),
+    { timeoutMs: 90_000, intervalMs: 2000 },
+  );
 }
 
 /** Deletes the backups while their S3 server still runs, and then the namespace. */

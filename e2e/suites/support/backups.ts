@@ -81,6 +81,17 @@ export async function isSendingSnapshot(namespace: string, member: string): Prom
   return last?.includes('"streaming a snapshot"') ?? false;
 }
 
+/** The role in which a member began to send the snapshot of a backup, according to its log. */
+export async function senderRole(
+  namespace: string,
+  { member = '', zxid }: { member?: string; zxid?: string },
+): Promise<string | undefined> {
+  const lines = (await kubectl(['-n', namespace, 'logs', member])).split('\n');
+  const starts = lines.filter((line) => line.includes('"streaming a snapshot"'));
+  return starts.map((line) => JSON.parse(line) as { zxid: string; role: string }).find((start) => start.zxid === zxid)
+    ?.role;
+}
+
 /** The termination messages of the failed pods of a backup. */
 export async function failureMessages(namespace: string, name: string): Promise<string> {
   interface EndedPod extends KubernetesObject {

@@ -98,7 +98,7 @@ export class SnapshotCommand {
       ...(gzip ? { 'content-encoding': 'gzip' } : { 'content-length': bytes }),
     });
     response.setTimeout(STALL_TIMEOUT_MS, () => response.destroy());
-    logger.info('streaming a snapshot', { zxid, bytes });
+    logger.info('streaming a snapshot', { zxid, bytes, role: this.#view.status().role.state });
     const chunks = Readable.from(yieldBetweenChunks(snapshot), { objectMode: false, highWaterMark: 1 });
     try {
       // The fastest level, because the server shares this processor with its clients.
