@@ -161,9 +161,9 @@ bench-curves: install build ## measure how the cost grows with voters, sessions,
 	@BUNDLE=1 node e2e/bench/curves.ts $(bench_options)
 
 bench-quick: export NODE_COMPILE_CACHE =
-bench-quick: install build ## compare the working tree with a commit [BASE=commit] [ONLY=text|text] [ROUNDS=n] [MEASURE_MS=n] [WARM_UP_MS=n]
+bench-quick: install build ## compare the working tree with a commit [BASE=commit] [ONLY=text|text] [ROUNDS=n] [MEASURE_MS=n] [WARM_UP_MS=n] [ZONES=1]
 	@e2e/bench/install.sh
-	@node e2e/bench/quick.ts $(if $(BASE),--base='$(BASE)') $(bench_options)
+	@node e2e/bench/quick.ts $(if $(ZONES),--zones) $(if $(BASE),--base='$(BASE)') $(bench_options)
 
 bench-faults: export NODE_COMPILE_CACHE =
 bench-faults: install build ## measure what clients experience while a member is sick; needs root [ONLY=text|text] [ROUNDS=n] [SERVERS=zabkeeper,neighbour,apache,etcd]

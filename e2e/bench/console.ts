@@ -175,7 +175,7 @@ async function measureWindows(load: Load, conditions: readonly Condition[]): Pro
 
 /** Compares each window of a condition with the geometric mean of the baselines in its round. */
 function rowOf({ name, windows, view, onlyPolls }: Condition, baselines: readonly Condition[]): string[] {
-  const change = (figure: keyof LoadWindow, weightOf: (number: number) => number = () => 1): Change => {
+  const change = (figure: 'serverCpuUs' | 'p99Ms', weightOf: (number: number) => number = () => 1): Change => {
     const before = (number: number): number =>
       baselines.reduce((product, each) => product * (each.windows.get(number)?.[figure] ?? Number.NaN), 1) **
       (1 / baselines.length);

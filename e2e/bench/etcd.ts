@@ -7,6 +7,7 @@ import { benchPrograms } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import type { LoadTarget } from './load.ts';
 import type { ScenarioRun } from './scenario.ts';
+import { SLOW_SYNCS, slowHopTo } from './zones/delays.ts';
 
 const MEMBERS = 3;
 /** The guide on maintenance advises a periodic compaction. With the default quota of 2 GiB, a long run would end in an alarm. */
@@ -20,8 +21,12 @@ export interface RunningMembers {
 }
 
 /** Starts three members of etcd that last as long as the run. The leader's port is the last. */
-export async function startEtcd(run: ScenarioRun, peerTlsFlags?: readonly string[]): Promise<LoadTarget> {
-  const { pids, ports, leader } = await startEtcdMembers(run, peerTlsFlags);
+export async function startEtcd(
+  run: ScenarioRun,
+  peerTlsFlags?: readonly string[],
+  hasZones = false,
+): Promise<LoadTarget> {
+  const { pids, ports, leader } = await startEtcdMembers(run, peerTlsFlags, { hasZones });
   return { client: 'etcd', pids, ports: [...ports.toSpliced(leader, 1), ...ports.slice(leader, leader + 1)] };
 }
 
@@ -29,13 +34,15 @@ export async function startEtcd(run: ScenarioRun, peerTlsFlags?: readonly string
 export async function startEtcdMembers(
   { options, cleanUp }: ScenarioRun,
   peerTlsFlags: readonly string[] = [],
-  machines?: readonly Machine[],
+  { machines, hasZones = false }: { readonly machines?: readonly Machine[]; readonly hasZones?: boolean } = {},
 ): Promise<RunningMembers> {
   const size = machines?.length ?? MEMBERS;
   const [ports, peerPorts] = [await freePorts(size), await freePorts(size)];
   const addressOf = (index: number): string => machines?.[index]?.host.address ?? '127.0.0.1';
   const scheme = peerTlsFlags.length > 0 ? 'https' : 'http';
-  const peerUrls = peerPorts.map((port, index) => `${scheme}://${addressOf(index)}:${port}`);
+  const urlsOf = (all: readonly number[]): string[] =>
+    all.map((port, index) => `${scheme}://${addressOf(index)}:${port}`);
+  const peerUrls = urlsOf(hasZones ? await Promise.all(peerPorts.map((port) => slowHopTo(port, cleanUp))) : peerPorts);
   let output = '';
   const pids = ports.map((port, index) => {
     const machine = machines?.[index];
@@ -43,12 +50,13 @@ export async function startEtcdMembers(
     const clientUrl = `http://${addressOf(index)}:${port}`;
     const [program, ...args] = [
       ...(machine?.host.launcher ?? []),
+      ...(hasZones ? SLOW_SYNCS : []),
       join(benchPrograms, 'etcd'),
       `--name=member-${index}`,
       `--data-dir=${join(machine?.disk.mountPoint ?? options.directory, `member-${index}`)}`,
       `--listen-client-urls=${clientUrl}`,
       `--advertise-client-urls=${clientUrl}`,
-      `--listen-peer-urls=${peerUrls[index]}`,
+      `--listen-peer-urls=${urlsOf(peerPorts)[index]}`,
       `--initial-advertise-peer-urls=${peerUrls[index]}`,
       `--initial-cluster=${peerUrls.map((url, other) => `member-${other}=${url}`).join(',')}`,
     ];

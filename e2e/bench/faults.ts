@@ -49,7 +49,7 @@ async function startMembers(run: ScenarioRun, lab: Lab, { hasTls = false }: Faul
   const { kind, directory } = run.options;
   const addresses = lab.machines.map(({ host }) => host.address);
   const setup = hasTls ? operatorSetup(run.options, addresses) : {};
-  if (kind === 'etcd') return startEtcdMembers(run, setup.etcdFlags, lab.machines);
+  if (kind === 'etcd') return startEtcdMembers(run, setup.etcdFlags, lab);
   const settings = { ...serverSettings, ...setup.settings };
   const ensemble = await startInLab(lab, { kind, directory, settings, jvm: JVM_FLAGS }, run.cleanUp);
   const leader = ensemble.members.indexOf(await ensemble.leader());

@@ -8,11 +8,11 @@ import { killOnExit } from '../support/kill-on-exit.ts';
 import { benchPrograms, type Command } from '../support/server-programs.ts';
 import { JAVA_COMPILER_THREAD, startCpuClock, untilIdle } from './process-usage.ts';
 
-/** The requests of a workload. Our generator and the client of etcd support `mixed` and `create`; `go/load` describes the others. */
+/** The requests of a workload. `go/load` describes them. Our generator supports `mixed` and `create`; the client of etcd also `stale` and `watch`. */
 export type Workload =
   /** Reads and writes of the same znodes. */
   | { readonly kind: 'mixed'; readonly readShare: number }
-  | { readonly kind: 'create' | 'ephemeral' | 'connect' | 'locks' | 'replication' }
+  | { readonly kind: 'create' | 'ephemeral' | 'connect' | 'locks' | 'replication' | 'stale' | 'watch' }
   /** Multis with this number of writes. */
   | { readonly kind: 'multi'; readonly parts: number }
   | { readonly kind: 'list' | 'registry'; readonly children: number };
@@ -27,6 +27,8 @@ export interface LoadShape {
   readonly hasOneZnode?: boolean;
   /** Further sessions, which receive an event for each write. Those of our generator do not ping, so they last 40 s. */
   readonly watchers?: number;
+  /** Operations of all sessions in a second. Default: as many as the servers answer. Not for our generator. */
+  readonly ratePerSecond?: number;
 }
 
 /** Our generator, go-zookeeper, or the Go client of etcd. */
@@ -58,6 +60,10 @@ export interface LoadReport {
   readonly seconds: number;
   readonly p99Ms: number;
   readonly maxMs: number;
+  /** Our generator does not report these. */
+  readonly medianMs?: number;
+  readonly p999Ms?: number;
+  readonly staleReads?: number;
 }
 
 /** What happened in one measured window. */

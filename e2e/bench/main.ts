@@ -11,8 +11,9 @@ import { loadResults, log, saveResults, ScenarioRun, type Scenario, type Scenari
 import { failover } from './scenarios/failover.ts';
 import { largeTree } from './scenarios/large-tree.ts';
 import { sessions } from './scenarios/sessions.ts';
+import { snapshotTail } from './scenarios/snapshot-tail.ts';
 import { start } from './scenarios/start.ts';
-import { largeValues, smallValues, tlsClients } from './scenarios/throughput.ts';
+import { largeValues, smallValues, tlsClients, zoneLocks, zones } from './scenarios/throughput.ts';
 import { drawSummary, renderSummary, SUMMARY_PICTURE } from './summary.ts';
 import { Turns } from './turns.ts';
 
@@ -37,7 +38,18 @@ const { values: options } = parseArgs({
   },
 });
 
-const SCENARIOS = [smallValues, largeValues, tlsClients, largeTree, sessions, failover, start];
+const SCENARIOS = [
+  zones,
+  zoneLocks,
+  snapshotTail,
+  smallValues,
+  largeValues,
+  tlsClients,
+  largeTree,
+  sessions,
+  failover,
+  start,
+];
 
 const [warmUpMs, measureMs] = [Number(options['warm-up-ms']), Number(options['measure-ms'])];
 const rounds = Number(options.rounds);
@@ -116,7 +128,8 @@ const obtained = await obtainResults();
 const text = renderResults(obtained);
 if (isForPage) {
   await replaceSection(RESULTS_PAGE, 'results', text);
-  await replaceSection(PERFORMANCE_PAGE, 'summary', renderSummary(obtained));
+  for (const [name, section] of Object.entries(renderSummary(obtained)))
+    await replaceSection(PERFORMANCE_PAGE, name, section);
   await writeFile(join(dirname(PERFORMANCE_PAGE), SUMMARY_PICTURE), drawSummary(obtained));
 }
 // A scenario that has timed out may still have timers.

@@ -10,7 +10,16 @@ import { residentMib } from './process-usage.ts';
 import { median, percent, round } from './figures.ts';
 import { pidsOf, serverSettings, targetOf } from './servers.ts';
 import { operatorSetup } from './setups.ts';
-import { CREATE_LOAD, LARGE_LOADS, SMALL_LOADS, ZOOKEEPER_LOADS, type NamedLoad } from './workloads.ts';
+import {
+  CREATE_LOAD,
+  LARGE_LOADS,
+  SMALL_LOADS,
+  ZONE_LOADS,
+  ZONE_LOCK_LOAD,
+  ZOOKEEPER_LOADS,
+  type NamedLoad,
+} from './workloads.ts';
+import { spreadOverZones } from './zones/delays.ts';
 
 // `node e2e/bench/quick.ts` compares the bundle in dist/ with that of a commit. See README.md.
 
@@ -22,6 +31,8 @@ const { values: options } = parseArgs({
     rounds: { type: 'string', default: '10' },
     'measure-ms': { type: 'string', default: '1000' },
     'warm-up-ms': { type: 'string', default: '2500' },
+    /** Measures the rows of the zones, with their delays. */
+    zones: { type: 'boolean', default: false },
     directory: { type: 'string', default: tmpdir() },
   },
 });
@@ -57,7 +68,10 @@ async function alternate(ensembles: readonly Ensemble[], shape: NamedLoad): Prom
 }
 
 /** The medians of both sides, and the median, lowest and highest change within a round. */
-function compare([base = [], changed = []]: LoadWindow[][], figure: keyof LoadWindow): string {
+function compare(
+  [base = [], changed = []]: LoadWindow[][],
+  figure: 'serverCpuUs' | 'clientCpuUs' | 'operationsPerSecond' | 'p99Ms',
+): string {
   const [before, after] = [base.map((window) => window[figure]), changed.map((window) => window[figure])];
   const changes = after.map((value, index) => value / (before[index] ?? Number.NaN) - 1);
   const range = `[${percent(Math.min(...changes))} to ${percent(Math.max(...changes))}]`;
@@ -65,21 +79,22 @@ function compare([base = [], changed = []]: LoadWindow[][], figure: keyof LoadWi
 }
 
 const texts = options.only.split('|');
-const loads =
-  options.only === ''
-    ? [...SMALL_LOADS, CREATE_LOAD]
-    : [...SMALL_LOADS, CREATE_LOAD, ...ZOOKEEPER_LOADS, ...LARGE_LOADS].filter(({ name }) =>
-        texts.some((text) => name.includes(text)),
-      );
+const others = options.only === '' ? [] : [...ZOOKEEPER_LOADS, ...LARGE_LOADS];
+const offered = options.zones ? [...ZONE_LOADS, ZONE_LOCK_LOAD] : [...SMALL_LOADS, CREATE_LOAD, ...others];
+const loads = offered.filter(({ name }) => texts.some((text) => name.includes(text)));
 if (loads.length === 0) throw new Error(`--only='${options.only}' matches no row of workloads.ts`);
 
 const directory = await mkdtemp(join(options.directory, 'zabkeeper-bench-'));
 const settings = { ...serverSettings, ...operatorSetup({ kind: 'zabkeeper', directory }).settings };
 const ensembles: Ensemble[] = [];
+await using relays = new AsyncDisposableStack();
 const memory = (): string => ensembles.map((ensemble) => round(residentMib(pidsOf(ensemble)))).join(' -> ');
 try {
   for (const bundle of [await bundleOf(options.base), join(REPOSITORY, 'dist/server.mjs')]) {
-    ensembles.push(await Ensemble.start({ kind: 'zabkeeper', bundle, settings, directory }));
+    const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', bundle, settings, directory });
+    ensembles.push(ensemble);
+    if (options.zones) await spreadOverZones(ensemble, relays);
+    await ensemble.startAll();
   }
   print(
     `${options.base} -> working tree: medians of ${options.rounds} rounds, and the change within a round [lowest to highest]`,

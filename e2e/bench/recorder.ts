@@ -10,7 +10,7 @@ import { Load } from './load.ts';
 import { log, ScenarioRun } from './scenario.ts';
 import { prepareEnsemble, targetOf } from './servers.ts';
 import { operatorSetup } from './setups.ts';
-import { MAIN_LOADS } from './workloads.ts';
+import { LOOPBACK_LOADS } from './workloads.ts';
 
 // `node e2e/bench/recorder.ts` measures the recorder's share of the members' work. See README.md.
 // Two processes of one program differ by more than the target, so this takes a profile instead of comparing rates.
@@ -81,7 +81,7 @@ async function measure(run: ScenarioRun, periods: Period[]): Promise<void> {
   await Promise.all(ensemble.members.map((member) => member.start({ NODE_OPTIONS: '--cpu-prof' })));
   await ensemble.untilServing();
   const target = await targetOf(ensemble);
-  for (const shape of MAIN_LOADS.filter(({ name }) => ROWS.has(name))) {
+  for (const shape of LOOPBACK_LOADS.filter(({ name }) => ROWS.has(name))) {
     log(shape.name);
     const load = await Load.start({ ...target, client: 'go-zookeeper' }, shape);
     run.cleanUp.defer(() => load.stop());

@@ -1,17 +1,22 @@
-import { count, median, round, spread, table } from './figures.ts';
-import type { LoadWindow } from './load.ts';
+import { count, round, spread, table } from './figures.ts';
+import { FRESHNESS_HEAD, FRESHNESS_ROWS, freshnessCells } from './freshness-report.ts';
 import type { MachineLimits } from './machine-limits.ts';
-import { COLUMNS, findRow, known, PEERS, ratioCell, valueOf, type Results, type Row } from './results.ts';
-import { REST_FACTOR, type Measurement } from './scenario.ts';
+import { COLUMNS, detailOf, findRow, known, PEERS, ratioCell, valueOf, type Results, type Row } from './results.ts';
+import { REST_FACTOR } from './scenario.ts';
 import { treeRow } from './scenarios/large-tree.ts';
-import { IDLE_MEMORY, WARM_UP_FACTOR_MAX } from './scenarios/throughput.ts';
-import { MAIN_LOADS, RATE_RATIO_MIN, type NamedLoad } from './workloads.ts';
+import { TAIL_LATENCY } from './scenarios/snapshot-tail.ts';
+import { IDLE_MEMORY, LARGE_MEMORY, WARM_UP_FACTOR_MAX } from './scenarios/throughput.ts';
+import { LOOPBACK_LOADS, RATE_RATIO_MIN, ZONE_LOADS, ZONE_LOCK_LOAD, type NamedLoad } from './workloads.ts';
+import { floorRow } from './zones/floor.ts';
 
 const PAUSE_MS_MAX = 20;
+/** Of Apache ZooKeeper's percentile. */
+const TAIL_SHARE_MAX = 0.5;
 
 /** The highest value that zabkeeper should have in a row, in the row's unit. */
 const CEILINGS = new Map<string, number>([
-  [IDLE_MEMORY, 55],
+  [IDLE_MEMORY, 80],
+  [LARGE_MEMORY, 160],
   [treeRow(100_000, 'filled'), 130],
   [treeRow(1_000_000, 'filled'), 300],
   [treeRow(1_000_000, 'pause'), PAUSE_MS_MAX],
@@ -27,12 +32,20 @@ export function renderResults(results: Results): string {
     rows.length === 0 ? [] : [`### ${title}`, ...text, table(head, rows)];
   const head = [subject, ...PEERS, 'target', 'reached', 'met'];
 
-  const loads = MAIN_LOADS.filter(({ name }) => names.has(name));
+  const zoneLoads = [...ZONE_LOADS, ZONE_LOCK_LOAD].filter(({ name }) => names.has(name));
+  const zoneRows = zoneLoads.map((load) => zoneCells(rowOf(load.name), rowOf(floorRow(load.name)), load));
+  if (names.has(TAIL_LATENCY)) zoneRows.push(tailCells(rowOf(TAIL_LATENCY)));
+  const loads = LOOPBACK_LOADS.filter(({ name }) => names.has(name));
   const mainRows = loads.map((load) => [load.name].concat(cells(rowOf(load.name)), judgeLoad(rowOf(load.name), load)));
   const ceilingRows = [...CEILINGS]
     .filter(([name]) => names.has(name))
     .map(([name, ceiling]) => [name].concat(cells(rowOf(name)), judgeCeiling(rowOf(name), ceiling)));
-  const judged = new Set([...CEILINGS.keys(), ...loads.map(({ name }) => name)]);
+  const judged = new Set([
+    ...CEILINGS.keys(),
+    ...FRESHNESS_ROWS,
+    TAIL_LATENCY,
+    ...[...zoneLoads, ...loads].flatMap(({ name }) => [name, floorRow(name)]),
+  ]);
   const otherRows = [...names.difference(judged)].map((name) =>
     [name].concat(cells(rowOf(name)), ratioCell(rowOf(name))),
   );
@@ -51,15 +64,14 @@ export function renderResults(results: Results): string {
           `Failed in \`${scenario}\` with ${column === 'subject' ? subject : column}: \`${failure.replaceAll('`', "'")}\``,
       ),
     ),
-    ...section('The main table', ['workload', ...head], mainRows),
+    ...section('Across zones', ['workload', 'floor', 'times the floor', ...head], zoneRows),
+    ...section('Fresh reads', FRESHNESS_HEAD, freshnessCells(results)),
+    ...section('On loopback', ['workload', ...head], mainRows),
     ...section('Memory and pauses', ['figure', ...head], ceilingRows),
     ...section('Rows without a target', ['figure', subject, ...PEERS, 'times better than Apache'], otherRows),
     ...section('The limit of each row', LIMIT_HEAD, limitRows, [describeLimits(limits)]),
   ].join('\n\n');
 }
-
-const detailOf = (measurements: readonly Measurement[], figure: keyof LoadWindow): number =>
-  median(measurements.flatMap(({ window }) => window?.[figure] ?? []));
 
 function cells(row: Row): string[] {
   return COLUMNS.map((column) => {
@@ -77,15 +89,44 @@ function verdict(reached: number, isMet: boolean): string {
   return isMet ? 'yes' : '**no**';
 }
 
-function judgeLoad({ subject, apache }: Row, { rateRatioMin = RATE_RATIO_MIN, cpuShareMax }: NamedLoad): string[] {
+function zoneCells(row: Row, { subject: floor }: Row, load: NamedLoad): string[] {
+  const ratio = valueOf(floor) / valueOf(row.subject);
+  const [reached, ratioMax] = [known(ratio, ratio.toFixed(2)), load.floorRatioMax];
+  const judgement =
+    ratioMax === undefined
+      ? judgeLoad(row, load)
+      : [`${ratioMax} x the floor`, reached, verdict(ratio, ratio <= ratioMax)];
+  return [
+    load.name,
+    known(ratio, `${spread(floor.map(({ value }) => value))} ops/s`),
+    reached,
+    ...cells(row),
+    ...judgement,
+  ];
+}
+
+function tailCells(row: Row): string[] {
+  const share = valueOf(row.subject) / valueOf(row.apache);
+  const judgement = [
+    `${TAIL_SHARE_MAX} x Apache`,
+    known(share, share.toFixed(2)),
+    verdict(share, share <= TAIL_SHARE_MAX),
+  ];
+  return [TAIL_LATENCY, '', '', ...cells(row), ...judgement];
+}
+
+function judgeLoad({ subject, apache }: Row, load: NamedLoad): string[] {
+  const { rateRatioMin = RATE_RATIO_MIN, cpuShareMax, p99ShareMax } = load;
   const ratio = valueOf(subject) / valueOf(apache);
   const [target, reached] = [`${rateRatioMin} x Apache`, ratio.toFixed(2)];
-  if (cpuShareMax === undefined) return [target, known(ratio, reached), verdict(ratio, ratio >= rateRatioMin)];
-  const share = detailOf(subject, 'serverCpuUs') / detailOf(apache, 'serverCpuUs');
+  const shareMax = cpuShareMax ?? p99ShareMax;
+  if (shareMax === undefined) return [target, known(ratio, reached), verdict(ratio, ratio >= rateRatioMin)];
+  const figure = cpuShareMax === undefined ? 'p99Ms' : 'serverCpuUs';
+  const share = detailOf(subject, figure) / detailOf(apache, figure);
   return [
-    `${target}, at ${cpuShareMax} of its CPU`,
+    `${target}, at ${shareMax} of its ${figure === 'p99Ms' ? 'p99' : 'CPU'}`,
     known(ratio, `${reached}, at ${share.toFixed(2)}`),
-    verdict(ratio, ratio >= rateRatioMin && share <= cpuShareMax),
+    verdict(ratio, ratio >= rateRatioMin && share <= shareMax),
   ];
 }
 

@@ -1,4 +1,5 @@
 import { median } from './figures.ts';
+import type { LoadWindow } from './load.ts';
 import type { MachineLimits } from './machine-limits.ts';
 import type { Measurement } from './scenario.ts';
 
@@ -36,6 +37,9 @@ export function findRow(runs: readonly RunResult[], name: string): Row {
 }
 
 export const valueOf = (measurements: readonly Measurement[]): number => median(measurements.map(({ value }) => value));
+
+export const detailOf = (measurements: readonly Measurement[], figure: keyof LoadWindow): number =>
+  median(measurements.flatMap(({ window }) => window?.[figure] ?? []));
 
 /** The text, unless the value is missing. */
 export const known = (value: number, text: string): string => (Number.isNaN(value) ? '' : text);

@@ -4,12 +4,13 @@ import type { Member } from '../support/member.ts';
 import { waitFor } from '../support/wait-for.ts';
 import type { LoadTarget } from './load.ts';
 import type { ScenarioRun } from './scenario.ts';
+import { spreadOverZones } from './zones/delays.ts';
 
 /** The heap of `zkServer.sh`. At the level INFO, Apache ZooKeeper would spend time on its log. */
 export const JVM_FLAGS = ['-Xmx1g', '-DLOG_LEVEL=ERROR'];
 export const serverSettings = { tickTime: 2000, snapCount: 100_000 };
 
-type Shape = Pick<EnsembleOptions, 'size' | 'settings' | 'jvm'>;
+type Shape = Pick<EnsembleOptions, 'size' | 'settings' | 'jvm'> & { readonly hasZones?: boolean };
 
 /** An ensemble that lasts as long as the run. Its members are not started yet. */
 export async function prepareEnsemble({ options, cleanUp }: ScenarioRun, shape: Shape): Promise<Ensemble> {
@@ -18,6 +19,7 @@ export async function prepareEnsemble({ options, cleanUp }: ScenarioRun, shape: 
   const settings = { ...serverSettings, ...shape.settings };
   const ensemble = await Ensemble.prepare({ jvm: JVM_FLAGS, ...shape, kind, directory, settings });
   cleanUp.defer(() => ensemble.stop());
+  if (shape.hasZones === true) await spreadOverZones(ensemble, cleanUp);
   return ensemble;
 }
 

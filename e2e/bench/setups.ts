@@ -10,7 +10,7 @@ import type { ScenarioOptions } from './scenario.ts';
 export interface Setup {
   readonly settings?: Settings;
   readonly etcdFlags?: readonly string[];
-  readonly access?: Pick<LoadTarget, 'tls'>;
+  readonly access?: Pick<LoadTarget, 'tls' | 'home'>;
 }
 
 type Place = Pick<ScenarioOptions, 'kind' | 'directory'>;
@@ -59,6 +59,12 @@ export function clientTlsSetup(place: Place): Setup {
       'authProvider.x509': 'org.apache.zookeeper.server.auth.X509AuthenticationProvider',
     },
   };
+}
+
+/** The same, and each session logs in with a password. */
+export function loginSetup(place: Place): Setup {
+  const setup = clientTlsSetup(place);
+  return { ...setup, access: { ...setup.access, home: { path: '', login: 'application:password' } } };
 }
 
 interface Certificates {

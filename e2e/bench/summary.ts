@@ -1,18 +1,25 @@
 import { drawBars } from './chart.ts';
 import { round, spread, table } from './figures.ts';
-import { COLUMNS, findRow, known, PEERS, ratioCell, valueOf, type Results } from './results.ts';
+import { FRESHNESS_HEAD, freshnessCells } from './freshness-report.ts';
+import { COLUMNS, detailOf, findRow, known, PEERS, ratioCell, valueOf, type Results } from './results.ts';
+import type { Measurement } from './scenario.ts';
 import { FAILOVER_PAUSE } from './scenarios/failover.ts';
 import { treeRow } from './scenarios/large-tree.ts';
+import { TAIL_LATENCY } from './scenarios/snapshot-tail.ts';
 import { IDLE_MEMORY, LARGE_MEMORY, LARGE_WINDOWS, LOADED_MEMORY, WINDOWS } from './scenarios/throughput.ts';
-import { MAIN_LOADS } from './workloads.ts';
+import { LOOPBACK_LOADS, ZONE_LOADS, ZONE_LOCK_LOAD } from './workloads.ts';
+import { floorRow } from './zones/floor.ts';
 
 // The results of `make bench` for users, without targets.
 
 export const SUMMARY_PICTURE = 'performance-rates.svg';
 const TITLE = 'Operations a second, each row scaled to its fastest server';
 
+const ZONE_ROWS = [...ZONE_LOADS, ZONE_LOCK_LOAD];
+
 /** Each label, and the name of its measurement. */
 const OTHER_ROWS: readonly (readonly [string, string])[] = [
+  [TAIL_LATENCY, TAIL_LATENCY],
   [IDLE_MEMORY, IDLE_MEMORY],
   [LOADED_MEMORY, LOADED_MEMORY],
   [LARGE_MEMORY, LARGE_MEMORY],
@@ -21,29 +28,43 @@ const OTHER_ROWS: readonly (readonly [string, string])[] = [
   ['pause of writes when the leader is killed', FAILOVER_PAUSE],
 ];
 
-export function renderSummary({ runs, subject, machine }: Results): string {
-  const shared = MAIN_LOADS.filter(({ name }) => findRow(runs, name).etcd.length > 0);
-  const rates = shared.map(({ name }) => {
+const spreadOf = (rounds: readonly Measurement[]): string =>
+  known(valueOf(rounds), spread(rounds.map(({ value }) => value)));
+
+/** The text of each section of the page, by the name of its markers. */
+export function renderSummary(results: Results): Record<string, string> {
+  const { runs, subject, machine } = results;
+  const head = ['workload', subject, ...PEERS, 'times Apache'];
+  const rateCells = (name: string): string[] => {
     const row = findRow(runs, name);
-    const cells = COLUMNS.map((column) => known(valueOf(row[column]), spread(row[column].map(({ value }) => value))));
-    return [name].concat(cells, ratioCell(row));
-  });
+    const cell = (rounds: readonly Measurement[]): string =>
+      known(valueOf(rounds), `${spreadOf(rounds)}, ${round(detailOf(rounds, 'p99Ms'))} ms`);
+    return [name, ...COLUMNS.map((column) => cell(row[column])), ratioCell(row)];
+  };
+  const zones = ZONE_ROWS.map(({ name }) => [...rateCells(name), spreadOf(findRow(runs, floorRow(name)).subject)]);
+  const shared = LOOPBACK_LOADS.filter(({ name }) => findRow(runs, name).etcd.length > 0);
   const others = OTHER_ROWS.map(([label, name]) => {
     const all = COLUMNS.map((column) => findRow(runs, name)[column]);
     return [label].concat(all.map((each) => known(valueOf(each), `${round(valueOf(each))} ${each[0]?.unit}`)));
   });
-  return [
-    `![${TITLE}](${SUMMARY_PICTURE})`,
-    `The table has the workloads that all three servers run, in operations a second on ${machine}: ` +
-      `the median of ${WINDOWS} rounds, or of ${LARGE_WINDOWS} for large values. ` +
-      'The lowest and the highest round are in brackets.',
-    table(['workload', subject, ...PEERS, 'times Apache'], rates),
-    table(['figure', subject, ...PEERS], others),
-  ].join('\n\n');
+  return {
+    method: [
+      `![${TITLE}](${SUMMARY_PICTURE})`,
+      `The rates are operations a second on ${machine}: the median of ${WINDOWS} rounds, or of ${LARGE_WINDOWS} for large values. ` +
+        'The lowest and the highest round are in brackets. The time after them is the 99th percentile of the latency.',
+    ].join('\n\n'),
+    zones: table([...head, 'floor'], zones),
+    freshness: table(FRESHNESS_HEAD, freshnessCells(results)),
+    loopback: table(
+      head,
+      shared.map(({ name }) => rateCells(name)),
+    ),
+    figures: table(['figure', subject, ...PEERS], others),
+  };
 }
 
 export function drawSummary({ runs, subject }: Results): string {
-  const groups = MAIN_LOADS.map(({ name }) => {
+  const groups = [...ZONE_ROWS, ...LOOPBACK_LOADS].map(({ name }) => {
     // Only etcd, the last column, lacks rows.
     const rates = COLUMNS.map((column) => valueOf(findRow(runs, name)[column])).filter(
       (rate, at) => at < 2 || rate > 0,

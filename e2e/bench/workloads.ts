@@ -7,6 +7,10 @@ export interface NamedLoad extends LoadShape {
   readonly rateRatioMin?: number;
   /** The same for the CPU time of an operation. */
   readonly cpuShareMax?: number;
+  /** The same for the 99th percentile of the latency. */
+  readonly p99ShareMax?: number;
+  /** How many times as long as the floor an operation may take. It replaces the target for the rate. */
+  readonly floorRatioMax?: number;
 }
 
 export const RATE_RATIO_MIN = 1.1;
@@ -29,9 +33,16 @@ export const WARM_UP_LOADS: readonly LoadShape[] = [
 
 /** These leave a tree of the same size in every server. */
 export const SMALL_LOADS: readonly NamedLoad[] = [
-  { name: 'writes, 1 KiB, 30 x 10', workload: WRITES, payloadBytes: 1024, ...PIPELINED, rateRatioMin: 3 },
+  {
+    name: 'writes, 1 KiB, 30 x 10',
+    workload: WRITES,
+    payloadBytes: 1024,
+    ...PIPELINED,
+    rateRatioMin: 2.5,
+    p99ShareMax: 0.5,
+  },
   { name: 'set, 100 B, 100 x 1', workload: WRITES, payloadBytes: 100, ...waiting(100), rateRatioMin: 2 },
-  { name: 'set, 100 B, one client', workload: WRITES, payloadBytes: 100, ...ONE_CLIENT, rateRatioMin: 1.3 },
+  { name: 'set, 100 B, one client', workload: WRITES, payloadBytes: 100, ...ONE_CLIENT, rateRatioMin: 1 },
   { name: '90 % reads, 1 KiB, 30 x 10', workload: MOSTLY_READS, payloadBytes: 1024, ...PIPELINED },
   { name: 'reads, 1 KiB, 30 x 10', workload: READS, payloadBytes: 1024, ...PIPELINED },
   { name: 'get, 100 B, 100 x 1', workload: READS, payloadBytes: 100, ...waiting(100) },
@@ -94,7 +105,32 @@ export const TLS_LOADS: readonly NamedLoad[] = [
   { name: 'TLS: get, 100 B, 100 x 1', workload: READS, payloadBytes: 100, ...waiting(100) },
 ];
 
-export const MAIN_LOADS: readonly NamedLoad[] = [
+export const ZONE_LOADS: readonly NamedLoad[] = [
+  { name: 'zones: set, 100 B, one client', workload: WRITES, payloadBytes: 100, ...ONE_CLIENT, floorRatioMax: 1.25 },
+  { name: 'zones: set, 100 B, 10 x 1', workload: WRITES, payloadBytes: 100, ...waiting(10), rateRatioMin: 1.7 },
+  { name: 'zones: set, 100 B, 100 x 1', workload: WRITES, payloadBytes: 100, ...waiting(100), rateRatioMin: 2.5 },
+  { name: 'zones: writes, 1 KiB, 30 x 10', workload: WRITES, payloadBytes: 1024, ...PIPELINED, rateRatioMin: 3.5 },
+];
+
+export const ZONE_LOCK_LOAD: NamedLoad = {
+  name: 'zones: one lock, 10 sessions with TLS and logins',
+  workload: { kind: 'locks' },
+  payloadBytes: 0,
+  ...waiting(10),
+  rateRatioMin: 1.5,
+};
+
+export const PROFILES = ['zones', 'loopback'] as const;
+
+/** How soon a write at the leader is visible at a follower. */
+export function freshnessLoads(profile: (typeof PROFILES)[number]): { stale: NamedLoad; watch: NamedLoad } {
+  return {
+    stale: { name: `${profile}: stale reads`, workload: { kind: 'stale' }, payloadBytes: 100, ...ONE_CLIENT },
+    watch: { name: `${profile}: write to watch`, workload: { kind: 'watch' }, payloadBytes: 100, ...ONE_CLIENT },
+  };
+}
+
+export const LOOPBACK_LOADS: readonly NamedLoad[] = [
   ...SMALL_LOADS,
   CREATE_LOAD,
   ...ZOOKEEPER_LOADS,

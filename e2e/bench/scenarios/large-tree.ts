@@ -57,19 +57,25 @@ export async function fillTree(run: ScenarioRun, znodes: number): Promise<Ensemb
   // A snapshot is due after half of snapCount at the earliest, so the filling causes none.
   const snapCount = Math.max(SNAP_COUNT_MIN, Math.ceil((3 * znodes) / ZNODES_PER_MULTI));
   const ensemble = await startEnsemble(run, { size: 1, settings: { snapCount } });
-  const { clientPort } = ensemble.member(1);
-  await createZnodes(clientPort, Math.ceil(znodes / CHILDREN), (index) => `/p${index}`);
-  await createZnodes(clientPort, znodes, (index) => `/p${Math.floor(index / CHILDREN)}/c${index % CHILDREN}`);
+  await createTree(ensemble.member(1).clientPort, znodes);
   run.record(treeRow(znodes, 'filled'), residentMib(pidsOf(ensemble)), 'MiB');
   return ensemble;
+}
+
+export async function createTree(port: number, znodes: number): Promise<void> {
+  await createZnodes(port, Math.ceil(znodes / CHILDREN), (index) => `/p${index}`);
+  await createZnodes(port, znodes, (index) => `/p${Math.floor(index / CHILDREN)}/c${index % CHILDREN}`);
+}
+
+export async function metricOf(port: number, name: string): Promise<number> {
+  return Number(new RegExp(`^zk_${name}\t(.+)$`, 'm').exec(await fourLetterWord(port, 'mntr', 30_000))?.[1]);
 }
 
 /** Writes during snapshots, a restart, and writes without snapshots. */
 export async function measureTree(run: ScenarioRun, ensemble: Ensemble, znodes: number): Promise<void> {
   const { warmUpMs, measureMs } = run.options;
   const { clientPort } = ensemble.member(1);
-  const metric = async (name: string): Promise<number> =>
-    Number(new RegExp(`^zk_${name}\t(.+)$`, 'm').exec(await fourLetterWord(clientPort, 'mntr', 30_000))?.[1]);
+  const metric = (name: string): Promise<number> => metricOf(clientPort, name);
   const snapshotsBefore = await metric('cnt_snapshottime');
   // Without a warm-up, which would hide the start of the first snapshot.
   const [snapshotWrites, snapshotPauseMs] = await writeAndProbe(ensemble, 0, async () => {

@@ -1,20 +1,25 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import type { Ensemble } from '../../support/ensemble.ts';
 import { startEtcd } from '../etcd.ts';
 import { Load, runLoad, warmUp, type LoadTarget, type LoadWindow } from '../load.ts';
 import { residentMib, untilIdle } from '../process-usage.ts';
 import type { Scenario, ScenarioOptions, ScenarioRun } from '../scenario.ts';
 import { JVM_FLAGS, startEnsemble, targetOf } from '../servers.ts';
-import { clientTlsSetup, operatorSetup, type Setup } from '../setups.ts';
+import { clientTlsSetup, loginSetup, operatorSetup, type Setup } from '../setups.ts';
 import type { Turns } from '../turns.ts';
 import {
   CREATE_LOAD,
+  freshnessLoads,
   LARGE_LOADS,
   SMALL_LOADS,
   TLS_LOADS,
   WARM_UP_LOADS,
+  ZONE_LOADS,
+  ZONE_LOCK_LOAD,
   ZOOKEEPER_LOADS,
   type NamedLoad,
 } from '../workloads.ts';
+import { floorRow, measureFloor } from '../zones/floor.ts';
 
 // The rows of the main table. All servers of a scenario run at once, and take turns, so that a drift of the machine hits them alike.
 
@@ -36,9 +41,33 @@ const LARGE_JVM_FLAGS = [...JVM_FLAGS, '-Xmx4g'];
 
 const namesOf = (loads: readonly NamedLoad[]): string[] => loads.map(({ name }) => name);
 
+const ZONE_FRESHNESS = Object.values(freshnessLoads('zones'));
+const LOOPBACK_FRESHNESS = Object.values(freshnessLoads('loopback'));
+
+export const zones: Scenario = {
+  name: 'zones',
+  rows: namesOf([...ZONE_LOADS, ...ZONE_FRESHNESS]),
+  roundsMax: 1,
+  hasEtcd: true,
+  takesTurns: true,
+  measure: (run, turns) => measureZones(run, turns, operatorSetup, ZONE_LOADS, ZONE_FRESHNESS),
+};
+
+export const zoneLocks: Scenario = {
+  name: 'zone-locks',
+  rows: [ZONE_LOCK_LOAD.name],
+  roundsMax: 1,
+  takesTurns: true,
+  measure: (run, turns) => measureZones(run, turns, loginSetup, [ZONE_LOCK_LOAD]),
+};
+
 export const smallValues: Scenario = {
   name: 'small',
-  rows: [...namesOf([...SMALL_LOADS, CREATE_LOAD, ...ZOOKEEPER_LOADS]), IDLE_MEMORY, LOADED_MEMORY],
+  rows: [
+    ...namesOf([...SMALL_LOADS, ...LOOPBACK_FRESHNESS, CREATE_LOAD, ...ZOOKEEPER_LOADS]),
+    IDLE_MEMORY,
+    LOADED_MEMORY,
+  ],
   roundsMax: 1,
   hasEtcd: true,
   takesTurns: true,
@@ -51,6 +80,7 @@ export const smallValues: Scenario = {
     });
     await turns.take(() => warmUpServers(run, target));
     await measureRows(run, turns, target, SMALL_LOADS, LOADED_MEMORY);
+    await measureRows(run, turns, target, LOOPBACK_FRESHNESS);
     await measureRows(run, turns, target, [CREATE_LOAD, ...(run.options.kind === 'etcd' ? [] : ZOOKEEPER_LOADS)]);
   },
 };
@@ -62,7 +92,7 @@ export const largeValues: Scenario = {
   hasEtcd: true,
   takesTurns: true,
   measure: async (run, turns) => {
-    const target = await turns.take(() => startServers(run, operatorSetup, LARGE_JVM_FLAGS));
+    const target = await turns.take(() => startServers(run, operatorSetup, { jvm: LARGE_JVM_FLAGS }));
     await turns.take(() => warmUpServers(run, target));
     await measureRows(run, turns, target, LARGE_LOADS, LARGE_MEMORY);
   },
@@ -80,17 +110,40 @@ export const tlsClients: Scenario = {
   },
 };
 
-async function startServers(
+type SetupOf = (options: ScenarioOptions) => Setup;
+
+async function measureZones(
   run: ScenarioRun,
-  setupOf: (options: ScenarioOptions) => Setup,
-  jvm = JVM_FLAGS,
-): Promise<LoadTarget> {
-  const { settings = {}, etcdFlags, access } = setupOf(run.options);
-  if (run.options.kind === 'etcd') return await startEtcd(run, etcdFlags);
-  return { ...(await targetOf(await startEnsemble(run, { settings, jvm }))), ...access, client: 'go-zookeeper' };
+  turns: Turns,
+  setupOf: SetupOf,
+  withFloor: readonly NamedLoad[],
+  others: readonly NamedLoad[] = [],
+): Promise<void> {
+  const target = await turns.take(() => startServers(run, setupOf, { hasZones: true }));
+  await turns.take(() => warmUpServers(run, target));
+  await measureRows(run, turns, target, [...withFloor, ...others]);
+  if (run.options.kind !== 'zabkeeper') return;
+  for (const load of withFloor.filter(({ name }) => run.options.isWanted(name))) {
+    const rates = await turns.take(() => measureFloor(load, run.options, WINDOWS));
+    for (const rate of rates) run.record(floorRow(load.name), rate, 'ops/s');
+  }
 }
 
-async function warmUpServers({ options: { warmUpMs } }: ScenarioRun, target: LoadTarget): Promise<void> {
+async function startServers(
+  run: ScenarioRun,
+  setupOf: SetupOf,
+  { jvm = JVM_FLAGS, hasZones = false } = {},
+): Promise<LoadTarget> {
+  const { settings = {}, etcdFlags, access } = setupOf(run.options);
+  if (run.options.kind === 'etcd') return await startEtcd(run, etcdFlags, hasZones);
+  return { ...(await goTargetOf(await startEnsemble(run, { settings, jvm, hasZones }))), ...access };
+}
+
+export async function goTargetOf(ensemble: Ensemble): Promise<LoadTarget> {
+  return { ...(await targetOf(ensemble)), client: 'go-zookeeper' };
+}
+
+export async function warmUpServers({ options: { warmUpMs } }: ScenarioRun, target: LoadTarget): Promise<void> {
   const cycle = async (): Promise<LoadWindow[]> => {
     const windows = [];
     for (const shape of WARM_UP_LOADS) windows.push(await runLoad(target, shape, { warmUpMs: 0, measureMs: warmUpMs }));

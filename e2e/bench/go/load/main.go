@@ -23,17 +23,21 @@ type loadSpec struct {
 		ReadShare       float64
 		Parts, Children int
 	}
-	PayloadBytes, Sessions, Outstanding, Watchers int
-	TLS                                           *struct{ Ca, Cert, Key string }
-	Home                                          *struct{ Login string }
-	value                                         []byte
+	PayloadBytes, Sessions, Outstanding, Watchers, RatePerSecond int
+	TLS                                                          *struct{ Ca, Cert, Key string }
+	Home                                                         *struct{ Login string }
+	value                                                        []byte
+	results                                                      *recorder
 }
 
 type loadReport struct {
 	Operations int     `json:"operations"`
 	Seconds    float64 `json:"seconds"`
+	MedianMs   float64 `json:"medianMs"`
 	P99Ms      float64 `json:"p99Ms"`
+	P999Ms     float64 `json:"p999Ms"`
 	MaxMs      float64 `json:"maxMs"`
+	StaleReads int     `json:"staleReads"`
 }
 
 // A step is one measured operation. A goroutine repeats it, and passes the number of its earlier calls.
@@ -52,13 +56,16 @@ var workloads = map[string]workload{
 	"registry":    registry,
 	"locks":       locks,
 	"replication": replication,
+	"stale":       staleReads,
+	"watch":       watchDelays,
 }
 
 // recorder has the latencies since the last report.
 type recorder struct {
 	sync.Mutex
-	latencies []time.Duration
-	since     time.Time
+	latencies  []time.Duration
+	staleReads int
+	since      time.Time
 }
 
 func (r *recorder) record(latency time.Duration) {
@@ -67,15 +74,22 @@ func (r *recorder) record(latency time.Duration) {
 	r.latencies = append(r.latencies, latency)
 }
 
+func (r *recorder) recordStale() {
+	r.Lock()
+	defer r.Unlock()
+	r.staleReads++
+}
+
 func (r *recorder) report() loadReport {
 	r.Lock()
-	latencies, since, now := r.latencies, r.since, time.Now()
-	r.latencies, r.since = nil, now
+	latencies, staleReads, since, now := r.latencies, r.staleReads, r.since, time.Now()
+	r.latencies, r.staleReads, r.since = nil, 0, now
 	r.Unlock()
-	report := loadReport{Operations: len(latencies), Seconds: now.Sub(since).Seconds()}
+	report := loadReport{Operations: len(latencies), Seconds: now.Sub(since).Seconds(), StaleReads: staleReads}
 	if last := len(latencies) - 1; last >= 0 {
 		slices.Sort(latencies)
-		report.P99Ms, report.MaxMs = 1000*latencies[last*99/100].Seconds(), 1000*latencies[last].Seconds()
+		msAt := func(perMille int) float64 { return 1000 * latencies[last*perMille/1000].Seconds() }
+		report.MedianMs, report.P99Ms, report.P999Ms, report.MaxMs = msAt(500), msAt(990), msAt(999), msAt(1000)
 	}
 	return report
 }
@@ -96,18 +110,25 @@ func main() {
 	if !isKnown {
 		log.Fatalf("the Go clients have no workload %q", spec.Workload.Kind)
 	}
-	latencies := recorder{since: time.Now()}
-	for _, next := range prepare(&spec) {
+	spec.results = &recorder{since: time.Now()}
+	steps := prepare(&spec)
+	start := time.Now()
+	for slot, next := range steps {
 		go func() {
 			for count := 0; ; count++ {
 				sent := time.Now()
+				// At a given rate, a latency counts from when the operation was due. Otherwise a stall would hide those that it delays.
+				if spec.RatePerSecond > 0 {
+					sent = start.Add(time.Duration(count*len(steps)+slot) * time.Second / time.Duration(spec.RatePerSecond))
+					time.Sleep(time.Until(sent))
+				}
 				check(next(count))
-				latencies.record(time.Since(sent))
+				spec.results.record(time.Since(sent))
 			}
 		}()
 	}
 	output := json.NewEncoder(os.Stdout)
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
-		check(output.Encode(latencies.report()))
+		check(output.Encode(spec.results.report()))
 	}
 }

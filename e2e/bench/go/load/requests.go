@@ -31,11 +31,11 @@ func mixed(spec *loadSpec) []step {
 		check(s.create(key))
 		return func(int) error {
 			if rand.Float64() >= spec.Workload.ReadShare {
-				return s.set(key)
+				return s.set(key, spec.value)
 			}
-			length, err := s.get(key)
-			if err == nil && length != spec.PayloadBytes {
-				return fmt.Errorf("%s has %d bytes instead of %d", key, length, spec.PayloadBytes)
+			value, err := s.get(key)
+			if err == nil && len(value) != spec.PayloadBytes {
+				return fmt.Errorf("%s has %d bytes instead of %d", key, len(value), spec.PayloadBytes)
 			}
 			return err
 		}

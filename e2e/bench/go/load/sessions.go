@@ -17,9 +17,10 @@ var openACL = zk.WorldACL(zk.PermAll)
 // A session is one connection to one member, with the requests that ZooKeeper and etcd have in common.
 type session interface {
 	create(key string) error
-	set(key string) error
-	// get returns the length of the value.
-	get(key string) (int, error)
+	set(key string, value []byte) error
+	get(key string) ([]byte, error)
+	// watch returns a function that waits for the first write of the key after this call.
+	watch(key string) func()
 }
 
 func (spec *loadSpec) address(number int) string {
@@ -32,7 +33,7 @@ func openSession(spec *loadSpec, number int) session {
 	}
 	client, err := clientv3.New(clientv3.Config{Endpoints: []string{spec.address(number)}})
 	check(err)
-	return etcdSession{client, string(spec.value)}
+	return etcdSession{client, spec.value}
 }
 
 func connect(spec *loadSpec, number int) *zk.Conn {
@@ -77,34 +78,56 @@ func (s zooKeeperSession) create(key string) error {
 	return err
 }
 
-func (s zooKeeperSession) set(key string) error {
-	_, err := s.conn.Set(key, s.value, -1)
+func (s zooKeeperSession) set(key string, value []byte) error {
+	_, err := s.conn.Set(key, value, -1)
 	return err
 }
 
-func (s zooKeeperSession) get(key string) (int, error) {
+func (s zooKeeperSession) get(key string) ([]byte, error) {
 	value, _, err := s.conn.Get(key)
-	return len(value), err
+	return value, err
+}
+
+func (s zooKeeperSession) watch(key string) func() {
+	_, err := s.conn.Sync(key)
+	check(err)
+	_, _, events, err := s.conn.GetW(key)
+	check(err)
+	return func() { check((<-events).Err) }
 }
 
 type etcdSession struct {
 	client *clientv3.Client
-	value  string
+	value  []byte
 }
 
 // A put of a new key. A transaction that checks that the key is new would be closer to ZooKeeper's create, but slower.
-func (s etcdSession) create(key string) error { return s.set(key) }
+func (s etcdSession) create(key string) error { return s.set(key, s.value) }
 
-func (s etcdSession) set(key string) error {
-	_, err := s.client.Put(context.Background(), key, s.value)
+func (s etcdSession) set(key string, value []byte) error {
+	_, err := s.client.Put(context.Background(), key, string(value))
 	return err
 }
 
 // A serializable read is answered by the member alone, as every read of ZooKeeper is.
-func (s etcdSession) get(key string) (int, error) {
+func (s etcdSession) get(key string) ([]byte, error) {
 	reply, err := s.client.Get(context.Background(), key, clientv3.WithSerializable())
 	if err != nil || len(reply.Kvs) == 0 {
-		return 0, err
+		return nil, err
 	}
-	return len(reply.Kvs[0].Value), nil
+	return reply.Kvs[0].Value, nil
+}
+
+// The linearizable read brings the member up to date. A watch from an older revision would wait for etcd's periodic catch-up.
+func (s etcdSession) watch(key string) func() {
+	watching, cancel := context.WithCancel(context.Background())
+	_, err := s.client.Get(watching, key)
+	check(err)
+	replies := s.client.Watch(watching, key, clientv3.WithCreatedNotify())
+	<-replies
+	return func() {
+		defer cancel()
+		reply := <-replies
+		check(reply.Err())
+	}
 }
