@@ -36,7 +36,6 @@ import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
 import { setUnreadableDataAside } from './net/unreadable-data.ts';
 import { commandLine } from './runtime/command-line.ts';
-import { lowerCompilerThresholdsWhenBusy } from './runtime/compiler-thresholds.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
 import { logMissingInterfacesTo } from './runtime/missing-interfaces.ts';
 import { USAGE } from './usage.ts';
@@ -158,7 +157,6 @@ async function main(): Promise<void> {
   const memory = tuneMemory();
   const server = await ZooServer.start({ config, own, logger, auditLog, podUid, timelineEpoch, failed: fail });
   memory.watch(() => server.releasedBytes);
-  lowerCompilerThresholdsWhenBusy(() => server.stepCount);
   if (config.sessionPasswords?.apache !== 'reject') {
     logger.warn(
       'the id of a session is enough to take it over: once no member is Apache ZooKeeper, set sessionPassword.secretFile and sessionPassword.apache=reject',

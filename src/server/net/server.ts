@@ -255,10 +255,6 @@ export class ZooServer {
     return { clientPort: this.#listenAddresses.own.client.port, ...Object.fromEntries(http) };
   }
 
-  get stepCount(): number {
-    return this.#meter.turnMs.count;
-  }
-
   /** See `Database.releasedBytes`. */
   get releasedBytes(): number {
     return this.#member.status().releasedBytes;

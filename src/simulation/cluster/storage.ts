@@ -6,44 +6,17 @@ import { snapshotName } from '../../state/storage/formats/file-names.ts';
 import { NO_GUNZIP, SnapshotWriter } from '../../state/storage/snapshot-files.ts';
 import { FaultDisk, SimulatedCrash } from '../../state/storage/testing/fault-disk.ts';
 import { SingleThreadStorage } from '../../state/storage/testing/single-thread-storage.ts';
-import type {
-  DiskFile,
-  Recovery,
-  RecoveryReceiver,
-  SnapshotSource,
-  StorageOperation,
-} from '../../state/storage/types.ts';
+import type { Recovery, RecoveryReceiver, SnapshotSource, StorageOperation } from '../../state/storage/types.ts';
 import type { Scheduler } from './scheduler.ts';
 
 const CHUNK_BYTES = 4096;
 
-/** Two sectors, so that the short logs of a run have many blocks, and each can be torn. */
-const BLOCK_BYTES = 1024;
-
-/**
- * Appends as `DirectAppender` does: in whole blocks, with the durable bytes before the new ones and zeros after them.
- * A loss of power keeps any of their sectors.
- */
-class DirectDisk extends FaultDisk {
-  override open(name: string): DiskFile {
-    const file = super.open(name);
-    const appendAndSync = (offset: number, bytes: Uint8Array): void => {
-      const start = offset - (offset % BLOCK_BYTES);
-      const zeros = new Uint8Array((BLOCK_BYTES - ((offset + bytes.length) % BLOCK_BYTES)) % BLOCK_BYTES);
-      file.write(start, [this.read(name, start, offset - start), bytes, zeros]);
-      file.sync();
-    };
-    return { ...file, appendAndSync };
-  }
-}
-
 /** The disk of a machine. It keeps its files when the server process ends. */
 export class SimulatedDisk {
-  readonly files: FaultDisk;
+  readonly files = new FaultDisk();
   private readonly random: SeededRandom;
 
   constructor(random: SeededRandom) {
-    this.files = random.chance(0.5) ? new DirectDisk() : new FaultDisk();
     this.random = random;
   }
 

@@ -95,14 +95,8 @@ export class TransactionLog {
     encodeMark(this.#batch, this.#batchView, bytes, { start: this.#position, end });
     const written = this.#batch.subarray(0, bytes + MARK_BYTES);
     const padding = bytes < PADDED_BATCH_BYTES_MAX ? this.#padding(this.#position + written.length) : [];
-    if (padding.length === 0 && this.#options.forceSync && file.appendAndSync !== undefined) {
-      const startMs = this.#options.nowMs();
-      file.appendAndSync(this.#position, written);
-      this.#recordSync(startMs);
-    } else {
-      file.write(this.#position, [written, ...padding]);
-      this.#sync(file);
-    }
+    file.write(this.#position, [written, ...padding]);
+    this.#sync(file);
     this.#position = end;
     this.#batchBytes = 0;
     this.#counters.add('bytesAppended', bytes);
@@ -164,10 +158,6 @@ export class TransactionLog {
     if (!this.#options.forceSync) return;
     const startMs = this.#options.nowMs();
     file.sync();
-    this.#recordSync(startMs);
-  }
-
-  #recordSync(startMs: number): void {
     const durationMs = this.#options.nowMs() - startMs;
     this.#counters.recordDuration('sync', durationMs);
     this.#options.onSync(durationMs);

@@ -47,11 +47,6 @@ export interface DiskFile {
   write(offset: number, parts: readonly Uint8Array[]): void;
   /** Makes the written data and the size durable. */
   sync(): void;
-  /**
-   * A faster way to {@link write} and {@link sync} at the end of a log. Only zeros may follow the bytes, and the call may add more zeros.
-   * @param offset Not before that of the previous call.
-   */
-  appendAndSync?(offset: number, bytes: Uint8Array): void;
   truncate(size: number): void;
   close(): void;
 }

@@ -18,7 +18,6 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { CodedError } from '../../../common/errors.ts';
 import type { Disk, DiskFile } from '../types.ts';
-import { DirectAppender } from './direct-appender.ts';
 import { PageCacheWindow } from './page-cache.ts';
 
 const STAT_BLOCK_BYTES = 512;
@@ -111,7 +110,7 @@ class NodeFile implements DiskFile {
   readonly #path: string;
   readonly #file: number;
   readonly #cache: PageCacheWindow;
-  #direct: DirectAppender | undefined;
+  #lastWriteOffset = 0;
 
   constructor(path: string, file: number) {
     this.#path = path;
@@ -120,7 +119,7 @@ class NodeFile implements DiskFile {
   }
 
   write(offset: number, parts: readonly Uint8Array[]): void {
-    this.#direct?.fileChanged();
+    this.#lastWriteOffset = offset;
     guard('write', this.#path, () => {
       const total = parts.reduce((sum, part) => sum + part.length, 0);
       const written = writevSync(this.#file, parts, offset);
@@ -128,27 +127,17 @@ class NodeFile implements DiskFile {
     });
   }
 
-  appendAndSync(offset: number, bytes: Uint8Array): void {
-    const direct = (this.#direct ??= new DirectAppender(this.#path));
-    if (!guard('write', this.#path, () => direct.tryAppend(offset, bytes))) this.write(offset, [bytes]);
-    this.sync();
-    this.#cache.advanceTo(offset);
-  }
-
   sync(): void {
     guard('sync', this.#path, () => fdatasyncSync(this.#file));
+    this.#cache.advanceTo(this.#lastWriteOffset);
   }
 
   truncate(size: number): void {
-    this.#direct?.fileChanged();
     guard('truncate', this.#path, () => ftruncateSync(this.#file, size));
   }
 
   close(): void {
-    guard('close', this.#path, () => {
-      this.#direct?.close();
-      closeSync(this.#file);
-    });
+    guard('close', this.#path, () => closeSync(this.#file));
   }
 
   /** Continues after a partial write. If the cause persists, such as a full disk, the next write fails with the reason. */
