@@ -6,7 +6,13 @@ import { RawConnection } from '../interop/raw/connection.ts';
 import { worldAll } from '../interop/raw/records.ts';
 import { killOnExit } from '../support/kill-on-exit.ts';
 import { benchPrograms, type Command } from '../support/server-programs.ts';
-import { JAVA_COMPILER_THREAD, startCpuClock, untilIdle } from './process-usage.ts';
+import {
+  JAVA_COMPILER_THREAD,
+  startCpuClock,
+  startMachineClock,
+  untilIdle,
+  type MachineWaits,
+} from './process-usage.ts';
 
 /** The requests of a workload. `go/load` describes them. Our generator supports `mixed` and `create`; the client of etcd also `stale` and `watch`. */
 export type Workload =
@@ -67,7 +73,7 @@ export interface LoadReport {
 }
 
 /** What happened in one measured window. */
-export interface LoadWindow extends LoadReport {
+export interface LoadWindow extends LoadReport, MachineWaits {
   readonly operationsPerSecond: number;
   /** CPU time of all servers for one operation, without that of Java's compilers. */
   readonly serverCpuUs: number;
@@ -124,11 +130,13 @@ export class Load {
   async window(during: number | (() => Promise<unknown>)): Promise<LoadWindow> {
     await this.#report();
     const [serverCpuMs, clientCpuMs] = [startCpuClock(this.#pids), startCpuClock([this.#child.pid ?? 0])];
+    const machineWaits = startMachineClock();
     await (typeof during === 'number' ? delay(during) : during());
     const report = await this.#report();
     const [allMs, clientMs, compilerMs] = [serverCpuMs(), clientCpuMs(), serverCpuMs(JAVA_COMPILER_THREAD)];
     return {
       ...report,
+      ...machineWaits(),
       operationsPerSecond: report.operations / report.seconds,
       serverCpuUs: (1000 * (allMs - compilerMs)) / report.operations,
       clientCpuUs: (1000 * clientMs) / report.operations,

@@ -14,6 +14,25 @@ export function startCpuClock(pids: readonly number[]): (threadName?: RegExp) =>
   };
 }
 
+/** Shares of the time of all cores. */
+export interface MachineWaits {
+  /** Idle, while a thread waits for the disk. */
+  readonly diskWaitShare: number;
+  /** The hypervisor has run something else. */
+  readonly stolenShare: number;
+}
+
+/** Returns a function for the waits from now on. See proc_stat(5). */
+export function startMachineClock(): () => MachineWaits {
+  const ticks = (): number[] => readFileSync('/proc/stat', 'latin1').split(/ +/, 9).slice(1).map(Number);
+  const before = ticks();
+  return () => {
+    const changes = ticks().map((count, at) => count - (before[at] ?? 0));
+    const all = changes.reduce((sum, change) => sum + change);
+    return { diskWaitShare: (changes[4] ?? 0) / all, stolenShare: (changes[7] ?? 0) / all };
+  };
+}
+
 const IDLE_SAMPLE_MS = 50;
 const IDLE_SAMPLES_MAX = 60;
 

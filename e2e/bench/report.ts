@@ -6,6 +6,7 @@ import { REST_FACTOR } from './scenario.ts';
 import { treeRow } from './scenarios/large-tree.ts';
 import { TAIL_LATENCY } from './scenarios/snapshot-tail.ts';
 import { IDLE_MEMORY, LARGE_MEMORY, WARM_UP_FACTOR_MAX } from './scenarios/throughput.ts';
+import { SLOW_HEAD, SLOW_TEXT, slowCells } from './slow-rounds.ts';
 import { LOOPBACK_LOADS, RATE_RATIO_MIN, ZONE_LOADS, ZONE_LOCK_LOAD, type NamedLoad } from './workloads.ts';
 import { floorRow } from './zones/floor.ts';
 
@@ -69,6 +70,7 @@ export function renderResults(results: Results): string {
     ...section('On loopback', ['workload', ...head], mainRows),
     ...section('Memory and pauses', ['figure', ...head], ceilingRows),
     ...section('Rows without a target', ['figure', subject, ...PEERS, 'times better than Apache'], otherRows),
+    ...section('Slow rounds', SLOW_HEAD, slowCells(results), [SLOW_TEXT]),
     ...section('The limit of each row', LIMIT_HEAD, limitRows, [describeLimits(limits)]),
   ].join('\n\n');
 }
