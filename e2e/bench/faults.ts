@@ -11,6 +11,7 @@ import { replaceSection } from '../support/markdown-section.ts';
 import { drawBars } from './chart.ts';
 import { startEtcdMembers, type RunningMembers } from './etcd.ts';
 import { cell, missesOf, worstOf, type Outcome, type Rounds } from './fault-report.ts';
+import { SavedRounds } from './fault-rounds.ts';
 import { FAULT_ROWS, type FaultRow, type Flood } from './fault-rows.ts';
 import { machineName, PERFORMANCE_PAGE, table } from './figures.ts';
 import { startNeighbour } from './neighbour.ts';
@@ -25,12 +26,14 @@ isolateThisProgram();
 
 const { values: options } = parseArgs({
   options: {
-    /** The rows with this text; `|` separates several. The page is written only if all rows and servers are measured. */
+    /** The rows with this text; `|` separates several. The page is written only if all rows and servers are selected. */
     only: { type: 'string', default: '' },
     servers: { type: 'string', default: 'zabkeeper,neighbour,apache,etcd' },
     rounds: { type: 'string', default: '5' },
     'measure-ms': { type: 'string', default: '30000' },
     'warm-up-ms': { type: 'string', default: '5000' },
+    /** Keeps the rounds of earlier runs, and measures only those that are missing. */
+    resume: { type: 'boolean', default: false },
     'print-only': { type: 'boolean', default: false },
   },
 });
@@ -123,12 +126,17 @@ if (rows.length === 0) throw new Error(`no row has '${options.only}'; see e2e/be
 const roundCount = Number(options.rounds);
 if (!Number.isInteger(roundCount) || roundCount < 1) throw new Error('--rounds needs a positive whole number');
 
-const results = rows.map((row) => ({ row, outcomes: kinds.map((): (Outcome | undefined)[] => []) }));
-for (const { row, outcomes } of results) {
+const saved = await SavedRounds.open(options.resume, [options['warm-up-ms'], options['measure-ms']]);
+for (const row of rows) {
   for (let round = 0; round < roundCount; round++) {
-    for (const [at, kind] of kinds.entries()) outcomes[at]?.push(await outcomeOf(kind, row));
+    for (const kind of kinds.filter((each) => saved.of(row.name, each).length === round))
+      await saved.add(row.name, kind, await outcomeOf(kind, row));
   }
 }
+const results = rows.map((row) => ({
+  row,
+  outcomes: kinds.map((kind) => saved.of(row.name, kind).slice(0, roundCount)),
+}));
 
 const names = kinds.map((kind) => SERVERS[kind]);
 const figures = table(
