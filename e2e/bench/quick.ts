@@ -87,7 +87,7 @@ if (loads.length === 0) throw new Error(`--only='${options.only}' matches no row
 const directory = await mkdtemp(join(options.directory, 'zabkeeper-bench-'));
 const settings = { ...serverSettings, ...operatorSetup({ kind: 'zabkeeper', directory }).settings };
 const ensembles: Ensemble[] = [];
-await using relays = new AsyncDisposableStack();
+const relays = new AsyncDisposableStack();
 const memory = (): string => ensembles.map((ensemble) => round(residentMib(pidsOf(ensemble)))).join(' -> ');
 try {
   for (const bundle of [await bundleOf(options.base), join(REPOSITORY, 'dist/server.mjs')]) {
@@ -111,5 +111,6 @@ try {
   print(`MiB of a member at the end: ${memory()}`);
 } finally {
   await Promise.all(ensembles.map((ensemble) => ensemble.stop()));
+  await relays.disposeAsync();
   await rm(directory, { recursive: true, force: true });
 }

@@ -29,7 +29,7 @@ export async function measureFloor(
   { directory, measureMs }: ScenarioOptions,
   windows: number,
 ): Promise<number[]> {
-  await using cleanUp = new AsyncDisposableStack();
+  const cleanUp = new AsyncDisposableStack();
   const [port = 0] = await freePorts(1);
   const writers = workload.kind === 'locks' ? 1 : sessions;
   const spec: FloorSpec = {
@@ -41,7 +41,11 @@ export async function measureFloor(
     windows,
     windowMs: measureMs,
   };
-  const [program = '', ...args] = [...SLOW_SYNCS, join(benchPrograms, 'floor'), JSON.stringify(spec)];
-  const { stdout } = await promisify(execFile)(program, args);
-  return stdout.trim().split('\n').map(Number);
+  const [program, ...args] = [...SLOW_SYNCS, join(benchPrograms, 'floor'), JSON.stringify(spec)];
+  try {
+    const { stdout } = await promisify(execFile)(program, args);
+    return stdout.trim().split('\n').map(Number);
+  } finally {
+    await cleanUp.disposeAsync();
+  }
 }
