@@ -182,7 +182,10 @@ function runPhases(context: RunContext, lastingFault: LastingFault | undefined):
   waitUntilQuiet();
 
   const quietSinceMs = scheduler.nowMs;
+  const leadersBefore = history.leaders.length;
   scheduler.run(quietSinceMs + QUIET_PHASE_MS);
+  // The last writes can exhaust the zxids of the epoch, and the next leader begins every session's timeout again.
+  if (history.leaders.length > leadersBefore) scheduler.run(scheduler.nowMs + QUIET_PHASE_MS);
   waitUntilQuiet();
   if (hasFailed()) return { violations: [], faultsEndedMs, quietSinceMs };
   log(`at the end: ${cluster.describe()}`);
