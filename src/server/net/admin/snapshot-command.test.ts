@@ -55,7 +55,7 @@ async function startAdmin({
     logger: SILENT,
     checkAdminAccess: () => access,
     snapshotRequests,
-    status: () => ({}) as MemberStatus,
+    status: () => ({ role: { state: 'following' } }) as MemberStatus,
     snapshot: () => {
       if (!serving) return undefined;
       const source = database.snapshot();
