@@ -1,4 +1,4 @@
-import { ownedMetadata, type Ensemble } from './ensemble.ts';
+import { oncePerEnsemble, ownedMetadata } from './ensemble.ts';
 import type { ConfigMap } from './kubernetes.ts';
 import { configMapName } from './names.ts';
 import { zooCfg } from './zoo-cfg.ts';
@@ -6,7 +6,7 @@ import { zooCfg } from './zoo-cfg.ts';
 /**
  * The ConfigMap with the current zoo.cfg, which new pods mount. Existing pods keep theirs, see {@link configMapName}.
  */
-export function configMap(ensemble: Ensemble): ConfigMap {
+export const configMap = oncePerEnsemble((ensemble): ConfigMap => {
   const { cluster } = ensemble;
   const text = zooCfg(ensemble);
   return {
@@ -16,4 +16,4 @@ export function configMap(ensemble: Ensemble): ConfigMap {
     data: { 'zoo.cfg': text },
     immutable: true,
   };
-}
+});

@@ -42,3 +42,21 @@ export function ownedMetadata(cluster: CoordinationCluster, name: string): Objec
     ownerReferences: [ownerReference(COORDINATION_CLUSTER, cluster)],
   };
 }
+
+/**
+ * Builds a value once for each version of a resource and each set of decisions. A plan needs the pod template and
+ * zoo.cfg several times, and a settled cluster is planned again every few seconds.
+ */
+export function oncePerEnsemble<Options extends readonly (string | boolean)[], Value>(
+  build: (ensemble: Ensemble, ...options: Options) => Value,
+): (ensemble: Ensemble, ...options: Options) => Value {
+  const built = new WeakMap<CoordinationCluster, Map<string, Value>>();
+  return (ensemble, ...options) => {
+    const { cluster, ...decisions } = ensemble;
+    const key = JSON.stringify([decisions, options]);
+    const values = built.get(cluster) ?? new Map<string, Value>();
+    const value = values.get(key) ?? build(ensemble, ...options);
+    built.set(cluster, values.set(key, value));
+    return value;
+  };
+}

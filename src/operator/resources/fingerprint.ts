@@ -39,7 +39,9 @@ export function canonicalJson(value: unknown): string {
 export function isSameJson(one: unknown, other: unknown): boolean {
   if (one === other) return true;
   if (typeof one !== 'object' || typeof other !== 'object' || one === null || other === null) return false;
-  if (Array.isArray(one) !== Array.isArray(other)) return false;
+  if (Array.isArray(one) && Array.isArray(other))
+    return one.length === other.length && one.every((item, index) => isSameJson(item, other[index]));
+  if (Array.isArray(one) || Array.isArray(other)) return false;
   const [first, second] = [one as Record<string, unknown>, other as Record<string, unknown>];
   for (const key in first) if (!isSameJson(first[key], second[key])) return false;
   for (const key in second) if (first[key] === undefined && second[key] !== undefined) return false;

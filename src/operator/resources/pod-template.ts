@@ -7,7 +7,8 @@ import {
   TIMELINE_EPOCH_VARIABLE,
 } from '../../common/environment-variables.ts';
 import { timelineEpoch } from './backup/recovery-record.ts';
-import type { Ensemble } from './ensemble.ts';
+import { configMap } from './config-map.ts';
+import { oncePerEnsemble, type Ensemble } from './ensemble.ts';
 import { fingerprint } from './fingerprint.ts';
 import { bootstrappedVariables } from './bootstrapped.ts';
 import type { Container, PodTemplate, Probe } from './kubernetes.ts';
@@ -15,7 +16,6 @@ import { containerPorts, credentialMounts, credentialVolumes } from './listeners
 import {
   CLIENT_TRAFFIC_LABEL,
   CONFIG_HASH_ANNOTATION,
-  configMapName,
   DATA_CLAIM,
   LOG_CLAIM,
   objectLabels,
@@ -33,7 +33,7 @@ import { mountFiles } from './take-over/source-files.ts';
 import { memberSecurity } from './take-over/source-security.ts';
 import { TLS_MODE_ANNOTATION } from './tls/mode.ts';
 import { memberTlsMount } from './tls/mounts.ts';
-import { CONFIG_DIRECTORY, DATA_DIRECTORY, LOG_DIRECTORY, zooCfg, zooCfgKeys } from './zoo-cfg.ts';
+import { CONFIG_DIRECTORY, DATA_DIRECTORY, LOG_DIRECTORY, zooCfgKeys } from './zoo-cfg.ts';
 
 /**
  * Lets a member with an empty disk vote. Part of the template only until the bootstrap is completed. Pods created
@@ -64,20 +64,20 @@ interface UnhashedSettings {
  * The hash in its annotation {@link TEMPLATE_HASH_ANNOTATION} does not depend on {@link INITIALIZE_FLAG}, nor on the
  * list of servers in zoo.cfg. Therefore neither the end of the bootstrap nor scaling makes existing pods outdated.
  */
-export function podTemplate(ensemble: Ensemble, role: MemberRole, initialize: boolean): PodTemplate {
+export const podTemplate = oncePerEnsemble((ensemble, role: MemberRole, initialize: boolean): PodTemplate => {
   const restartedAt = ensemble.cluster.metadata.annotations?.[RESTART_ANNOTATION];
   const annotations = {
     [TEMPLATE_HASH_ANNOTATION]: templateFingerprint(ensemble, role),
     // Not part of the hash, so that removing the annotation does not restart the pods.
     ...(restartedAt === undefined ? {} : { [RESTART_ANNOTATION]: restartedAt }),
   };
-  const configMap = configMapName(ensemble.cluster, zooCfg(ensemble));
+  const { name } = configMap(ensemble).metadata;
   // The operator adds the label to existing pods.
   const labels = { [CLIENT_TRAFFIC_LABEL]: 'true' };
-  const template = buildTemplate(ensemble, role, { initialize, annotations, labels, configMap });
+  const template = buildTemplate(ensemble, role, { initialize, annotations, labels, configMap: name });
   const isReplacing = ensemble.cluster.status?.replacements?.some(({ phase }) => phase !== 'Completed') === true;
   return isReplacing ? withoutDeadZones(template) : template;
-}
+});
 
 /**
  * By default a zone whose nodes are all down counts as an empty zone, and a required spread then leaves no node for a stand-in.
@@ -91,9 +91,9 @@ function withoutDeadZones({ metadata, spec }: PodTemplate): PodTemplate {
 }
 
 /** The hash in {@link TEMPLATE_HASH_ANNOTATION} of an up-to-date pod. */
-export function templateFingerprint(ensemble: Ensemble, role: MemberRole): string {
-  return fingerprint(buildTemplate(ensemble, role, { initialize: false, annotations: {}, labels: {}, configMap: '' }));
-}
+export const templateFingerprint = oncePerEnsemble((ensemble, role: MemberRole): string =>
+  fingerprint(buildTemplate(ensemble, role, { initialize: false, annotations: {}, labels: {}, configMap: '' })),
+);
 
 function serverArguments(initialize: boolean, hasLogVolume: boolean): string[] {
   return [

@@ -19,7 +19,7 @@ const [first, runs] = [Number(values.seed ?? values.first), isTraced ? 1 : Numbe
 if (!Number.isSafeInteger(first) || !Number.isSafeInteger(runs) || runs < 1)
   throw new RangeError('SEED, FIRST and RUNS must be whole numbers, and RUNS at least 1');
 
-const seedsByViolation = new Map<string, number[]>();
+const failed: number[] = [];
 for (let seed = first; seed < first + runs; seed++) {
   try {
     await new Run(seed, isTraced ? print : undefined).play();
@@ -30,12 +30,10 @@ for (let seed = first; seed < first + runs; seed++) {
       print(`seed ${seed}`);
       process.exit(1);
     }
-    seedsByViolation.set(violation, [...(seedsByViolation.get(violation) ?? []), seed]);
+    print(`VIOLATION in seed ${seed}: ${violation}`);
+    failed.push(seed);
   }
 }
-for (const [violation, seeds] of seedsByViolation)
-  print(`VIOLATION in ${seeds.length} runs (seeds ${seeds.slice(0, 8).join(', ')}): ${violation}`);
-const failed = [...seedsByViolation.values()].flat();
 if (failed.length > 0 && !isTraced) print(`Repeat a run with: make sim-operator SEED=${failed[0]}`);
 print(`${runs - failed.length} passed, ${failed.length} failed`);
 // `make test` adds up the results of all parts from their TAP files.

@@ -3,7 +3,7 @@ import { isSameJson } from '../../resources/fingerprint.ts';
 
 interface Applied {
   readonly uid: string | undefined;
-  readonly content: object;
+  content: object;
   /** The version observed before the apply, and the resulting one. */
   readonly versions: readonly (string | undefined)[];
 }
@@ -19,9 +19,12 @@ export class AppliedObjects {
   isCurrent(desired: KubeObject, observed: KubeObject | undefined): boolean {
     const applied = this.#applied.get(keyOf(desired));
     if (applied === undefined || observed === undefined) return false;
+    const content = contentOf(desired);
+    if (!isSameJson(applied.content, content)) return false;
+    // The next plan shares its templates with this one, and shared parts need no comparison.
+    applied.content = content;
     return (
       applied.uid === observed.metadata.uid &&
-      isSameJson(applied.content, contentOf(desired)) &&
       applied.versions.includes(versionOf(observed)) &&
       hasMetadata(observed, desired)
     );
