@@ -6,9 +6,8 @@ import { activeRecovery } from '../../resources/backup/recovery-record.ts';
 import { hasDestination, isNamespaced, snapshotAccess } from '../../resources/backup/snapshot-access.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
-import { pendingRestore } from '../shared/recovery-requests.ts';
+import { isRestorableIn, pendingRestore } from '../shared/recovery-requests.ts';
 import { isTerminating } from '../shared/objects.ts';
-import { isRestorableIn } from '../shared/restore-permission.ts';
 
 // A stored snapshot is needed until the last member of a cluster that restores it has started. Until then the bootstrap may be retried
 // with whatever the manifest names at that time.

@@ -5,8 +5,8 @@ import { BACKUP_FINALIZER } from '../../resources/names.ts';
 import type { PlannedEvent } from '../model/report.ts';
 import { REQUEUE } from '../model/result.ts';
 import type { Step } from '../model/step.ts';
-import { deleteByUid } from '../shared/deletions.ts';
 import { describeFailures, jobProgress, podProblem } from '../shared/job-progress.ts';
+import { deleteByUid, hasFinalizer, removeFinalizer } from '../shared/objects.ts';
 import { explain } from '../shared/pod-diagnosis.ts';
 import { clusterBootstrappingFrom, qualifiedName, UNREADABLE_CLUSTER } from './backup-references.ts';
 import { backupEvents, backupStatus, type BackupFinding } from './backup-status.ts';
@@ -23,8 +23,7 @@ export function planRemoval(
   settings: PodSettings,
   violation: string | undefined,
 ): BackupPlan {
-  const finalizers = backup.metadata.finalizers ?? [];
-  if (!finalizers.includes(BACKUP_FINALIZER)) return { steps: [], events: [] };
+  if (!hasFinalizer(backup, BACKUP_FINALIZER)) return { steps: [], events: [] };
   const { job, removalJob: removal, pods, podCreationError, now } = observed;
   const isStored = job !== undefined || removal !== undefined || backup.status?.startedAt !== undefined;
   if (backup.spec.deletionPolicy === 'Retain' || !isStored) return release(backup, retained(backup));
@@ -106,11 +105,7 @@ function removing(
 }
 
 function release(backup: CoordinationBackup, announce: PlannedEvent | undefined): BackupPlan {
-  const finalizers = (backup.metadata.finalizers ?? []).filter((name) => name !== BACKUP_FINALIZER);
-  return {
-    steps: [{ do: 'setFinalizers', finalizers, ...(announce === undefined ? {} : { announce }) }],
-    events: [],
-  };
+  return { steps: [removeFinalizer(backup, BACKUP_FINALIZER, announce)], events: [] };
 }
 
 function retained(backup: CoordinationBackup): PlannedEvent | undefined {

@@ -9,7 +9,6 @@ import { REQUEUE } from '../model/result.ts';
 import type { PlanSettings } from '../model/settings.ts';
 import type { Step } from '../model/step.ts';
 import { clusterViolation, destinationViolation, trustedImage } from '../restrictions/violations.ts';
-import { deleteByUid } from '../shared/deletions.ts';
 import {
   deleteIfHeld,
   describeFailures,
@@ -20,7 +19,7 @@ import {
   podProblem,
   type SnapshotResult,
 } from '../shared/job-progress.ts';
-import { isTerminating } from '../shared/objects.ts';
+import { addFinalizer, deleteByUid, isTerminating } from '../shared/objects.ts';
 import { explainPruned } from '../shared/pruned-field.ts';
 import { explain, explainBriefly, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { planRemoval } from './backup-removal.ts';
@@ -54,10 +53,10 @@ function startJob(backup: CoordinationBackup, observed: ObservedBackup, settings
   const obstacle = clusterProblem(backup, observed);
   if (cluster === undefined || obstacle !== undefined) {
     const finding = obstacle ?? { phase: 'Pending', reason: 'ClusterNotFound', message: '' };
-    return conclude(backup, now, finding, addFinalizer(backup), REQUEUE.waitingMs);
+    return conclude(backup, now, finding, addFinalizer(backup, BACKUP_FINALIZER), REQUEUE.waitingMs);
   }
   const object = backupJob(backup, cluster, podSettings(observed, settings));
-  const steps: readonly Step[] = [...addFinalizer(backup), { do: 'create', kind: 'Job', object }];
+  const steps: readonly Step[] = [...addFinalizer(backup, BACKUP_FINALIZER), { do: 'create', kind: 'Job', object }];
   return {
     ...conclude(backup, now, { ...RUNNING, startedAt: startTime(backup, now) }, steps),
     statusIfRejected: (error) =>
@@ -114,7 +113,7 @@ function clusterProblem(
 function followJob(backup: CoordinationBackup, job: Job, observed: ObservedBackup, settings: PlanSettings): BackupPlan {
   const { pods, now } = observed;
   const startedAt = startTime(backup, now, job);
-  const steps = addFinalizer(backup);
+  const steps = addFinalizer(backup, BACKUP_FINALIZER);
   // The Job is deleted only after its result is recorded.
   const cleanUpMs = deleteIfHeld(job, pods).length > 0 ? REQUEUE.waitingMs : undefined;
   switch (jobProgress(job, pods)) {
@@ -199,7 +198,13 @@ function waitForPod(
   const failures = describeFailures(job, pods);
   const message = `The pod cannot start: ${explain(problem, targetOf(job))}${failures === '' ? '' : `. Before that, ${failures}`}`;
   const startedAt = startTime(backup, now, job);
-  return conclude(backup, now, { ...finding, message, startedAt }, addFinalizer(backup), REQUEUE.waitingMs);
+  return conclude(
+    backup,
+    now,
+    { ...finding, message, startedAt },
+    addFinalizer(backup, BACKUP_FINALIZER),
+    REQUEUE.waitingMs,
+  );
 }
 
 function replaceJob(backup: CoordinationBackup, job: Job, now: string, finding: BackupFinding): BackupPlan {
@@ -245,9 +250,4 @@ function resultFields(
     ...(member === undefined ? {} : { member: member.split('.')[0] ?? member }),
     ...(version === undefined ? {} : { serverVersion: version }),
   };
-}
-
-function addFinalizer({ metadata: { finalizers = [] } }: CoordinationBackup): readonly Step[] {
-  if (finalizers.includes(BACKUP_FINALIZER)) return [];
-  return [{ do: 'setFinalizers', finalizers: [...finalizers, BACKUP_FINALIZER] }];
 }

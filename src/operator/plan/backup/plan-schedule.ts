@@ -15,8 +15,7 @@ import { REQUEUE } from '../model/result.ts';
 import type { PlanSettings } from '../model/settings.ts';
 import type { Step } from '../model/step.ts';
 import { destinationViolation } from '../restrictions/violations.ts';
-import { deleteIfUnchanged } from '../shared/deletions.ts';
-import { isTerminating } from '../shared/objects.ts';
+import { deleteIfUnchanged, isTerminating } from '../shared/objects.ts';
 import type { ResourcePlan } from './model.ts';
 import { applyRetention, newestFirst, newestOfEarlierCluster } from './retention.ts';
 

@@ -5,16 +5,15 @@ import { DATA_CLAIM, LOG_CLAIM, PORTS } from '../../resources/names.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
 import type { PlannedEvent } from '../model/report.ts';
-import { deleteByUid, deleteIfUnchanged, type Deletion } from '../shared/deletions.ts';
-import { isTerminating, listNames } from '../shared/objects.ts';
+import { deleteByUid, deleteIfUnchanged, isTerminating, listNames, type Deletion } from '../shared/objects.ts';
 import { isVolumeOf } from '../shared/ownership.ts';
 import { isLarger } from '../shared/quantity.ts';
 import { bootstrapChange, voterClaims } from '../state/bootstrap-decision.ts';
 import type { StateIn } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
 import { versionNumber } from '../state/membership.ts';
-import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
-import { dataLoss, occupantOfNode } from './rebuild.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { occupantOfNode } from './rebuild.ts';
 
 /**
  * Starts over a bootstrap that cannot succeed: a volume is lost or damaged, or it got stuck and the manifest now asks for other volumes or
@@ -40,16 +39,11 @@ export function retryBootstrap(state: StateIn<'Forming'>): DutyResult {
   // A new StatefulSet would create new volumes beside the old ones.
   if (silent !== undefined && isUnderWay && set === undefined) {
     const message = `The bootstrap is retried (${why}). Waiting for ${silent.slot.podName} to answer or to terminate`;
-    return { report: { reason: 'RetryingBootstrap', message } };
+    return hold('RetryingBootstrap', message);
   }
   const unknown = unknownData(state, volumes);
   if (unknown !== undefined) {
-    return {
-      report: {
-        reason: 'BootstrapBlocked',
-        message: `The bootstrap cannot succeed (${why}), and is not retried: ${unknown}`,
-      },
-    };
+    return hold('BootstrapBlocked', `The bootstrap cannot succeed (${why}), and is not retried: ${unknown}`);
   }
   const logs = observed.claims.filter(
     (claim) => claim.metadata.name.startsWith(`${LOG_CLAIM}-`) && isVolumeOf(cluster, claim),
@@ -88,7 +82,7 @@ function retryReason(state: StateIn<'Forming'>): string | undefined {
   const volumeChange = requestedVolumesChanged(cluster, observed);
   if (volumeChange !== undefined) return volumeChange;
   for (const member of members) {
-    const loss = dataLoss(member, observed);
+    const loss = member.dataLoss;
     if (loss !== undefined) return `${member.slot.podName}: ${loss}`;
     const occupant = occupantOfNode(member, state)?.slot.podName;
     if (occupant !== undefined) return `the volume of ${member.slot.podName} is on the node of ${occupant}`;

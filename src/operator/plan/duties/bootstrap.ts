@@ -1,13 +1,13 @@
 import type { BootstrapLatch } from '../../../api/coordination-cluster.ts';
 import { sourceAccess } from '../../resources/backup/snapshot-access.ts';
+import { CLUSTER_FINALIZER } from '../../resources/names.ts';
 import { deleteIfHeld } from '../shared/job-progress.ts';
-import { explain } from '../shared/pod-diagnosis.ts';
-import { addFinalizer } from '../shared/prerequisites.ts';
+import { addFinalizer } from '../shared/objects.ts';
 import { formingReplicas } from '../state/bootstrap-decision.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
-import { listAbsent } from '../state/member-health.ts';
+import { firstFailure, listAbsent } from '../state/member-health.ts';
 import { initialMembership } from '../state/membership.ts';
-import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
 /**
  * Records in the latch how the ensemble is bootstrapped. All other steps wait until the latch is written, so
@@ -34,7 +34,7 @@ export function decideBootstrapOnce(state: ClusterState): DutyResult {
   return {
     // Certificates do not depend on the latch. Requested now, they are there when the next reconcile creates the members.
     steps: [
-      ...addFinalizer(cluster),
+      ...addFinalizer(cluster, CLUSTER_FINALIZER),
       ...certificates.source.steps,
       ...deleteIfHeld(snapshotCheck?.job, observed.restoreCheck?.pods ?? []),
     ],
@@ -60,14 +60,10 @@ export function completeBootstrap({ latch, isComplete, members, now }: StateIn<'
       report: { reason: 'AdmittingClients', message },
     };
   }
-  const failed = members.find(({ diagnosis }) => diagnosis !== undefined);
-  if (failed?.diagnosis !== undefined) {
-    const { podName } = failed.slot;
-    const message = `${podName} cannot join the new ensemble: ${explain(failed.diagnosis, `pod/${podName}`)}`;
-    return { report: { reason: failed.diagnosis.problem, message } };
-  }
+  const failed = firstFailure(members);
+  if (failed !== undefined) return hold(failed.reason, `${failed.podName} cannot join the new ensemble: ${failed.why}`);
   const absent = members.filter((member) => !member.isServing || !member.isPodReady);
   const message =
     absent.length === 0 ? 'Waiting for the members to elect a leader' : `Waiting for ${listAbsent(absent)}`;
-  return { report: { reason: 'WaitingForMembers', message } };
+  return hold('WaitingForMembers', message);
 }

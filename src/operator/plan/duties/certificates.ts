@@ -1,4 +1,3 @@
-import type { ClusterTlsStatus } from '../../../api/tls.ts';
 import { mountsCertificates, tlsModeOf } from '../../resources/tls/mode.ts';
 import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
 import type { Report } from '../model/report.ts';
@@ -13,9 +12,9 @@ import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 
 /** Stops everything else while new pods would have no valid certificates, and the source has none either. */
 export function awaitCertificates(state: ClusterState): DutyResult {
-  const { cluster, observed, tlsMode } = state;
+  const { cluster, observed, ensemble } = state;
   const { steps, report } = state.certificates.source;
-  const startsPods = mountsCertificates(cluster, tlsMode) && !cluster.spec.hibernated;
+  const startsPods = mountsCertificates(cluster, ensemble.tlsMode) && !cluster.spec.hibernated;
   if (report === undefined || !startsPods || hasValidCertificates(observed)) return NOTHING_TO_DO;
   const message = `Secret ${memberSecretName(cluster)} has no valid certificates. ${report.message}`;
   return { steps, report: { ...report, message } };
@@ -70,7 +69,7 @@ function overdueRenewal({ cluster, observed, now }: ClusterState): Report | unde
   return { reason: 'CertificateExpiring', message };
 }
 
-function changingMode({ cluster, observed, tlsMode }: ClusterState): Report | undefined {
+function changingMode({ cluster, observed, ensemble: { tlsMode } }: ClusterState): Report | undefined {
   const target = targetMode(cluster);
   if ([tlsMode, ...podsInPasses(cluster, observed).map(tlsModeOf)].every((mode) => mode === target)) return undefined;
   const rest = tlsMode === target ? '' : `, as a step towards the mode ${target}`;
@@ -79,23 +78,19 @@ function changingMode({ cluster, observed, tlsMode }: ClusterState): Report | un
 
 /** The mode of the members, and the certificates in use. */
 export function certificateStatus(state: ClusterState): StatusFields {
-  return { tls: tlsStatusOf(state) };
-}
-
-function tlsStatusOf(state: ClusterState): ClusterTlsStatus {
   const { cluster, observed, needsCertificates } = state;
   // From the Certificates while they exist: this field makes the operator read them until it has deleted them.
   const [certificate] = Object.values(observed.tls.issued).flatMap((issued) => issued.certificate ?? []);
   const issuerRef = cluster.spec.tls.issuerRef ?? certificate?.spec.issuerRef;
   const status = {
     // Not the planned mode, which a paused or blocked operator does not carry out.
-    mode: observed.statefulSet === undefined ? state.tlsMode : tlsModeOf(observed.statefulSet.spec.template),
+    mode: observed.statefulSet === undefined ? state.ensemble.tlsMode : tlsModeOf(observed.statefulSet.spec.template),
     ...(issuerRef && { issuer: `${issuerRef.kind}/${issuerRef.name}` }),
   };
   const keyPairs = [...publishedKeyPairs(observed.tls).values()];
-  if (!needsCertificates || keyPairs.length === 0) return status;
+  if (!needsCertificates || keyPairs.length === 0) return { tls: status };
   const activationMs = state.certificates.publication?.caActivationMs;
-  return {
+  const tls = {
     ...status,
     expiresAt: formatTime(Math.min(...keyPairs.map(({ notAfterMs }) => notAfterMs))),
     renewalDeadline: formatTime(renewalDeadlineMs(keyPairs)),
@@ -105,4 +100,5 @@ function tlsStatusOf(state: ClusterState): ClusterTlsStatus {
       expiresAt: formatTime(notAfterMs),
     })),
   };
+  return { tls };
 }

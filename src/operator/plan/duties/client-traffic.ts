@@ -1,9 +1,9 @@
 import { CLIENT_TRAFFIC_LABEL, isFenced } from '../../resources/names.ts';
 import type { PlannedEvent } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
-import { isConnected } from '../state/absence.ts';
+import { patchMetadata } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { takesClients, type Member } from '../state/members.ts';
+import { isConnected, takesClients, type Member } from '../state/members.ts';
 import type { DutyResult } from './duty.ts';
 
 /**
@@ -78,9 +78,7 @@ function fence(member: Member): readonly Step[] {
 }
 
 function setTraffic(member: Member, value: 'true' | 'false', announce?: PlannedEvent): readonly Step[] {
-  const { name, uid, resourceVersion } = member.pod?.metadata ?? {};
-  if (name === undefined || uid === undefined || !member.hasLivePod || trafficLabel(member) === value) return [];
-  const labels = { [CLIENT_TRAFFIC_LABEL]: value };
-  const event = announce === undefined ? {} : { announce };
-  return [{ do: 'patchMetadata', kind: 'Pod', name, uid, resourceVersion, labels, ...event }];
+  if (!member.hasLivePod || trafficLabel(member) === value) return [];
+  const [labels, resourceVersion] = [{ [CLIENT_TRAFFIC_LABEL]: value }, member.pod?.metadata.resourceVersion];
+  return patchMetadata(member.pod, { resourceVersion, labels, ...(announce && { announce }) });
 }

@@ -5,10 +5,9 @@ import { activeReplicas } from '../../resources/stateful-set.ts';
 import type { PlannedEvent } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { deleteByUid } from '../shared/deletions.ts';
-import { isTerminating, listNames } from '../shared/objects.ts';
+import { deleteByUid, hasFinalizer, isTerminating, listNames, removeFinalizer } from '../shared/objects.ts';
 import { isOrphaned, isOwnedBy, isVolumeOf, setOwners } from '../shared/ownership.ts';
-import { podNames } from '../state/stateful-sets.ts';
+import { observedSets, podNames } from '../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { leaveEnsemble } from './foreign-servers.ts';
 import { deleteVolume } from './retired-claims.ts';
@@ -20,17 +19,16 @@ import { deleteVolume } from './retired-claims.ts';
 export function planDeletion(state: ClusterState): DutyResult {
   const { cluster, observed } = state;
   if (!isTerminating(cluster)) return NOTHING_TO_DO;
-  const finalizers = cluster.metadata.finalizers ?? [];
-  if (!finalizers.includes(CLUSTER_FINALIZER)) return { releasesResource: true };
+  if (!hasFinalizer(cluster, CLUSTER_FINALIZER)) return { releasesResource: true };
 
   const claims = observed.claims.filter(({ metadata }) => isMemberClaim(cluster, metadata.name));
-  const sets = [observed.statefulSet, observed.observerSet].filter((set) => set !== undefined);
+  const sets = observedSets(observed);
   // Kubernetes removes its own finalizer once all owner references are gone: after that, only the missing owners show that objects were orphaned.
-  if (finalizers.includes(ORPHAN_FINALIZER) || observed.existing.some((object) => isOrphaned(cluster, object))) {
+  if (hasFinalizer(cluster, ORPHAN_FINALIZER) || observed.existing.some((object) => isOrphaned(cluster, object))) {
     const message =
       `The cluster was deleted with --cascade=orphan: ${listNames([...sets, ...claims])} and the other objects of the cluster stay, and the members keep running ` +
       'without the operator. A new cluster of the same name adopts these objects';
-    return releaseResource(finalizers, { type: 'Normal', reason: 'MembersOrphaned', message });
+    return release(state, [], { type: 'Normal', reason: 'MembersOrphaned', message });
   }
 
   const leaving = leaveEnsemble(state);
@@ -46,8 +44,7 @@ export function planDeletion(state: ClusterState): DutyResult {
   const mayHaveReplacedSets = state.stage !== 'New' && cluster.spec.storage.transactionLog !== undefined;
   const mustDeletePods = mayHaveReplacedSets && !left.every(isTerminating);
   if (deletable.length === 0 && !mustDeletePods) {
-    const release = releaseResource(finalizers, ambiguous(state, unwanted) ?? retained(claims));
-    return { ...release, steps: [...retainCa(state, claims), ...(release.steps ?? [])] };
+    return release(state, retainCa(state, claims), ambiguous(state, unwanted) ?? retained(claims));
   }
   const andVolumes = deletable.length === 0 ? '' : ', then their volumes';
   const report = { reason: 'Deleting', message: `Deleting the members${andVolumes}` } as const;
@@ -73,11 +70,9 @@ function retainCa(
   return tls.ca !== undefined && isOwnedBy(cluster, tls.ca) && owners.length > 0 ? setOwners(tls.ca, owners) : [];
 }
 
-/** Removes the operator's finalizer. */
-export function releaseResource(finalizers: readonly string[], announce?: PlannedEvent): DutyResult {
-  const others = finalizers.filter((name) => name !== CLUSTER_FINALIZER);
-  const step = { do: 'setFinalizers', finalizers: others, ...(announce === undefined ? {} : { announce }) } as const;
-  return { steps: [step], releasesResource: true };
+/** Removes the operator's finalizer after these steps. */
+export function release({ cluster }: ClusterState, steps: readonly Step[], announce?: PlannedEvent): DutyResult {
+  return { steps: [...steps, removeFinalizer(cluster, CLUSTER_FINALIZER, announce)], releasesResource: true };
 }
 
 /**

@@ -13,7 +13,7 @@ import { awaitCertificates, certificateStatus, loadCertificates, provideCertific
 import { routeClients } from './client-traffic.ts';
 import { checkDataLoss } from './data-loss.ts';
 import { planDeletion } from './deletion.ts';
-import { duty, type Duty } from './duty-row.ts';
+import { duty, type Duty } from './duty.ts';
 import { awaitSecretPasswords, checkImage, imageStatus } from './first-release.ts';
 import { checkForeignServers } from './foreign-servers.ts';
 import { planHibernation } from './hibernation.ts';
@@ -37,12 +37,13 @@ import { planRollout } from './rollout.ts';
 import { membershipStatus, planScaling, postponeScaling } from './scaling.ts';
 import { planStorage, storageStatus } from './storage.ts';
 import { assessSource, prepareTakeOver } from './take-over/assessment.ts';
-import { recordAttachment, reportAttachment } from './take-over/attachment.ts';
 import { redirectClients, repairRedirectedServices } from './take-over/client-services.ts';
 import {
   closeWayBack,
   completeTakeOver,
+  recordAttachment,
   recoverWhileMoving,
+  reportAttachment,
   retireServers,
   secureSessions,
 } from './take-over/completion.ts';

@@ -1,7 +1,10 @@
+import type { DutyCondition } from '../../../api/conditions.ts';
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import type { SetSizes } from '../../resources/names.ts';
 import type { Report } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
+import type { ClusterState, StateIn } from '../state/cluster-state.ts';
+import type { Stage } from '../state/stage.ts';
 
 /** Some fields of the status. */
 export type StatusFields = {
@@ -29,3 +32,41 @@ export interface DutyResult {
 
 /** The result of a duty whose goal is reached. */
 export const NOTHING_TO_DO: DutyResult = {};
+
+/** No step, and why. */
+export function hold(reason: Report['reason'], message: string): { readonly report: Report } {
+  return { report: { reason, message } };
+}
+
+/** One responsibility of the operator for a cluster: a row of the duty table. */
+export interface Duty {
+  /** Pure: it decides on the state alone and remembers nothing. */
+  readonly run: (state: ClusterState) => DutyResult;
+  /** In other stages it does not run, and contributes nothing to the status. */
+  readonly stages: readonly Stage[];
+  /**
+   * Which other duties may act at the same time.
+   * - alone: none below, as long as this one reports something. The objects of the cluster are not applied either.
+   * - members: all, but this one waits while one above occupies the members. Only one server may be down at a time.
+   * - inTurn: all below, but this one runs only once no duty above reports anything. Such rows form a sequence.
+   * - together: all.
+   */
+  readonly runs: 'alone' | 'members' | 'inTurn' | 'together';
+  /** The condition that is False while the duty reports something; see `status/conditions.ts`. */
+  readonly condition?: DutyCondition;
+  /** The fields of the status that describe its subject. They are written even while the duty has to wait. */
+  readonly status?: (state: ClusterState) => StatusFields;
+  /** Its steps come before the cluster's objects are applied. */
+  readonly actsFirst?: true;
+}
+
+/** Makes a row. The compiler checks that each of the stages has the fields of the state that `run` requires. */
+export function duty<const S extends Stage>(
+  run: (state: StateIn<NoInfer<S>>) => DutyResult,
+  stages: readonly S[],
+  runs: Duty['runs'],
+  options: Pick<Duty, 'condition' | 'status' | 'actsFirst'> = {},
+): Duty {
+  // `runDuties` calls it only in these stages.
+  return { run: run as Duty['run'], stages, runs, ...options };
+}

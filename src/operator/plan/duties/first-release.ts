@@ -1,7 +1,7 @@
 import type { Pod } from '../../resources/kubernetes.ts';
 import { SERVER_CONTAINER } from '../../resources/names.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 
 /** Stops everything while the manifest asks for a server that rejects the zoo.cfg of this operator, or would expose tenants. */
 export function checkImage(state: ClusterState): DutyResult {
@@ -11,7 +11,7 @@ export function checkImage(state: ClusterState): DutyResult {
   const message =
     `spec.image is ${image}, whose server has neither TLS nor secret session passwords and cannot run under this operator. ` +
     'The members keep running as they are. Remove spec.image, or set a newer image with another tag';
-  return { report: { reason: 'ImageUnsupported', message } };
+  return hold('ImageUnsupported', message);
 }
 
 /** The leader rejects a member that does not enforce the boundary of tenants. A majority of such members would serve without it. */
@@ -21,7 +21,7 @@ function checkTenants({ members }: ClusterState, image: string): DutyResult {
   );
   if (!isTooOld || !members.some(({ report }) => report?.hasTenants === true)) return NOTHING_TO_DO;
   const message = `spec.image is ${image}, whose server does not enforce the boundary of this ensemble's tenants. Set the former image again at once, because a pod that restarts gets this one. To go back to this version, remove the tenants first`;
-  return { report: { reason: 'ImageUnsupported', message } };
+  return hold('ImageUnsupported', message);
 }
 
 function imageOf(pod: Pod | undefined): string | undefined {
@@ -45,9 +45,9 @@ function unsupportedImage({ cluster, members }: ClusterState): string | undefine
 }
 
 /** Reports the time between the passes that introduce the session secret, see `state/session-passwords.ts`. */
-export function awaitSecretPasswords({ apachePasswords }: ClusterState): DutyResult {
-  if (apachePasswords === undefined) return NOTHING_TO_DO;
+export function awaitSecretPasswords({ ensemble }: ClusterState): DutyResult {
+  if (ensemble.apachePasswords === undefined) return NOTHING_TO_DO;
   const message =
     'Waiting until all clients have reconnected and received a secret session password. Then the members restart again';
-  return { report: { reason: 'SecuringSessions', message } };
+  return hold('SecuringSessions', message);
 }

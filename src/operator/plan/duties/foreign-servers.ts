@@ -12,7 +12,7 @@ import {
   listForeign,
 } from '../state/foreign-servers.ts';
 import { isOneOf, TAKE_OVER_STAGES } from '../state/stage.ts';
-import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { reconfigure } from './reconfiguration.ts';
 
 /** How long a deletion waits for the chance to remove its members from the configuration, in milliseconds. */
@@ -24,7 +24,7 @@ export function checkForeignServers({ absentForeignVoters, isHibernated }: Clust
   const message =
     `Voters outside this cluster do not serve: ${listForeign(absentForeignVoters)}. Check the cluster of these voters, and the network between the clusters. Updates ` +
     'and scaling wait until they are back';
-  return { report: { reason: 'ForeignVotersAbsent', message } };
+  return hold('ForeignVotersAbsent', message);
 }
 
 /** Reports servers of other clusters with ids of this one. Scaling would remove them, or start a second server with the same id. */

@@ -13,17 +13,14 @@ import { isAmong } from '../state/wanted-members.ts';
 export function diagnoseJoin(joiner: MemberSlot, state: ClusterState): Report | undefined {
   const { cluster, members, observed, now } = state;
   const member = members.find(({ slot }) => slot.podName === joiner.podName);
+  // The leader gives up on a learner that does not synchronize within initLimit.
+  const timeoutMs = NOT_READY_TIMEOUT_MS + cluster.spec.initLimitTicks * cluster.spec.tickTimeMs;
   const creationError = observed.podCreationErrors?.get(joiner.podName);
   let diagnosis: Diagnosis | undefined;
-  if (member?.pod === undefined) {
-    diagnosis = creationError === undefined ? undefined : { problem: 'PodRejected', detail: creationError };
-  } else {
-    // The leader gives up on a learner that does not synchronize within initLimit.
-    const initLimitMs = cluster.spec.initLimitTicks * cluster.spec.tickTimeMs;
-    if (hasJoinTimedOut(member, NOT_READY_TIMEOUT_MS + initLimitMs, now)) {
-      diagnosis = member.diagnosis ?? { problem: 'NotReady', detail: '' };
-    }
-  }
+  if (member?.pod === undefined && creationError !== undefined)
+    diagnosis = { problem: 'PodRejected', detail: creationError };
+  if (member && hasJoinTimedOut(member, timeoutMs, now))
+    diagnosis = member.diagnosis ?? { problem: 'NotReady', detail: '' };
   if (diagnosis === undefined) return undefined;
   const explanation = [explain(diagnosis, `pod/${joiner.podName}`), wayOut(joiner, state) ?? []].flat().join(', or ');
   const message = `${joiner.podName} cannot join: ${explanation}. The other members are not affected`;
@@ -38,22 +35,21 @@ export function joinProgress({ members }: ClusterState, joiners: readonly Member
 }
 
 /** How a person ends a change of `spec.replicas`; undefined if there is no such way. */
-export function undoScaling({ cluster: { spec }, members }: ClusterState): string | undefined {
-  const { length } = members.filter(({ isVoter }) => isVoter);
+export function undoScaling({ cluster: { spec }, voters: { length } }: ClusterState): string | undefined {
   if (length % 2 === 0) return length < spec.replicas ? `lower spec.replicas (${spec.replicas})` : undefined;
   return length === spec.replicas ? undefined : `set spec.replicas back to ${length}`;
 }
 
 function wayOut({ role, serverId }: MemberSlot, state: ClusterState): string | undefined {
   const { cluster, members, wanted } = state;
-  const { claim, logClaim, diagnosis } = members.find(({ slot }) => slot.serverId === serverId) ?? {};
+  const { claim, claims = [], diagnosis } = members.find(({ slot }) => slot.serverId === serverId) ?? {};
   const isTied = diagnosis?.problem === 'Unschedulable' && claim?.status?.capacity !== undefined;
   if (isTied && objectToVolumeLoss(state, [serverId]) === undefined)
-    return `give up its volume with kubectl delete pvc ${[claim, logClaim].flatMap((one) => one?.metadata.name ?? []).join(' ')}`;
+    return `give up its volume with kubectl delete pvc ${claims.map(({ metadata }) => metadata.name).join(' ')}`;
   const replaced = members.find((one) => one.isListed && one.slot.role === role && !isAmong(wanted, one.slot));
   if (replaced !== undefined)
     return replaced.isInSync ? undefined : `repair ${replaced.slot.podName}, so that no stand-in is needed`;
   if (role === 'observer') return `lower spec.observers.replicas (${cluster.spec.observers.replicas})`;
-  if (members.some(({ isVoter }) => isVoter)) return undoScaling(state);
+  if (state.voters.length > 0) return undoScaling(state);
   return 'check spec.bootstrap.join, and the network and certificates of both clusters';
 }

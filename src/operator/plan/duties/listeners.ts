@@ -2,7 +2,7 @@ import { externalAddress, externalEndpoints } from '../../resources/listeners/ex
 import { CLIENT_CA_KEY, KERBEROS_KEYS } from '../../resources/listeners/member-ports.ts';
 import { memberSlots } from '../../resources/names.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { reconfigure } from './reconfiguration.ts';
 import { sourceSecretProblem } from './take-over/credentials.ts';
 
@@ -59,5 +59,5 @@ export function checkExternalAddresses({ cluster, observed, currentSizes }: Clus
     .map(({ service }) => service?.metadata.name);
   if (pending.length === 0) return NOTHING_TO_DO;
   const message = `Waiting for an external address of Service ${pending.join(', ')}. If this lasts, run kubectl describe service. If the Kubernetes cluster has no load balancers, use the type NodePort`;
-  return { report: { reason: 'WaitingForAddress', message } };
+  return hold('WaitingForAddress', message);
 }

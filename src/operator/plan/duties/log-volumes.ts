@@ -5,11 +5,10 @@ import { LOG_CLAIM, LOG_SETTINGS_LABEL, logClaimName, type MemberSlot } from '..
 import { statefulPod } from '../../resources/stateful-pod.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Step } from '../model/step.ts';
-import { deleteIfUnchanged } from '../shared/deletions.ts';
-import { isTerminating, listNames } from '../shared/objects.ts';
+import { deleteIfUnchanged, isTerminating, listNames } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { observedSet, podNames } from '../state/stateful-sets.ts';
-import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { observedSet, observedSets, podNames } from '../state/stateful-sets.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
 /**
  * Claim templates are immutable. When `spec.storage.transactionLog` is added or changed, the StatefulSets are therefore deleted without
@@ -18,12 +17,12 @@ import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 export function replaceSetsForLog({ cluster, observed }: ClusterState): DutyResult {
   const wanted = cluster.spec.storage.transactionLog;
   if (wanted === undefined) return NOTHING_TO_DO;
-  const outdated = setsOf(observed).filter((set) => logSettings(set) !== fingerprint(wanted));
+  const outdated = observedSets(observed).filter((set) => logSettings(set) !== fingerprint(wanted));
   if (outdated.length === 0) return NOTHING_TO_DO;
   const foreign = [...(observed.foreignClaims ?? [])].filter((name) => name.startsWith(`${LOG_CLAIM}-`));
   if (foreign.length > 0) {
     const message = `The claims ${foreign.join(', ')} have the names that the log volumes need, but do not belong to this cluster. Delete these claims if nothing needs them`;
-    return { report: { reason: 'NameConflict', message } };
+    return hold('NameConflict', message);
   }
   const message = `Replacing StatefulSet ${listNames(outdated)} for spec.storage.transactionLog. The pods keep running`;
   const steps = outdated
@@ -34,7 +33,7 @@ export function replaceSetsForLog({ cluster, observed }: ClusterState): DutyResu
 
 /** Corrects the log claims that were created before such a replacement. */
 export function correctLogClaims({ observed }: ClusterState): DutyResult {
-  const sets = setsOf(observed).filter((set) => logSettings(set) !== undefined && !isTerminating(set));
+  const sets = observedSets(observed).filter((set) => logSettings(set) !== undefined && !isTerminating(set));
   return { steps: sets.flatMap((set) => deleteUnboundClaims(set, observed)) };
 }
 
@@ -84,10 +83,6 @@ function isInjected({ spec: actual = {} }: Pod, { spec: { template, volumeClaimT
 /** Whether the pod exists, and has no volume for the transaction log. */
 export function lacksLogVolume(pod: Pod | undefined): boolean {
   return pod !== undefined && pod.spec?.volumes?.some(({ name }) => name === LOG_CLAIM) !== true;
-}
-
-function setsOf({ statefulSet, observerSet }: Observed): StatefulSet[] {
-  return [statefulSet, observerSet].filter((set) => set !== undefined);
 }
 
 /** The hash of `spec.storage.transactionLog` that a StatefulSet was created for; undefined if it has no log volumes. */

@@ -3,11 +3,10 @@ import { POD_CREATION_RETRY_ANNOTATION } from '../../resources/names.ts';
 import { statefulClaims, statefulPod } from '../../resources/stateful-pod.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Step } from '../model/step.ts';
-import { deleteIfUnchanged } from '../shared/deletions.ts';
-import { isTerminating } from '../shared/objects.ts';
+import { deleteIfUnchanged, isTerminating, patchMetadata } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isObservedByKubernetes, observedSet, podNames } from '../state/stateful-sets.ts';
+import { isObservedByKubernetes, observedSet, observedSets, podNames } from '../state/stateful-sets.ts';
 import type { DutyResult } from './duty.ts';
 import { lacksLogVolume } from './log-volumes.ts';
 
@@ -21,24 +20,22 @@ const RETRY_PERIOD_MS = 8_000;
  * StatefulSet and not of its pod template, so it restarts no pod.
  */
 export function retryPodCreation({ observed, stage, now }: ClusterState): DutyResult {
-  const { statefulSet, observerSet, podCreationErrors, pods } = observed;
+  const { podCreationErrors, pods } = observed;
   const existing = new Set(pods.map(({ metadata }) => metadata.name));
   // No Event reports that the name of a pod was taken.
   const hasFailed = (set: StatefulSet, podName: string): boolean =>
     podCreationErrors?.has(podName) === true || (stage === 'Running' && isObservedByKubernetes(set));
-  const sets = [statefulSet, observerSet].filter((set) => set !== undefined);
-  const stuck = sets.filter((set) => podNames(set).some((name) => !existing.has(name) && hasFailed(set, name)));
+  const stuck = observedSets(observed).filter((set) =>
+    podNames(set).some((name) => !existing.has(name) && hasFailed(set, name)),
+  );
   return { steps: stuck.flatMap((set) => retry(set, now)) };
 }
 
-function retry({ metadata }: StatefulSet, now: string): readonly Step[] {
-  const { name, uid, annotations = {} } = metadata;
+function retry(set: StatefulSet, now: string): readonly Step[] {
   // NaN before the first attempt.
-  const sinceLastMs = Math.abs(elapsedMs(annotations[POD_CREATION_RETRY_ANNOTATION] ?? '', now));
-  if (uid === undefined || sinceLastMs < RETRY_PERIOD_MS) return [];
-  return [
-    { do: 'patchMetadata', kind: 'StatefulSet', name, uid, annotations: { [POD_CREATION_RETRY_ANNOTATION]: now } },
-  ];
+  const sinceLastMs = Math.abs(elapsedMs(set.metadata.annotations?.[POD_CREATION_RETRY_ANNOTATION] ?? '', now));
+  const annotations = { [POD_CREATION_RETRY_ANNOTATION]: now };
+  return sinceLastMs < RETRY_PERIOD_MS ? [] : patchMetadata(set, { annotations });
 }
 
 /**

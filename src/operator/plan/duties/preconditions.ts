@@ -2,7 +2,8 @@ import type { KubeObject } from '../../../api/objects.ts';
 import { operatorSecretName } from '../../resources/names.ts';
 import { explainTerminatingClaims, objectToVolumeLoss } from '../gate/rules.ts';
 import type { Report } from '../model/report.ts';
-import { nameConflict } from '../shared/name-conflict.ts';
+import { findObject } from '../shared/objects.ts';
+import { nameConflict } from '../shared/ownership.ts';
 import { explainPruned } from '../shared/pruned-field.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { adopt, adoptable } from './adoption.ts';
@@ -29,9 +30,7 @@ export function checkPreconditions(state: ClusterState): DutyResult {
 /** A claim that was deleted under its pod goes with that pod. */
 function hibernationBlocker(state: ClusterState): Report | undefined {
   if (!state.cluster.spec.hibernated || state.stage !== 'Running') return undefined;
-  const ids = state.members.flatMap((one) =>
-    one.isVoter && one.losesVolumeWithPod && one.hasLivePod ? one.slot.serverId : [],
-  );
+  const ids = state.voters.flatMap((one) => (one.losesVolumeWithPod && one.hasLivePod ? one.slot.serverId : []));
   if (ids.length === 0 || objectToVolumeLoss(state, ids) === undefined) return undefined;
   const message = `Hibernation would lose data, because too few members with permanent volumes have the data. Set spec.hibernated to false. ${explainTerminatingClaims(state)}`;
   return { reason: 'HibernationBlocked', message };
@@ -52,7 +51,7 @@ function tlsObjects({ needsCertificates, observed: { tls } }: ClusterState): rea
 /** The operator's own Secret exists and has no password. It is not overwritten, whatever is in it. */
 function damagedSecret({ cluster, observed }: ClusterState): Report | undefined {
   const name = operatorSecretName(cluster);
-  const exists = observed.existing.some(({ kind, metadata }) => kind === 'Secret' && metadata.name === name);
+  const exists = findObject(observed.existing, 'Secret', name) !== undefined;
   if (!exists || observed.superUser !== undefined) return undefined;
   const message = `Secret ${name} has no password. Delete the Secret, and the operator creates it again`;
   return { reason: 'SecretDamaged', message };

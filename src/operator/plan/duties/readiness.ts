@@ -3,12 +3,11 @@ import { explainSickness } from '../../../common/sickness.ts';
 import { objectToVolumeLoss } from '../gate/rules.ts';
 import type { Report } from '../model/report.ts';
 import { isTerminating } from '../shared/objects.ts';
-import { explain } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { absentMembers, listAbsent, listPods, unexpectedlyAbsent } from '../state/member-health.ts';
+import { absentMembers, firstFailure, listAbsent, listPods, unexpectedlyAbsent } from '../state/member-health.ts';
 import type { Member } from '../state/members.ts';
 import { diagnoseTls } from '../state/tls-failures.ts';
-import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { replacementOutlook } from './replacement/start.ts';
 
 /** No member is changed while the operator cannot tell whether the ensemble serves. */
@@ -34,37 +33,31 @@ export function checkReadiness(state: ClusterState): DutyResult {
   const outage = hasQuorum || state.isQuorumUnknown ? '' : 'The ensemble has no quorum: clients are not served. ';
   const absent = absentMembers(members);
   const mixed = absent.length === 0 ? undefined : mixedTimelines(state);
-  if (mixed !== undefined) return { report: { reason: 'MembersNotReady', message: outage + mixed } };
-  const failed = absent.find(({ diagnosis }) => diagnosis !== undefined);
-  if (failed?.diagnosis !== undefined) {
-    const { podName } = failed.slot;
-    const message = `${outage}${podName} is not ready: ${explain(failed.diagnosis, `pod/${podName}`)}${replacementOutlook(failed, state)}${listOthers(absent, failed)}`;
-    return { report: { reason: failed.diagnosis.problem, message } };
+  if (mixed !== undefined) return hold('MembersNotReady', outage + mixed);
+  const failed = firstFailure(absent);
+  if (failed !== undefined) {
+    const { member, podName, reason, why } = failed;
+    return hold(
+      reason,
+      `${outage}${podName} is not ready: ${why}${replacementOutlook(member, state)}${listOthers(absent, member)}`,
+    );
   }
   // Also during an update or scaling: the operator has not caused it.
   const sick = absent.find(({ isSick }) => isSick);
   if (sick?.report?.sickness !== undefined) {
     const { symptom, reaction, remedy } = explainSickness(sick.report.sickness.cause);
     const message = `${outage}${sick.slot.podName} is sick: ${symptom}. ${reaction}. ${remedy}${replacementOutlook(sick, state)}${listOthers(absent, sick)}`;
-    return { report: { reason: 'MemberSick', message } };
+    return hold('MemberSick', message);
   }
   if (unexpectedlyAbsent(state).length === 0) return NOTHING_TO_DO;
-  return {
-    report: { reason: 'MembersNotReady', message: `${outage}Waiting for members to return: ${listAbsent(absent)}` },
-  };
+  return hold('MembersNotReady', `${outage}Waiting for members to return: ${listAbsent(absent)}`);
 }
 
 /** Reports a pod that cannot end. Whatever waits for the pod or for its volume, such as scaling or a deletion, needs a person. */
 export function checkStuckPods({ cluster, members, setAside }: ClusterState): DutyResult {
   const awaited = isTerminating(cluster) ? [...members, ...setAside] : members;
-  const { slot, diagnosis } = awaited.find((member) => member.diagnosis?.problem === 'PodStuckTerminating') ?? {};
-  if (slot === undefined || diagnosis === undefined) return NOTHING_TO_DO;
-  return {
-    report: {
-      reason: diagnosis.problem,
-      message: `${slot.podName} is still there: ${explain(diagnosis, `pod/${slot.podName}`)}`,
-    },
-  };
+  const stuck = firstFailure(awaited.filter(({ diagnosis }) => diagnosis?.problem === 'PodStuckTerminating'));
+  return stuck === undefined ? NOTHING_TO_DO : hold(stuck.reason, `${stuck.podName} is still there: ${stuck.why}`);
 }
 
 function listOthers(absent: readonly Member[], named: Member): string {

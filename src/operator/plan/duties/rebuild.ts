@@ -1,24 +1,16 @@
+import { findCondition } from '../../../api/conditions.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
-import { SELECTED_NODE_ANNOTATION, SERVER_CONTAINER } from '../../resources/names.ts';
+import { SELECTED_NODE_ANNOTATION } from '../../resources/names.ts';
 import { objectToVolumeLoss } from '../gate/rules.ts';
-import type { Observed } from '../model/observed.ts';
-import type { Report } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
-import { deleteIfUnchanged } from '../shared/deletions.ts';
-import {
-  containerStatus,
-  elapsedMs,
-  explainBriefly,
-  NOT_READY_TIMEOUT_MS,
-  unchangedMs,
-} from '../shared/pod-diagnosis.ts';
-import { isAbsentForLong } from '../state/absence.ts';
+import { deleteIfUnchanged } from '../shared/objects.ts';
+import { elapsedMs, NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent } from '../state/member-health.ts';
-import type { Member } from '../state/members.ts';
+import { isAbsentForLong, type Member } from '../state/members.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
-import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
 /**
  * Replaces the lost or damaged volume of a member. The member synchronizes from the leader, and votes only afterwards.
@@ -29,7 +21,7 @@ export function planRebuild(state: ClusterState): DutyResult {
   if (cluster.spec.hibernated) return NOTHING_TO_DO;
   // A pod on a dead node keeps its claims, and must not hold up the others.
   for (const member of members.filter(({ diagnosis }) => diagnosis?.problem !== 'PodStuckTerminating')) {
-    const loss = dataLoss(member, observed) ?? misplacedVolume(member, state);
+    const loss = member.dataLoss ?? misplacedVolume(member, state);
     if (loss !== undefined) return rebuild(member, loss, state);
   }
   const unreachable = members.find(
@@ -45,7 +37,7 @@ export function planRebuild(state: ClusterState): DutyResult {
     objectToVolumeLoss(state, [serverId]) !== undefined
       ? ''
       : `, or give up the volume with kubectl delete pvc ${claimName}. The operator then rebuilds the member from the others`;
-  return blocked(
+  return hold(
     'VolumeUnreachable',
     occupant === undefined
       ? `No node can use the volume ${claimName} of ${podName}. Add a node that can use the volume${giveUp}`
@@ -54,12 +46,10 @@ export function planRebuild(state: ClusterState): DutyResult {
 }
 
 /** The serving voter on the node that holds the volume of a waiting member. One of the two got that node while the other one restarted. */
-export function occupantOfNode(member: Member, { members, observed, now }: ClusterState): Member | undefined {
+export function occupantOfNode(member: Member, { voters, observed, now }: ClusterState): Member | undefined {
   const node = observed.nodesOfVolumes?.get(member.slot.claimName)?.find(({ holdsVolume }) => holdsVolume);
   if (node === undefined || !findsNoNode(member, now)) return undefined;
-  return members.find(
-    (one) => one.isVoter && one.isServing && !one.isOutdated && one.pod?.spec?.nodeName === node.name,
-  );
+  return voters.find((one) => one.isServing && !one.isOutdated && one.pod?.spec?.nodeName === node.name);
 }
 
 function findsNoNode({ pod, diagnosis, isOutdated }: Member, now: string): boolean {
@@ -74,7 +64,7 @@ function findsNoNode({ pod, diagnosis, isOutdated }: Member, now: string): boole
 function misplacedVolume(member: Member, state: ClusterState): string | undefined {
   const { slot, isListed, claim } = member;
   const { cluster, wanted, replacements, membership, now } = state;
-  const changingSince = cluster.status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime ?? now;
+  const changingSince = findCondition(cluster.status?.conditions, 'Ready')?.lastTransitionTime ?? now;
   // An older volume was retained on purpose. Kubernetes cuts off the milliseconds.
   const isNew = elapsedMs(changingSince, claim?.metadata.creationTimestamp ?? '') > -1000;
   const isReturning = replacements.some((one) => one.member === slot.podName && one.phase !== 'Completed');
@@ -89,65 +79,32 @@ function misplacedVolume(member: Member, state: ClusterState): string | undefine
   return isDisplaced ? `its new volume is on the node of ${owner.slot.podName}` : undefined;
 }
 
-/** Why a member has lost its data for good, as a clause; undefined if it may still start with its volume. */
-export function dataLoss(member: Member, observed: Observed): string | undefined {
-  const { pod, report, diagnosis } = member;
-  const isRunning =
-    report !== undefined || (pod && containerStatus(pod, SERVER_CONTAINER)?.state?.running) !== undefined;
-  const isCorrupt = diagnosis?.problem === 'DataCorrupt' && !isRunning;
-  return volumeLoss(member, observed) ?? (isCorrupt ? explainBriefly(diagnosis) : undefined);
-}
-
-/** The same for a volume that is gone, with whatever files it had. */
-export function volumeLoss(member: Member, { claimsOnLostNodes, foreignClaims }: Observed): string | undefined {
-  const { slot, claim, pod, report } = member;
-  // The member serves: whatever keeps the operator from reaching it says nothing about its data.
-  if (report !== undefined || member.isPodReady) return undefined;
-  for (const { metadata, status } of [claim, member.logClaim].filter((one) => one !== undefined)) {
-    const { name, deletionTimestamp } = metadata;
-    if (status?.phase === 'Lost') return `the PersistentVolume of ${name} is gone`;
-    if (member.losesVolumeWithPod && deletionTimestamp !== undefined)
-      return `its volume ${name} is marked for deletion`;
-    if (claimsOnLostNodes.has(name)) return `its volume ${name} is on a node that no longer exists`;
-  }
-  // Kubernetes creates no second claim for an existing pod.
-  const isClaimGone = claim === undefined && foreignClaims?.has(slot.claimName) !== true;
-  const isWaiting = isClaimGone && member.hasLivePod && pod?.status?.phase === 'Pending';
-  return isWaiting ? `its volume ${slot.claimName} is gone` : undefined;
-}
-
 /** Gives a member a new volume, once a quorum of other voters is in sync. @param loss Why, as a clause. */
 export function rebuild(member: Member, loss: string, state: ClusterState): DutyResult {
-  const { members, membership, observed, now, takeOver } = state;
+  const { voters, membership, observed, now, takeOver } = state;
   const { podName, claimName, role, serverId } = member.slot;
   if (!membership.isCurrent) {
-    const [why, remedy] =
+    const remedy =
+      takeOver === undefined || state.stage === 'Moving'
+        ? 'Bring another member back. If that is impossible, run kubectl zab recover to see the remaining data'
+        : 'Bring the servers of the source back';
+    const why =
       membership.voters.length === 1
-        ? [
-            'the member is the only voter',
-            'Restore its volume, or restore a backup or the archive with kubectl zab restore',
-          ]
-        : [
-            'no leader has a quorum',
-            takeOver === undefined || state.stage === 'Moving'
-              ? 'Bring another member back. If that is impossible, run kubectl zab recover to see the remaining data'
-              : 'Bring the servers of the source back',
-          ];
-    return blocked('RebuildBlocked', `${podName} cannot be rebuilt (${loss}): ${why}. ${remedy}`);
+        ? 'the member is the only voter. Restore its volume, or restore a backup or the archive with kubectl zab restore'
+        : `no leader has a quorum. ${remedy}`;
+    return hold('RebuildBlocked', `${podName} cannot be rebuilt (${loss}): ${why}`);
   }
   const objection = objectToVolumeLoss(state, [serverId]);
-  const restarting = members.filter(
-    (other) => other !== member && other.isVoter && !other.isInSync && !isAbsentForLong(other, now),
-  );
+  const restarting = voters.filter((other) => other !== member && !other.isInSync && !isAbsentForLong(other, now));
   if (objection !== undefined || restarting.length > 0) {
     const message = `${podName} will be rebuilt from the others (${loss}). Waiting for ${objection?.awaited ?? listAbsent(restarting)}`;
-    return blocked(objection === undefined ? 'WaitingToRebuild' : 'RebuildBlocked', message);
+    return hold(objection === undefined ? 'WaitingToRebuild' : 'RebuildBlocked', message);
   }
   const set = observedSet(observed, role);
   // With the template of the bootstrap, the new pod would start a new ensemble on its empty volume and vote.
   if (set === undefined || mayBootstrap(set.spec.template) || !isObservedByKubernetes(set)) {
     const message = `${podName} will be rebuilt from the others (${loss}). Waiting for Kubernetes to observe the new pod template`;
-    return blocked('WaitingToRebuild', message);
+    return hold('WaitingToRebuild', message);
   }
   const message = `Rebuilding ${podName} from the other members, on a new volume ${claimName}: ${loss}`;
   return {
@@ -158,15 +115,11 @@ export function rebuild(member: Member, loss: string, state: ClusterState): Duty
 }
 
 /** Deletes the claims of a member, and its pod: Kubernetes keeps a deleted claim until the pod is gone. */
-export function replaceVolumes({ claim, logClaim, pod }: Member, message: string): readonly Step[] {
+export function replaceVolumes({ claim, claims, pod }: Member, message: string): readonly Step[] {
   return [
     ...deleteIfUnchanged('PersistentVolumeClaim', claim, { type: 'Warning', reason: 'RebuildingMember', message }),
     // Snapshots and log are usable only together. If a crash leaves one of them, the server rejects it, and is rebuilt again.
-    ...deleteIfUnchanged('PersistentVolumeClaim', logClaim),
+    ...claims.flatMap((one) => (one === claim ? [] : deleteIfUnchanged('PersistentVolumeClaim', one))),
     ...deleteIfUnchanged('Pod', pod),
   ];
-}
-
-function blocked(reason: Report['reason'], message: string): DutyResult {
-  return { report: { reason, message } };
 }

@@ -1,11 +1,10 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { sourceAccess } from '../../resources/backup/snapshot-access.ts';
 import type { Step } from '../model/step.ts';
-import { deleteByUid } from '../shared/deletions.ts';
 import { deleteIfHeld } from '../shared/job-progress.ts';
-import { isTerminating } from '../shared/objects.ts';
+import { deleteByUid, isTerminating } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
-import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 
 const CHECK_INTERVAL_MS = 60_000;
 
@@ -21,7 +20,7 @@ export function planRestore(state: ClusterState): DutyResult {
     const message =
       'Volumes of an earlier cluster of this name exist, and a restore never replaces data. Remove spec.bootstrap.restore to continue with ' +
       'these volumes, which may have the only copy of what was written after the snapshot. To see the snapshot, restore it into a cluster with another name';
-    return { report: { reason: 'RestoreSourceUnavailable', message } };
+    return hold('RestoreSourceUnavailable', message);
   }
   return checkSource(state);
 }

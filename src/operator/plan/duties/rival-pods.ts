@@ -2,7 +2,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import type { Pod, PodTemplate } from '../../resources/kubernetes.ts';
 import { memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
 import { PLACE_LABELS } from '../model/topology.ts';
-import { deleteIfUnchanged } from '../shared/deletions.ts';
+import { deleteIfUnchanged } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
@@ -24,7 +24,7 @@ export function evictRival(state: ClusterState): DutyResult {
   const { members, setAside, now } = state;
   // A pod that cannot end frees no node, and must not hide a pod that would.
   const others = [...members, ...setAside].filter(({ diagnosis }) => diagnosis?.problem !== 'PodStuckTerminating');
-  for (const voter of members.filter(({ isVoter, isOutdated }) => isVoter && !isOutdated)) {
+  for (const voter of state.voters.filter(({ isOutdated }) => !isOutdated)) {
     const rivals = others.filter((other) => mustYield(other, voter, state) && isInTheWay(other, voter, state));
     const rival = rivals.find(({ hasLivePod }) => !hasLivePod) ?? rivals.at(-1);
     if (rival?.pod === undefined) continue;
@@ -48,10 +48,9 @@ function mustYield(other: Member, voter: Member, { recovery }: ClusterState): bo
   return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && createdAtMs(other.claim) > createdAtMs(voter.claim));
 }
 
-function isInTheWay({ slot, pod }: Member, voter: Member, { cluster, observed }: ClusterState): boolean {
+function isInTheWay({ zone, pod }: Member, voter: Member, { cluster, observed }: ClusterState): boolean {
   const nodes = observed.nodesOfVolumes?.get(voter.slot.claimName) ?? [];
   if (nodes.some(({ name }) => name === pod?.spec?.nodeName)) return true;
-  const { zone } = observed.topology?.places.get(slot.podName) ?? {};
   if (zone === undefined || !nodes.some((node) => node.zone === zone)) return false;
   const { affinity, topologySpreadConstraints = [] } = cluster.spec.scheduling;
   const rules = [
@@ -73,15 +72,12 @@ function createdAtMs(object: KubeObject | undefined): number {
 
 /** The sizes of the StatefulSets, without the last pods that have never had a volume, while a voter is between two pods. */
 export function withoutRivals(
-  { cluster, members, wanted, requiredSizes, observed }: ClusterState,
+  { cluster, voters, wanted, requiredSizes, observed }: ClusterState,
   sizeOf: (role: MemberRole) => number,
 ): SetSizes {
-  const isBetweenPods = members.some(
-    ({ slot, isVoter, pod, hasLivePod, diagnosis }) =>
-      isVoter &&
-      isAmong(wanted, slot) &&
-      diagnosis === undefined &&
-      (!hasLivePod || pod?.status?.conditions === undefined),
+  const isBetweenPods = voters.some(
+    ({ slot, pod, hasLivePod, diagnosis }) =>
+      isAmong(wanted, slot) && diagnosis === undefined && (!hasLivePod || pod?.status?.conditions === undefined),
   );
   const sizes = { participant: sizeOf('participant'), observer: sizeOf('observer') };
   if (!isBetweenPods || cluster.spec.hibernated) return sizes;

@@ -6,19 +6,18 @@ import { tlsModeOf } from '../../resources/tls/mode.ts';
 import { objectToRestart } from '../gate/rules.ts';
 import type { PlannedEvent, Report } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
-import { deleteIfUnchanged } from '../shared/deletions.ts';
+import { deleteIfUnchanged } from '../shared/objects.ts';
 import { diagnoseContainer } from '../shared/pod-diagnosis.ts';
-import { isAbsentForLong } from '../state/absence.ts';
-import { ensembleOf, type ClusterState } from '../state/cluster-state.ts';
+import type { ClusterState } from '../state/cluster-state.ts';
 import { absentMembers, isSafeToReplace, listAbsent, notReadyReason, outdatedMembers } from '../state/member-health.ts';
-import { majorityOf, mounts, wantedAnnotations, type Member } from '../state/members.ts';
+import { isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
+import { mounts, wantedAnnotations } from '../state/observed-member.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { dnsDelay } from '../state/take-over.ts';
 import { pathTo, targetMode } from '../state/tls-mode.ts';
 import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 import { nextWithoutOwnPod, ownSuccessors } from './log-volumes.ts';
-import { nextToRestart } from './restart-order.ts';
-import { isTurnToRestart } from './restart-turns.ts';
+import { isTurnToRestart, nextToRestart } from './restart-order.ts';
 
 const QUEUED: DutyResult = {
   report: {
@@ -139,9 +138,9 @@ function progress(state: ClusterState, detail: string, reason: Report['reason'] 
 }
 
 /** Turning TLS on or off restarts each member several times, which would look like a loop without this. */
-function tlsPass({ cluster, tlsMode, observed: { pods } }: ClusterState): string {
+function tlsPass({ cluster, ensemble, observed: { pods } }: ClusterState): string {
   const target = targetMode(cluster);
-  const pass = pathTo(target).indexOf(tlsMode);
+  const pass = pathTo(target).indexOf(ensemble.tlsMode);
   if (pass === 0 || pods.every((pod) => tlsModeOf(pod) === target)) return '';
   return ` (pass ${pass} of ${TLS_MODES.length - 1} to turn TLS ${target === 'Off' ? 'off' : 'on'})`;
 }
@@ -172,11 +171,9 @@ export function isTemplateCurrent(state: ClusterState, role: MemberRole): boolea
 }
 
 /** The same, whatever the template does to prepare a volume. */
-export function hasCurrentTemplate(state: ClusterState, role: MemberRole): boolean {
-  const { observed, currentSizes } = state;
+export function hasCurrentTemplate({ observed, ensemble }: ClusterState, role: MemberRole): boolean {
   const set = observedSet(observed, role);
   if (set === undefined) return false;
-  const ensemble = ensembleOf(state, currentSizes);
   const { template } = set.spec;
   const annotations = template.metadata.annotations ?? {};
   return (

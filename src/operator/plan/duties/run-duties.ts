@@ -1,9 +1,8 @@
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import { objectToSteps } from '../gate/admit.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import type { Duty } from './duty-row.ts';
 import { DUTIES } from './duty-table.ts';
-import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
+import { NOTHING_TO_DO, type Duty, type DutyResult, type StatusFields } from './duty.ts';
 
 /** A duty with what it decided. */
 export interface Outcome {

@@ -2,16 +2,15 @@ import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { allMemberSlots, memberSlots, serverLine, type MemberRole, type MemberSlot } from '../../resources/names.ts';
 import { objectToRestart, objectToVoterChange, type Objection } from '../gate/rules.ts';
 import type { PlannedEvent, Report } from '../model/report.ts';
-import { describeWithOwner } from '../shared/name-conflict.ts';
-import { isAbsentForLong } from '../state/absence.ts';
+import { describeWithOwner } from '../shared/ownership.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
 import { listForeign } from '../state/foreign-servers.ts';
 import { listRemaining, notReadyReason, outdatedMembers } from '../state/member-health.ts';
-import type { Member } from '../state/members.ts';
+import { isAbsentForLong, type Member } from '../state/members.ts';
 import { isListed } from '../state/membership.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
-import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 import { diagnoseJoin, joinProgress, undoScaling } from './join-diagnosis.ts';
 import { reconfigure, type Change } from './reconfiguration.ts';
 import { deleteRetiredClaims } from './retired-claims.ts';
@@ -62,7 +61,7 @@ export function postponeScaling({ cluster: { spec }, latch }: StateIn<'Forming'>
   const message =
     `The ensemble is being formed with ${latch.replicas} voters. The operator scales the ensemble to ${spec.replicas} afterwards. If the ensemble cannot be formed, ` +
     `the bootstrap is retried with ${spec.replicas} voters`;
-  return { report: { reason: 'WaitingForBootstrap', message } };
+  return hold('WaitingForBootstrap', message);
 }
 
 /** The configuration that the leader reports. Without a leader, the last one stays in the status. */

@@ -21,7 +21,7 @@ const DATA_SHARE_RECOVERED = 0.85;
 export function planStorage(state: ClusterState): DutyResult {
   const { cluster, volumes, members } = state;
   const { size, transactionLog } = cluster.spec.storage;
-  const logs = members.flatMap(({ logClaim }) => logClaim ?? []);
+  const logs = members.flatMap(({ claim, claims }) => claims.filter((one) => one !== claim));
   return {
     steps: [
       ...volumes.flatMap((claim) => expand(claim, size)),

@@ -1,11 +1,9 @@
-import { SERVER_CONTAINER } from '../../resources/names.ts';
 import { isTerminating, listNames } from '../shared/objects.ts';
-import { containerStatus } from '../shared/pod-diagnosis.ts';
-import { isAbsentForLong, isConnected } from '../state/absence.ts';
+import { runningSince } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { foreignVoters, isForeignId, listForeign } from '../state/foreign-servers.ts';
 import { listAbsent, listPods } from '../state/member-health.ts';
-import { majorityOf, type Member } from '../state/members.ts';
+import { isAbsentForLong, isConnected, majorityOf, type Member } from '../state/members.ts';
 
 /** Why a change has to wait. */
 export interface Objection {
@@ -92,8 +90,7 @@ export function objectToStop(state: ClusterState): Objection | undefined {
     if (pod === undefined) return false;
     const isSilent = isPodReady && report === undefined && !isConnected(member, state);
     const isOnDeadNode =
-      observed.unreadyNodes?.has(pod.spec?.nodeName ?? '') ??
-      (report === undefined && containerStatus(pod, SERVER_CONTAINER)?.state?.running !== undefined);
+      observed.unreadyNodes?.has(pod.spec?.nodeName ?? '') ?? (report === undefined && runningSince(pod) !== undefined);
     return !hasLivePod || isSilent || (!isPodReady && isOnDeadNode) || report?.sickness?.cause === 'slowDisk';
   });
   if (absent.length === 0) return undefined;
@@ -135,9 +132,7 @@ export function explainTerminatingClaims(state: ClusterState): string | undefine
   const affected = state.members.filter((one) => one.losesVolumeWithPod && one.hasLivePod);
   const first = affected[0]?.slot;
   if (first === undefined) return undefined;
-  const names = listNames(
-    affected.flatMap(({ claim, logClaim }) => [logClaim, claim].find((one) => one && isTerminating(one)) ?? []),
-  );
+  const names = listNames(affected.flatMap(({ claims }) => claims.findLast(isTerminating) ?? []));
   const loss =
     affected.length === 1
       ? `Volume claim ${names} was deleted: its data are lost when the pod ends`

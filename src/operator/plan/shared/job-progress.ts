@@ -3,9 +3,8 @@ import type { Unchecked } from '../../../common/types.ts';
 import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
 import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
 import type { Step } from '../model/step.ts';
-import { deleteByUid } from './deletions.ts';
 import { containerStatus, diagnosePod, type Diagnosis } from './pod-diagnosis.ts';
-import { isTerminating } from './objects.ts';
+import { deleteByUid, isTerminating } from './objects.ts';
 
 /** What the plan uses of the result of a backup. */
 export type SnapshotResult = Omit<BackupOutput, 'location' | 'timeline'>;

@@ -163,6 +163,12 @@ export function containerStatus({ status }: Pod, name: string): ContainerStatus 
   return status?.containerStatuses?.find((container) => container.name === name);
 }
 
+/** Since when the server of the pod runs, in RFC 3339; undefined if it does not. On a lost node, that is the last report. */
+export function runningSince(pod: Pod | undefined): string | undefined {
+  const running = pod && containerStatus(pod, SERVER_CONTAINER)?.state?.running;
+  return running && (running.startedAt ?? '');
+}
+
 /** How a container that is not running ended with an error, now or before its last restart. */
 function lastFailedState(container: ContainerStatus | undefined): ContainerState['terminated'] | undefined {
   const ended = container?.state?.terminated ?? container?.lastState?.terminated;

@@ -1,7 +1,9 @@
+import type { CoordinationBackup } from '../../../api/coordination-backup.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { RestoreRequest } from '../../../api/restore.ts';
 import { activeRecovery, recoveryRecord } from '../../resources/backup/recovery-record.ts';
 import { fingerprint } from '../../resources/fingerprint.ts';
+import { namespaceOf, RESTORABLE_IN_ANNOTATION } from '../../resources/names.ts';
 import { bootstrapLatch, isBootstrapped } from './bootstrap-latch.ts';
 
 /** The token that confirms the next `spec.restore` or `spec.recover`. Every request uses it up, and a new resource has another one. */
@@ -31,4 +33,12 @@ export function pendingRestore(cluster: CoordinationCluster): PendingRestore | u
     return bootstrap?.restore && { request: bootstrap.restore, field: 'spec.bootstrap.restore' };
   if (restore?.confirm !== confirmationToken(cluster) || activeRecovery(cluster) !== undefined) return undefined;
   return { request: restore, field: 'spec.restore' };
+}
+
+/** Whether clusters of a namespace may be bootstrapped from the backup. */
+export function isRestorableIn(backup: CoordinationBackup, namespace: string): boolean {
+  if (namespace === namespaceOf(backup)) return true;
+  const annotation = backup.metadata.annotations?.[RESTORABLE_IN_ANNOTATION] ?? '';
+  const allowed = new Set(annotation.split(',').map((name) => name.trim()));
+  return allowed.has(namespace) || allowed.has('*');
 }

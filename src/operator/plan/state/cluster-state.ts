@@ -1,11 +1,9 @@
 import type { BootstrapLatch, ClusterOperation, CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { PendingUpdate } from '../../../api/maintenance.ts';
-import type { KubeObject } from '../../../api/objects.ts';
 import type { RecoveryStatus } from '../../../api/recovery.ts';
 import type { RestoreSource } from '../../../api/restore.ts';
-import type { TlsMode } from '../../../api/tls.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';
-import type { ApachePasswords, Ensemble } from '../../resources/ensemble.ts';
+import type { Ensemble } from '../../resources/ensemble.ts';
 import type { PersistentVolumeClaim, StatefulSet } from '../../resources/kubernetes.ts';
 import { allMemberSlots, memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
 import { superDigest, superUser, type SuperUser } from '../../resources/operator-secret.ts';
@@ -19,9 +17,10 @@ import { isOfEarlierCluster, isOrphaned, isOwnedBy } from '../shared/ownership.t
 import { planCertificates, type CertificatePlan } from '../tls/certificates.ts';
 import { bootstrapChange, decideBootstrap, voterClaims, type BootstrapDecision } from './bootstrap-decision.ts';
 import { withClusterDomain } from './cluster-domain.ts';
-import { observeMembers, reportedMembers, type Members } from './members.ts';
+import { reportedMembers, type Members } from './members.ts';
 import type { Membership } from './membership.ts';
-import { operatorIdentity, pendingUpdate } from './pending-update.ts';
+import { observeMembers } from './observed-member.ts';
+import { pendingUpdate } from './pending-update.ts';
 import { restoreSource, type RestoreSourceState } from './restore-source.ts';
 import { nextApachePasswords } from './session-passwords.ts';
 import { snapshotCheck, type SnapshotCheck } from './snapshot-check.ts';
@@ -58,21 +57,14 @@ export interface ClusterState extends Members, Roster {
    * is missing in `observed`: only the observers of this cluster are concerned.
    */
   readonly foreignObserverSet: StatefulSet | undefined;
-  readonly operatorNamespace: string;
-  /** The DNS domain of the operator's pod, if it is known. */
-  readonly operatorDomain: string | undefined;
+  readonly settings: PlanSettings;
   /** RFC 3339. */
   readonly now: string;
-  /** The server's image: the manifest's, or the one that came with the operator. */
-  readonly image: string;
+  /** What the Kubernetes objects of the cluster are built from, with the current sizes. */
+  readonly ensemble: Ensemble;
   /** The image of pods that get credentials which the members do not have. */
   readonly toolImage: string;
-  /** The image that came with the operator, whose `zabctl` has every option that the operator uses. */
-  readonly operatorImage: string;
-  /** The TLS mode of new pods. */
-  readonly tlsMode: TlsMode;
-  /** How new pods treat session passwords without a secret; undefined if they reject them. */
-  readonly apachePasswords: ApachePasswords | undefined;
+
   /** A present or future member uses certificates. */
   readonly needsCertificates: boolean;
   readonly certificates: CertificatePlan;
@@ -106,8 +98,6 @@ export interface ClusterState extends Members, Roster {
   readonly isHibernated: boolean;
   /** The operation in the last recorded status, for which members were stopped or started. Absences that it caused are no fault. */
   readonly operation: ClusterOperation | undefined;
-  /** What the status records of this operator. */
-  readonly operator: string;
   /** The outdated members keep running for now. */
   readonly pendingUpdate: PendingUpdate | undefined;
 }
@@ -147,10 +137,17 @@ export function deriveState(stored: CoordinationCluster, all: Observed, settings
     ? { participant: recovery.replicas, observer: recovery.observers }
     : sizesOf(cluster, stage, (record ?? latch ?? cluster.spec).replicas, observed);
   const tlsMode = nextTlsMode(cluster, stage, observed);
-  const apachePasswords = nextApachePasswords(cluster, stage, observed);
-  const basis = { cluster, observed, now: observed.now, image, tlsMode, apachePasswords, superUser: administrator };
-
-  const ensemble = ensembleOf({ ...basis, foreignServers: [] }, currentSizes);
+  const ensemble: Ensemble = {
+    cluster,
+    sizes: currentSizes,
+    foreignServers: [],
+    image,
+    tlsMode,
+    apachePasswords: nextApachePasswords(cluster, stage, observed),
+    hasSeparateSessionSecret: observed.hasSeparateSessionSecret,
+    superDigest: superDigest(cluster, administrator),
+    hasAssignedIds: observed.hasAssignedIds,
+  };
   const candidates = observeMembers(ensemble, stage, observed);
   const takeOver = source && record && sharedEnsemble(record, source, candidates, observed);
   const members = withRoster(
@@ -173,19 +170,19 @@ export function deriveState(stored: CoordinationCluster, all: Observed, settings
   const bootstrapDecision = isUndecided ? decideBootstrap(cluster, observed) : undefined;
   const isChecked = (isUndecided || stage === 'Running') && restore !== undefined && 'source' in restore;
   const check = isChecked ? snapshotCheck(cluster, restore.source, image, observed) : undefined;
-  const operator = operatorIdentity(settings.defaultImage);
+  const basis = { cluster, observed, now: observed.now };
   return {
     ...basis,
     ...members,
     ...sizes,
     stage,
     foreignObserverSet,
-    operatorNamespace: settings.operatorNamespace,
-    operatorDomain: settings.clusterDomain,
+    settings,
+    ensemble: { ...ensemble, foreignServers: members.foreignServers },
+    superUser: administrator,
     needsCertificates: usesCertificates,
     certificates: planCertificates({ ...basis, members: members.members }, usesCertificates),
     toolImage: trustedImage(cluster, settings),
-    operatorImage: settings.defaultImage,
     latch,
     recovery,
     source,
@@ -202,37 +199,7 @@ export function deriveState(stored: CoordinationCluster, all: Observed, settings
     volumes: memberVolumes(cluster, sizes, observed),
     isHibernated: stage === 'Running' && hasNoReplicas(cluster, observed),
     operation: isOneOf(SERVING_STAGES, stage) ? cluster.status?.operation : undefined,
-    operator,
-    pendingUpdate: stage === 'Running' ? pendingUpdate(ensemble, members.members, observed, operator) : undefined,
-  };
-}
-
-/** What the Kubernetes objects of the cluster are built from. @param sizes How many pods the StatefulSets are to have. */
-export function ensembleOf(
-  {
-    cluster,
-    image,
-    tlsMode,
-    apachePasswords,
-    superUser,
-    observed,
-    foreignServers,
-  }: Pick<
-    ClusterState,
-    'cluster' | 'image' | 'tlsMode' | 'apachePasswords' | 'superUser' | 'observed' | 'foreignServers'
-  >,
-  sizes: SetSizes,
-): Ensemble {
-  return {
-    cluster,
-    sizes,
-    foreignServers,
-    image,
-    tlsMode,
-    apachePasswords,
-    hasSeparateSessionSecret: observed.hasSeparateSessionSecret,
-    superDigest: superDigest(cluster, superUser),
-    hasAssignedIds: observed.hasAssignedIds,
+    pendingUpdate: stage === 'Running' ? pendingUpdate(ensemble, members.members, observed, settings) : undefined,
   };
 }
 
@@ -256,15 +223,11 @@ function separateForeignSet(
 ): Pick<ClusterState, 'observed' | 'foreignObserverSet'> {
   const { observerSet: set } = observed;
   // The pods of an orphaned set have the labels of this cluster, so it concerns more than the observers.
-  const isOwn = [isOwnedBy, isOfEarlierCluster, isOrphaned].some(
-    (matches) => set !== undefined && matches(cluster, set),
-  );
-  if (set === undefined || isOwn) {
+  if (set === undefined || [isOwnedBy, isOfEarlierCluster, isOrphaned].some((matches) => matches(cluster, set)))
     return { observed, foreignObserverSet: undefined };
-  }
-  const isForeignSet = ({ kind, metadata }: KubeObject): boolean =>
-    kind === set.kind && metadata.name === set.metadata.name;
-  const existing = observed.existing.filter((object) => !isForeignSet(object));
+  const existing = observed.existing.filter(
+    ({ kind, metadata }) => kind !== set.kind || metadata.name !== set.metadata.name,
+  );
   return { observed: { ...observed, observerSet: undefined, existing }, foreignObserverSet: set };
 }
 

@@ -1,26 +1,35 @@
+import { findCondition } from '../../../api/conditions.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { explainSickness } from '../../../common/sickness.ts';
-import { PORTS, SERVER_CONTAINER } from '../../resources/names.ts';
-import { mayBeElection } from '../shared/elections.ts';
+import { isFenced, PORTS, SERVER_CONTAINER } from '../../resources/names.ts';
 import {
   blockingContainer,
-  containerStatus,
   elapsedMs,
+  explain,
   explainBriefly,
   isStartBlocked,
   NOT_READY_TIMEOUT_MS,
+  runningSince,
   unchangedMs,
 } from '../shared/pod-diagnosis.ts';
-import { ABSENCE_GRACE_PERIOD_MS } from './absence.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { foreignVoters } from './foreign-servers.ts';
-import { majorityOf, takesClients, type Member } from './members.ts';
+import { ABSENCE_GRACE_PERIOD_MS, majorityOf, takesClients, type Member } from './members.ts';
 
 /** An autoscaler may take this long to add a node (`--max-node-provision-time`), and a volume minutes to move to another one. */
 const PROVISIONING_TIMEOUT_MS = 15 * 60_000;
 
+/** After this time, a missing leader is reported as a lost quorum. */
+const ELECTION_TIMEOUT_MS = 10_000;
+
 /** The members that the configuration lists and that do not serve. */
 export function absentMembers(members: readonly Member[]): readonly Member[] {
   return members.filter((member) => member.isListed && !takesClients(member));
+}
+
+/** The members that may be given more to do. */
+export function ableMembers({ cluster, members }: ClusterState): readonly Member[] {
+  return members.filter(({ slot, isListed, isInSync }) => isListed && isInSync && !isFenced(cluster, slot.podName));
 }
 
 /** The members that an update has to restart. The pod of a former member may never end, and does not count. */
@@ -41,10 +50,17 @@ export function unexpectedlyAbsent(state: ClusterState): readonly Member[] {
 }
 
 /** Whether the leader has only just gone, and a majority of the voters runs. */
-function isElecting({ cluster, now, members, membership, absentForeignVoters }: ClusterState): boolean {
-  const own = members.filter(({ isVoter, report }) => isVoter && report !== undefined).length;
+function isElecting({ cluster, now, voters, membership, absentForeignVoters }: ClusterState): boolean {
+  const own = voters.filter(({ report }) => report !== undefined).length;
   const foreign = foreignVoters(membership).length - absentForeignVoters.length;
   return own + foreign >= majorityOf(membership.voters.length) && mayBeElection(cluster, now);
+}
+
+/** Whether an outage that is observed now is still short enough to be an election. */
+export function mayBeElection({ status }: CoordinationCluster, now: string): boolean {
+  const available = findCondition(status?.conditions, 'Available');
+  if (available?.status !== 'False') return true;
+  return available.reason === 'ElectingLeader' && elapsedMs(available.lastTransitionTime, now) < ELECTION_TIMEOUT_MS;
 }
 
 /** Why a member is not ready, as a short clause for lists: `its volume is full`. */
@@ -66,6 +82,14 @@ export function notReadyReason({ pod, diagnosis, hasLivePod, isPodReady, isServi
 /** Members with the reason why each is not ready: `zoo-1 (looking for a leader), zoo-2 (no pod yet)`. */
 export function listAbsent(members: readonly Member[]): string {
   return members.map((member) => `${member.slot.podName} (${notReadyReason(member)})`).join(', ');
+}
+
+/** The first of these members that will not become ready without help, with the cause and the remedy. */
+export function firstFailure(members: readonly Member[]) {
+  const member = members.find(({ diagnosis }) => diagnosis !== undefined);
+  if (member?.diagnosis === undefined) return undefined;
+  const { podName } = member.slot;
+  return { member, podName, reason: member.diagnosis.problem, why: explain(member.diagnosis, `pod/${podName}`) };
 }
 
 /** Members whose pods should terminate, with the reason if one does not: `zoo-1, zoo-2 (the pod does not terminate, ...)`. */
@@ -94,7 +118,7 @@ export function hasJoinTimedOut(
     diagnosis !== undefined && !['NotReady', 'Unschedulable', 'MountFailed'].includes(diagnosis.problem);
   if (hasFailed) return unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;
   if (pod.status?.phase === 'Pending') return unchangedMs(pod, now) >= PROVISIONING_TIMEOUT_MS;
-  const startedAt = containerStatus(pod, SERVER_CONTAINER)?.state?.running?.startedAt;
+  const startedAt = runningSince(pod);
   return unchangedMs(pod, now) >= timeoutMs && (startedAt === undefined || elapsedMs(startedAt, now) >= timeoutMs);
 }
 

@@ -1,56 +1,19 @@
 import type { BootstrapLatch, CoordinationCluster, ForeignServer } from '../../../api/coordination-cluster.ts';
 import { counterOf, epochOf } from '../../../common/zxid.ts';
-import { activeRecovery } from '../../resources/backup/recovery-record.ts';
-import { mountsRestoreSource, RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
-import type { Ensemble } from '../../resources/ensemble.ts';
-import { isPodReady, type PersistentVolumeClaim, type Pod, type StatefulSet } from '../../resources/kubernetes.ts';
-import {
-  allMemberSlots,
-  configMapName,
-  KUBECTL_RESTART_ANNOTATION,
-  logClaimName,
-  RESTART_ANNOTATION,
-  SERVER_CONTAINER,
-  TEMPLATE_HASH_ANNOTATION,
-  type MemberRole,
-  type MemberSlot,
-} from '../../resources/names.ts';
-import { templateFingerprint } from '../../resources/pod-template.ts';
-import { zooCfg } from '../../resources/zoo-cfg.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
-import { diagnosePod, failedInitContainer, type Diagnosis } from '../shared/pod-diagnosis.ts';
+import { elapsedMs, unchangedMs } from '../shared/pod-diagnosis.ts';
 import { absentForeignVoters, foreignVoters, isForeignId } from './foreign-servers.ts';
 import { currentMembership, INITIAL_VERSION, isListed, type Membership } from './membership.ts';
-import type { Stage } from './stage.ts';
-import { observedSet } from './stateful-sets.ts';
+import type { ObservedMember } from './observed-member.ts';
 
 /** One member of the ensemble with all that is known of it. */
-export interface Member {
-  readonly slot: MemberSlot;
+export interface Member extends ObservedMember {
   /** It votes, by the configuration in force. */
   readonly isVoter: boolean;
   /** The configuration in force lists it. If not, it is joining or leaving. */
   readonly isListed: boolean;
-  readonly pod?: Pod | undefined;
-  /** The pod exists and is not terminating. */
-  readonly hasLivePod: boolean;
-  /** Kubernetes counts its pod as ready. */
-  readonly isPodReady: boolean;
-  readonly report?: MemberReport | undefined;
-  /** It sheds its clients, and returns by itself. It may still replicate, and its pod counts as ready until the probe has failed. */
-  readonly isSick: boolean;
-  readonly claim?: PersistentVolumeClaim | undefined;
-  /** The claim of its transaction log, once that has a volume of its own. */
-  readonly logClaim?: PersistentVolumeClaim | undefined;
-  /** A claim of it is terminating, and only this pod still holds it: volume and data are deleted with the pod. */
-  readonly losesVolumeWithPod: boolean;
-  /** Little space is left on its volume. */
-  readonly isVolumeNearlyFull: boolean;
-  /** Why it will not become ready without help; undefined if it is ready or may just need time. */
-  readonly diagnosis?: Diagnosis | undefined;
-  /** Its pod differs from what the manifest asks for, or a restart was requested since the pod was created. */
-  readonly isOutdated: boolean;
+
   /** It serves clients under the current leader, or is the leader. */
   readonly isServing: boolean;
   /** It serves, is not sick, its pod is ready, and it is at most {@link IN_SYNC_LAG_MAX} transactions behind the leader. */
@@ -63,6 +26,8 @@ export interface Member {
 export interface Members {
   /** Every server that the configuration in force lists or that has a pod; voters before observers. */
   readonly members: readonly Member[];
+  /** Those of them that vote. */
+  readonly voters: readonly Member[];
   readonly membership: Membership;
   /** Undefined if there is no leader, or if it is a foreign server. */
   readonly leader?: Member | undefined;
@@ -72,8 +37,6 @@ export interface Members {
   readonly foreignServers: readonly ForeignServer[];
   /** The foreign voters that are known not to serve. */
   readonly absentForeignVoters: readonly ForeignServer[];
-  /** How many other foreign voters there are, while there is a leader. */
-  readonly servingForeignVoters: number;
   /** How many voters serve under the current leader. */
   readonly servingVoters: number;
   /** A majority of the voters serves under one leader. */
@@ -90,59 +53,31 @@ export interface Members {
  */
 const IN_SYNC_LAG_MAX = 10_000;
 
+/** How long a running member may be absent before others act on it, in milliseconds: an election or a restart passes in that time. */
+export const ABSENCE_GRACE_PERIOD_MS = 10_000;
+
+/** Whether a member with a pod has been absent for longer than an election or a restart takes. */
+export function isAbsentForLong({ pod, isInSync, isPodReady }: Member, now: string): boolean {
+  // If there is no pod, Kubernetes is about to create one.
+  if (pod === undefined || isInSync) return false;
+  const { deletionTimestamp } = pod.metadata;
+  if (deletionTimestamp !== undefined) return elapsedMs(deletionTimestamp, now) >= ABSENCE_GRACE_PERIOD_MS;
+  return !isPodReady && unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;
+}
+
+/** The member serves under the current leader, as it reports itself, or as the leader does if the operator cannot reach it. */
+export function isConnected({ slot, isServing }: Member, { leader }: Pick<Members, 'leader'>): boolean {
+  return isServing || (leader?.report?.learners ?? []).some(({ id }) => id === slot.serverId);
+}
+
 /** Whether the member serves under the current leader, is not sick, and its pod is ready. */
-export function takesClients({
-  isServing,
-  isPodReady,
-  isSick,
-}: Pick<Member, 'isServing' | 'isPodReady' | 'isSick'>): boolean {
+export function takesClients({ isServing, isPodReady, isSick }: ObservedMember & { isServing: boolean }): boolean {
   return isServing && isPodReady && !isSick;
 }
 
 /** How many voters make a quorum. */
 export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;
-}
-
-/**
- * The annotations that an up-to-date pod has. `kubectl rollout restart` writes its annotation into the template of the StatefulSet; it is
- * not a field of the operator's, so server-side apply leaves it there.
- */
-export function wantedAnnotations(
-  ensemble: Ensemble,
-  role: MemberRole,
-  set: StatefulSet | undefined,
-): Record<string, string> {
-  const restarts = {
-    [RESTART_ANNOTATION]: ensemble.cluster.metadata.annotations?.[RESTART_ANNOTATION],
-    [KUBECTL_RESTART_ANNOTATION]: set?.spec.template.metadata.annotations?.[KUBECTL_RESTART_ANNOTATION],
-  };
-  const wanted: Record<string, string> = { [TEMPLATE_HASH_ANNOTATION]: templateFingerprint(ensemble, role) };
-  for (const [key, value] of Object.entries(restarts)) if (value !== undefined) wanted[key] = value;
-  return wanted;
-}
-
-/** Every possible member with its pod, claims and report. The sizes of `ensemble` are those of a bootstrap that is under way. */
-export function observeMembers(ensemble: Ensemble, stage: Stage, observed: Observed): ObservedMember[] {
-  const { cluster } = ensemble;
-  const wanted: Partial<Record<MemberRole, Record<string, string>>> = {};
-  // The members of a new ensemble need the same zoo.cfg: their addresses are recorded nowhere else yet.
-  const configMap = stage === 'Forming' ? configMapName(cluster, zooCfg(ensemble)) : undefined;
-  const nearlyFull = new Set(
-    cluster.status?.members?.flatMap((one) => (one.volumeNearlyFull === true ? [one.name] : [])),
-  );
-  return allMemberSlots(cluster).map((slot) =>
-    observedMember(slot, observed, nearlyFull.has(slot.podName), (pod) => {
-      const annotations = (wanted[slot.role] ??= wantedAnnotations(
-        ensemble,
-        slot.role,
-        observedSet(observed, slot.role),
-      ));
-      if (differs(pod, annotations) || !mounts(pod.spec, configMap)) return true;
-      const report = observed.reports.get(slot.podName);
-      return (stage === 'Running' && repeatsRestore(pod)) || mustReleaseSource(pod, report, cluster, stage);
-    }),
-  );
 }
 
 /** The members in their ensemble, by what they report on their admin ports. */
@@ -173,21 +108,21 @@ export function summarizeMembers(
   absent: readonly ForeignServer[],
 ): Members {
   const members = candidates.filter((member) => member.pod !== undefined || member.isListed);
+  const voters = members.filter(({ isVoter }) => isVoter);
   const leader = members.find(({ slot }) => slot.serverId === leaderId);
-  const servingForeignVoters = leaderId === undefined ? 0 : foreignVoters(membership).length - absent.length;
-  const servingVoters = members.filter(({ isVoter, isServing }) => isVoter && isServing).length + servingForeignVoters;
+  const otherForeignVoters = foreignVoters(membership).length - absent.length;
+  const servingVoters =
+    voters.filter(({ isServing }) => isServing).length + (leaderId === undefined ? 0 : otherForeignVoters);
   // A member serves only under a leader with a quorum, even if the operator cannot reach the foreign voters.
   const hasQuorum =
     (leaderId !== undefined && leader === undefined) || servingVoters >= majorityOf(membership.voters.length);
   const silent = members.filter(({ isPodReady, report }) => isPodReady && report === undefined);
-  const mayServe =
-    members.filter((one) => one.isVoter && (one.report?.serving ?? one.isPodReady)).length +
-    foreignVoters(membership).length -
-    absent.length;
+  const mayServe = voters.filter((one) => one.report?.serving ?? one.isPodReady).length + otherForeignVoters;
   // Without a status and without a report, the voters are a guess. Any ready pod may then belong to a quorum.
   const isGuess = membership.version === INITIAL_VERSION && members.every(({ report }) => report === undefined);
   return {
     members,
+    voters,
     // A leader that has just been removed from the configuration leads until it has transferred its leadership.
     membership: {
       ...membership,
@@ -197,113 +132,11 @@ export function summarizeMembers(
     leaderId,
     foreignServers: membership.foreignServers ?? [],
     absentForeignVoters: absent,
-    servingForeignVoters,
     servingVoters,
     hasQuorum,
     isQuorumUnknown: !hasQuorum && silent.length > 0 && (isGuess || mayServe >= majorityOf(membership.voters.length)),
     isComplete: members.every((member) => !member.isListed || takesClients(member)),
   };
-}
-
-/** A member without the fields that depend on the leader. */
-export type ObservedMember = Omit<Member, 'isVoter' | 'isListed' | 'isServing' | 'isInSync' | 'lag'>;
-
-function observedMember(
-  slot: MemberSlot,
-  observed: Observed,
-  wasNearlyFull: boolean,
-  isOutdated: (pod: Pod) => boolean,
-): ObservedMember {
-  const pod = observed.pods.find(({ metadata }) => metadata.name === slot.podName);
-  const report = observed.reports.get(slot.podName);
-  const claim = observed.claims.find(({ metadata }) => metadata.name === slot.claimName);
-  const logClaim = observed.claims.find(
-    ({ metadata, status }) =>
-      metadata.name === logClaimName(slot) && (status?.capacity !== undefined || status?.phase === 'Lost'),
-  );
-  const creationError = observed.podCreationErrors?.get(slot.podName);
-  const ownReport = report !== undefined && isFrom(report, slot, pod) ? report : undefined;
-  const hasLivePod = pod !== undefined && pod.metadata.deletionTimestamp === undefined;
-  const isSick = hasLivePod && ownReport?.sickness !== undefined;
-  const mountError = observed.mountErrors?.get(slot.podName);
-  return {
-    slot,
-    pod,
-    hasLivePod,
-    isSick,
-    isPodReady: pod !== undefined && isPodReady(pod),
-    claim,
-    logClaim,
-    losesVolumeWithPod: holdsTerminatingClaim(pod, claim) || holdsTerminatingClaim(pod, logClaim),
-    // A sick member says itself why it is not ready. Its pod could only tell of an earlier crash.
-    diagnosis: isSick
-      ? undefined
-      : diagnosePod(pod, { container: SERVER_CONTAINER, creationError, mountError, now: observed.now }),
-    report: ownReport,
-    isVolumeNearlyFull: isNearlyFull(report, wasNearlyFull),
-    isOutdated: pod !== undefined && isOutdated(pod),
-  };
-}
-
-/** With a smaller share of free space a volume is nearly full. */
-const FREE_SHARE_MIN = 0.15;
-
-/** It counts as nearly full until this share is free: otherwise the condition would change with every snapshot. */
-const FREE_SHARE_RECOVERED = 0.2;
-
-function isNearlyFull(report: MemberReport | undefined, wasNearlyFull: boolean): boolean {
-  // A member may not answer because its volume is full.
-  if (report?.volume === undefined) return wasNearlyFull;
-  const { freeBytes, bytes } = report.volume;
-  return freeBytes / bytes < (wasNearlyFull ? FREE_SHARE_RECOVERED : FREE_SHARE_MIN);
-}
-
-function differs({ metadata }: Pod, wanted: Readonly<Record<string, string>>): boolean {
-  return Object.entries(wanted).some(([key, value]) => metadata.annotations?.[key] !== value);
-}
-
-/** Whether a pod mounts this ConfigMap. True if none is given. */
-export function mounts(spec: Pod['spec'], configMap: string | undefined): boolean {
-  return configMap === undefined || (spec?.volumes?.some((volume) => volume.configMap?.name === configMap) ?? false);
-}
-
-/**
- * Whether the pod cannot start again because its restore container fails: it restored a snapshot when the ensemble was bootstrapped, and after a
- * restart of its node the container needs the snapshot, its Secret or its volume once more.
- */
-function repeatsRestore(pod: Pod): boolean {
-  return failedInitContainer(pod)?.name === RESTORE_CONTAINER;
-}
-
-/**
- * Whether the pod has to end so that backups and the archiver can use the volume that it has restored from. A new ensemble grows to its
- * size first, so that the restart interrupts no client.
- */
-function mustReleaseSource(
-  pod: Pod,
-  report: MemberReport | undefined,
-  cluster: CoordinationCluster,
-  stage: Stage,
-): boolean {
-  if (!mountsRestoreSource(pod)) return false;
-  if (stage === 'Recovering') return activeRecovery(cluster)?.survivor !== undefined;
-  const voters = report?.configuration.servers.filter(({ role }) => role === 'participant') ?? [];
-  return stage === 'Running' && voters.length >= cluster.spec.replicas;
-}
-
-/** A pod created after the deletion request only waits for a new claim; an older one keeps the claim until it ends. */
-function holdsTerminatingClaim(pod: Pod | undefined, claim: PersistentVolumeClaim | undefined): boolean {
-  const { creationTimestamp } = pod?.metadata ?? {};
-  const { deletionTimestamp } = claim?.metadata ?? {};
-  if (creationTimestamp === undefined || deletionTimestamp === undefined) return false;
-  // Its PersistentVolume is gone already.
-  if (claim?.status?.phase === 'Lost') return false;
-  return Date.parse(creationTimestamp) <= Date.parse(deletionTimestamp);
-}
-
-/** Pod addresses are reused: a report with another id, or from another pod, is not this member's. */
-function isFrom({ serverId, podUid }: MemberReport, slot: MemberSlot, pod: Pod | undefined): boolean {
-  return serverId === slot.serverId && podUid === pod?.metadata.uid;
 }
 
 function relatedTo(member: ObservedMember, membership: Membership, leading: ObservedMember | undefined): Member {

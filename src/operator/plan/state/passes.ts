@@ -3,7 +3,7 @@ import { isPodReady, type Pod, type PodTemplate } from '../../resources/kubernet
 import { allMemberSlots } from '../../resources/names.ts';
 import type { Observed } from '../model/observed.ts';
 import { isListed } from './membership.ts';
-import { isObservedByKubernetes } from './stateful-sets.ts';
+import { isObservedByKubernetes, observedSets } from './stateful-sets.ts';
 
 /** A setting that changes in several rolling restarts, because members work together only in the same or in adjacent modes. */
 export interface Passes<Mode> {
@@ -24,7 +24,7 @@ export function nextMode<Mode>(
   observed: Observed,
 ): Mode | undefined {
   const pods = podsInPasses(cluster, observed);
-  const sets = [observed.statefulSet, observed.observerSet].filter((set) => set !== undefined);
+  const sets = observedSets(observed);
   const activeSets = sets.filter((set) => set.spec.replicas > 0 || !isObservedByKubernetes(set));
   const present = new Set([...pods, ...activeSets.map(({ spec }) => spec.template)].map(modeOf));
   const [current, next = current] = path.slice(path.findIndex((mode) => present.has(mode)));

@@ -1,3 +1,4 @@
+import { findCondition } from '../../../api/conditions.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { PendingUpdate } from '../../../api/maintenance.ts';
 import { VERSION } from '../../../common/version.ts';
@@ -5,12 +6,14 @@ import type { Ensemble } from '../../resources/ensemble.ts';
 import { TEMPLATE_HASH_ANNOTATION } from '../../resources/names.ts';
 import { templateFingerprint } from '../../resources/pod-template.ts';
 import type { Observed } from '../model/observed.ts';
+import type { PlanSettings } from '../model/settings.ts';
 import { nextOpening } from '../shared/maintenance-window.ts';
-import { wantedAnnotations, type Member } from './members.ts';
+import type { Member } from './members.ts';
+import { wantedAnnotations } from './observed-member.ts';
 import { observedSet } from './stateful-sets.ts';
 
 /** What the status records of the operator. Either part can change the pod template of an unchanged manifest. */
-export function operatorIdentity(defaultImage: string): string {
+export function operatorIdentity({ defaultImage }: PlanSettings): string {
   return `${VERSION} ${defaultImage}`;
 }
 
@@ -22,13 +25,13 @@ export function pendingUpdate(
   ensemble: Ensemble,
   members: readonly Member[],
   observed: Observed,
-  operator: string,
+  settings: PlanSettings,
 ): PendingUpdate | undefined {
   const { cluster } = ensemble;
   const outdated = members.filter(({ isOutdated }) => isOutdated);
   if (outdated.length === 0 || cluster.status?.operation === 'Update') return undefined;
   const template = templateFingerprint(ensemble, 'participant');
-  const isUnrequested = cluster.status?.pendingUpdate?.template === template || isNewOperatorsDoing(cluster, operator);
+  const isUnrequested = cluster.status?.pendingUpdate?.template === template || isNewOperatorsDoing(cluster, settings);
   if (!isUnrequested || !outdated.every((member) => lacksOnlyTemplate(member, ensemble, observed))) return undefined;
   const { maintenanceWindow } = cluster.spec;
   const notBefore = maintenanceWindow && nextOpening(maintenanceWindow, observed.now);
@@ -37,10 +40,10 @@ export function pendingUpdate(
 }
 
 /** Whether another operator has seen this manifest last, and had no update to carry out for it. */
-function isNewOperatorsDoing({ metadata, status }: CoordinationCluster, operator: string): boolean {
-  if (status?.operator === operator || status?.observedGeneration !== metadata.generation) return false;
-  const updated = status?.conditions?.find(({ type }) => type === 'Updated');
-  return status?.pendingUpdate !== undefined || updated?.status === 'True';
+function isNewOperatorsDoing({ metadata, status }: CoordinationCluster, settings: PlanSettings): boolean {
+  if (status?.operator === operatorIdentity(settings) || status?.observedGeneration !== metadata.generation)
+    return false;
+  return status?.pendingUpdate !== undefined || findCondition(status?.conditions, 'Updated')?.status === 'True';
 }
 
 /** A pod is also outdated after a request for a restart, and while it holds the source of a restore. */

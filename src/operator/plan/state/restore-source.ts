@@ -8,8 +8,7 @@ import type { Observed } from '../model/observed.ts';
 import type { Report } from '../model/report.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { explainPruned } from '../shared/pruned-field.ts';
-import { isRestorableIn } from '../shared/restore-permission.ts';
-import { pendingRestore, type PendingRestore } from '../shared/recovery-requests.ts';
+import { isRestorableIn, pendingRestore, type PendingRestore } from '../shared/recovery-requests.ts';
 
 type Resolution = { readonly source: RestoreSource } | { readonly problem: Report };
 

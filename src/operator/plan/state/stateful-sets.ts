@@ -8,6 +8,11 @@ export function observedSet(observed: Observed, role: MemberRole): StatefulSet |
   return role === 'participant' ? observed.statefulSet : observed.observerSet;
 }
 
+/** The StatefulSets that exist, that of the voters first. */
+export function observedSets({ statefulSet, observerSet }: Observed): StatefulSet[] {
+  return [statefulSet, observerSet].filter((set) => set !== undefined);
+}
+
 /** Whether Kubernetes acts on the StatefulSet as it is now, and not on an earlier generation. */
 export function isObservedByKubernetes({ metadata, status }: StatefulSet | SourceSet): boolean {
   return (status?.observedGeneration ?? 0) >= (metadata.generation ?? 0);

@@ -16,8 +16,9 @@ import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import type { Observed, ObservedSource } from '../model/observed.ts';
 import { diagnosePod, elapsedMs, type Diagnosis } from '../shared/pod-diagnosis.ts';
-import { summarizeMembers, type Member, type Members, type ObservedMember } from './members.ts';
+import { summarizeMembers, type Member, type Members } from './members.ts';
 import type { Membership } from './membership.ts';
+import type { ObservedMember } from './observed-member.ts';
 import { startedTakeOver } from './stage.ts';
 import { podNames } from './stateful-sets.ts';
 

@@ -3,8 +3,7 @@ import { holdsPlace, type Replacement } from '../../../api/replacement.ts';
 import { podsWithoutVote } from '../../resources/backup/recovery-record.ts';
 import { allMemberSlots, memberSlots, type MemberRole, type MemberSlot, type SetSizes } from '../../resources/names.ts';
 import { isTerminating } from '../shared/objects.ts';
-import { isAbsentForLong, lacksNode } from './absence.ts';
-import type { Member, Members } from './members.ts';
+import { isAbsentForLong, type Member, type Members } from './members.ts';
 import type { Stage } from './stage.ts';
 
 /** Which members should be in the configuration. Every duty that changes the configuration or writes zoo.cfg follows this. */
@@ -97,7 +96,7 @@ function unrecordedReplacements(
     return [
       {
         member: slot.podName,
-        cause: lacksNode(member) ? 'Unschedulable' : 'Unresponsive',
+        cause: member.lacksNode ? 'Unschedulable' : 'Unresponsive',
         phase: 'SetAside',
         startedAt,
       },

@@ -2,11 +2,10 @@ import { HEALTHY_REASONS, type ClusterReason, type HealthyReason } from '../../.
 import type { ClusterConditionType, ConditionValue, DutyCondition } from '../../../api/conditions.ts';
 import { RESTART_ANNOTATION } from '../../resources/names.ts';
 import { unreachableMembers } from '../duties/readiness.ts';
-import { ELECTING, mayBeElection } from '../shared/elections.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isIn, leaderName, type ClusterState } from '../state/cluster-state.ts';
 import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
-import { listAbsent, unexpectedlyAbsent } from '../state/member-health.ts';
+import { listAbsent, mayBeElection, unexpectedlyAbsent } from '../state/member-health.ts';
 import {
   ARCHIVED_STAGES,
   isOneOf,
@@ -14,7 +13,6 @@ import {
   SHARED_STAGES,
   TAKE_OVER_STAGES,
   type Stage,
-  type StageWhere,
 } from '../state/stage.ts';
 import type { Server } from '../state/take-over.ts';
 import { diagnoseTls, rejectedConnections } from '../state/tls-failures.ts';
@@ -23,9 +21,6 @@ import { describeGreedyClients } from './greedy-clients.ts';
 import { manifestWarnings } from './manifest-warnings.ts';
 import { placementWarnings } from './placement-warnings.ts';
 import { describeSetAside } from './replacements.ts';
-
-/** Why no member is meant to run, if that is so. */
-type Stopped = Extract<ClusterReason, 'NotBootstrapped' | 'Hibernated' | 'Recovering' | 'Deleting'>;
 
 type Availability = ConditionValue & { readonly reason: ClusterReason | HealthyReason };
 
@@ -49,17 +44,8 @@ const QUIET: Readonly<Record<DutyCondition, QuietCondition>> = {
   ArchiveHealthy: { reason: 'ArchiveCurrent', needsMembers: true, checkedIn: ARCHIVED_STAGES },
 };
 
-/** Why no client is admitted in a stage. */
-const NOT_SERVING: Readonly<Record<StageWhere<'isServing', false>, Stopped>> = {
-  New: 'NotBootstrapped',
-  Forming: 'NotBootstrapped',
-  Recovering: 'Recovering',
-  Assessing: 'NotBootstrapped',
-  Reverting: 'NotBootstrapped',
-  Reverted: 'NotBootstrapped',
-};
-
-const STOPPED_MESSAGES: Readonly<Record<Stopped, string>> = {
+/** Why no member is meant to run. */
+const STOPPED_MESSAGES = {
   NotBootstrapped: 'Clients are admitted once the ensemble has been formed',
   Hibernated: 'The ensemble is hibernated: no member runs',
   Recovering: 'Clients are admitted once the restore or recovery has ended',
@@ -70,7 +56,7 @@ const EXPECTED_OUTAGES = {
   WakingUp: 'The members are starting. Clients are served once a majority is ready',
   JoiningEnsemble: 'This cluster serves clients once the first member has synchronized with the running ensemble',
   RestartingOnlyVoter: 'The only voter is restarting: clients wait until it is back',
-  ElectingLeader: ELECTING.message,
+  ElectingLeader: 'The voters are electing a leader: clients wait, and keep their sessions',
 } as const;
 
 /**
@@ -165,7 +151,7 @@ function progressing(finding: Finding | undefined): ConditionValue {
 /** Whether clients are served, and why not. */
 export function available(state: ClusterState): Availability {
   if (isIn(state, TAKE_OVER_STAGES)) return availableBesideSource(state);
-  const { stage, hasQuorum, servingVoters, membership, members } = state;
+  const { stage, hasQuorum, servingVoters, membership } = state;
   const voters = membership.voters.length;
   if (stage === 'Running' && hasQuorum) {
     const message = `A majority of the ${voters} voters serves, and the leader is ${leaderName(state) ?? ''}`;
@@ -176,7 +162,7 @@ export function available(state: ClusterState): Availability {
   if (state.isQuorumUnknown) return { status: 'Unknown', ...unreachableMembers(state) };
   const expected = expectedOutage(state);
   if (expected !== undefined) return { status: 'False', reason: expected, message: EXPECTED_OUTAGES[expected] };
-  const absent = members.filter(({ isVoter, isServing }) => isVoter && !isServing);
+  const absent = state.voters.filter(({ isServing }) => !isServing);
   const foreign = foreignVoters(membership);
   const elsewhere = foreign.length === 0 ? '' : `. Check the voters outside this cluster too: ${listForeign(foreign)}`;
   const message = `${servingVoters} of ${voters} voters serve, which is not a majority. Absent: ${listAbsent(absent)}${elsewhere}`;
@@ -196,7 +182,8 @@ function availableBesideSource(state: ClusterState): Availability {
     return { status: 'Unknown', reason: 'NotBootstrapped', message: 'Only the servers of the source serve clients' };
   if (state.isQuorumUnknown) return { status: 'Unknown', ...unreachableMembers(state) };
   const isRunning = mostAnswer(takeOver.oldServers) || mostAnswer(takeOver.newServers);
-  if (isRunning && mayBeElection(cluster, now)) return { status: 'False', ...ELECTING };
+  if (isRunning && mayBeElection(cluster, now))
+    return { status: 'False', reason: 'ElectingLeader', message: EXPECTED_OUTAGES.ElectingLeader };
   return { status: 'False', reason: 'NoQuorum', message: 'No server of the source answers as the leader' };
 }
 
@@ -214,9 +201,10 @@ function expectedOutage(state: ClusterState): keyof typeof EXPECTED_OUTAGES | un
   return state.membership.voters.length === 1 ? 'RestartingOnlyVoter' : 'ElectingLeader';
 }
 
-function whyStopped({ cluster, stage, isHibernated }: ClusterState): Stopped | undefined {
+function whyStopped({ cluster, stage, isHibernated }: ClusterState): keyof typeof STOPPED_MESSAGES | undefined {
   if (isTerminating(cluster)) return 'Deleting';
-  if (!isOneOf(SERVING_STAGES, stage)) return NOT_SERVING[stage];
+  if (stage === 'Recovering') return stage;
+  if (!isOneOf(SERVING_STAGES, stage)) return 'NotBootstrapped';
   return isHibernated ? 'Hibernated' : undefined;
 }
 

@@ -17,7 +17,8 @@ export function manifestWarnings(state: ClusterState): readonly PlannedEvent[] {
 }
 
 /** Why the members may not find each other. Once they have, the domain works, and cannot be changed. */
-export function explainClusterDomain({ cluster: { spec }, stage, operatorDomain }: ClusterState): string | undefined {
+export function explainClusterDomain({ cluster: { spec }, stage, settings }: ClusterState): string | undefined {
+  const operatorDomain = settings.clusterDomain;
   if (isOneOf(FORMED_STAGES, stage) || operatorDomain === undefined || operatorDomain === spec.clusterDomain)
     return undefined;
   return `The members use the DNS domain ${spec.clusterDomain}, but the operator's pod has the domain ${operatorDomain}. If the members do not find each other, set spec.clusterDomain to ${operatorDomain}`;

@@ -4,7 +4,6 @@ import type { PlannedEvent } from '../model/report.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listPods } from '../state/member-health.ts';
 import { majorityOf } from '../state/members.ts';
-import { zoneOf } from '../state/placement.ts';
 
 /** What is risky or unwanted about where the members run. The ensemble serves all the same, so no condition is False for it. */
 export function placementWarnings(state: ClusterState): readonly PlannedEvent[] {
@@ -23,9 +22,8 @@ export function placementEvents(state: ClusterState, next: CoordinationClusterSt
   );
 }
 
-function concentration({ members, membership, observed }: ClusterState, level: Level): PlannedEvent | undefined {
+function concentration({ voters, membership, observed }: ClusterState, level: Level): PlannedEvent | undefined {
   const { topology } = observed;
-  const voters = members.filter(({ isVoter }) => isVoter);
   const byPlace = Map.groupBy(voters, ({ slot }) => topology?.places.get(slot.podName)?.[level]);
   byPlace.delete(undefined);
   const majority = Math.max(2, majorityOf(membership.voters.length));
@@ -39,10 +37,9 @@ function concentration({ members, membership, observed }: ClusterState, level: L
   return { type: 'Warning', reason: 'VotersConcentrated', message };
 }
 
-function missingLeaderZone(state: ClusterState): PlannedEvent | undefined {
-  const { cluster, members, isComplete } = state;
+function missingLeaderZone({ cluster, voters, isComplete }: ClusterState): PlannedEvent | undefined {
   const wanted = cluster.spec.placement?.leaderZones ?? [];
-  const zones = new Set(members.flatMap((member) => (member.isVoter ? (zoneOf(state, member) ?? []) : [])));
+  const zones = new Set(voters.flatMap(({ zone }) => zone ?? []));
   if (wanted.length === 0 || !isComplete || wanted.some((zone) => zones.has(zone))) return undefined;
   const found =
     zones.size === 0

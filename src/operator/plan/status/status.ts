@@ -10,6 +10,7 @@ import { mergeFields } from '../duties/run-duties.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import { leaderName, type ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
+import { operatorIdentity } from '../state/pending-update.ts';
 import { clusterConditions } from './conditions.ts';
 import type { Finding } from './findings.ts';
 import { explainClusterDomain } from './manifest-warnings.ts';
@@ -36,6 +37,8 @@ export function clusterStatus(
   const readyVoters = members.filter((member) => (member.isVoter || takeOver !== undefined) && isReady(member)).length;
   const readyObservers = members.filter((member) => member.slot.role === 'observer' && isReady(member)).length;
   const withPod = members.filter(({ pod }) => pod !== undefined);
+  // They receive no clients, even if they run.
+  const setAside = state.setAside.map((member) => Object.assign(memberStatus(member), { ready: false }));
   const conditions = clusterConditions(state, findings);
   const former = formerConditions({ spec: cluster.spec, conditions, findings, hasPods: withPod.length > 0 });
   const summary: StatusFields = {
@@ -51,9 +54,9 @@ export function clusterStatus(
     selector: selectorString(cluster),
     leader: leaderName(state),
     version: state.leader?.report?.version ?? previous?.version,
-    members: [...members.map(memberStatus), ...state.setAside.map(setAsideStatus)],
+    members: [...members.map(memberStatus), ...setAside],
     membersObservedAt: now,
-    operator: state.operator,
+    operator: operatorIdentity(state.settings),
     pendingUpdate: state.pendingUpdate,
     conditions: nextConditions(previous?.conditions ?? [], { ...conditions, ...former }, generation, now),
   };
@@ -83,11 +86,6 @@ function memberStatus(member: Member): MemberStatus {
     ...(lag === undefined ? {} : { lag }),
     ...(report === undefined ? {} : { zxid: report.lastZxid, version: report.version }),
   };
-}
-
-/** It receives no clients, even if it runs. */
-function setAsideStatus(member: Member): MemberStatus {
-  return { ...memberStatus(member), ready: false };
 }
 
 function isReady({ isPodReady, isSick, report }: Member): boolean {

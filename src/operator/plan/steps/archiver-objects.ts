@@ -5,26 +5,22 @@ import type { Kind } from '../../resources/kubernetes.ts';
 import { archiverName } from '../../resources/names.ts';
 import { archiverNetworkPolicy } from '../../resources/network-policy.ts';
 import type { Step } from '../model/step.ts';
-import { deleteByUid } from '../shared/deletions.ts';
+import { apply, deleteByUid, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
 /** Applies the archiver and its NetworkPolicy, or deletes them. What is stored stays. */
 export function archiverSteps(state: ClusterState, ensemble: Ensemble): readonly Step[] {
-  const { cluster, observed, recovery, toolImage, operatorNamespace } = state;
+  const { cluster, observed, recovery, toolImage, settings } = state;
   const { archive, networkPolicy, hibernated } = cluster.spec;
   const remove = (kind: Kind): readonly Step[] =>
-    observed.existing
-      .filter((object) => object.kind === kind && object.metadata.name === archiverName(cluster))
-      .flatMap((object) => deleteByUid(kind, object));
+    deleteByUid(kind, findObject(observed.existing, kind, archiverName(cluster)));
   if (archive === undefined) return [...remove('NetworkPolicy'), ...remove('Deployment')];
   if (!hasDestination(archive.destination)) return [];
   // It stores the last transactions of members that are stopping, but no timeline that may still be cancelled.
   const isIdle = recovery === undefined ? hibernated && observed.pods.length === 0 : recovery.stoppedAt !== undefined;
-  const policy = archiverNetworkPolicy(cluster, operatorNamespace, observed.archiver?.pods ?? []);
+  const policy = archiverNetworkPolicy(cluster, settings.operatorNamespace, observed.archiver?.pods ?? []);
   return [
-    ...(networkPolicy.enabled
-      ? [{ do: 'apply', kind: 'NetworkPolicy', object: policy } as const]
-      : remove('NetworkPolicy')),
-    { do: 'apply', kind: 'Deployment', object: archiver(ensemble, archive, toolImage, isIdle ? 0 : 1) },
+    ...(networkPolicy.enabled ? [apply(policy)] : remove('NetworkPolicy')),
+    apply(archiver(ensemble, archive, toolImage, isIdle ? 0 : 1)),
   ];
 }

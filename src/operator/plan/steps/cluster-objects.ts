@@ -1,4 +1,3 @@
-import type { KubeObject } from '../../../api/objects.ts';
 import { awaitsReader, recoveryRecord } from '../../resources/backup/recovery-record.ts';
 import { recoveredConfigMap, withRecovery, withReinstatement } from '../../resources/backup/recovery.ts';
 import { withRestore } from '../../resources/backup/restore.ts';
@@ -20,8 +19,7 @@ import { ownServiceAccount } from '../../resources/service-account.ts';
 import { clientService, peerService } from '../../resources/services.ts';
 import { statefulSet, type ClaimOptions, type StatefulSetOptions } from '../../resources/stateful-set.ts';
 import type { Step } from '../model/step.ts';
-import { deleteIfUnchanged } from '../shared/deletions.ts';
-import { lacksNode } from '../state/absence.ts';
+import { apply, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { SERVING_STAGES } from '../state/stage.ts';
 import { memberServiceSteps, networkPolicySteps } from './network-objects.ts';
@@ -35,29 +33,22 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
   const { cluster, stage, observed } = state;
   const account = ownServiceAccount(cluster);
   return [
-    { do: 'apply', kind: 'Service', object: peerService(cluster) },
+    apply(peerService(cluster)),
     ...networkPolicySteps(state),
     ...memberServiceSteps(state, ensemble).beforePods,
-    { do: 'apply', kind: 'ConfigMap', object: configMap(ensemble) },
-    ...(account === undefined ? [] : [{ do: 'apply', kind: 'ServiceAccount', object: account } as const]),
-    { do: 'apply', kind: 'PodDisruptionBudget', object: disruptionBudget(cluster, setAsideVoters(state, ensemble)) },
-    ...(stage === 'Running' ? marks(state).map((object) => ({ do: 'apply', kind: 'ConfigMap', object }) as const) : []),
-    {
-      do: 'apply',
-      kind: 'StatefulSet',
-      object: onlyOver(observed.statefulSet, inRecovery(state, ensemble, 'participant', voterSet(state, ensemble))),
-    },
+    apply(configMap(ensemble)),
+    ...(account === undefined ? [] : [apply(account)]),
+    apply(disruptionBudget(cluster, setAsideVoters(state, ensemble))),
+    ...(stage === 'Running' ? marks(state).map(apply) : []),
+    apply(onlyOver(observed.statefulSet, inRecovery(state, ensemble, 'participant', voterSet(state, ensemble)))),
     ...observerSet(state, ensemble),
-    ...(isIn(state, SERVING_STAGES)
-      ? [{ do: 'apply', kind: 'Service', object: clientService(cluster, isTrafficLabelled(state)) } as const]
-      : []),
+    ...(isIn(state, SERVING_STAGES) ? [apply(clientService(cluster, isTrafficLabelled(state)))] : []),
   ];
 }
 
 /** The ConfigMaps that end the permissions of the pods that formed, restored or recovered the ensemble. */
 function marks({ cluster, observed: { existing } }: ClusterState): ConfigMap[] {
-  const present = (name: string): ConfigMap | undefined =>
-    existing.find((one): one is ConfigMap => one.kind === 'ConfigMap' && one.metadata.name === name);
+  const present = (name: string): ConfigMap | undefined => findObject(existing, 'ConfigMap', name) as ConfigMap;
   const mark = bootstrappedConfigMap(cluster);
   const record = recoveryRecord(cluster);
   return [
@@ -68,7 +59,9 @@ function marks({ cluster, observed: { existing } }: ClusterState): ConfigMap[] {
 }
 
 function inRecovery(state: ClusterState, ensemble: Ensemble, role: MemberRole, set: StatefulSet): StatefulSet {
-  const { cluster, recovery, operatorImage } = state;
+  const { cluster, recovery } = state;
+  // The `zabctl` of this image has every option that the operator uses.
+  const operatorImage = state.settings.defaultImage;
   if (recovery === undefined) {
     const ended = recoveryRecord(cluster);
     return ended?.toReinstate === undefined ? set : withReinstatement(set, ended, ensemble, operatorImage);
@@ -80,7 +73,7 @@ function inRecovery(state: ClusterState, ensemble: Ensemble, role: MemberRole, s
 
 /** The first voter reads the volume of a restore. If no node can mount both its volume and that one, the next voter tries too. */
 function readerCount({ members, observed }: ClusterState): number {
-  const able = members.find((member) => member.isVoter && !lacksNode(member));
+  const able = members.find((member) => member.isVoter && !member.lacksNode);
   return Math.max((able?.slot.index ?? Infinity) + 1, observed.statefulSet?.spec.replicas ?? 0);
 }
 
@@ -89,9 +82,8 @@ function readerCount({ members, observed }: ClusterState): number {
  * first, and the Service selects by it only after Kubernetes has shown it on every pod. Otherwise an upgrade would interrupt clients.
  */
 function isTrafficLabelled({ cluster, observed: { existing, pods } }: ClusterState): boolean {
-  const isClientService = ({ kind, metadata }: KubeObject): boolean =>
-    kind === 'Service' && metadata.name === clientServiceName(cluster);
-  const { selector = {} } = (existing.find(isClientService) as Service | undefined)?.spec ?? {};
+  const service = findObject(existing, 'Service', clientServiceName(cluster)) as Service | undefined;
+  const { selector = {} } = service?.spec ?? {};
   return (
     CLIENT_TRAFFIC_LABEL in selector || pods.every(({ metadata }) => CLIENT_TRAFFIC_LABEL in (metadata.labels ?? {}))
   );
@@ -121,9 +113,7 @@ function observerSet(state: ClusterState, ensemble: Ensemble): readonly Step[] {
   }
   const claims = claimOptions(cluster.spec.storage, existing);
   const set = statefulSet(ensemble, 'observer', { initialize: false, ...claims });
-  return [
-    { do: 'apply', kind: 'StatefulSet', object: onlyOver(existing, inRecovery(state, ensemble, 'observer', set)) },
-  ];
+  return [apply(onlyOver(existing, inRecovery(state, ensemble, 'observer', set)))];
 }
 
 /** The claim template is immutable in an existing StatefulSet, so it stays as it is; volumes are expanded one by one. */

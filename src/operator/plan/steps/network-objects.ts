@@ -9,20 +9,15 @@ import { networkPolicy } from '../../resources/network-policy.ts';
 import { multiClusterServices } from '../../resources/services.ts';
 import { caBundle } from '../../resources/tls/secrets.ts';
 import type { Step } from '../model/step.ts';
-import { deleteIfUnchanged } from '../shared/deletions.ts';
+import { apply, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
 /** Applies the NetworkPolicy, or deletes it if the manifest has turned it off. */
-export function networkPolicySteps({ cluster, observed, operatorNamespace }: ClusterState): readonly Step[] {
+export function networkPolicySteps({ cluster, observed, settings }: ClusterState): readonly Step[] {
   if (cluster.spec.networkPolicy.enabled) {
-    return [{ do: 'apply', kind: 'NetworkPolicy', object: networkPolicy(cluster, operatorNamespace, observed.pods) }];
+    return [apply(networkPolicy(cluster, settings.operatorNamespace, observed.pods))];
   }
-  return deleteIfUnchanged(
-    'NetworkPolicy',
-    observed.existing.find(
-      ({ kind, metadata }) => kind === 'NetworkPolicy' && metadata.name === networkPolicyName(cluster),
-    ),
-  );
+  return deleteIfUnchanged('NetworkPolicy', findObject(observed.existing, 'NetworkPolicy', networkPolicyName(cluster)));
 }
 
 /**
@@ -33,13 +28,11 @@ export function memberServiceSteps(
   { cluster, stage, observed }: ClusterState,
   { sizes }: Ensemble,
 ): Readonly<Record<'beforePods' | 'last', readonly Step[]>> {
-  const steps = multiClusterServices(cluster, memberSlots(cluster, sizes)).map(
-    (object) => ({ do: 'apply', kind: 'Service', object }) as const,
-  );
-  const { beforePods = [], last = [] } = Object.groupBy(steps, ({ object }) =>
+  const services = multiClusterServices(cluster, memberSlots(cluster, sizes));
+  const { beforePods = [], last = [] } = Object.groupBy(services, (object) =>
     stage === 'Running' && findService(object, observed.existing) !== undefined ? 'last' : 'beforePods',
   );
-  return { beforePods, last };
+  return { beforePods: beforePods.map(apply), last: last.map(apply) };
 }
 
 /**
@@ -63,14 +56,10 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
   const outdated = state.members.flatMap(({ isOutdated, pod }) => (isOutdated && pod !== undefined ? [pod] : []));
   const published = services.filter((service) => outdated.length === 0 || !widensAccess(service, existing, outdated));
   return [
-    {
-      do: 'apply',
-      kind: 'ConfigMap',
-      object: connectionDetails(ensemble, existing, tls.members && caBundle(tls.members.trusted)),
-    },
+    apply(connectionDetails(ensemble, existing, tls.members && caBundle(tls.members.trusted))),
     ...unused.flatMap((service) => deleteIfUnchanged('Service', service)),
     ...memberServiceSteps(state, ensemble).last,
-    ...published.map((object) => ({ do: 'apply', kind: 'Service', object }) as const),
+    ...published.map(apply),
   ];
 }
 
@@ -92,5 +81,5 @@ function widensAccess(service: Service, existing: readonly KubeObject[], pods: r
 }
 
 function findService({ metadata: { name } }: Service, existing: readonly KubeObject[]): Service | undefined {
-  return existing.find(({ kind, metadata }) => kind === 'Service' && metadata.name === name) as Service | undefined;
+  return findObject(existing, 'Service', name) as Service | undefined;
 }

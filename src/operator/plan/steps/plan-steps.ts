@@ -1,7 +1,9 @@
+import { CLUSTER_FINALIZER } from '../../resources/names.ts';
 import type { Outcome } from '../duties/run-duties.ts';
 import type { Step } from '../model/step.ts';
-import { addFinalizer, createSecret } from '../shared/prerequisites.ts';
-import { ensembleOf, isIn, type ClusterState } from '../state/cluster-state.ts';
+import { addFinalizer } from '../shared/objects.ts';
+import { createSecret } from '../shared/prerequisites.ts';
+import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { ARCHIVED_STAGES, SERVING_STAGES } from '../state/stage.ts';
 import { archiverSteps } from './archiver-objects.ts';
 import { clusterObjects } from './cluster-objects.ts';
@@ -24,11 +26,11 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
     duty.actsFirst === true ? 'first' : 'others',
   );
   const sizes = outcomes.findLast(({ result }) => result.sizes !== undefined)?.result.sizes ?? state.currentSizes;
-  const ensemble = ensembleOf(state, sizes);
+  const ensemble = { ...state.ensemble, sizes };
   const { cluster, observed } = state;
   const firstSteps = first.flatMap(stepsOf);
   return [
-    ...addFinalizer(cluster),
+    ...addFinalizer(cluster, CLUSTER_FINALIZER),
     ...firstSteps,
     ...createSecret(cluster, observed),
     ...clusterObjects(state, ensemble),

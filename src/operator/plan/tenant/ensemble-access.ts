@@ -2,15 +2,10 @@ import { findCondition } from '../../../api/conditions.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { CoordinationTenant } from '../../../api/coordination-tenant.ts';
 import { TENANT_FINALIZER } from '../../resources/tenants.ts';
-import { isTerminating } from '../shared/objects.ts';
+import { hasFinalizer, isTerminating } from '../shared/objects.ts';
 import { isOneOf, stageOf, TAKE_OVER_STAGES } from '../state/stage.ts';
 import type { ObservedTenant, TenantFinding } from './model.ts';
 import { describeCluster, isNamespaceAllowed } from './permissions.ts';
-
-/** The finalizer comes before the first write, so a tenant without it has nothing in the ensemble. */
-export function hasFinalizer({ metadata }: CoordinationTenant): boolean {
-  return metadata.finalizers?.includes(TENANT_FINALIZER) === true;
-}
 
 /** Why the operator must not open a session now. During a restore, a session would close the way back. */
 export function whyClosed(cluster: CoordinationCluster): string | undefined {
@@ -26,7 +21,8 @@ export function whyClosed(cluster: CoordinationCluster): string | undefined {
 /** Whether to read the ensemble. A namespace that was never allowed causes no request to it. */
 export function needsEnsemble(tenant: CoordinationTenant, cluster: CoordinationCluster): boolean {
   const isWanted = isNamespaceAllowed(tenant, cluster) && !isTerminating(tenant);
-  return whyClosed(cluster) === undefined && (isWanted || hasFinalizer(tenant));
+  // The finalizer comes before the first write, so a tenant without it has nothing in the ensemble.
+  return whyClosed(cluster) === undefined && (isWanted || hasFinalizer(tenant, TENANT_FINALIZER));
 }
 
 /** Why the ensemble was not read. */

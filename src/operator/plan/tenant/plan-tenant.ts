@@ -3,9 +3,8 @@ import type { CoordinationTenant } from '../../../api/coordination-tenant.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import { bindingSecret, bindingSecretName, rootOf, TENANT_FINALIZER, tenantListener } from '../../resources/tenants.ts';
-import type { Step } from '../model/step.ts';
-import { isTerminating } from '../shared/objects.ts';
-import { accessObstacle, hasFinalizer } from './ensemble-access.ts';
+import { addFinalizer, isTerminating } from '../shared/objects.ts';
+import { accessObstacle } from './ensemble-access.ts';
 import { grantOf, hasLogin, inherits } from './grants.ts';
 import type { ObservedEnsemble, ObservedTenant, TenantFinding, TenantPlan, TenantWrite } from './model.ts';
 import { claimObstacle, describeCluster, grantedLimits, isNamespaceAllowed, ownEntry } from './permissions.ts';
@@ -27,10 +26,8 @@ const PROVISIONING: TenantFinding = {
 export function planTenant(tenant: CoordinationTenant, observed: ObservedTenant): TenantPlan {
   if (isTerminating(tenant)) return planTenantDeletion(tenant, observed);
   const { write, isRootRecreated, ...finding } = decide(tenant, observed);
-  const finalizers = [...(tenant.metadata.finalizers ?? []), TENANT_FINALIZER];
-  const steps: Step[] = write === undefined || hasFinalizer(tenant) ? [] : [{ do: 'setFinalizers', finalizers }];
   return {
-    steps,
+    steps: write === undefined ? [] : addFinalizer(tenant, TENANT_FINALIZER),
     write,
     conclude: (failure) =>
       tenantOutcome(tenant, observed, failure ? failureFinding(tenant, failure) : finding, isRootRecreated),

@@ -1,7 +1,7 @@
 import type { CoordinationTenant } from '../../../api/coordination-tenant.ts';
 import { rootOf, TENANT_FINALIZER } from '../../resources/tenants.ts';
-import { isTerminating } from '../shared/objects.ts';
-import { accessObstacle, hasFinalizer } from './ensemble-access.ts';
+import { hasFinalizer, isTerminating } from '../shared/objects.ts';
+import { accessObstacle } from './ensemble-access.ts';
 import type { ObservedTenant, TableWrite, TenantOutcome, TenantPlan } from './model.ts';
 import { describeCluster, isNamespaceAllowed, ownEntry } from './permissions.ts';
 import { failureFinding, tenantOutcome } from './tenant-status.ts';
@@ -16,7 +16,7 @@ export function planTenantDeletion(tenant: CoordinationTenant, observed: Observe
     events: [{ type: 'Normal', reason: 'TenantDeleted', message }],
     finalizers: (tenant.metadata.finalizers ?? []).filter((one) => one !== TENANT_FINALIZER),
   });
-  if (!hasFinalizer(tenant)) return { steps: [], conclude: () => ({ events: [] }) };
+  if (!hasFinalizer(tenant, TENANT_FINALIZER)) return { steps: [], conclude: () => ({ events: [] }) };
   if (cluster === undefined ? error === undefined : isTerminating(cluster)) {
     const message = `${describeCluster(tenant)} is deleted. The znodes stay on its volumes and in its backups`;
     return { steps: [], conclude: () => released(message) };

@@ -5,7 +5,7 @@ import { DEFAULT_FILE, identities, PURPOSES } from '../../resources/tls/identiti
 import type { IssuedCertificate } from '../model/observed.ts';
 import type { Report } from '../model/report.ts';
 import type { Step } from '../model/step.ts';
-import { deleteByUid } from '../shared/deletions.ts';
+import { apply, deleteByUid } from '../shared/objects.ts';
 import { isOwnedBy } from '../shared/ownership.ts';
 import type { CertificateContext, CertificateSource } from './source.ts';
 import { defectOf } from './validity.ts';
@@ -21,7 +21,7 @@ export function fromCertManager(
     found: issued[purpose] ?? {},
   }));
   const steps = requests.flatMap(({ wanted, found }): Step[] =>
-    hasSpec(found.certificate, wanted) ? [] : [{ do: 'apply', kind: 'Certificate', object: wanted }],
+    hasSpec(found.certificate, wanted) ? [] : [apply(wanted)],
   );
   const [report] = requests.flatMap(({ wanted, found }) => whyUnusable(wanted, found, Date.parse(now)) ?? []);
   if (report !== undefined) return { steps, report };

@@ -14,6 +14,7 @@ import {
 } from '../../resources/tls/secrets.ts';
 import type { ObservedTls, StoredCredentials } from '../model/observed.ts';
 import type { Step } from '../model/step.ts';
+import { patchMetadata } from '../shared/objects.ts';
 import type { CertificateContext, CertificateHolder } from './source.ts';
 import { formatTime, HOUR_MS, renewalDeadlineMs } from './validity.ts';
 
@@ -100,12 +101,12 @@ export function membersBehind({ cluster, members, observed }: CertificateContext
 
 /** Makes the kubelet of a member update the mounted Secret now, instead of within the next one or two minutes. */
 export function refreshVolume({ observed }: CertificateContext, { pod, report }: CertificateHolder): readonly Step[] {
-  const { name, uid, annotations, creationTimestamp = '' } = pod?.metadata ?? {};
+  const { annotations, creationTimestamp = '' } = pod?.metadata ?? {};
   const version = observed.tls.members?.metadata.resourceVersion;
-  if (name === undefined || uid === undefined || version === undefined) return [];
+  if (version === undefined) return [];
   const isStarting = report === undefined && Date.parse(creationTimestamp) >= publishedAtMs(observed.tls);
   if (isStarting || annotations?.[CERTIFICATES_VERSION_ANNOTATION] === version) return [];
-  return [{ do: 'patchMetadata', kind: 'Pod', name, uid, annotations: { [CERTIFICATES_VERSION_ANNOTATION]: version } }];
+  return patchMetadata(pod, { annotations: { [CERTIFICATES_VERSION_ANNOTATION]: version } });
 }
 
 /** Clients do not report what they trust, so they get a fixed time. It ends early if the old certificates are about to expire. */

@@ -1,8 +1,7 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { TLS_MODES } from '../../../api/tls.ts';
 import type { SeededRandom } from '../../../common/testing/seeded-random.ts';
-import type { Deletion } from '../../plan/shared/deletions.ts';
-import { isTerminating } from '../../plan/shared/objects.ts';
+import { isTerminating, type Deletion } from '../../plan/shared/objects.ts';
 import { unchangedMs } from '../../plan/shared/pod-diagnosis.ts';
 import { podNames } from '../../plan/state/stateful-sets.ts';
 import { startContainers, waitsForSource } from '../../plan/testing/fake-containers.ts';

@@ -1,7 +1,7 @@
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
+import { ableMembers } from '../../state/member-health.ts';
 import type { Member } from '../../state/members.ts';
-import { ableMembers, zoneOf } from '../../state/placement.ts';
 import { NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
 
 /** A member that is sick only while it leads hands the leadership back. Each round of that pauses the writes twice. */
@@ -13,7 +13,7 @@ export function placeLeader(state: ClusterState): DutyResult {
   const zones = cluster.spec.placement?.leaderZones ?? [];
   if (leader === undefined || !isComplete || leaderMoveStatus(state).leaderMovedAt !== undefined) return NOTHING_TO_DO;
   const rank = (member: Member): number => {
-    const index = zones.findIndex((zone) => zone === zoneOf(state, member));
+    const index = zones.findIndex((zone) => zone === member.zone);
     return index === -1 ? zones.length : index;
   };
   const [best] = ableMembers(state)
@@ -22,7 +22,7 @@ export function placeLeader(state: ClusterState): DutyResult {
   // A leader whose node could not be read may be in the best zone.
   const isKnown = state.observed.topology?.places.has(leader.slot.podName) === true;
   if (best === undefined || !isKnown || rank(best) >= rank(leader)) return NOTHING_TO_DO;
-  const message = `Moving the leadership from ${leader.slot.podName} to ${best.slot.podName} in zone ${zoneOf(state, best)}, as spec.placement.leaderZones asks`;
+  const message = `Moving the leadership from ${leader.slot.podName} to ${best.slot.podName} in zone ${best.zone}, as spec.placement.leaderZones asks`;
   return {
     steps: [
       {

@@ -1,7 +1,7 @@
 import type { Step } from '../../model/step.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
-import { ableMembers, zoneOf } from '../../state/placement.ts';
+import { ableMembers } from '../../state/member-health.ts';
 import { NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
 
 /** Clients are moved only this long after a member has started. At other times, the clients have chosen how they are spread. */
@@ -79,7 +79,7 @@ function lastStart({ members, now }: ClusterState): string | undefined {
 /** A client that is kept in its zone returns to a member of that zone. */
 function loadsOf(state: ClusterState): readonly Load[] {
   const isZonal = state.cluster.spec.placement?.keepClientsInZone === true;
-  const groups = Map.groupBy(ableMembers(state), (member) => isZonal && zoneOf(state, member));
+  const groups = Map.groupBy(ableMembers(state), (member) => isZonal && member.zone);
   return [...groups.values()].flatMap((members) => {
     const counts = members.map(({ slot, report }) => ({ podName: slot.podName, clients: report?.clients ?? 0 }));
     const mean = sum(counts.map(({ clients }) => clients)) / counts.length;

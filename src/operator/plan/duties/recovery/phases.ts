@@ -7,19 +7,17 @@ import { configuredSlots } from '../../../resources/zoo-cfg.ts';
 import type { Observed } from '../../model/observed.ts';
 import type { Report } from '../../model/report.ts';
 import type { Step } from '../../model/step.ts';
-import { deleteIfUnchanged } from '../../shared/deletions.ts';
-import { isTerminating } from '../../shared/objects.ts';
-import { elapsedMs, explain } from '../../shared/pod-diagnosis.ts';
+import { deleteIfUnchanged, isTerminating } from '../../shared/objects.ts';
+import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import { requestHash } from '../../shared/recovery-requests.ts';
-import { lacksNode } from '../../state/absence.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
-import { listAbsent, listRemaining } from '../../state/member-health.ts';
+import { firstFailure, listAbsent, listRemaining } from '../../state/member-health.ts';
 import type { Member } from '../../state/members.ts';
 import { configurationOf } from '../../state/membership.ts';
 import { sessionTimeoutMaxMs } from '../../state/session-passwords.ts';
-import { isObservedByKubernetes } from '../../state/stateful-sets.ts';
-import type { DutyResult } from '../duty.ts';
-import { replaceVolumes, volumeLoss } from '../rebuild.ts';
+import { isObservedByKubernetes, observedSets } from '../../state/stateful-sets.ts';
+import { hold, type DutyResult } from '../duty.ts';
+import { replaceVolumes } from '../rebuild.ts';
 import { hasCurrentTemplate } from '../rollout.ts';
 import { hasReached, isPrepared } from './reinstatement.ts';
 import { unreachableMajority } from './unreachable-volumes.ts';
@@ -87,13 +85,13 @@ function awaitStop({ members, observed }: Recovering): DutyResult | undefined {
   if (stuck !== undefined) {
     const node = stuck.pod?.spec?.nodeName ?? 'NAME';
     const message = `${stuck.slot.podName} does not terminate, and may still serve the old data. Bring its node back, or switch the node off and confirm that with kubectl delete node ${node}`;
-    return { report: { reason: 'RecoveryBlocked', message } };
+    return hold('RecoveryBlocked', message);
   }
-  const sets = [observed.statefulSet, observed.observerSet].filter((set) => set !== undefined);
+  const sets = observedSets(observed);
   if (remaining.length === 0 && sets.every((set) => set.spec.replicas === 0 && isObservedByKubernetes(set)))
     return undefined;
   const message = `Waiting for the members to stop${remaining.length === 0 ? '' : `: ${listRemaining(remaining)}`}`;
-  return { report: { reason: 'StoppingMembers', message } };
+  return hold('StoppingMembers', message);
 }
 
 /** A client acts on its locks until its session timeout has passed without a server. The new timeline must not grant them earlier. */
@@ -126,14 +124,14 @@ function awaitQuorum(state: Recovering): DutyResult {
   const loss = survivor && survivorLoss(survivor, observed);
   if (loss !== undefined) {
     const message = `${recovery.survivor?.name} cannot start: ${loss}. Remove spec.recover or spec.restore, and restore a backup or the archive`;
-    return { report: { reason: 'RecoveryBlocked', message } };
+    return hold('RecoveryBlocked', message);
   }
   const absent = members.filter(({ isServing, isListed }) => isListed && !isServing);
   const message = `The members are starting on a new timeline. Waiting for ${absent.length === 0 ? 'a leader' : listAbsent(absent)}`;
   const unreachable = unreachableMajority(state);
   const blocked: Report | undefined =
     unreachable === undefined
-      ? failure(absent, state, WAY_BACK)
+      ? failure(absent, WAY_BACK)
       : { reason: 'RecoveryBlocked', message: `The members cannot start: ${unreachable}` };
   return { steps: repair(state), report: blocked ?? { reason: 'StartingTimeline', message } };
 }
@@ -142,12 +140,12 @@ function survivorLoss(survivor: Member, observed: Observed): string | undefined 
   const { claimName } = survivor.slot;
   if (Number(survivor.report?.lastZxid) === 0) return `its volume ${claimName} is empty`;
   const isUnreachable = observed.unreachableClaims.has(claimName);
-  return volumeLoss(survivor, observed) ?? (isUnreachable ? `no node can use its volume ${claimName}` : undefined);
+  return survivor.volumeLoss ?? (isUnreachable ? `no node can use its volume ${claimName}` : undefined);
 }
 
 function awaitReader(state: Recovering): DutyResult {
   const { recovery, members } = state;
-  const readers = members.filter(({ hasLivePod, isVoter }) => hasLivePod && isVoter);
+  const readers = state.voters.filter(({ hasLivePod }) => hasLivePod);
   const name = (readers.find(isPrepared) ?? members.find(isPrepared))?.slot.podName;
   if (name !== undefined) {
     const survivor = { name, zxid: recovery.restoreFrom?.checked?.zxid ?? '' };
@@ -157,24 +155,24 @@ function awaitReader(state: Recovering): DutyResult {
     return start(state, { survivor, ...(withoutVote && { withoutVote }) }, message);
   }
   // While a voter lacks a node, the next one tries.
-  const failed = readers.filter((member) => readers.length >= state.membership.voters.length || !lacksNode(member));
+  const failed = readers.filter((member) => readers.length >= state.membership.voters.length || !member.lacksNode);
   const message = `One member is restoring the data from the volume${readers.length === 0 ? '' : `. Waiting for ${listAbsent(readers)}`}`;
-  return { steps: repair(state), report: failure(failed, state, WAY_BACK) ?? { reason: 'StartingTimeline', message } };
+  return { steps: repair(state), report: failure(failed, WAY_BACK) ?? { reason: 'StartingTimeline', message } };
 }
 
 /** Every member must be back on the old timeline, or return to it before it starts: one that kept the new one would win every election. */
 function awaitOldData(state: Recovering): DutyResult {
-  const { recovery, members, observed } = state;
+  const { recovery, members } = state;
   const epoch = cancelledEpoch(recovery);
   // Its pod is from an earlier operator, whose command kept a timeline that had served.
   if (members.some((member) => hasReached(epoch, member))) return enter(state, { phase: 'Cancelling' }, CANCELLING);
   const pending = members.filter((member) => !isPrepared(member));
-  const awaited = pending.filter((member) => !lacksNode(member) || isReplaced(member, observed));
+  const awaited = pending.filter((member) => !member.lacksNode || isReplaced(member));
   if (awaited.length > 0) {
     const message = `${CANCELLING.message}. Waiting for ${listAbsent(awaited)}`;
     const wayOut =
       'The cancellation ends when every member has started once. Repair the member, or cordon its node and restart its pod: a member without a node is not waited for';
-    return { steps: repair(state), report: failure(awaited, state, wayOut) ?? { ...CANCELLING, message } };
+    return { steps: repair(state), report: failure(awaited, wayOut) ?? { ...CANCELLING, message } };
   }
   const { toReinstate, ...record } = recovery;
   const isOutside = (name: string): boolean => !members.some(({ slot }) => slot.podName === name);
@@ -185,36 +183,26 @@ function awaitOldData(state: Recovering): DutyResult {
   return end(state, { ...record, toReinstate: { epoch, members: left } }, 'Cancelled', message);
 }
 
-function isReplaced(member: Member, observed: Observed): boolean {
-  const isDeleted = [member.claim, member.logClaim].some((claim) => claim && isTerminating(claim));
-  return isDeleted || volumeLoss(member, observed) !== undefined;
+function isReplaced({ claims, volumeLoss }: Member): boolean {
+  return claims.some(isTerminating) || volumeLoss !== undefined;
 }
 
 /** Replaces claims whose volumes no longer exist, and pods that a corrected manifest may help. No member serves clients now. */
 function repair(state: Recovering): readonly Step[] {
-  const { members, observed } = state;
-  return members.flatMap((member): readonly Step[] => {
-    const { slot, pod, isOutdated } = member;
-    const loss = volumeLoss(member, observed);
-    if (loss === undefined) {
-      return isOutdated && hasCurrentTemplate(state, slot.role) ? deleteIfUnchanged('Pod', pod) : [];
-    }
-    const message = `${slot.podName} gets a new volume ${slot.claimName}: ${loss}`;
-    return replaceVolumes(member, message);
+  return state.members.flatMap((member): readonly Step[] => {
+    const { slot, pod, isOutdated, volumeLoss } = member;
+    if (volumeLoss !== undefined)
+      return replaceVolumes(member, `${slot.podName} gets a new volume ${slot.claimName}: ${volumeLoss}`);
+    return isOutdated && hasCurrentTemplate(state, slot.role) ? deleteIfUnchanged('Pod', pod) : [];
   });
 }
 
 /** A long replay also keeps a pod from being ready, and a pod waits for a volume that is being replaced: neither is a failure. */
-function failure(members: readonly Member[], { observed }: Recovering, remedy: string): Report | undefined {
-  const failed = members.find(
-    (member) => ![undefined, 'NotReady'].includes(member.diagnosis?.problem) && !isReplaced(member, observed),
+function failure(members: readonly Member[], remedy: string): Report | undefined {
+  const failed = firstFailure(
+    members.filter((member) => member.diagnosis?.problem !== 'NotReady' && !isReplaced(member)),
   );
-  if (failed?.diagnosis === undefined) return undefined;
-  const { podName } = failed.slot;
-  return {
-    reason: 'RecoveryBlocked',
-    message: `${podName} cannot start: ${explain(failed.diagnosis, `pod/${podName}`)}. ${remedy}`,
-  };
+  return failed && { reason: 'RecoveryBlocked', message: `${failed.podName} cannot start: ${failed.why}. ${remedy}` };
 }
 
 function enter({ recovery }: Recovering, change: Partial<RecoveryStatus>, report: Report): DutyResult {

@@ -13,7 +13,7 @@ import type { ClusterState } from '../../state/cluster-state.ts';
 import { listForeign } from '../../state/foreign-servers.ts';
 import { notReadyReason } from '../../state/member-health.ts';
 import { isListed } from '../../state/membership.ts';
-import { NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
 import { checkSource } from '../restore.ts';
 import { unreachableMajority } from './unreachable-volumes.ts';
 
@@ -36,7 +36,8 @@ export function acceptRequest(state: ClusterState): DutyResult {
   }
   const token = confirmationToken(cluster);
   if (confirm !== token) {
-    return rejected(
+    return hold(
+      'RecoveryRejected',
       `${field}.confirm differs from status.confirmationToken, so the request is ignored. To replace the data that the ensemble has now, set ${field}.confirm to ${token}. Otherwise remove ${field}`,
     );
   }
@@ -67,12 +68,7 @@ function acceptRestore(state: ClusterState): DutyResult {
     );
   if (snapshotCheck?.result.is !== 'valid') return checkSource(state);
   if (objection !== undefined)
-    return {
-      report: {
-        reason: 'CheckingRestore',
-        message: `The restore begins once every pod can end. Waiting for ${objection.awaited}`,
-      },
-    };
+    return hold('CheckingRestore', `The restore begins once every pod can end. Waiting for ${objection.awaited}`);
   const { source } = snapshotCheck.result;
   if (source.checked === undefined) {
     return reject(state, "the members' image cannot restore in place. Remove spec.image, or set a newer image");
@@ -92,7 +88,7 @@ function acceptRecovery(
   state: ClusterState,
   { survivor: name, zxid, foreignServersAreOff }: RecoverRequest,
 ): DutyResult {
-  const { members, hasQuorum, foreignServers } = state;
+  const { voters, hasQuorum, foreignServers } = state;
   if (hasQuorum)
     return reject(state, 'the ensemble has a quorum, and nothing needs to be recovered. Remove spec.recover');
   if (state.isQuorumUnknown)
@@ -100,7 +96,6 @@ function acceptRecovery(
       state,
       'Kubernetes counts a majority of the voters as ready, so the ensemble may have a quorum. Repeat the request if the condition Available becomes False',
     );
-  const voters = members.filter(({ isVoter }) => isVoter);
   const best = chooseSurvivor(
     voters.flatMap(({ slot, report }) => (report ? [{ ...report, name: slot.podName }] : [])),
   );
@@ -179,11 +174,10 @@ function reject(state: ClusterState, why: string): DutyResult {
 function rejection(state: ClusterState, why: string): DutyResult {
   const field = state.cluster.spec.restore === undefined ? 'spec.recover' : 'spec.restore';
   const unreachable = unreachableMajority(state);
-  return rejected(`${field} was rejected: ${why}${unreachable === undefined ? '' : `. At present ${unreachable}`}`);
-}
-
-function rejected(message: string): DutyResult {
-  return { report: { reason: 'RecoveryRejected', message } };
+  return hold(
+    'RecoveryRejected',
+    `${field} was rejected: ${why}${unreachable === undefined ? '' : `. At present ${unreachable}`}`,
+  );
 }
 
 function newRecord({ cluster, currentSizes, now }: ClusterState): Omit<RecoveryStatus, 'phase'> {

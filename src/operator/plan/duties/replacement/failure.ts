@@ -1,11 +1,10 @@
 import type { Replacement } from '../../../../api/replacement.ts';
 import { isSameJson } from '../../../resources/fingerprint.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
-import { replaceAnnotation, SERVER_CONTAINER } from '../../../resources/names.ts';
-import { containerStatus, elapsedMs, unchangedMs } from '../../shared/pod-diagnosis.ts';
+import { replaceAnnotation } from '../../../resources/names.ts';
+import { elapsedMs, runningSince, unchangedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import type { Member } from '../../state/members.ts';
-import { dataLoss } from '../rebuild.ts';
 
 type Cause = Replacement['cause'];
 
@@ -33,7 +32,7 @@ export interface Failure {
 export function failureOf(member: Member, state: ClusterState): Failure | undefined {
   const { pod, isPodReady, diagnosis } = member;
   if (pod === undefined || isPodReady) return undefined;
-  if (diagnosis?.problem !== 'PodStuckTerminating' && dataLoss(member, state.observed) !== undefined) return undefined;
+  if (diagnosis?.problem !== 'PodStuckTerminating' && member.dataLoss !== undefined) return undefined;
   const cause = causeOf(member, pod, state);
   if (cause === undefined || mayBeTemplatesFault(cause, member, state)) return undefined;
   return { cause, lastedMs: failingMs(pod, state.now) };
@@ -73,7 +72,7 @@ function causeOf(member: Member, pod: Pod, { leader, observed }: ClusterState): 
   // It replicates: it is synchronizing, or only its kubelet is cut off.
   if (report?.serving === true || leader?.report?.learners?.some(({ id }) => id === slot.serverId)) return undefined;
   // A lost node leaves the last status of the pod, in which an earlier crash would pass for the reason.
-  if (containerStatus(pod, SERVER_CONTAINER)?.state?.running !== undefined) return 'Unresponsive';
+  if (runningSince(pod) !== undefined) return 'Unresponsive';
   const problem = diagnosis?.problem;
   if (problem === undefined) return pod.status?.phase === 'Running' ? 'Unresponsive' : undefined;
   if (problem === 'NotReady' || problem === 'PodStuckTerminating') return 'Unresponsive';
@@ -84,9 +83,9 @@ function causeOf(member: Member, pod: Pod, { leader, observed }: ClusterState): 
 }
 
 /** A missing Secret or ConfigMap fails a mount too. For a claim, the kubelet names its PersistentVolume. */
-function concernsClaim(mountError: string | undefined, { claim, logClaim }: Member): boolean {
+function concernsClaim(mountError: string | undefined, { claims }: Member): boolean {
   if (mountError === undefined) return false;
-  const volumes = [claim, logClaim].flatMap((one) => one?.spec?.volumeName ?? []);
+  const volumes = claims.flatMap(({ spec }) => spec.volumeName ?? []);
   return mountError.startsWith('FailedAttachVolume') || volumes.some((name) => mountError.includes(`"${name}"`));
 }
 
@@ -96,6 +95,6 @@ function failingMs(pod: Pod, now: string): number {
   const wasReady = pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
   if (wasReady && deletionTimestamp !== undefined) return elapsedMs(deletionTimestamp, now);
   // A container that keeps crashing runs now and then, but never for long.
-  const startedAt = containerStatus(pod, SERVER_CONTAINER)?.state?.running?.startedAt;
+  const startedAt = runningSince(pod);
   return Math.min(unchangedMs(pod, now), startedAt === undefined ? Infinity : elapsedMs(startedAt, now));
 }

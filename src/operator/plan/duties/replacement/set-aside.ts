@@ -1,14 +1,13 @@
 import type { Replacement } from '../../../../api/replacement.ts';
 import { allMemberSlots, logClaimName, type MemberSlot } from '../../../resources/names.ts';
 import type { Step } from '../../model/step.ts';
-import { deleteIfUnchanged } from '../../shared/deletions.ts';
+import { deleteIfUnchanged } from '../../shared/objects.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
-import { isAbsentForLong } from '../../state/absence.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
-import type { Member } from '../../state/members.ts';
+import { isAbsentForLong, type Member } from '../../state/members.ts';
 import { isAmong, replacedPods } from '../../state/wanted-members.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
-import { dataLoss, rebuild } from '../rebuild.ts';
+import { rebuild } from '../rebuild.ts';
 import { deleteVolume, hasNoPod } from '../retired-claims.ts';
 import { isTemplateCurrent } from '../rollout.ts';
 import { CAUSES, isRequested } from './failure.ts';
@@ -37,7 +36,7 @@ export function afterSetAside({ record, slot, member }: Subject, state: ClusterS
 /** Gives a member that is set aside what it needs to return: a new volume, or the current pod template. No pod is deleted by force. */
 export function repairSetAside({ record, member }: Subject, state: ClusterState): DutyResult {
   if (member === undefined || member.isListed) return NOTHING_TO_DO;
-  const reason = discardReason(record, member, state) ?? dataLoss(member, state.observed);
+  const reason = discardReason(record, member, state) ?? member.dataLoss;
   if (reason !== undefined) {
     const result = isFullyReplicated(state) ? rebuild(member, reason, state) : NOTHING_TO_DO;
     // A pod that waits for a hanging volume may never end, and must hold up nothing.
@@ -89,8 +88,7 @@ function discardReason(record: Replacement, member: Member, state: ClusterState)
 }
 
 /** Whether as many voters as the manifest asks for are in sync, on volumes that stay, and no comparison of their trees is undecided. */
-export function isFullyReplicated({ cluster, members, setAside, membership }: ClusterState): boolean {
-  const voters = members.filter(({ isVoter }) => isVoter);
+export function isFullyReplicated({ cluster, members, voters, setAside, membership }: ClusterState): boolean {
   const isDisputed = [...members, ...setAside].some(({ report }) => report?.treeComparison?.outcome === 'undecided');
   const areSafe = voters.every(({ isInSync, losesVolumeWithPod }) => isInSync && !losesVolumeWithPod);
   return membership.isCurrent && voters.length >= cluster.spec.replicas && areSafe && !isDisputed;

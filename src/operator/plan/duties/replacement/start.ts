@@ -4,7 +4,7 @@ import type { ClusterState } from '../../state/cluster-state.ts';
 import { listAbsent, notReadyReason } from '../../state/member-health.ts';
 import type { Member } from '../../state/members.ts';
 import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
-import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { occupantOfNode } from '../rebuild.ts';
 import { CAUSES, failureOf, isRequested } from './failure.ts';
 
@@ -29,7 +29,7 @@ export function startReplacement(state: ClusterState): DutyResult {
     // The rebuild names a remedy that needs no stand-in.
     if (occupantOfNode(member, state) !== undefined) return NOTHING_TO_DO;
     const why = member.isInSync ? CAUSES[cause] : notReadyReason(member);
-    return { report: { reason: 'ReplacementBlocked', message: `${podName} (${why}) is not replaced: ${obstacle}` } };
+    return hold('ReplacementBlocked', `${podName} (${why}) is not replaced: ${obstacle}`);
   }
   const uid = member.claim?.metadata.uid;
   // A volume that cannot be mounted may be intact: Kubernetes detaches it from a deleted node only after six minutes.

@@ -7,7 +7,7 @@ import { explainBriefly } from '../../shared/pod-diagnosis.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
 import type { StartedStage } from '../../state/stage.ts';
 import { isFinal, type Server } from '../../state/take-over.ts';
-import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 
 /** The state of a take-over that has started. */
 export type TakeOverState = StateIn<StartedStage>;
@@ -21,11 +21,6 @@ export interface Action {
 /** An action that needs no person. */
 export function proceed(message: string, steps: readonly Step[] = []): Action {
   return { report: { reason: 'TakingOver', message }, steps };
-}
-
-/** No action, and why. */
-export function hold(reason: Report['reason'], message: string): Action {
-  return { report: { reason, message } };
 }
 
 /**

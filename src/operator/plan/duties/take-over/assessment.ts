@@ -15,20 +15,20 @@ import {
 } from '../../../../client/take-over/source-settings.ts';
 import { assert } from '../../../../common/errors.ts';
 import { formatZxid } from '../../../../common/zxid.ts';
-import { namespaceOf } from '../../../resources/names.ts';
+import { CLUSTER_FINALIZER, namespaceOf } from '../../../resources/names.ts';
 import { revisionOf } from '../../../resources/take-over/interim-sets.ts';
 import { saveManifest } from '../../../resources/take-over/saved-manifest.ts';
 import { CONSENT_ANNOTATION, persistentMounts, type SourceSet } from '../../../resources/take-over/source-objects.ts';
-import { isTerminating } from '../../shared/objects.ts';
-import { addFinalizer, createSecret } from '../../shared/prerequisites.ts';
+import { addFinalizer, apply, isTerminating } from '../../shared/objects.ts';
+import { createSecret } from '../../shared/prerequisites.ts';
 import type { ClusterState, StateIn } from '../../state/cluster-state.ts';
 import { podNames } from '../../state/stateful-sets.ts';
-import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { checkKerberos } from './kerberos.ts';
 import { declaredSettings, detectStorage, findServer } from './layout.ts';
 import { checkIds, checkManifest } from './manifest-check.ts';
 import { missingCredentials } from './membership.ts';
-import { hold, proceed, type Action } from './action.ts';
+import { proceed, type Action } from './action.ts';
 
 type Settings = Readonly<Record<string, string>>;
 
@@ -43,7 +43,9 @@ interface Assessment {
 
 /** Adds the finalizer, and the Secret of the super user, whose digest the pods of the source get. */
 export function prepareTakeOver({ cluster, observed }: ClusterState): DutyResult {
-  const steps = isTerminating(cluster) ? [] : [...addFinalizer(cluster), ...createSecret(cluster, observed)];
+  const steps = isTerminating(cluster)
+    ? []
+    : [...addFinalizer(cluster, CLUSTER_FINALIZER), ...createSecret(cluster, observed)];
   return steps.length === 0 ? NOTHING_TO_DO : proceed('Preparing the take-over', steps);
 }
 
@@ -142,7 +144,7 @@ function assessPods(state: Assessing, set: SourceSet): Assessment {
   const { uid = '', generation = 0 } = set.metadata;
   const statefulSet = { uid, generation, manifestSha256, container: container.name, clientPort, ...storage };
   const saving = proceed(`The manifest of ${shown} is kept in ConfigMap ${configMap.metadata.name}`, [
-    { do: 'apply', kind: 'ConfigMap', object: configMap },
+    apply(configMap),
   ]);
   return { obstacles, start: { ...saving, record: { ...start.record, stage: 'Replacing', statefulSet } } };
 }

@@ -9,8 +9,8 @@ import type { PlannedEvent } from '../../model/report.ts';
 import type { Step } from '../../model/step.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
-import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
-import { hold, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { proceed, resultOf, type Action, type TakeOverState } from './action.ts';
 
 /** A Service that would lose its last endpoint with the old pods. */
 interface ClientService {

@@ -4,9 +4,9 @@ import { isTerminating } from '../../shared/objects.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { podsInPasses } from '../../state/passes.ts';
 import { targetMode } from '../../state/tls-mode.ts';
-import { NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
 import { acceptRequest } from '../recovery/request.ts';
-import { hold, onTrial, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
+import { onTrial, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
 import { checkOtherServices, clientServiceNames, redirectServices } from './client-services.ts';
 import { stopServers } from './in-place.ts';
 import { deleteConfigMaps } from './revert.ts';
@@ -87,4 +87,14 @@ export function secureSessions({ cluster, observed }: ClusterState): DutyResult 
     ...proceed('Changing to secret session passwords'),
     records: { takeOver: { ...record, stage: 'Completed' } },
   };
+}
+
+/** Records that the members have synchronized with an ensemble that does not list them. From then on they are expected to serve. */
+export function recordAttachment({ takeOver: { record } }: TakeOverState): DutyResult {
+  return { records: { takeOver: { ...record, stage: 'Attached' } } };
+}
+
+/** Reports that nothing is left to do for the goal Attach. */
+export function reportAttachment(): DutyResult {
+  return hold('Attached', 'The members observe the source, whose configuration is unchanged');
 }

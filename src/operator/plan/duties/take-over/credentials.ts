@@ -6,8 +6,8 @@ import { sourcePodNames } from '../../state/take-over.ts';
 import { hasValidCertificates } from '../../state/tls-mode.ts';
 import { publishedKeyPairs } from '../../tls/publication.ts';
 import { provideCertificates } from '../certificates.ts';
-import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
-import { hold, proceed } from './action.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { proceed } from './action.ts';
 import { keytabProblem } from './kerberos.ts';
 
 /** Why pods could not start with the credentials of the source, or the operator cannot connect with them. */

@@ -1,6 +1,7 @@
 import { peerLine } from '../../../../client/take-over/source-ensemble.ts';
 import { isFinal } from '../../state/take-over.ts';
-import { hold, type Action, type TakeOverState } from './action.ts';
+import { hold } from '../duty.ts';
+import type { Action, TakeOverState } from './action.ts';
 
 /** Whether there is a leader, and it is not behind the start of the take-over, as that of a reinstalled ensemble would be. */
 export function hasOriginalData({ takeOver: { leader, record } }: TakeOverState): boolean {

@@ -3,13 +3,11 @@ import { interimConfigMap, interimSet, revisionOf, zabkeeperSet } from '../../..
 import { findManifest, takeOverPrefix } from '../../../resources/take-over/saved-manifest.ts';
 import type { SourceSet } from '../../../resources/take-over/source-objects.ts';
 import type { Step } from '../../model/step.ts';
-import { deleteIfUnchanged } from '../../shared/deletions.ts';
-import { isTerminating } from '../../shared/objects.ts';
-import { ensembleOf } from '../../state/cluster-state.ts';
+import { apply, deleteIfUnchanged, isTerminating } from '../../shared/objects.ts';
 import { isObservedByKubernetes } from '../../state/stateful-sets.ts';
 import { isFinal, type Server } from '../../state/take-over.ts';
-import type { DutyResult } from '../duty.ts';
-import { awaitServing, hold, onTrial, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
+import { hold, type DutyResult } from '../duty.ts';
+import { awaitServing, onTrial, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
 import { checkIds } from './manifest-check.ts';
 import { checkIdentity } from './identity.ts';
 import { removeMembers } from './own-members.ts';
@@ -32,13 +30,12 @@ export function holdTrialInPlace(state: TakeOverState): DutyResult {
 /** Makes every pod of the source run zabkeeper. */
 export function replaceServers(state: TakeOverState): Action | undefined {
   return withManifest(state, (manifest, layout) => {
-    const { source } = state;
+    const { source, ensemble } = state;
     const { record, oldServers } = state.takeOver;
-    const ensemble = ensembleOf(state, state.currentSizes);
     const config = interimConfigMap(ensemble, record, layout, record.reconfigEnabled || isFinal(record));
     const wanted = zabkeeperSet(ensemble, manifest, layout, config);
     if (!source.configMaps.some(({ metadata }) => metadata.name === config.metadata.name)) {
-      return proceed('Writing zoo.cfg', [{ do: 'apply', kind: 'ConfigMap', object: config }]);
+      return proceed('Writing zoo.cfg', [apply(config)]);
     }
     const outdated = oldServers.filter(
       ({ pod }) => pod !== undefined && revisionOf(pod) !== revisionOf(wanted.spec.template),
@@ -99,7 +96,7 @@ export function stopServers(state: TakeOverState): Action | undefined {
   if (set?.spec.replicas === 0) return pods.length === 0 ? undefined : proceed('Waiting for the old pods to terminate');
   if (set === undefined && pods.length === 0) return undefined;
   return withManifest(state, (manifest, layout) => {
-    const ensemble = ensembleOf(state, state.currentSizes);
+    const { ensemble } = state;
     const running = zabkeeperSet(ensemble, manifest, layout, interimConfigMap(ensemble, record, layout, true));
     return exchangeSet(state, layout, interimSet(running, { replicas: 0 }));
   });

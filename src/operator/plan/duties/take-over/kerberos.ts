@@ -4,7 +4,8 @@ import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
 import { sourceCredentials } from '../../../resources/take-over/source-files.ts';
 import { learnerPrincipalOf, servicePrincipalAt } from '../../../resources/take-over/source-principals.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
-import { hold, type Action } from './action.ts';
+import { hold } from '../duty.ts';
+import type { Action } from './action.ts';
 
 type Servers = TakeOverStatus['servers'];
 

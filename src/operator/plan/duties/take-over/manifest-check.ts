@@ -16,7 +16,8 @@ import {
 } from '../../../../client/take-over/source-settings.ts';
 import { parseQuantity } from '../../shared/quantity.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
-import { hold, type Action } from './action.ts';
+import { hold } from '../duty.ts';
+import type { Action } from './action.ts';
 
 /** Holds until the cluster's own members have higher ids than these servers. */
 export function checkIds({ spec }: CoordinationCluster, servers: readonly SourceServer[]): Action | undefined {

@@ -1,10 +1,9 @@
 import { PORTS } from '../../../resources/names.ts';
-import { deleteByUid } from '../../shared/deletions.ts';
-import { isTerminating } from '../../shared/objects.ts';
+import { deleteByUid, isTerminating } from '../../shared/objects.ts';
 import { isVolumeOf } from '../../shared/ownership.ts';
-import type { DutyResult } from '../duty.ts';
+import { hold, type DutyResult } from '../duty.ts';
 import { isTemplateCurrent } from '../rollout.ts';
-import { awaitServing, hold, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
+import { awaitServing, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
 import { hasOriginalData } from './identity.ts';
 
 /** Waits until the members match the manifest and have synchronized. It leaves them to the rollout meanwhile. */

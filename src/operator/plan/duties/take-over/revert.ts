@@ -1,14 +1,13 @@
 import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
 import type { ObservedSource } from '../../model/observed.ts';
 import type { Step } from '../../model/step.ts';
-import { deleteByUid } from '../../shared/deletions.ts';
-import { isTerminating } from '../../shared/objects.ts';
+import { deleteByUid, isTerminating } from '../../shared/objects.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
 import type { TakeOverStage } from '../../state/stage.ts';
 import type { Server } from '../../state/take-over.ts';
-import { releaseResource } from '../deletion.ts';
-import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
-import { hold, resultOf, type TakeOverState } from './action.ts';
+import { release } from '../deletion.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { resultOf, type TakeOverState } from './action.ts';
 import { restoreServers } from './in-place.ts';
 import { removeUnwanted } from './membership.ts';
 import { removeMembers } from './own-members.ts';
@@ -58,8 +57,7 @@ export function releaseTakeOver(state: StateIn<TakeOverStage>): DutyResult {
     (observed.statefulSet ?? source.set ?? (stage === 'Reverting' ? takeOver?.leader : undefined)) !== undefined ||
     observed.pods.length + source.pods.length > 0;
   if (!isTerminating(cluster) || (stage !== 'Reverted' && hasServers)) return NOTHING_TO_DO;
-  const release = releaseResource(cluster.metadata.finalizers ?? []);
-  return { ...release, steps: [...cleanUp(state), ...(release.steps ?? [])] };
+  return release(state, cleanUp(state));
 }
 
 /** Without a record of its own, the ConfigMaps are those of an earlier cluster of this name, and the source may still need them. */

@@ -1,7 +1,6 @@
 import { isPodReady } from '../../../resources/kubernetes.ts';
 import { revisionOf } from '../../../resources/take-over/interim-sets.ts';
-import { deleteIfUnchanged } from '../../shared/deletions.ts';
-import { isTerminating } from '../../shared/objects.ts';
+import { deleteIfUnchanged, isTerminating } from '../../shared/objects.ts';
 import { dnsDelay, type Server } from '../../state/take-over.ts';
 import { nextToRestart } from '../restart-order.ts';
 import { awaitServing, proceed, type Action, type TakeOverState } from './action.ts';
