@@ -1,3 +1,4 @@
+import type { PlanSettings } from '../plan/model/observed.ts';
 import { ResourceEventType, type ResourceEvent, type ResourceMeta } from '@dot-i/k8s-operator';
 import {
   COORDINATION_BACKUP_SCHEDULE,
@@ -16,7 +17,6 @@ import { WorkQueue } from '../kube/queue/work-queue.ts';
 import { runWorkers, type WorkResult } from '../kube/queue/workers.ts';
 import { ResilientOperator } from '../kube/resilient-operator.ts';
 import { X509Pki } from '../pki/pki.ts';
-import type { PlanSettings } from '../plan/model/settings.ts';
 import { KINDS } from '../resources/kubernetes.ts';
 import { MANAGER } from '../resources/names.ts';
 import { askMemberWithHooks } from './cluster/ask-member.ts';

@@ -1,7 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { REQUEUE } from './model/result.ts';
-import type { StepFailure } from './model/step.ts';
+import { REQUEUE, type StepFailure } from './model/result.ts';
 import { conditionOf, FakeCluster, readyCluster } from './testing/fake-cluster.ts';
 
 const rejection: StepFailure = {

@@ -1,10 +1,8 @@
-import { CLUSTER_REASONS, type ReasonInfo } from '../../api/cluster-reasons.ts';
+import { CLUSTER_REASONS } from '../../api/cluster-reasons.ts';
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
 import { observedFields, recordedFields, runDuties, type Outcome } from './duties/run-duties.ts';
-import type { Observed } from './model/observed.ts';
-import { REQUEUE, type Conclusion, type Plan } from './model/result.ts';
-import type { PlanSettings } from './model/settings.ts';
-import type { StepFailure } from './model/step.ts';
+import type { Observed, PlanSettings } from './model/observed.ts';
+import { REQUEUE, type Conclusion, type Plan, type StepFailure } from './model/result.ts';
 import { deriveState, isIn, type ClusterState } from './state/cluster-state.ts';
 import { TAKE_OVER_STAGES } from './state/stage.ts';
 import { findings } from './status/findings.ts';
@@ -48,39 +46,22 @@ export function planCluster(cluster: CoordinationCluster, observed: Observed, se
 function conclude(state: ClusterState, outcomes: readonly Outcome[], failures: readonly StepFailure[]): Conclusion {
   const decisions = failures.some(({ stopsPlan }) => stopsPlan) ? {} : recordedFields(outcomes);
   const status = clusterStatus(state, findings(outcomes, failures), [decisions, observedFields(state, outcomes)]);
-  return {
-    status,
-    events: [
-      ...statusEvents(state.cluster.status, status),
-      ...replacementEvents(state.cluster.status, status),
-      ...treeEvents(state),
-      ...greedyClientEvents(state),
-      ...placementEvents(state, status),
-    ],
-  };
+  const changes = [statusEvents, replacementEvents].flatMap((eventsOf) => eventsOf(state.cluster.status, status));
+  const notices = [...treeEvents(state), ...greedyClientEvents(state), ...placementEvents(state, status)];
+  return { status, events: [...changes, ...notices] };
 }
 
 /** Watches report most changes; this is for those that no watch reports, such as which members serve. */
 function requeueAfterMs(state: ClusterState, outcomes: readonly Outcome[]): number {
   const { bootstrap, recovery, replacements } = recordedFields(outcomes);
-  if (
-    bootstrap !== undefined ||
-    replacements !== undefined ||
-    (recovery && recovery.phase !== state.cluster.status?.recovery?.phase)
-  )
-    return REQUEUE.nowMs;
+  const isNewPhase = recovery !== undefined && recovery.phase !== state.cluster.status?.recovery?.phase;
+  if (bootstrap !== undefined || replacements !== undefined || isNewPhase) return REQUEUE.nowMs;
   const [first] = findings(outcomes, []);
   // Hundreds of clusters may be queued at once.
   if (first === undefined || first.reason === 'UpdateQueued') return REQUEUE.idleMs;
   const { progress } = CLUSTER_REASONS[first.reason];
   // Each reconcile of a take-over opens a session on every server.
   if (isIn(state, TAKE_OVER_STAGES)) return progress === 'working' ? REQUEUE.waitingMs : REQUEUE.idleMs;
-  return REQUEUE_BY_PROGRESS[progress];
+  if (progress === 'suspended') return REQUEUE.idleMs;
+  return progress === 'working' ? REQUEUE.workingMs : REQUEUE.waitingMs;
 }
-
-const REQUEUE_BY_PROGRESS: Readonly<Record<ReasonInfo['progress'], number>> = {
-  working: REQUEUE.workingMs,
-  waiting: REQUEUE.waitingMs,
-  blocked: REQUEUE.waitingMs,
-  suspended: REQUEUE.idleMs,
-};

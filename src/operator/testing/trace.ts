@@ -1,5 +1,5 @@
 import type { CoordinationClusterStatus } from '../../api/coordination-cluster.ts';
-import type { Step } from '../plan/model/step.ts';
+import type { Step } from '../plan/model/result.ts';
 import { isTerminating } from '../plan/shared/objects.ts';
 import type { World } from './world/world.ts';
 

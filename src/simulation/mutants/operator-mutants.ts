@@ -36,7 +36,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   mutant(
     'takes its own blindness for an outage',
     'while clients are served',
-    inPlan('state/members.ts', '!hasQuorum && silent.length > 0', 'false'),
+    inPlan('state/members.ts', '!hasQuorum && hasSilent', 'false'),
   ),
   mutant(
     'advises to delete a volume without a quorum',
@@ -56,7 +56,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   mutant(
     'does not wait for an autoscaler',
     'while the autoscaler adds a node',
-    inPlan('state/member-health.ts', '15 * 60_000', '80_000'),
+    inPlan('duties/join-diagnosis.ts', '15 * 60_000', '80_000'),
   ),
   mutant(
     'counts a dead zone for the spread',

@@ -1,3 +1,4 @@
+import type { PlanSettings } from '../../plan/model/observed.ts';
 import { Cron } from 'croner';
 import { z } from 'zod';
 import {
@@ -24,7 +25,6 @@ import type { ObservedBackup } from '../../plan/backup/model.ts';
 import { planBackup } from '../../plan/backup/plan-backup.ts';
 import { planSchedule, type ObservedSchedule, type ScheduleTimes } from '../../plan/backup/plan-schedule.ts';
 import { selectExpired } from '../../plan/backup/retention.ts';
-import type { PlanSettings } from '../../plan/model/settings.ts';
 import { jobProgress, podsOf } from '../../plan/shared/job-progress.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
 import { backupJobName, backupLabels, removalJobName } from '../../resources/backup/backup-jobs.ts';

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { isNamespaceTerminating } from '../../kube/client/errors.ts';
 import type { ResourcePlan } from '../../plan/backup/model.ts';
-import type { PlannedEvent } from '../../plan/model/report.ts';
+import type { PlannedEvent } from '../../plan/model/result.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
 import { REJECTED_RETRY_MS, type ExecutablePlan } from '../loop/controlled-kind.ts';

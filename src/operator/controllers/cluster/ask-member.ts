@@ -1,7 +1,7 @@
 import { AdminClient } from '../../../client/admin-client.ts';
 import type { ClientTls } from '../../../client/tls.ts';
 import type { WriteHooks } from '../../kube/client/kube-client.ts';
-import type { MemberRequest } from '../../plan/model/step.ts';
+import type { MemberRequest } from '../../plan/model/result.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
 import { PORTS } from '../../resources/names.ts';
 import type { SuperUser } from '../../resources/operator-secret.ts';

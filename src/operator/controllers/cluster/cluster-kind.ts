@@ -7,10 +7,8 @@ import {
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { EventRecorder } from '../../kube/event-recorder.ts';
 import { keyOf } from '../../kube/informer/object-cache.ts';
-import type { Observed } from '../../plan/model/observed.ts';
-import { REQUEUE, type Plan } from '../../plan/model/result.ts';
-import type { PlanSettings } from '../../plan/model/settings.ts';
-import type { MemberRequest, Reconfiguration } from '../../plan/model/step.ts';
+import type { Observed, PlanSettings } from '../../plan/model/observed.ts';
+import { REQUEUE, type MemberRequest, type Plan, type Reconfiguration } from '../../plan/model/result.ts';
 import { planCluster } from '../../plan/plan.ts';
 import { clusterViolation, kdcViolation } from '../../plan/restrictions/violations.ts';
 import { isOneOf, stageOf, TAKE_OVER_STAGES } from '../../plan/state/stage.ts';

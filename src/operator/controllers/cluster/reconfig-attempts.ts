@@ -1,4 +1,4 @@
-import type { Reconfiguration } from '../../plan/model/step.ts';
+import type { Reconfiguration } from '../../plan/model/result.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import type { ReconfigureOutcome } from './reconfigure.ts';
 

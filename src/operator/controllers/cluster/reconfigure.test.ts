@@ -9,7 +9,7 @@ import type { ZooServer } from '../../../server/net/server.ts';
 import { freePorts } from '../../../common/testing/free-ports.ts';
 import { startServer } from '../../../server/net/testing/start-server.ts';
 import { NO_WRITE_HOOKS } from '../../kube/client/kube-client.ts';
-import type { Reconfiguration } from '../../plan/model/step.ts';
+import type { Reconfiguration } from '../../plan/model/result.ts';
 import { superUser } from '../../resources/operator-secret.ts';
 import { reconfigureWithHooks } from './reconfigure.ts';
 

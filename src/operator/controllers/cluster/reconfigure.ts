@@ -1,9 +1,9 @@
+import type { Reconfiguration } from '../../plan/model/result.ts';
 import { HttpMethod } from '@kubernetes/client-node';
 import { isFailure, type ZooKeeperFailure } from '../../../client/errors.ts';
 import type { SaslLogin } from '../../../client/sasl.ts';
 import type { ClientTls } from '../../../client/tls.ts';
 import type { WriteHooks } from '../../kube/client/kube-client.ts';
-import type { Reconfiguration } from '../../plan/model/step.ts';
 import type { SuperUser } from '../../resources/operator-secret.ts';
 import { withSuperUser } from './super-user-session.ts';
 

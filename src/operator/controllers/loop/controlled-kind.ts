@@ -1,6 +1,5 @@
 import type { KubeObject, ResourceType } from '../../../api/objects.ts';
-import type { PlannedEvent } from '../../plan/model/report.ts';
-import type { Step } from '../../plan/model/step.ts';
+import type { PlannedEvent, Step } from '../../plan/model/result.ts';
 import type { ExecutionFailure, StepWriters } from './execute-steps.ts';
 
 /** When to reconcile again after a step was rejected for good, in milliseconds: a person has to change something first. */

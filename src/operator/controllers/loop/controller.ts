@@ -5,7 +5,7 @@ import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { EventRecorder } from '../../kube/event-recorder.ts';
 import { splitKey } from '../../kube/informer/object-cache.ts';
 import type { WorkResult } from '../../kube/queue/workers.ts';
-import type { PlannedEvent } from '../../plan/model/report.ts';
+import type { PlannedEvent } from '../../plan/model/result.ts';
 import { isSameJson } from '../../resources/fingerprint.ts';
 import { AppliedObjects } from './applied-objects.ts';
 import { REJECTED_RETRY_MS, type ControlledKind, type ExecutablePlan } from './controlled-kind.ts';

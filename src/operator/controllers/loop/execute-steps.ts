@@ -5,14 +5,14 @@ import { isConflict, isNotFound, isPermanent, type ApiError } from '../../kube/c
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Pki } from '../../pki/pki.ts';
 import type { Observed } from '../../plan/model/observed.ts';
-import type { PlannedEvent } from '../../plan/model/report.ts';
 import {
   announcementsOf,
   type MemberRequest,
+  type PlannedEvent,
   type Reconfiguration,
   type Step,
   type StepFailure,
-} from '../../plan/model/step.ts';
+} from '../../plan/model/result.ts';
 import { KINDS, type StatefulSet } from '../../resources/kubernetes.ts';
 import { namespaceOf, PORTS } from '../../resources/names.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';

@@ -1,5 +1,5 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
-import { PLACE_LABELS, type Level, type Topology } from '../../plan/model/topology.ts';
+import { PLACE_LABELS, type Level, type Topology } from '../../plan/model/observed.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
 import { allMemberSlots } from '../../resources/names.ts';
 import type { NodeReader, Taint } from './node-reader.ts';

@@ -1,8 +1,7 @@
 import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import { isForbidden } from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
-import type { Observed } from '../../plan/model/observed.ts';
-import { PLACE_LABELS, type NodePlace } from '../../plan/model/topology.ts';
+import { PLACE_LABELS, type NodePlace, type Observed } from '../../plan/model/observed.ts';
 import { isPodReady, type PersistentVolumeClaim, type Pod } from '../../resources/kubernetes.ts';
 import { SELECTED_NODE_ANNOTATION } from '../../resources/names.ts';
 import { NODE, type Node } from './node-reader.ts';

@@ -1,20 +1,18 @@
-import type { CoordinationBackup, CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
+import type { CoordinationBackup } from '../../../api/coordination-backup.ts';
 import { backupUrl, removalJob } from '../../resources/backup/backup-jobs.ts';
 import type { PodSettings } from '../../resources/backup/snapshot-job.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import { REQUEUE } from '../model/result.ts';
-import type { Step } from '../model/step.ts';
+import { REQUEUE, type PlannedEvent, type Step } from '../model/result.ts';
 import { describeFailures, jobProgress, podProblem } from '../shared/job-progress.ts';
 import { deleteByUid, hasFinalizer, removeFinalizer } from '../shared/objects.ts';
 import { explain } from '../shared/pod-diagnosis.ts';
 import { clusterBootstrappingFrom, qualifiedName, UNREADABLE_CLUSTER } from './backup-references.ts';
-import { backupEvents, backupStatus, type BackupFinding } from './backup-status.ts';
-import type { ObservedBackup, ResourcePlan } from './model.ts';
-
-type BackupPlan = ResourcePlan<CoordinationBackupStatus>;
+import { backupEvents, backupStatus, rejection, type BackupFinding } from './backup-status.ts';
+import type { BackupPlan, ObservedBackup } from './model.ts';
 
 const KEEP_SNAPSHOT = 'set spec.deletionPolicy to Retain to keep the snapshot';
+const REMOVING = 'A Job is removing the stored snapshot';
+const WAITING_FOR_JOB = { message: 'Waiting until the Job of the backup has ended', isExpected: true };
 
 /** Removes the stored snapshot of a deleted backup where `spec.deletionPolicy` says so, then the finalizer. */
 export function planRemoval(
@@ -26,38 +24,41 @@ export function planRemoval(
   if (!hasFinalizer(backup, BACKUP_FINALIZER)) return { steps: [], events: [] };
   const { job, removalJob: removal, pods, podCreationError, now } = observed;
   const isStored = job !== undefined || removal !== undefined || backup.status?.startedAt !== undefined;
-  if (backup.spec.deletionPolicy === 'Retain' || !isStored) return release(backup, retained(backup));
+  const release = (reason: PlannedEvent['reason'], message: string | undefined): BackupPlan => ({
+    steps: [
+      removeFinalizer(
+        backup,
+        BACKUP_FINALIZER,
+        message === undefined ? undefined : { type: 'Normal', reason, message },
+      ),
+    ],
+    events: [],
+  });
+  if (backup.spec.deletionPolicy === 'Retain' || !isStored)
+    return release(
+      'SnapshotRetained',
+      backup.status?.phase === 'Complete' ? `Retained ${backupUrl(backup)}` : undefined,
+    );
   if (job !== undefined) {
     // A pod that is still storing would do so after the removal. startedAt is recorded before the Job is deleted: without it, nothing
     // would tell that a snapshot may be stored.
     const steps = backup.status?.startedAt === undefined ? [] : deleteByUid('Job', job);
     const startedAt = backup.status?.startedAt ?? job.metadata.creationTimestamp ?? now;
-    return removing(backup, now, { ...waitingForJob(), startedAt }, steps);
+    return removing(backup, now, { ...WAITING_FOR_JOB, startedAt }, steps);
   }
   if (removal === undefined) {
-    if (pods.length > 0) return removing(backup, now, waitingForJob());
+    if (pods.length > 0) return removing(backup, now, WAITING_FOR_JOB);
     const need = stillNeeded(backup, observed.restoringClusters);
     if (need !== undefined) return removing(backup, now, { reason: 'StillNeeded', message: need });
     if (violation !== undefined)
       return removing(backup, now, { reason: 'NotAllowed', message: `${violation}, or ${KEEP_SNAPSHOT}` });
-    const object = removalJob(backup, settings);
-    return {
-      ...removing(backup, now, { message: 'A Job is removing the stored snapshot', isExpected: true }, [
-        { do: 'create', kind: 'Job', object },
-      ]),
-      statusIfRejected: (error) =>
-        backupStatus(backup, now, {
-          phase: 'Deleting',
-          reason: 'StepRejected',
-          message: `${error}. Correct this, or ${KEEP_SNAPSHOT}`,
-        }),
-    };
+    const steps = [{ do: 'create', kind: 'Job', object: removalJob(backup, settings) }] as const;
+    const statusIfRejected = rejection(backup, now, 'Deleting', `Correct this, or ${KEEP_SNAPSHOT}`);
+    return { ...removing(backup, now, { message: REMOVING, isExpected: true }, steps), statusIfRejected };
   }
   switch (jobProgress(removal, pods)) {
-    case 'complete': {
-      const message = `Removed ${backupUrl(backup)}`;
-      return release(backup, { type: 'Normal', reason: 'SnapshotRemoved', message });
-    }
+    case 'complete':
+      return release('SnapshotRemoved', `Removed ${backupUrl(backup)}`);
     case 'failed': {
       const message =
         `The stored snapshot could not be removed: ${describeFailures(removal, pods)}. Correct this and delete Job ` +
@@ -71,16 +72,10 @@ export function planRemoval(
         return removing(backup, now, { reason: 'PodCannotStart', message });
       }
       const failures = describeFailures(removal, pods);
-      return removing(backup, now, {
-        message: `A Job is removing the stored snapshot${failures === '' ? '' : `. ${failures}`}`,
-        isExpected: failures === '',
-      });
+      const isExpected = failures === '';
+      return removing(backup, now, { message: isExpected ? REMOVING : `${REMOVING}. ${failures}`, isExpected });
     }
   }
-}
-
-function waitingForJob(): Pick<BackupFinding, 'message' | 'isExpected'> {
-  return { message: 'Waiting until the Job of the backup has ended', isExpected: true };
 }
 
 function stillNeeded(backup: CoordinationBackup, clusters: ObservedBackup['restoringClusters']): string | undefined {
@@ -102,13 +97,4 @@ function removing(
   const status = backupStatus(backup, now, { phase: 'Deleting', reason: 'Removing', ...finding });
   const events = backupEvents({ ...backup.status, startedAt: status.startedAt }, status);
   return { steps, events, status, requeueAfterMs: REQUEUE.waitingMs };
-}
-
-function release(backup: CoordinationBackup, announce: PlannedEvent | undefined): BackupPlan {
-  return { steps: [removeFinalizer(backup, BACKUP_FINALIZER, announce)], events: [] };
-}
-
-function retained(backup: CoordinationBackup): PlannedEvent | undefined {
-  if (backup.status?.phase !== 'Complete') return undefined;
-  return { type: 'Normal', reason: 'SnapshotRetained', message: `Retained ${backupUrl(backup)}` };
 }

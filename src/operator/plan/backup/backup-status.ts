@@ -1,7 +1,7 @@
 import type { BackupEventReason, BackupReason } from '../../../api/backup-reasons.ts';
 import { nextConditions, truncateMessage } from '../../../api/conditions.ts';
 import type { BackupPhase, CoordinationBackup, CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import type { Diagnosis } from '../shared/pod-diagnosis.ts';
 
 /** How far a backup is, and why. */
@@ -37,6 +37,16 @@ export function backupStatus(
     ...(podProblem === undefined ? {} : { podProblem }),
     conditions: nextConditions(status?.conditions ?? [], { Complete: complete }, generation, now),
   };
+}
+
+/** The status for the error with which the API server rejects a Job. */
+export function rejection(
+  backup: CoordinationBackup,
+  now: string,
+  phase: BackupPhase,
+  remedy: string,
+): (error: string) => CoordinationBackupStatus {
+  return (error) => backupStatus(backup, now, { phase, reason: 'StepRejected', message: `${error}. ${remedy}` });
 }
 
 /** Always with the same message: repeated after a crash for the same version of the resource, it is the same Event. */

@@ -1,7 +1,7 @@
+import type { CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Job, Pod } from '../../resources/kubernetes.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { PlannedEvent, Step } from '../model/result.ts';
 
 /** What to do about a resource: the steps in order, then status and Events. */
 export interface ResourcePlan<Status> {
@@ -14,6 +14,8 @@ export interface ResourcePlan<Status> {
   /** When to reconcile again without a change that a watch reports; never if it is undefined. */
   readonly requeueAfterMs?: number | undefined;
 }
+
+export type BackupPlan = ResourcePlan<CoordinationBackupStatus>;
 
 /** What was observed around one CoordinationBackup. */
 export interface ObservedBackup {

@@ -1,13 +1,12 @@
 import { findCondition } from '../../../api/conditions.ts';
-import type { CoordinationBackup, CoordinationBackupStatus } from '../../../api/coordination-backup.ts';
+import type { CoordinationBackup } from '../../../api/coordination-backup.ts';
 import { backupJob, backupUrl } from '../../resources/backup/backup-jobs.ts';
 import { hasDestination } from '../../resources/backup/snapshot-access.ts';
 import { hasSameTemplate, type PodSettings } from '../../resources/backup/snapshot-job.ts';
 import type { Job } from '../../resources/kubernetes.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
-import { REQUEUE } from '../model/result.ts';
-import type { PlanSettings } from '../model/settings.ts';
-import type { Step } from '../model/step.ts';
+import type { PlanSettings } from '../model/observed.ts';
+import { REQUEUE, type Step } from '../model/result.ts';
 import { clusterViolation, destinationViolation, trustedImage } from '../restrictions/violations.ts';
 import {
   deleteIfHeld,
@@ -20,13 +19,11 @@ import {
   type SnapshotResult,
 } from '../shared/job-progress.ts';
 import { addFinalizer, deleteByUid, isTerminating } from '../shared/objects.ts';
-import { explainPruned } from '../shared/pruned-field.ts';
+import { explainPruned, explainSchemaErrors } from '../shared/pruned-field.ts';
 import { explain, explainBriefly, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { planRemoval } from './backup-removal.ts';
-import { backupEvents, backupStatus, type BackupFinding } from './backup-status.ts';
-import type { ObservedBackup, ResourcePlan } from './model.ts';
-
-type BackupPlan = ResourcePlan<CoordinationBackupStatus>;
+import { backupEvents, backupStatus, rejection, type BackupFinding } from './backup-status.ts';
+import type { BackupPlan, ObservedBackup } from './model.ts';
 
 /**
  * What to do next for a backup. One Job, named by the backup's UID, takes it, however often this is planned: an operator that crashes
@@ -49,23 +46,34 @@ export function planBackup(backup: CoordinationBackup, observed: ObservedBackup,
 }
 
 function startJob(backup: CoordinationBackup, observed: ObservedBackup, settings: PlanSettings): BackupPlan {
-  const { cluster, now } = observed;
-  const obstacle = clusterProblem(backup, observed);
-  if (cluster === undefined || obstacle !== undefined) {
-    const finding = obstacle ?? { phase: 'Pending', reason: 'ClusterNotFound', message: '' };
-    return conclude(backup, now, finding, addFinalizer(backup, BACKUP_FINALIZER), REQUEUE.waitingMs);
+  const { cluster, clusterSchemaErrors, now } = observed;
+  const name = `CoordinationCluster ${backup.spec.clusterRef.name}`;
+  // The backup starts by itself as soon as it can.
+  const pending = (reason: BackupFinding['reason'], message: string): BackupPlan =>
+    conclude(
+      backup,
+      now,
+      { phase: 'Pending', reason, message },
+      addFinalizer(backup, BACKUP_FINALIZER),
+      REQUEUE.waitingMs,
+    );
+  if (clusterSchemaErrors !== undefined)
+    return pending('ClusterUnsupported', explainSchemaErrors(name, clusterSchemaErrors));
+  if (cluster === undefined) {
+    const message = `${name} does not exist in this namespace. Create it, or create another backup with the correct clusterRef`;
+    return pending('ClusterNotFound', message);
   }
+  if (cluster.spec.hibernated) {
+    const message = `${name} is hibernated, and a snapshot needs a running member. Set spec.hibernated to false`;
+    return pending('ClusterHibernated', message);
+  }
+  const { status, message = 'Its ensemble has not been formed yet' } =
+    findCondition(cluster.status?.conditions, 'Available') ?? {};
+  if (status !== 'True') return pending('ClusterNotAvailable', `${name} is not available. ${message}`);
   const object = backupJob(backup, cluster, podSettings(observed, settings));
   const steps: readonly Step[] = [...addFinalizer(backup, BACKUP_FINALIZER), { do: 'create', kind: 'Job', object }];
-  return {
-    ...conclude(backup, now, { ...RUNNING, startedAt: startTime(backup, now) }, steps),
-    statusIfRejected: (error) =>
-      backupStatus(backup, now, {
-        phase: 'Pending',
-        reason: 'StepRejected',
-        message: `${error}. The backup starts by itself once this is corrected`,
-      }),
-  };
+  const statusIfRejected = rejection(backup, now, 'Pending', 'The backup starts by itself once this is corrected');
+  return { ...conclude(backup, now, { ...RUNNING, startedAt: startTime(backup, now) }, steps), statusIfRejected };
 }
 
 const RUNNING = {
@@ -74,41 +82,6 @@ const RUNNING = {
   message: 'A Job is taking the snapshot',
   isExpected: true,
 } as const;
-
-/** Why the backup cannot start yet; it starts by itself as soon as it can. */
-function clusterProblem(
-  { spec }: CoordinationBackup,
-  { cluster, clusterSchemaErrors }: ObservedBackup,
-): BackupFinding | undefined {
-  const name = `CoordinationCluster ${spec.clusterRef.name}`;
-  const pending = (reason: BackupFinding['reason'], message: string): BackupFinding => ({
-    phase: 'Pending',
-    reason,
-    message,
-  });
-  if (clusterSchemaErrors !== undefined) {
-    return pending(
-      'ClusterUnsupported',
-      `${name} does not match the schema of this operator (${clusterSchemaErrors}). Install the same version of the operator and its CRDs`,
-    );
-  }
-  if (cluster === undefined) {
-    const message = `${name} does not exist in this namespace. Create it, or create another backup with the correct clusterRef`;
-    return pending('ClusterNotFound', message);
-  }
-  if (cluster.spec.hibernated) {
-    return pending(
-      'ClusterHibernated',
-      `${name} is hibernated, and a snapshot needs a running member. Set spec.hibernated to false`,
-    );
-  }
-  const available = findCondition(cluster.status?.conditions, 'Available');
-  if (available?.status === 'True') return undefined;
-  return pending(
-    'ClusterNotAvailable',
-    `${name} is not available. ${available?.message ?? 'Its ensemble has not been formed yet'}`,
-  );
-}
 
 function followJob(backup: CoordinationBackup, job: Job, observed: ObservedBackup, settings: PlanSettings): BackupPlan {
   const { pods, now } = observed;
@@ -122,14 +95,10 @@ function followJob(backup: CoordinationBackup, job: Job, observed: ObservedBacku
       if (result === undefined) {
         const message =
           'The pod of the Job was deleted before the operator read its result. Another Job is verifying the stored snapshot';
-        return replaceJob(backup, job, now, { phase: 'Running', reason: 'ResultLost', message });
+        const finding = { phase: 'Running', reason: 'ResultLost', message, startedAt } as const;
+        return conclude(backup, now, finding, deleteByUid('Job', job), REQUEUE.waitingMs);
       }
-      // Not the cluster at the start: a later attempt may have reached its successor.
-      const fields = {
-        ...resultFields(backup, result, now),
-        ...(observed.cluster && { clusterUid: observed.cluster.metadata.uid }),
-      };
-      return conclude(backup, now, { ...verified(result), startedAt, result: fields }, steps, cleanUpMs);
+      return conclude(backup, now, { ...verified(backup, result, observed), startedAt }, steps, cleanUpMs);
     }
     case 'failed':
       return conclude(backup, now, { ...failed(backup, job, observed), startedAt }, steps, cleanUpMs);
@@ -150,9 +119,24 @@ function followJob(backup: CoordinationBackup, job: Job, observed: ObservedBacku
   }
 }
 
-function verified({ zxid, znodes, bytes }: SnapshotResult): BackupFinding {
-  const message = `The snapshot is stored and verified. It has ${znodes} znodes at zxid ${zxid}, in ${bytes} bytes`;
-  return { phase: 'Complete', reason: 'Verified', message, isExpected: true };
+function verified(
+  backup: CoordinationBackup,
+  snapshot: SnapshotResult,
+  { cluster, now }: ObservedBackup,
+): BackupFinding {
+  const { bytes, member, version, ...contents } = snapshot;
+  const message = `The snapshot is stored and verified. It has ${contents.znodes} znodes at zxid ${contents.zxid}, in ${bytes} bytes`;
+  const result = {
+    ...contents,
+    completedAt: now,
+    location: backupUrl(backup),
+    sizeBytes: bytes,
+    member: member?.split('.')[0],
+    serverVersion: version,
+    // Not the cluster at the start: a later attempt may have reached its successor.
+    clusterUid: cluster?.metadata.uid,
+  };
+  return { phase: 'Complete', reason: 'Verified', message, isExpected: true, result };
 }
 
 function failed(backup: CoordinationBackup, job: Job, { pods }: ObservedBackup): BackupFinding {
@@ -167,13 +151,8 @@ function failed(backup: CoordinationBackup, job: Job, { pods }: ObservedBackup):
   const message =
     lastProblem === undefined
       ? `${deadline}${failures === '' ? '' : `: ${failures}`}. ${remedy}`
-      : `${deadline}, because its pod could not start: ${explain(lastProblem, targetOf(job))}, then create another CoordinationBackup`;
+      : `${deadline}, because its pod could not start: ${explain(lastProblem, `job/${job.metadata.name}`)}, then create another CoordinationBackup`;
   return { phase: 'Failed', reason: 'DeadlineExceeded', message };
-}
-
-/** The Job's pod, for kubectl. */
-function targetOf({ metadata }: Job): string {
-  return `job/${metadata.name}`;
 }
 
 /** When the first Job was created: what it stored is from then, whichever Job verifies it afterwards. */
@@ -190,26 +169,15 @@ function waitForPod(
   problem: Diagnosis,
 ): BackupPlan {
   const { cluster, pods, now } = observed;
-  const finding = { phase: 'Running', reason: 'PodCannotStart', podProblem: problem } as const;
+  const startedAt = startTime(backup, now, job);
+  const finding = { phase: 'Running', reason: 'PodCannotStart', podProblem: problem, startedAt } as const;
   if (cluster !== undefined && !hasSameTemplate(job, backupJob(backup, cluster, podSettings(observed, settings)))) {
     const message = `The pod could not start: ${explainBriefly(problem)}. The manifest of the cluster has changed since, so the operator creates another Job`;
-    return replaceJob(backup, job, now, { ...finding, message });
+    return conclude(backup, now, { ...finding, message }, deleteByUid('Job', job), REQUEUE.waitingMs);
   }
   const failures = describeFailures(job, pods);
-  const message = `The pod cannot start: ${explain(problem, targetOf(job))}${failures === '' ? '' : `. Before that, ${failures}`}`;
-  const startedAt = startTime(backup, now, job);
-  return conclude(
-    backup,
-    now,
-    { ...finding, message, startedAt },
-    addFinalizer(backup, BACKUP_FINALIZER),
-    REQUEUE.waitingMs,
-  );
-}
-
-function replaceJob(backup: CoordinationBackup, job: Job, now: string, finding: BackupFinding): BackupPlan {
-  const startedAt = startTime(backup, now, job);
-  return conclude(backup, now, { ...finding, startedAt }, deleteByUid('Job', job), REQUEUE.waitingMs);
+  const message = `The pod cannot start: ${explain(problem, `job/${job.metadata.name}`)}${failures === '' ? '' : `. Before that, ${failures}`}`;
+  return conclude(backup, now, { ...finding, message }, addFinalizer(backup, BACKUP_FINALIZER), REQUEUE.waitingMs);
 }
 
 function conclude(
@@ -230,24 +198,5 @@ function podSettings({ cluster, hasAssignedIds }: ObservedBackup, settings: Plan
     options: cluster && clusterViolation(cluster, [], settings) === undefined ? cluster.spec.jobs : undefined,
     image: trustedImage(cluster, settings),
     imagePullPolicy: cluster?.spec.imagePullPolicy ?? 'IfNotPresent',
-  };
-}
-
-function resultFields(
-  backup: CoordinationBackup,
-  result: SnapshotResult,
-  now: string,
-): Partial<CoordinationBackupStatus> {
-  const { zxid, znodes, digest, bytes, sha256, member, version } = result;
-  return {
-    completedAt: now,
-    location: backupUrl(backup),
-    zxid,
-    znodes,
-    digest,
-    sizeBytes: bytes,
-    sha256,
-    ...(member === undefined ? {} : { member: member.split('.')[0] ?? member }),
-    ...(version === undefined ? {} : { serverVersion: version }),
   };
 }

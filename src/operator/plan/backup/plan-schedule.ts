@@ -10,10 +10,8 @@ import { withFormerScheduleFields } from '../../../api/former-names.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { apiVersionOf, type KubeObject } from '../../../api/objects.ts';
 import { scheduleLabels } from '../../resources/names.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import { REQUEUE } from '../model/result.ts';
-import type { PlanSettings } from '../model/settings.ts';
-import type { Step } from '../model/step.ts';
+import type { PlanSettings } from '../model/observed.ts';
+import { REQUEUE, type PlannedEvent, type Step } from '../model/result.ts';
 import { destinationViolation } from '../restrictions/violations.ts';
 import { deleteIfUnchanged, isTerminating } from '../shared/objects.ts';
 import type { ResourcePlan } from './model.ts';
@@ -43,15 +41,6 @@ export interface ScheduleTimes {
 }
 
 type EffectiveSchedule = NonNullable<CoordinationBackupScheduleStatus['effectiveSchedule']>;
-
-/** The part of the status that is not derived from backups and conditions. */
-interface ScheduleRecord {
-  /** What is wrong; undefined if nothing is. */
-  readonly message: string | undefined;
-  readonly effectiveSchedule?: EffectiveSchedule | undefined;
-  readonly lastScheduleTime?: string | undefined;
-  readonly nextScheduleTime?: string | undefined;
-}
 
 /** The longest wait between two reconciles, in milliseconds: timers of more than about 24 days would fire at once. */
 const REQUEUE_MAX_MS = 3_600_000;
@@ -95,9 +84,14 @@ export function planSchedule(
   const last = lastDecidedTime(schedule, times);
   const due = newlyDue(times, effectiveSchedule.since, last);
   const decision = due === undefined ? undefined : decide(schedule, due, observed);
+  const isMissing = due !== undefined && !hasBackup(observed, scheduledName(schedule, due));
   const { expired, kept } = applyRetention(schedule.spec.retention, backups, restoringClusters, now, cluster);
   const earlier = earlierBackupsWarning(schedule, observed);
-  const notes = [...kept, ...earlier.map((event) => event.message), ...unsupportedBackups.map(unsupportedMessage)];
+  const ignored = unsupportedBackups.map(
+    (name) =>
+      `${name} does not match the schema of this operator, so the operator ignores it. Install the same version of the operator and its CRDs`,
+  );
+  const notes = [...kept, ...earlier.map((event) => event.message), ...ignored];
   const problem = schedule.spec.suspend ? undefined : backupProblem(schedule, observed);
   const remarks = [problem?.message ?? [], notes].flat();
   const message = remarks.length === 0 ? undefined : remarks.join('. ');
@@ -111,20 +105,16 @@ export function planSchedule(
   const record = { effectiveSchedule, nextScheduleTime, message };
   return {
     steps: [
-      ...(decision?.create === true ? [createBackup(schedule, due ?? now)] : []),
+      ...(isMissing && decision?.reason === 'BackupScheduled' ? [createBackup(schedule, due)] : []),
       ...expired.flatMap(deleteExpired),
     ],
-    events: [...(decision?.event === undefined ? [] : [decision.event]), ...earlier, ...changeEvents(schedule, active)],
+    events: [...(decision === undefined ? [] : [decision]), ...earlier, ...changeEvents(schedule, active)],
     status: scheduleStatus(schedule, observed, { ...record, lastScheduleTime: due ?? last }, active),
     // The due time is still to be decided: lastScheduleTime stays.
     statusIfRejected: (error) => {
       const rejected = inactive('StepRejected', `${error}. The schedule continues by itself once this is corrected`);
-      return scheduleStatus(
-        schedule,
-        observed,
-        { ...record, lastScheduleTime: last, message: rejected.message },
-        rejected,
-      );
+      const undecided = { ...record, lastScheduleTime: last, message: rejected.message };
+      return scheduleStatus(schedule, observed, undecided, rejected);
     },
     requeueAfterMs: Math.min(Math.max(Date.parse(times.next) - Date.parse(now), 0) + REQUEUE_MARGIN_MS, requeueMaxMs),
   };
@@ -189,43 +179,38 @@ function newlyDue({ due }: ScheduleTimes, since: string, last: string | undefine
   return Date.parse(due) > Math.max(Date.parse(since), Date.parse(last ?? since)) ? due : undefined;
 }
 
-interface Decision {
-  readonly create: boolean;
-  readonly event?: PlannedEvent;
-}
-
+/** What becomes of the backup that is due: it is scheduled or skipped, or nothing happens while the schedule is suspended. */
 function decide(
   schedule: CoordinationBackupSchedule,
   due: string,
-  { backups, unsupportedBackups, now }: ObservedSchedule,
-): Decision {
-  const { spec } = schedule;
+  observed: ObservedSchedule,
+): PlannedEvent | undefined {
+  const [{ spec }, { backups, now }] = [schedule, observed];
   const name = scheduledName(schedule, due);
   const message = `Created the backup ${name}, which was due at ${due}`;
   const event: PlannedEvent = { type: 'Normal', reason: 'BackupScheduled', message, isUnique: true };
   // An operator created it and crashed before it recorded the time.
-  if ([...backups.map(({ metadata }) => metadata.name), ...unsupportedBackups].includes(name))
-    return { create: false, event };
-  if (spec.suspend) return { create: false };
+  if (hasBackup(observed, name)) return event;
+  if (spec.suspend) return undefined;
+  const skip = (why: string): PlannedEvent => ({
+    type: 'Warning',
+    reason: 'BackupSkipped',
+    message: `The backup of ${due} was skipped: ${why}`,
+  });
   const lateSeconds = Math.round((Date.parse(now) - Date.parse(due)) / 1000);
-  if (lateSeconds > spec.startingDeadlineSeconds) {
-    // Without the exact delay: repeated after a crash, it must be the same Event.
-    const deadline = `spec.startingDeadlineSeconds (${spec.startingDeadlineSeconds} s)`;
-    return skip(`The backup of ${due} was skipped: the operator was late by more than ${deadline}`);
-  }
+  // Without the exact delay: repeated after a crash, it must be the same Event.
+  if (lateSeconds > spec.startingDeadlineSeconds)
+    return skip(`the operator was late by more than spec.startingDeadlineSeconds (${spec.startingDeadlineSeconds} s)`);
   // Backups of a cluster that the schedule was for before an edit do not count.
   const clusterName = spec.backupTemplate.clusterRef.name;
   const running = backups.find(
     (backup) => !isTerminating(backup) && !isFinished(backup) && backup.spec.clusterRef.name === clusterName,
   );
-  if (spec.concurrencyPolicy === 'Forbid' && running !== undefined) {
-    return skip(`The backup of ${due} was skipped: ${running.metadata.name} is still running`);
-  }
-  return { create: true, event };
+  return spec.concurrencyPolicy === 'Forbid' && running ? skip(`${running.metadata.name} is still running`) : event;
 }
 
-function skip(message: string): Decision {
-  return { create: false, event: { type: 'Warning', reason: 'BackupSkipped', message } };
+function hasBackup({ backups, unsupportedBackups }: ObservedSchedule, name: string): boolean {
+  return backups.some(({ metadata }) => metadata.name === name) || unsupportedBackups.includes(name);
 }
 
 function createBackup(schedule: CoordinationBackupSchedule, due: string): Step {
@@ -261,27 +246,22 @@ function deleteExpired(backup: CoordinationBackup): readonly Step[] {
 function scheduleStatus(
   schedule: CoordinationBackupSchedule,
   { backups, unsupportedBackups, now }: ObservedSchedule,
-  { message, effectiveSchedule, lastScheduleTime, nextScheduleTime }: ScheduleRecord,
+  { message, effectiveSchedule, lastScheduleTime, nextScheduleTime }: CoordinationBackupScheduleStatus,
   active: ConditionValue,
 ): CoordinationBackupScheduleStatus {
   const generation = schedule.metadata.generation ?? 0;
   const newest = newestFirst(backups).find(({ status }) => status?.phase === 'Complete');
   return withFormerScheduleFields({
     observedGeneration: generation,
-    ...(message === undefined ? {} : { message: truncateMessage(message) }),
-    ...(effectiveSchedule === undefined ? {} : { effectiveSchedule }),
-    ...(lastScheduleTime === undefined ? {} : { lastScheduleTime }),
-    ...(nextScheduleTime === undefined ? {} : { nextScheduleTime }),
-    ...(newest === undefined
-      ? {}
-      : { lastBackup: newest.metadata.name, lastSuccessfulTime: newest.status?.startedAt ?? now }),
+    message: message && truncateMessage(message),
+    effectiveSchedule,
+    lastScheduleTime,
+    nextScheduleTime,
+    lastBackup: newest?.metadata.name,
+    lastSuccessfulTime: newest && (newest.status?.startedAt ?? now),
     backups: backups.length + unsupportedBackups.length,
     conditions: nextConditions(schedule.status?.conditions ?? [], { Active: active }, generation, now),
   });
-}
-
-function unsupportedMessage(name: string): string {
-  return `${name} does not match the schema of this operator, so the operator ignores it. Install the same version of the operator and its CRDs`;
 }
 
 function inactive(reason: ScheduleReason, message: string): ConditionValue {

@@ -35,14 +35,13 @@ export function applyRetention(
   const selected = selectExpired(retention, backups, now, current);
   if (selected.length === 0) return { expired: [], kept: [] };
   if (restoringClusters === undefined) return { expired: [], kept: [`No backup is deleted: ${UNREADABLE_CLUSTER}`] };
-  const expired: CoordinationBackup[] = [];
-  const kept: string[] = [];
-  for (const backup of selected) {
+  const kept = selected.flatMap((backup) => {
     const cluster = clusterReferencing(backup, restoringClusters);
-    if (cluster === undefined) expired.push(backup);
-    else kept.push(`${backup.metadata.name} is kept until ${qualifiedName(cluster)} has restored it`);
-  }
-  return { expired, kept };
+    return cluster === undefined
+      ? []
+      : `${backup.metadata.name} is kept until ${qualifiedName(cluster)} has restored it`;
+  });
+  return { expired: selected.filter((backup) => clusterReferencing(backup, restoringClusters) === undefined), kept };
 }
 
 /**

@@ -6,7 +6,7 @@ import { listNames } from '../shared/objects.ts';
 import { isLeftBehind, setOwners } from '../shared/ownership.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { FORMED_STAGES } from '../state/stage.ts';
-import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
 /**
  * The objects that an earlier cluster of this name has left behind, and that this one can continue with. Secrets always qualify. The
@@ -25,13 +25,10 @@ export function adoptable(state: ClusterState, objects: readonly KubeObject[]): 
 export function adopt({ cluster, stage, operation }: ClusterState, objects: readonly KubeObject[]): DutyResult {
   if (objects.length === 0 || stage === 'New') return NOTHING_TO_DO;
   const owners = [ownerReference(COORDINATION_CLUSTER, cluster)];
-  return {
-    steps: objects.flatMap((object) => setOwners(object, owners)),
-    // The members that start afterwards are still expected to be absent.
-    records: { operation },
-    report: {
-      reason: 'AdoptingObjects',
-      message: `Adopting the objects of an earlier cluster of this name: ${listNames(objects)}`,
-    },
-  };
+  const { report } = hold(
+    'AdoptingObjects',
+    `Adopting the objects of an earlier cluster of this name: ${listNames(objects)}`,
+  );
+  // The members that start afterwards are still expected to be absent.
+  return { report, steps: objects.flatMap((object) => setOwners(object, owners)), records: { operation } };
 }

@@ -1,4 +1,5 @@
 import { STATUS_RANGES_MAX } from '../../../api/archive.ts';
+import { findCondition } from '../../../api/conditions.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { ARCHIVER_PORT } from '../../../api/ports.ts';
 import type { ARCHIVE_WARNINGS } from '../../../common/archive-status.ts';
@@ -6,7 +7,7 @@ import { archiveAccess, ARCHIVER_CONTAINER } from '../../resources/backup/archiv
 import { hasDestination } from '../../resources/backup/snapshot-access.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
 import { archiverName } from '../../resources/names.ts';
-import type { Report } from '../model/report.ts';
+import type { Report } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { diagnosePod, elapsedMs, explain, NOT_READY_TIMEOUT_MS } from '../shared/pod-diagnosis.ts';
 import { explainPruned } from '../shared/pruned-field.ts';
@@ -73,11 +74,8 @@ function archiverProblem({ cluster, observed, now }: ClusterState): Report | und
     const isOld = live.some(
       ({ metadata }) => elapsedMs(metadata.creationTimestamp ?? now, now) >= NOT_READY_TIMEOUT_MS,
     );
-    return isOld
-      ? failing(
-          `The operator cannot connect to port ${ARCHIVER_PORT} of ${name}. Check that its node is up, and that the namespace's NetworkPolicies allow the connection`,
-        )
-      : starting;
+    const message = `The operator cannot connect to port ${ARCHIVER_PORT} of ${name}. Check that its node is up, and that the namespace's NetworkPolicies allow the connection`;
+    return isOld ? failing(message) : starting;
   }
   const { failure, lagMs, ranges, warnings: [warning] = [] } = report;
   if (lagMs >= LAG_MAX_MS && isCatchingUp(cluster, live, now)) {
@@ -107,9 +105,8 @@ function archiverProblem({ cluster, observed, now }: ClusterState): Report | und
 
 /** The lag also grows while the archiver or the members are stopped, as in a restore. It is a fault only if it outlasts their start. */
 function isCatchingUp({ status }: CoordinationCluster, pods: readonly Pod[], now: string): boolean {
-  const condition = (type: string) => status?.conditions?.find((each) => each.type === type);
-  if (condition('ArchiveHealthy')?.reason === 'ArchiveFailing') return false;
-  const available = condition('Available');
+  if (findCondition(status?.conditions, 'ArchiveHealthy')?.reason === 'ArchiveFailing') return false;
+  const available = findCondition(status?.conditions, 'Available');
   const starts = [
     available?.status === 'True' ? available.lastTransitionTime : now,
     ...pods.map(({ metadata }) => metadata.creationTimestamp ?? now),

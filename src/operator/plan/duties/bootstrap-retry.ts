@@ -1,16 +1,15 @@
 import type { BootstrapLatch, CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { counterOf, epochOf } from '../../../common/zxid.ts';
-import type { PersistentVolumeClaim, StatefulSet } from '../../resources/kubernetes.ts';
+import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM, PORTS } from '../../resources/names.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import { deleteByUid, deleteIfUnchanged, isTerminating, listNames, type Deletion } from '../shared/objects.ts';
 import { isVolumeOf } from '../shared/ownership.ts';
 import { isLarger } from '../shared/quantity.ts';
 import { bootstrapChange, voterClaims } from '../state/bootstrap-decision.ts';
 import type { StateIn } from '../state/cluster-state.ts';
-import type { Member } from '../state/members.ts';
 import { versionNumber } from '../state/membership.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { occupantOfNode } from './rebuild.ts';
@@ -35,7 +34,7 @@ export function retryBootstrap(state: StateIn<'Forming'>): DutyResult {
   const why = isUnderWay ? 'the first attempt failed' : retryReason(state);
   if (why === undefined) return NOTHING_TO_DO;
 
-  const silent = members.find(isReadyButSilent);
+  const silent = members.find(({ isSilent }) => isSilent);
   // A new StatefulSet would create new volumes beside the old ones.
   if (silent !== undefined && isUnderWay && set === undefined) {
     const message = `The bootstrap is retried (${why}). Waiting for ${silent.slot.podName} to answer or to terminate`;
@@ -79,8 +78,9 @@ function announced([first, ...others]: readonly Deletion[], why: string): Deleti
 
 function retryReason(state: StateIn<'Forming'>): string | undefined {
   const { cluster, latch, observed, members, restore } = state;
-  const volumeChange = requestedVolumesChanged(cluster, observed);
-  if (volumeChange !== undefined) return volumeChange;
+  const unbound = observed.claims.filter(({ status }) => status?.capacity === undefined);
+  if (unbound.length > 0 && hasOtherVolumes(cluster, observed))
+    return `spec.storage changed before ${listNames(unbound)} got a volume`;
   for (const member of members) {
     const loss = member.dataLoss;
     if (loss !== undefined) return `${member.slot.podName}: ${loss}`;
@@ -92,22 +92,16 @@ function retryReason(state: StateIn<'Forming'>): string | undefined {
   return isStuck ? bootstrapChange(cluster, latch, restore) : undefined;
 }
 
-/** Volumes are still missing, and the manifest now asks for another StorageClass or size. */
-function requestedVolumesChanged(
-  cluster: CoordinationCluster,
-  { statefulSet: set, claims }: Observed,
-): string | undefined {
-  if (set === undefined || hasRequestedVolumes(set, cluster)) return undefined;
-  const unbound = claims.filter(({ status }) => status?.capacity === undefined);
-  return unbound.length === 0 ? undefined : `spec.storage changed before ${listNames(unbound)} got a volume`;
-}
-
-function hasRequestedVolumes({ spec }: StatefulSet, { spec: { storage } }: CoordinationCluster): boolean {
-  const template = spec.volumeClaimTemplates.find(({ metadata }) => metadata.name === DATA_CLAIM)?.spec;
-  if (template === undefined) return true;
+/** Whether the manifest now asks for another StorageClass or size than the StatefulSet. */
+function hasOtherVolumes({ spec: { storage } }: CoordinationCluster, { statefulSet: set }: Observed): boolean {
+  const template = set?.spec.volumeClaimTemplates.find(({ metadata }) => metadata.name === DATA_CLAIM)?.spec;
+  if (template === undefined) return false;
   const size = template.resources.requests.storage;
-  const isSameSize = !isLarger(size, storage.size) && !isLarger(storage.size, size);
-  return template.storageClassName === storage.storageClassName && isSameSize;
+  return (
+    template.storageClassName !== storage.storageClassName ||
+    isLarger(size, storage.size) ||
+    isLarger(storage.size, size)
+  );
 }
 
 /** Why the volumes may hold data that matter, and what to do if they do not; undefined if they are known to be empty. */
@@ -118,7 +112,7 @@ function unknownData(state: StateIn<'Forming'>, volumes: readonly PersistentVolu
   if (foreign.length > 0) {
     return `the volumes ${listNames(foreign)} were not created for this cluster and may hold the only copy of their data. Create this cluster under another name`;
   }
-  const silent = members.find(isReadyButSilent);
+  const silent = members.find(({ isSilent }) => isSilent);
   if (silent !== undefined) {
     return `${silent.slot.podName} serves, but the operator cannot check whether that member has data. Allow the operator to connect to port ${PORTS.admin} of the pod`;
   }
@@ -128,11 +122,6 @@ function unknownData(state: StateIn<'Forming'>, volumes: readonly PersistentVolu
     `a client connected to a pod and wrote data (${written.slot.podName} has transaction ${written.report?.lastZxid ?? ''}). If the data ` +
     'are not needed, delete this cluster and its volumes, and create it again'
   );
-}
-
-/** Its pod is ready, so it serves, but it does not answer the operator: clients may have written to it. */
-function isReadyButSilent({ report, isPodReady }: Member): boolean {
-  return report === undefined && isPodReady;
 }
 
 /** Whether a client has written something, directly to a pod: there is no client Service yet. */

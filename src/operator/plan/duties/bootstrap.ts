@@ -19,15 +19,12 @@ export function decideBootstrapOnce(state: ClusterState): DutyResult {
   if ('problem' in bootstrapDecision) return { report: bootstrapDecision.problem };
   const isFresh = bootstrapDecision.latch.origin === 'Fresh';
   const restored = isFresh && snapshotCheck?.result.is === 'valid' ? snapshotCheck.result.source : undefined;
-  const latch: BootstrapLatch =
-    restored === undefined
-      ? bootstrapDecision.latch
-      : {
-          ...bootstrapDecision.latch,
-          origin: 'Restored',
-          restoreFrom: restored,
-          replicas: formingReplicas(cluster, restored),
-        };
+  const source = restored && {
+    origin: 'Restored' as const,
+    restoreFrom: restored,
+    replicas: formingReplicas(cluster, restored),
+  };
+  const latch: BootstrapLatch = { ...bootstrapDecision.latch, ...source };
   const operation = latch.phase === 'Completed' ? 'WakeUp' : undefined;
   // A configuration from a copied status or an earlier attempt is overwritten: server-side apply cannot remove fields of another manager.
   const membership = cluster.status?.membership && initialMembership(cluster, latch);

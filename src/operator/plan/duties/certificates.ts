@@ -1,6 +1,6 @@
 import { mountsCertificates, tlsModeOf } from '../../resources/tls/mode.ts';
 import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
-import type { Report } from '../model/report.ts';
+import type { Report } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listPods } from '../state/member-health.ts';
 import { podsInPasses } from '../state/passes.ts';

@@ -1,6 +1,5 @@
 import { CLIENT_TRAFFIC_LABEL, isFenced } from '../../resources/names.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { PlannedEvent, Step } from '../model/result.ts';
 import { patchMetadata } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isConnected, takesClients, type Member } from '../state/members.ts';
@@ -43,10 +42,10 @@ function effectiveFences(members: readonly Member[], { cluster }: ClusterState):
 
 /** Kubernetes counts the pod as ready, but neither the operator nor the leader is in contact with the member. */
 function isFrozen(member: Member, state: ClusterState): boolean {
-  const { hasQuorum, leader, members } = state;
-  const canOthersServe = members.some(takesClients);
-  const isSilent = member.report === undefined && !isConnected(member, state);
-  return member.isPodReady && isSilent && hasQuorum && canOthersServe && leader?.report?.learners !== undefined;
+  const canOthersServe = state.hasQuorum && state.members.some(takesClients);
+  return (
+    member.isSilent && !isConnected(member, state) && canOthersServe && state.leader?.report?.learners !== undefined
+  );
 }
 
 function trafficLabel({ pod }: Member): string | undefined {

@@ -2,8 +2,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import { CLUSTER_FINALIZER, DATA_CLAIM, isMemberClaim, logClaimName, ORPHAN_FINALIZER } from '../../resources/names.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { PlannedEvent, Step } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { deleteByUid, hasFinalizer, isTerminating, listNames, removeFinalizer } from '../shared/objects.ts';
 import { isOrphaned, isOwnedBy, isVolumeOf, setOwners } from '../shared/ownership.ts';
@@ -44,7 +43,7 @@ export function planDeletion(state: ClusterState): DutyResult {
   const mayHaveReplacedSets = state.stage !== 'New' && cluster.spec.storage.transactionLog !== undefined;
   const mustDeletePods = mayHaveReplacedSets && !left.every(isTerminating);
   if (deletable.length === 0 && !mustDeletePods) {
-    return release(state, retainCa(state, claims), ambiguous(state, unwanted) ?? retained(claims));
+    return release(state, retainCa(state, claims), retention(state, unwanted, claims));
   }
   const andVolumes = deletable.length === 0 ? '' : ', then their volumes';
   const report = { reason: 'Deleting', message: `Deleting the members${andVolumes}` } as const;
@@ -103,25 +102,17 @@ function foreignNames({ cluster, observed, foreignObserverSet }: ClusterState): 
   return names;
 }
 
-/** The volumes that should be deleted and are kept, as they may belong to something else; undefined if there are none. */
-function ambiguous(
-  { cluster, stage, observed }: ClusterState,
-  inUse: readonly PersistentVolumeClaim[],
+/** Names the volumes that stay. @param inUse Those that should be deleted, but may belong to something else. */
+function retention(
+  state: ClusterState,
+  inUse: readonly KubeObject[],
+  all: readonly KubeObject[],
 ): PlannedEvent | undefined {
-  const isDeletionAskedFor = stage !== 'New' && cluster.spec.storage.whenDeleted === 'Delete';
-  const names = [
-    ...inUse.map(({ metadata }) => metadata.name),
-    ...(isDeletionAskedFor ? (observed.foreignClaims ?? []) : []),
-  ];
-  if (names.length === 0) return undefined;
-  const message =
-    `Retained ${names.join(', ')} instead of deleting them, because these volumes may belong to another workload that uses the same names. Delete ` +
-    'them by hand if nothing needs them';
-  return { type: 'Warning', reason: 'VolumesRetained', message };
-}
-
-function retained(claims: readonly PersistentVolumeClaim[]): PlannedEvent | undefined {
-  if (claims.length === 0) return undefined;
-  const message = `Retained ${listNames(claims)}. A new cluster of the same name and size continues with these volumes`;
-  return { type: 'Normal', reason: 'VolumesRetained', message };
+  const isDeletionAskedFor = state.stage !== 'New' && state.cluster.spec.storage.whenDeleted === 'Delete';
+  const foreign = isDeletionAskedFor ? (state.observed.foreignClaims ?? []) : [];
+  const names = [...inUse.map(({ metadata }) => metadata.name), ...foreign].join(', ');
+  const warning = `Retained ${names} instead of deleting them, because these volumes may belong to another workload that uses the same names. Delete them by hand if nothing needs them`;
+  if (names !== '') return { type: 'Warning', reason: 'VolumesRetained', message: warning };
+  const message = `Retained ${listNames(all)}. A new cluster of the same name and size continues with these volumes`;
+  return all.length === 0 ? undefined : { type: 'Normal', reason: 'VolumesRetained', message };
 }

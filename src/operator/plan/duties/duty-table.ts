@@ -11,7 +11,6 @@ import { retryBootstrap } from './bootstrap-retry.ts';
 import { completeBootstrap, decideBootstrapOnce } from './bootstrap.ts';
 import { awaitCertificates, certificateStatus, loadCertificates, provideCertificates } from './certificates.ts';
 import { routeClients } from './client-traffic.ts';
-import { checkDataLoss } from './data-loss.ts';
 import { planDeletion } from './deletion.ts';
 import { duty, type Duty } from './duty.ts';
 import { awaitSecretPasswords, checkImage, imageStatus } from './first-release.ts';
@@ -26,7 +25,7 @@ import { balanceSessions, balancingStatus } from './placement/session-balance.ts
 import { provideSkippedPods, retryPodCreation } from './pod-creation.ts';
 import { checkPreconditions } from './preconditions.ts';
 import { checkReachability, checkReadiness, checkStuckPods } from './readiness.ts';
-import { planRebuild } from './rebuild.ts';
+import { checkDataLoss, planRebuild } from './rebuild.ts';
 import { advanceRecovery } from './recovery/phases.ts';
 import { trackReinstatement } from './recovery/reinstatement.ts';
 import { acceptRequest, tokenStatus } from './recovery/request.ts';
@@ -36,8 +35,9 @@ import { evictRival } from './rival-pods.ts';
 import { planRollout } from './rollout.ts';
 import { membershipStatus, planScaling, postponeScaling } from './scaling.ts';
 import { planStorage, storageStatus } from './storage.ts';
+import { resultOf } from './take-over/action.ts';
 import { assessSource, prepareTakeOver } from './take-over/assessment.ts';
-import { redirectClients, repairRedirectedServices } from './take-over/client-services.ts';
+import { redirectServices, repairRedirectedServices } from './take-over/client-services.ts';
 import {
   closeWayBack,
   completeTakeOver,
@@ -48,16 +48,10 @@ import {
   secureSessions,
 } from './take-over/completion.ts';
 import { awaitOwnCertificates, renewOwnCertificates } from './take-over/credentials.ts';
-import { holdTrialInPlace, replaceInPlace } from './take-over/in-place.ts';
+import { holdTrialInPlace, replaceInPlace, restoreServers } from './take-over/in-place.ts';
 import { admitMembers, awaitSource, checkSource, removeOldServers } from './take-over/membership.ts';
 import { awaitMembers } from './take-over/own-members.ts';
-import {
-  cleanUpAfterRevert,
-  deleteMembers,
-  releaseTakeOver,
-  restoreSource,
-  withdrawMembers,
-} from './take-over/revert.ts';
+import { cleanUpAfterRevert, deleteMembers, releaseTakeOver, withdrawMembers } from './take-over/revert.ts';
 
 /**
  * The duties by priority, each with the stages in which it runs and with why it stands where it does. The first one that reports something
@@ -97,7 +91,7 @@ export const DUTIES: readonly Duty[] = [
   // The members leave the configuration before their pods end.
   duty(withdrawMembers, ['Reverting'], 'alone'),
   // The source serves by itself again before the copies of its data are deleted.
-  duty(restoreSource, ['Reverting'], 'alone'),
+  duty((state) => resultOf(state, restoreServers(state)), ['Reverting'], 'alone'),
   // The last row of its stage: it records Reverted.
   duty(deleteMembers, ['Reverting'], 'alone'),
   // The saved manifest is deleted only after that record.
@@ -171,7 +165,7 @@ export const DUTIES: readonly Duty[] = [
   // The last row of the stages that can be reverted.
   duty(closeWayBack, ['Replacing', 'Joining'], 'inTurn'),
   // Clients move before the servers behind their Service leave.
-  duty(redirectClients, ['Moving'], 'inTurn'),
+  duty((state) => resultOf(state, redirectServices(state)), ['Moving'], 'inTurn'),
   // The last row of its stage: it records Retiring.
   duty(removeOldServers, ['Moving'], 'inTurn'),
   // The last row of its stage: it records the latch, and the cluster is Running.

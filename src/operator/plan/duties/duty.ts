@@ -1,8 +1,7 @@
 import type { DutyCondition } from '../../../api/conditions.ts';
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import type { SetSizes } from '../../resources/names.ts';
-import type { Report } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { Report, Step } from '../model/result.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
 import type { Stage } from '../state/stage.ts';
 

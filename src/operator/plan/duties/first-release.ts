@@ -35,13 +35,12 @@ export function imageStatus(state: ClusterState): StatusFields {
 
 /** Only a running server tells what an image is: that of version 0.1 reports no size of its data. A tag may get a newer server. */
 function unsupportedImage({ cluster, members }: ClusterState): string | undefined {
-  const running = members.flatMap(({ pod, report }) => {
-    const image = imageOf(pod);
-    return report === undefined ? [] : [{ image, isSupported: report.dataSize !== undefined }];
-  });
+  const running = members.filter(({ report }) => report !== undefined);
   const recorded = cluster.status?.unsupportedImage;
-  const isReplaced = running.some(({ image }) => image === recorded);
-  return running.find(({ isSupported }) => !isSupported)?.image ?? (isReplaced ? undefined : recorded);
+  const isReplaced = running.some(({ pod }) => imageOf(pod) === recorded);
+  return (
+    imageOf(running.find(({ report }) => report?.dataSize === undefined)?.pod) ?? (isReplaced ? undefined : recorded)
+  );
 }
 
 /** Reports the time between the passes that introduce the session secret, see `state/session-passwords.ts`. */

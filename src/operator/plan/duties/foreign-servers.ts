@@ -1,6 +1,6 @@
 import { OBSERVERS_MAX, VOTERS_MAX, type ForeignServer } from '../../../api/coordination-cluster.ts';
 import { objectToVoterChange } from '../gate/rules.ts';
-import type { Report } from '../model/report.ts';
+import type { Report } from '../model/result.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import {

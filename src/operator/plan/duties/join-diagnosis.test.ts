@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { SERVER_EXIT_CODES } from '../../../common/exit-codes.ts';
 import type { ContainerStatus } from '../../resources/kubernetes.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
 
 /** Three members serve, five are wanted, and the process of the fourth hangs. */

@@ -1,10 +1,21 @@
 import type { MemberSlot } from '../../resources/names.ts';
 import { objectToVolumeLoss } from '../gate/rules.ts';
-import type { Report } from '../model/report.ts';
-import { explain, NOT_READY_TIMEOUT_MS, type Diagnosis } from '../shared/pod-diagnosis.ts';
+import type { Report } from '../model/result.ts';
+import {
+  elapsedMs,
+  explain,
+  NOT_READY_TIMEOUT_MS,
+  runningSince,
+  unchangedMs,
+  type Diagnosis,
+} from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { hasJoinTimedOut, listAbsent } from '../state/member-health.ts';
+import { listAbsent } from '../state/member-health.ts';
+import { ABSENCE_GRACE_PERIOD_MS, type Member } from '../state/members.ts';
 import { isAmong } from '../state/wanted-members.ts';
+
+/** An autoscaler may take this long to add a node (`--max-node-provision-time`), and a volume minutes to move to another one. */
+const PROVISIONING_TIMEOUT_MS = 15 * 60_000;
 
 /**
  * Why a joining member will not join without help, and what to do; undefined if it may just need time. The ensemble keeps serving, and
@@ -52,4 +63,16 @@ function wayOut({ role, serverId }: MemberSlot, state: ClusterState): string | u
   if (role === 'observer') return `lower spec.observers.replicas (${cluster.spec.observers.replicas})`;
   if (state.voters.length > 0) return undoScaling(state);
   return 'check spec.bootstrap.join, and the network and certificates of both clusters';
+}
+
+/** Whether a joining member has failed, or has not synchronized within `timeoutMs`. */
+function hasJoinTimedOut({ pod, hasLivePod, isInSync, diagnosis }: Member, timeoutMs: number, now: string): boolean {
+  if (pod === undefined || isInSync) return false;
+  if (!hasLivePod) return diagnosis !== undefined;
+  const hasFailed =
+    diagnosis !== undefined && !['NotReady', 'Unschedulable', 'MountFailed'].includes(diagnosis.problem);
+  if (hasFailed) return unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;
+  if (pod.status?.phase === 'Pending') return unchangedMs(pod, now) >= PROVISIONING_TIMEOUT_MS;
+  const startedAt = runningSince(pod);
+  return unchangedMs(pod, now) >= timeoutMs && (startedAt === undefined || elapsedMs(startedAt, now) >= timeoutMs);
 }

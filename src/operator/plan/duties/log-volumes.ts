@@ -4,7 +4,7 @@ import type { Pod, StatefulSet } from '../../resources/kubernetes.ts';
 import { LOG_CLAIM, LOG_SETTINGS_LABEL, logClaimName, type MemberSlot } from '../../resources/names.ts';
 import { statefulPod } from '../../resources/stateful-pod.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged, isTerminating, listNames } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { observedSet, observedSets, podNames } from '../state/stateful-sets.ts';

@@ -1,5 +1,5 @@
 import { memberAddress } from '../../resources/names.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { DutyResult } from './duty.ts';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 function isRetry(step: Step): boolean {

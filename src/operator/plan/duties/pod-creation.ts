@@ -2,7 +2,7 @@ import type { Pod, StatefulSet } from '../../resources/kubernetes.ts';
 import { POD_CREATION_RETRY_ANNOTATION } from '../../resources/names.ts';
 import { statefulClaims, statefulPod } from '../../resources/stateful-pod.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged, isTerminating, patchMetadata } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { operatorSecretName } from '../../resources/names.ts';
 import { explainTerminatingClaims, objectToVolumeLoss } from '../gate/rules.ts';
-import type { Report } from '../model/report.ts';
+import type { Report } from '../model/result.ts';
 import { findObject } from '../shared/objects.ts';
 import { nameConflict } from '../shared/ownership.ts';
 import { explainPruned } from '../shared/pruned-field.ts';
@@ -15,11 +15,9 @@ export function checkPreconditions(state: ClusterState): DutyResult {
   if (state.violation !== undefined) return { report: { reason: 'NotAllowed', message: state.violation } };
   const objects = [...state.observed.existing, ...tlsObjects(state)];
   const own = adoptable(state, objects);
+  const others = objects.filter((object) => !own.includes(object));
   const report =
-    nameConflict(
-      state.cluster,
-      objects.filter((object) => !own.includes(object)),
-    ) ??
+    nameConflict(state.cluster, others) ??
     prunedBootstrap(state) ??
     serverIdConflict(state) ??
     damagedSecret(state) ??

@@ -1,7 +1,7 @@
 import { PORTS } from '../../../api/ports.ts';
 import { explainSickness } from '../../../common/sickness.ts';
 import { objectToVolumeLoss } from '../gate/rules.ts';
-import type { Report } from '../model/report.ts';
+import type { Report } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { absentMembers, firstFailure, listAbsent, listPods, unexpectedlyAbsent } from '../state/member-health.ts';
@@ -18,7 +18,7 @@ export function checkReachability(state: ClusterState): DutyResult {
 /** Why it is unknown whether the ensemble serves. */
 export function unreachableMembers(state: ClusterState): Report {
   const remedy = diagnoseTls(state)?.message ?? "If this lasts, check the operator's CPU and its network to the pods";
-  const silent = state.members.filter(({ isPodReady, report }) => isPodReady && report === undefined);
+  const silent = state.members.filter(({ isSilent }) => isSilent);
   const why = state.takeOver
     ? 'some servers are ready, but none answers the operator as the leader'
     : `Kubernetes counts ${listPods(silent)} as ready, but the operator gets no answer at port ${PORTS.admin}`;

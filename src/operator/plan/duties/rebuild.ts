@@ -2,12 +2,12 @@ import { findCondition } from '../../../api/conditions.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { SELECTED_NODE_ANNOTATION } from '../../resources/names.ts';
 import { objectToVolumeLoss } from '../gate/rules.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged } from '../shared/objects.ts';
 import { elapsedMs, NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { listAbsent } from '../state/member-health.ts';
-import { isAbsentForLong, type Member } from '../state/members.ts';
+import { listAbsent, listPods } from '../state/member-health.ts';
+import { isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -122,4 +122,27 @@ export function replaceVolumes({ claim, claims, pod }: Member, message: string):
     ...claims.flatMap((one) => (one === claim ? [] : deleteIfUnchanged('PersistentVolumeClaim', one))),
     ...deleteIfUnchanged('Pod', pod),
   ];
+}
+
+/** Reports that too few voters have data to ever form a quorum. Those that have are not ready either, and must not be taken for the fault. */
+export function checkDataLoss({ voters, membership, hasQuorum }: ClusterState): DutyResult {
+  const { lost = [], others = [] } = Object.groupBy(voters, (member) =>
+    hasEmptyDisk(member) || member.dataLoss !== undefined ? 'lost' : 'others',
+  );
+  const count = membership.voters.length;
+  if (hasQuorum || lost.length === 0 || count - lost.length >= majorityOf(count)) return NOTHING_TO_DO;
+  if (others.length === 0) {
+    const message = `The data of all voters are lost. Bring a lost volume back, or restore a backup or the archive with kubectl zab restore`;
+    return hold('MajorityLostData', message);
+  }
+  const claims = others.map(({ slot }) => slot.claimName).join(', ');
+  const message =
+    `The data of ${listPods(lost)} are lost, and the other voters are not a majority. Do not delete ${claims}: only ${listPods(others)} may ` +
+    'still have the data. Bring a lost volume back, or run kubectl zab recover to see how to continue with the remaining data';
+  return hold('MajorityLostData', message);
+}
+
+/** A voter that starts with an empty disk does not vote until it has synchronized. */
+export function hasEmptyDisk({ report }: Member): boolean {
+  return report?.voting === false && Number(report.lastZxid) === 0;
 }

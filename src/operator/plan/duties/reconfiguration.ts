@@ -1,5 +1,5 @@
 import { joinHostPort, PORTS } from '../../resources/names.ts';
-import type { Reconfiguration } from '../model/step.ts';
+import type { Reconfiguration } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
 /** What a reconfiguration changes. */

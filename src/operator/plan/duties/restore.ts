@@ -1,8 +1,7 @@
 import type { ClusterState } from '../state/cluster-state.ts';
 import { sourceAccess } from '../../resources/backup/snapshot-access.ts';
-import type { Step } from '../model/step.ts';
 import { deleteIfHeld } from '../shared/job-progress.ts';
-import { deleteByUid, isTerminating } from '../shared/objects.ts';
+import { deleteByUid } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 
@@ -26,41 +25,33 @@ export function planRestore(state: ClusterState): DutyResult {
 }
 
 /** Has a Job read the source of a pending restore. Reports nothing once it has passed. */
-export function checkSource({ restore, snapshotCheck, snapshotProblem, observed }: ClusterState): DutyResult {
+export function checkSource({ restore, snapshotCheck, observed }: ClusterState): DutyResult {
   if (restore === undefined) return NOTHING_TO_DO;
   if ('problem' in restore) return { report: restore.problem };
   if (snapshotCheck === undefined || ['valid', 'empty'].includes(snapshotCheck.result.is)) return NOTHING_TO_DO;
 
-  const { wantedJob, job, obsoleteJobs, result, source } = snapshotCheck;
-  const cleanUp = obsoleteJobs.flatMap((one) => deleteByUid('Job', one));
+  const { wantedJob, job, obsoleteJobs, result, source, problem } = snapshotCheck;
   const { url } = sourceAccess(source);
-  const report =
-    snapshotProblem === undefined
-      ? ({
-          reason: restore.field === 'spec.restore' ? 'CheckingRestore' : 'CheckingSnapshot',
-          message: `A Job is checking ${url} before any member restores it`,
-        } as const)
-      : ({
-          reason: 'SnapshotUnusable',
-          message: `${url} cannot be restored: ${snapshotProblem}. Correct ${restore.field}, or the snapshot that the field names. The operator checks the snapshot again every minute`,
-        } as const);
-  return { report, steps: [...cleanUp, ...(result.is === 'unchecked' ? startCheck() : endFailedCheck())] };
-
-  function endFailedCheck(): readonly Step[] {
-    const isDue = elapsedMs(job?.metadata.creationTimestamp ?? observed.now, observed.now) >= CHECK_INTERVAL_MS;
-    return isDue ? deleteIfHeld(job, observed.restoreCheck?.pods ?? []) : [];
-  }
-
-  function startCheck(): readonly Step[] {
-    if (job === undefined) return [{ do: 'create', kind: 'Job', object: wantedJob }];
-    // Its result is lost: another Job has to read the snapshot again, under the same name.
-    return isTerminating(job) ? [] : deleteByUid('Job', job);
-  }
+  const { report } =
+    problem === undefined
+      ? hold(
+          restore.field === 'spec.restore' ? 'CheckingRestore' : 'CheckingSnapshot',
+          `A Job is checking ${url} before any member restores it`,
+        )
+      : hold(
+          'SnapshotUnusable',
+          `${url} cannot be restored: ${problem}. Correct ${restore.field}, or the snapshot that the field names. The operator checks the snapshot again every minute`,
+        );
+  const cleanUp = obsoleteJobs.flatMap((one) => deleteByUid('Job', one));
+  if (job === undefined) return { report, steps: [...cleanUp, { do: 'create', kind: 'Job', object: wantedJob }] };
+  // Its result is lost: another Job has to read the snapshot again, under the same name.
+  if (result.is === 'unchecked') return { report, steps: [...cleanUp, ...deleteByUid('Job', job)] };
+  const isDue = elapsedMs(job.metadata.creationTimestamp ?? observed.now, observed.now) >= CHECK_INTERVAL_MS;
+  return { report, steps: [...cleanUp, ...(isDue ? deleteIfHeld(job, observed.restoreCheck?.pods ?? []) : [])] };
 }
 
 /** Keeps the result of the last check while the snapshot is checked once more. */
-export function restoreStatus({ cluster, snapshotProblem: detail }: ClusterState): StatusFields {
-  return detail === undefined
-    ? {}
-    : { snapshotProblem: { observedGeneration: cluster.metadata.generation ?? 0, detail } };
+export function restoreStatus({ cluster, snapshotCheck }: ClusterState): StatusFields {
+  const [detail, observedGeneration] = [snapshotCheck?.problem, cluster.metadata.generation ?? 0];
+  return detail === undefined ? {} : { snapshotProblem: { observedGeneration, detail } };
 }

@@ -1,7 +1,7 @@
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import { allMemberSlots, logClaimName, type MemberSlot, type SetSizes } from '../../resources/names.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isListed } from '../state/membership.ts';

@@ -1,14 +1,14 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import type { Pod, PodTemplate } from '../../resources/kubernetes.ts';
 import { memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
-import { PLACE_LABELS } from '../model/topology.ts';
+import { PLACE_LABELS } from '../model/observed.ts';
 import { deleteIfUnchanged } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
 import { isAmong } from '../state/wanted-members.ts';
-import { hasEmptyDisk } from './data-loss.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { hasEmptyDisk } from './rebuild.ts';
 
 // A pod without a vote competes with the voters for nodes: with one member for each node, a waiting stand-in gets the node of
 // the next voter that restarts, and that voter's volume may be usable nowhere else.

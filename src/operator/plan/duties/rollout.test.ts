@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { RESTART_ANNOTATION } from '../../resources/names.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
 
 function messagesOf(events: readonly PlannedEvent[], reason: PlannedEvent['reason']): string[] {

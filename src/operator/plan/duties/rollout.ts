@@ -4,27 +4,30 @@ import { configMap } from '../../resources/config-map.ts';
 import { RESTART_ANNOTATION, SERVER_CONTAINER, type MemberRole } from '../../resources/names.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
 import { objectToRestart } from '../gate/rules.ts';
-import type { PlannedEvent, Report } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { PlannedEvent, Report, Step } from '../model/result.ts';
 import { deleteIfUnchanged } from '../shared/objects.ts';
-import { diagnoseContainer } from '../shared/pod-diagnosis.ts';
+import {
+  blockingContainer,
+  diagnoseContainer,
+  isStartBlocked,
+  NOT_READY_TIMEOUT_MS,
+  unchangedMs,
+} from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { absentMembers, isSafeToReplace, listAbsent, notReadyReason, outdatedMembers } from '../state/member-health.ts';
-import { isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
+import { absentMembers, listAbsent, notReadyReason, outdatedMembers } from '../state/member-health.ts';
+import { ABSENCE_GRACE_PERIOD_MS, isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
 import { mounts, wantedAnnotations } from '../state/observed-member.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { dnsDelay } from '../state/take-over.ts';
 import { pathTo, targetMode } from '../state/tls-mode.ts';
-import { NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
+import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 import { nextWithoutOwnPod, ownSuccessors } from './log-volumes.ts';
 import { isTurnToRestart, nextToRestart } from './restart-order.ts';
 
-const QUEUED: DutyResult = {
-  report: {
-    reason: 'UpdateQueued',
-    message: `The operator was upgraded, and is updating other ensembles first. To update this ensemble now, annotate the cluster with ${RESTART_ANNOTATION}`,
-  },
-};
+const QUEUED = hold(
+  'UpdateQueued',
+  `The operator was upgraded, and is updating other ensembles first. To update this ensemble now, annotate the cluster with ${RESTART_ANNOTATION}`,
+);
 
 /**
  * Restarts outdated members. Those that serve no clients restart first and together, so that a corrected manifest repairs what an earlier one
@@ -47,16 +50,18 @@ export function planRollout(state: ClusterState): DutyResult {
     return act(state, 'Waiting for Kubernetes to observe the new pod template');
   }
   const isBootstrapping = stage === 'Forming';
-  const isUpdateFailing = members.some(
-    ({ isOutdated, pod }) => !isOutdated && pod !== undefined && diagnoseContainer(pod, SERVER_CONTAINER) !== undefined,
-  );
-  const sparesRunning = !isBootstrapping && isTemplateBroken(members);
-  const replaceable = outdated.filter(
-    (member) =>
-      !(sparesRunning && member.report !== undefined) &&
-      isSafeToReplace(member, isBootstrapping, isUpdateFailing, now) &&
-      (isBootstrapping || objectToRestart(state, member.slot.serverId) === undefined),
-  );
+  const updated = members.filter(({ isOutdated }) => !isOutdated);
+  const problems = updated.flatMap(({ pod }) => (pod && diagnoseContainer(pod, SERVER_CONTAINER)?.problem) ?? []);
+  // No member runs with the new template, and not because of its volume. A member that only lacks a quorum is then better off as it is.
+  const isBroken =
+    problems.some((one) => one !== 'DataCorrupt' && one !== 'DiskFull') &&
+    updated.every(({ report }) => report === undefined);
+  const isDown = (member: Member): boolean =>
+    !(isBroken && member.report !== undefined) &&
+    staysDown(member, problems.length > 0, now) &&
+    objectToRestart(state, member.slot.serverId) === undefined;
+  // Before the ensemble is bootstrapped, no member has any data.
+  const replaceable = outdated.filter((one) => one.hasLivePod && !one.isPodReady && (isBootstrapping || isDown(one)));
   if (replaceable.length > 0) {
     const steps = replaceable.flatMap((member) => deleteIfUnchanged('Pod', member.pod, replacing(member)));
     return act(state, `Replacing ${listAbsent(replaceable)}`, steps);
@@ -64,12 +69,16 @@ export function planRollout(state: ClusterState): DutyResult {
   return isBootstrapping ? NOTHING_TO_DO : restartNext(state, outdated);
 }
 
-/** No member runs with the new template, and not because of its volume. A member that only lacks a quorum is then better off as it is. */
-function isTemplateBroken(members: readonly Member[]): boolean {
-  const updated = members.filter(({ isOutdated }) => !isOutdated);
-  const problems = updated.flatMap(({ pod }) => (pod && diagnoseContainer(pod, SERVER_CONTAINER)?.problem) ?? []);
-  const isShared = problems.some((problem) => problem !== 'DataCorrupt' && problem !== 'DiskFull');
-  return isShared && updated.every(({ report }) => report === undefined);
+/**
+ * Whether a member that is not ready cannot start, or has not become ready for a while.
+ *
+ * @param isUpdateFailing The new template was tried and does not start: it may be worse than what the member has.
+ */
+function staysDown({ pod, report }: Member, isUpdateFailing: boolean, now: string): boolean {
+  if (pod === undefined || report?.serving === true) return false;
+  if (pod.status?.phase === 'Pending') return true;
+  if (isUpdateFailing) return unchangedMs(pod, now) >= NOT_READY_TIMEOUT_MS;
+  return isStartBlocked(blockingContainer(pod, SERVER_CONTAINER)) || unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;
 }
 
 /** Restarts one member that may be serving, if the others can do without it. */
@@ -83,10 +92,8 @@ function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResu
   );
   if (missing.length > 0) return waitFor(state, missing);
   const objection = objectToRestart(state, next.slot.serverId);
-  if (objection !== undefined)
-    return {
-      report: progress(state, `Waiting for ${objection.awaited}`, objection.isLasting ? 'UpdateBlocked' : 'Updating'),
-    };
+  const reason = objection?.isLasting === true ? 'UpdateBlocked' : 'Updating';
+  if (objection !== undefined) return { report: progress(state, `Waiting for ${objection.awaited}`, reason) };
   // Recorded before the first restart: after a crash, the status tells the next operator why a member is absent.
   if (operation !== 'Update') return act(state, `${next.slot.podName} is restarted next`);
   const delay = takeOver && dnsDelay(takeOver, next.slot.podName, now);
@@ -101,7 +108,7 @@ function restartNext(state: ClusterState, outdated: readonly Member[]): DutyResu
   return act(
     state,
     `Restarting ${next.slot.podName}`,
-    successors.length === 0 ? steps : steps.map((step) => Object.assign(step, { successors })),
+    steps.map((step) => Object.assign(step, successors.length > 0 && { successors })),
   );
 }
 
@@ -156,11 +163,8 @@ function restarting({ members, membership }: ClusterState, next: Member): Planne
   const message = `Restarting ${next.slot.podName} (${role}). ${updated} of ${members.length} members are updated`;
   const voters = membership.voters.length;
   if (!next.isVoter || voters - 1 >= majorityOf(voters)) return { type: 'Normal', reason: 'MemberRestarting', message };
-  return {
-    type: 'Warning',
-    reason: 'MemberRestarting',
-    message: `${message}. The ensemble has no quorum without this member, so clients wait until the member is back`,
-  };
+  const outage = 'The ensemble has no quorum without this member, so clients wait until the member is back';
+  return { type: 'Warning', reason: 'MemberRestarting', message: `${message}. ${outage}` };
 }
 
 /** Whether Kubernetes creates new pods of this role as the manifest asks. */

@@ -1,7 +1,8 @@
+import { findCondition } from '../../../api/conditions.ts';
 import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { allMemberSlots, memberSlots, serverLine, type MemberRole, type MemberSlot } from '../../resources/names.ts';
 import { objectToRestart, objectToVoterChange, type Objection } from '../gate/rules.ts';
-import type { PlannedEvent, Report } from '../model/report.ts';
+import type { PlannedEvent, Report } from '../model/result.ts';
 import { describeWithOwner } from '../shared/ownership.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
 import { listForeign } from '../state/foreign-servers.ts';
@@ -73,8 +74,10 @@ function waitForLeader(state: ClusterState): Report {
   const { cluster, leader, hasQuorum, membership, members, foreignServers } = state;
   if (!members.some((member) => member.isListed)) {
     const message = `Waiting until the first member has synchronized with ${listForeign(foreignServers)}`;
-    const first = memberSlots(cluster, { participant: 1, observer: 0 });
-    return firstReport(first, (slot) => diagnoseJoin(slot, state)) ?? { reason: 'JoiningEnsemble', message };
+    const [blocked] = memberSlots(cluster, { participant: 1, observer: 0 }).flatMap(
+      (slot) => diagnoseJoin(slot, state) ?? [],
+    );
+    return blocked ?? { reason: 'JoiningEnsemble', message };
   }
   const reported = leader?.report?.configuration.version;
   const message =
@@ -120,14 +123,11 @@ function decide(state: ClusterState, role: MemberRole): RoleDecision {
     (role === 'participant' && surplus === undefined
       ? reportOf(state, what, objectToVoterChange(state, {}))
       : undefined) ??
-    firstReport(unstarted, (slot) => leftoverVolume(state, slot));
+    unstarted.flatMap((slot) => leftoverVolume(state, slot) ?? [])[0];
   // A pod that exists keeps synchronizing, whatever the others do meanwhile.
   if (obstacle !== undefined) return { starting: started, report: obstacle };
-  return {
-    starting: joiners,
-    report:
-      firstReport(started, (slot) => diagnoseJoin(slot, state)) ?? changing(`${what}: ${joinProgress(state, joiners)}`),
-  };
+  const [blocked] = started.flatMap((slot) => diagnoseJoin(slot, state) ?? []);
+  return { starting: joiners, report: blocked ?? changing(`${what}: ${joinProgress(state, joiners)}`) };
 }
 
 /** Adds a member that is in sync, removes one, or does both at once. */
@@ -143,11 +143,8 @@ function exchange(state: ClusterState, joiner: MemberSlot | undefined, leaver: M
   const announce: PlannedEvent[] = [];
   if (leaver !== undefined) {
     const why = leaver.isInSync ? '' : `, which is absent (${notReadyReason(leaver)})`;
-    announce.push({
-      type: 'Normal',
-      reason: 'MemberLeaving',
-      message: `${removal}${why}${isVote ? `. ${voters} voters remain` : ''}`,
-    });
+    const message = `${removal}${why}${isVote ? `. ${voters} voters remain` : ''}`;
+    announce.push({ type: 'Normal', reason: 'MemberLeaving', message });
   }
   if (joiner !== undefined) {
     const message = `${joiner.podName} has synchronized and becomes ${isVote ? `a voter. The ensemble has ${voters} voters` : 'an observer'}`;
@@ -192,17 +189,6 @@ function observersBlocked(set: StatefulSet): Report {
   return { reason: 'NameConflict', message };
 }
 
-function firstReport(
-  slots: readonly MemberSlot[],
-  check: (slot: MemberSlot) => Report | undefined,
-): Report | undefined {
-  for (const slot of slots) {
-    const report = check(slot);
-    if (report !== undefined) return report;
-  }
-  return undefined;
-}
-
 /** Pods of former members that still exist, or that Kubernetes may still create because it acts on a larger StatefulSet. */
 function waitForShrinking(state: ClusterState, role: MemberRole): Report | undefined {
   const { cluster, members, observed, requiredSizes } = state;
@@ -212,10 +198,8 @@ function waitForShrinking(state: ClusterState, role: MemberRole): Report | undef
   const set = observedSet(observed, role);
   if (set === undefined) return undefined;
   // Otherwise, a generation that Kubernetes has not seen yet is an update of the template.
-  const wasScaling = cluster.status?.conditions?.some(
-    ({ type, status }) => type === 'AtDesiredScale' && status === 'False',
-  );
-  const mayGrow = set.spec.replicas > requiredSizes[role] || (wasScaling === true && !isObservedByKubernetes(set));
+  const wasScaling = findCondition(cluster.status?.conditions, 'AtDesiredScale')?.status === 'False';
+  const mayGrow = set.spec.replicas > requiredSizes[role] || (wasScaling && !isObservedByKubernetes(set));
   return mayGrow ? changing(`Waiting until Kubernetes has resized the StatefulSet ${set.metadata.name}`) : undefined;
 }
 

@@ -1,7 +1,7 @@
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
+import { memberSlots } from '../../resources/names.ts';
 import { explainTerminatingClaims } from '../gate/rules.ts';
-import type { Report } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { Report, Step } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isLarger, parseQuantity } from '../shared/quantity.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -19,15 +19,18 @@ const DATA_SHARE_RECOVERED = 0.85;
  * what makes a member fail.
  */
 export function planStorage(state: ClusterState): DutyResult {
-  const { cluster, volumes, members } = state;
+  const { cluster, members } = state;
+  const volumes = dataVolumes(state);
   const { size, transactionLog } = cluster.spec.storage;
   const logs = members.flatMap(({ claim, claims }) => claims.filter((one) => one !== claim));
+  const message = explainTerminatingClaims(state);
+  const terminating = message === undefined ? undefined : ({ reason: 'VolumeTerminating', message } as const);
   return {
     steps: [
       ...volumes.flatMap((claim) => expand(claim, size)),
       ...logs.flatMap((claim) => (transactionLog === undefined ? [] : expand(claim, transactionLog.size))),
     ],
-    report: nearlyFull(state) ?? terminatingVolumes(state) ?? dataNearLimit(state) ?? expanding([...volumes, ...logs]),
+    report: nearlyFull(state) ?? terminating ?? dataNearLimit(state) ?? expanding([...volumes, ...logs]),
   };
 }
 
@@ -35,14 +38,22 @@ export function planStorage(state: ClusterState): DutyResult {
  * The size of the smallest volume, but never more than the manifest asks for; undefined before there are volumes. Storage systems round
  * up, and a cluster may find larger volumes of an earlier one; the API server rejects manifests below the size recorded here.
  */
-export function storageStatus({ cluster, volumes }: ClusterState): StatusFields {
-  const sizes = volumes.flatMap(({ spec, status }) => {
+export function storageStatus(state: ClusterState): StatusFields {
+  const sizes = dataVolumes(state).flatMap(({ spec, status }) => {
     const capacity = status?.capacity?.storage;
     return capacity === undefined ? [] : [capacity, spec.resources?.requests?.storage ?? capacity];
   });
   if (sizes.length === 0) return {};
-  const [volumeSize] = [cluster.spec.storage.size, ...sizes].sort((a, b) => parseQuantity(a) - parseQuantity(b));
+  const [volumeSize] = [state.cluster.spec.storage.size, ...sizes].sort((a, b) => parseQuantity(a) - parseQuantity(b));
   return { volumeSize };
+}
+
+/** Without those of former members. */
+function dataVolumes({ cluster, currentSizes, requiredSizes, observed }: ClusterState): PersistentVolumeClaim[] {
+  const slots = [currentSizes, requiredSizes].flatMap((sizes) => memberSlots(cluster, sizes));
+  return observed.claims.filter(
+    (one) => !isTerminating(one) && slots.some(({ claimName }) => claimName === one.metadata.name),
+  );
 }
 
 /** The API server rejects an expansion of a claim that has no volume yet. */
@@ -61,11 +72,6 @@ function nearlyFull({ cluster, members }: ClusterState): Report | undefined {
     `${volumes} ${listPods(affected)} ${affected.length === 1 ? 'is' : 'are'} nearly full. Raise ${fields} (the StorageClass must allow expansion), or delete ` +
     'znodes that are not needed';
   return { reason: 'VolumesNearlyFull', message };
-}
-
-function terminatingVolumes(state: ClusterState): Report | undefined {
-  const message = explainTerminatingClaims(state);
-  return message === undefined ? undefined : { reason: 'VolumeTerminating', message };
 }
 
 function dataNearLimit({ cluster, members }: ClusterState): Report | undefined {

@@ -1,6 +1,6 @@
 import { parseSourceConfiguration } from '../../../client/take-over/source-ensemble.ts';
 import { allMemberSlots, logClaimName } from '../../resources/names.ts';
-import type { Reconfiguration, Step } from '../model/step.ts';
+import type { Reconfiguration, Step } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { objectToRestart, objectToVolumeLoss, objectToVoterChange, type Objection, type VoterChange } from './rules.ts';
@@ -12,7 +12,7 @@ export function objectToSteps(state: ClusterState, steps: readonly Step[]): Obje
 
 function objectTo(state: ClusterState, step: Step): Objection | undefined {
   if (step.do === 'reconfigure') {
-    const change = voterChange(state, step);
+    const change = voterChange(state.membership.voters, step);
     return (change.joining ?? change.leaving) === undefined ? undefined : objectToVoterChange(state, change);
   }
   if (step.do !== 'delete' || !hasClients(state)) return undefined;
@@ -34,10 +34,7 @@ function hasClients(state: ClusterState): boolean {
   return state.takeOver !== undefined || (state.stage === 'Running' && !isTerminating(state.cluster));
 }
 
-function voterChange(
-  { membership: { voters } }: ClusterState,
-  { joining = '', leaving }: Reconfiguration,
-): VoterChange {
+function voterChange(voters: readonly number[], { joining = '', leaving }: Reconfiguration): VoterChange {
   const { servers } = parseSourceConfiguration(joining.replaceAll(',', '\n'));
   const demoted = servers.find(({ id, role }) => role === 'observer' && voters.includes(id));
   return {

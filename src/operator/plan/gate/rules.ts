@@ -88,7 +88,7 @@ export function objectToStop(state: ClusterState): Objection | undefined {
   const absent = [...members, ...setAside].filter((member) => {
     const { pod, hasLivePod, isPodReady, report } = member;
     if (pod === undefined) return false;
-    const isSilent = isPodReady && report === undefined && !isConnected(member, state);
+    const isSilent = member.isSilent && !isConnected(member, state);
     const isOnDeadNode =
       observed.unreadyNodes?.has(pod.spec?.nodeName ?? '') ?? (report === undefined && runningSince(pod) !== undefined);
     return !hasLivePod || isSilent || (!isPodReady && isOnDeadNode) || report?.sickness?.cause === 'slowDisk';

@@ -1,5 +1,6 @@
 import type { CoordinationBackup } from '../../../api/coordination-backup.ts';
 import type { KubeObject } from '../../../api/objects.ts';
+import type { Restrictions } from '../../../api/restrictions.ts';
 import type { ServerProbe } from '../../../client/take-over/source-ensemble.ts';
 import type { ArchiveStatus } from '../../../common/archive-status.ts';
 import type { ConfigMap, Job, PersistentVolumeClaim, Pod, StatefulSet } from '../../resources/kubernetes.ts';
@@ -9,7 +10,6 @@ import type { Certificate } from '../../resources/tls/cert-manager.ts';
 import type { Purpose } from '../../resources/tls/identities.ts';
 import type { Credentials } from '../../resources/tls/secrets.ts';
 import type { MemberReport } from './member-report.ts';
-import type { NodePlace, Topology } from './topology.ts';
 
 /** A Secret with its parsed contents. */
 export interface StoredCredentials extends KubeObject, Credentials {}
@@ -144,3 +144,40 @@ export interface Observed {
   /** Only in the stages of a take-over, which need it. */
   readonly source?: ObservedSource | undefined;
 }
+
+/** What the operator was started with. */
+export interface PlanSettings {
+  /** The server's image for clusters that name none. */
+  readonly defaultImage: string;
+  /** What manifests may name. */
+  readonly restrictions?: Restrictions | undefined;
+  /** The namespace of the operator's pods, which NetworkPolicies admit. */
+  readonly operatorNamespace: string;
+  /** The DNS domain of the operator's own pod, if it runs in one. */
+  readonly clusterDomain?: string | undefined;
+}
+
+/** What can fail as a whole. */
+export type Level = 'node' | 'zone';
+
+/** Where the members run, and where else they could. */
+export interface Topology {
+  /** By the name of the pod. A pod is missing if it has no node, or if that could not be read. */
+  readonly places: ReadonlyMap<string, Readonly<Record<Level, string | undefined>>>;
+  /** The levels with a place that has no voter, and that the manifest allows. Only looked for if voters share a place. */
+  readonly vacant: ReadonlySet<Level>;
+}
+
+/** A node, with its zone if that is known. */
+export interface NodePlace {
+  readonly name: string;
+  readonly zone?: string | undefined;
+  /** The volume in question is on this node, so no future node could use it. */
+  readonly holdsVolume?: boolean;
+}
+
+/** The labels of a node that name its places. */
+export const PLACE_LABELS: Readonly<Record<Level, string>> = {
+  node: 'kubernetes.io/hostname',
+  zone: 'topology.kubernetes.io/zone',
+};

@@ -2,7 +2,7 @@ import type { BackupDestination } from '../../../api/backup-destination.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { namespaceOf } from '../../resources/names.ts';
-import type { PlanSettings } from '../model/settings.ts';
+import type { PlanSettings } from '../model/observed.ts';
 import { allows, matches } from './patterns.ts';
 import { certifiedHosts, clusterReferences, kdcReferences, storeReferences, type Reference } from './references.ts';
 

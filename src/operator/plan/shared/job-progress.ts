@@ -2,8 +2,8 @@ import type { BackupOutput } from '../../../common/job-results.ts';
 import type { Unchecked } from '../../../common/types.ts';
 import { SNAPSHOT_CONTAINER } from '../../resources/backup/snapshot-job.ts';
 import type { ContainerState, Job, Pod } from '../../resources/kubernetes.ts';
-import type { Step } from '../model/step.ts';
-import { containerStatus, diagnosePod, type Diagnosis } from './pod-diagnosis.ts';
+import type { Step } from '../model/result.ts';
+import { containerStatus, diagnosePod, lastLine, type Diagnosis } from './pod-diagnosis.ts';
 import { deleteByUid, isTerminating } from './objects.ts';
 
 /** What the plan uses of the result of a backup. */
@@ -85,8 +85,8 @@ export function lastFailure(job: Job, pods: readonly Pod[]): string | undefined 
   for (const pod of newestFirst(job, pods)) {
     const ended = taskState(pod)?.terminated;
     if (ended === undefined || ended.exitCode === 0) continue;
-    const lastLine = (ended.message ?? '').trim().split('\n').at(-1)?.slice(0, FAILURE_LENGTH_MAX) ?? '';
-    return lastLine === '' ? `${ended.reason ?? 'Error'}, exit code ${ended.exitCode}` : lastLine;
+    const line = lastLine(ended.message ?? '').slice(0, FAILURE_LENGTH_MAX);
+    return line === '' ? `${ended.reason ?? 'Error'}, exit code ${ended.exitCode}` : line;
   }
   return undefined;
 }
@@ -135,13 +135,6 @@ function toSnapshotResult(output: Unchecked<BackupOutput>): SnapshotResult | und
   const { zxid, znodes, digest, bytes, sha256, member, version } = output;
   if (typeof zxid !== 'string' || typeof digest !== 'string' || typeof sha256 !== 'string') return undefined;
   if (typeof znodes !== 'number' || typeof bytes !== 'number') return undefined;
-  return {
-    zxid,
-    znodes,
-    digest,
-    bytes,
-    sha256,
-    member: typeof member === 'string' ? member : undefined,
-    version: typeof version === 'string' ? version : undefined,
-  };
+  const origin = { ...(typeof member === 'string' && { member }), ...(typeof version === 'string' && { version }) };
+  return { zxid, znodes, digest, bytes, sha256, ...origin };
 }

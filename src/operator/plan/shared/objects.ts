@@ -1,7 +1,6 @@
 import type { KubeObject, ObjectMeta } from '../../../api/objects.ts';
 import type { Kind } from '../../resources/kubernetes.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { PlannedEvent, Step } from '../model/result.ts';
 
 /** Whether the deletion of the object has been requested. */
 export function isTerminating({ metadata }: KubeObject): boolean {

@@ -2,8 +2,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { KubeObject, OwnerReference } from '../../../api/objects.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import { CLUSTER_UID_LABEL, isMemberClaim, objectLabels } from '../../resources/names.ts';
-import type { Report } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { Report, Step } from '../model/result.ts';
 import { patchMetadata } from './objects.ts';
 
 /** Whether the object names this very cluster as an owner. */

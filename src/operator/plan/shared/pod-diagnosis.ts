@@ -230,6 +230,6 @@ function diagnosis(problem: PodProblem, detail = ''): Diagnosis {
   return { problem, detail: lastLine(detail).replace(/\.$/, '').slice(0, DETAIL_LENGTH_MAX) };
 }
 
-function lastLine(text: string): string {
+export function lastLine(text: string): string {
   return text.trim().split('\n').at(-1) ?? '';
 }

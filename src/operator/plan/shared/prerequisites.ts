@@ -2,7 +2,7 @@ import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { sessionSecretName } from '../../resources/names.ts';
 import { operatorSecret, separateSessionSecret } from '../../resources/operator-secret.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { findObject } from './objects.ts';
 
 /** Creates the Secret of the super user, or the one with the session secret, if it is missing. */

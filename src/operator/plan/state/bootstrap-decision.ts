@@ -2,10 +2,10 @@ import { VOTERS_MAX, type BootstrapLatch, type CoordinationCluster } from '../..
 import type { RestoreSource } from '../../../api/restore.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
-import { allMemberSlots, isMemberClaim, ordinalOfClaim, selectorLabels } from '../../resources/names.ts';
+import { allMemberSlots, isMemberClaim, ordinalOfClaim, selectorString } from '../../resources/names.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Report } from '../model/report.ts';
+import type { Report } from '../model/result.ts';
 import { isTerminating, listNames } from '../shared/objects.ts';
 import { isOwnedBy } from '../shared/ownership.ts';
 import { majorityOf } from './members.ts';
@@ -23,7 +23,11 @@ export type BootstrapDecision = { readonly latch: BootstrapLatch } | { readonly 
 export function decideBootstrap(cluster: CoordinationCluster, observed: Observed): BootstrapDecision {
   const { replicas, serverIdOffset } = cluster.spec;
   const foreign = [...(observed.foreignClaims ?? [])];
-  if (foreign.length > 0) return foreignVolumes(cluster, foreign);
+  if (foreign.length > 0)
+    return unusable(
+      `The volumes ${foreign.join(', ')} have the names of this cluster's volumes, but not their labels`,
+      `To continue with the data on these volumes, run: kubectl label pvc ${foreign.join(' ')} ${selectorString(cluster).replaceAll(',', ' ')}`,
+    );
   const claims = observed.claims.flatMap((claim) => {
     const ordinal = ordinalOfClaim(cluster, claim.metadata.name);
     return ordinal === undefined ? [] : [{ claim, index: ordinal - serverIdOffset }];
@@ -76,14 +80,6 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
   }
   const completed = { phase: 'Completed', origin: 'ExistingVolumes', completedAt: observed.now } as const;
   return { latch: { ...completed, ...bootstrap, replicas: members } };
-}
-
-function foreignVolumes(cluster: CoordinationCluster, names: readonly string[]): BootstrapDecision {
-  const labels = Object.entries(selectorLabels(cluster)).map(([key, value]) => `${key}=${value}`);
-  return unusable(
-    `The volumes ${names.join(', ')} have the names of this cluster's volumes, but not their labels`,
-    `To continue with the data on these volumes, run: kubectl label pvc ${names.join(' ')} ${labels.join(' ')}`,
-  );
 }
 
 const KEEP_VOLUMES =

@@ -1,15 +1,13 @@
 import type { BootstrapLatch, ClusterOperation, CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { PendingUpdate } from '../../../api/maintenance.ts';
 import type { RecoveryStatus } from '../../../api/recovery.ts';
-import type { RestoreSource } from '../../../api/restore.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
-import type { PersistentVolumeClaim, StatefulSet } from '../../resources/kubernetes.ts';
-import { allMemberSlots, memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
+import type { StatefulSet } from '../../resources/kubernetes.ts';
+import { allMemberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
 import { superDigest, superUser, type SuperUser } from '../../resources/operator-secret.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
-import type { Observed } from '../model/observed.ts';
-import type { PlanSettings } from '../model/settings.ts';
+import type { Observed, PlanSettings } from '../model/observed.ts';
 import { clusterViolation, trustedImage } from '../restrictions/violations.ts';
 import { bootstrapLatch } from '../shared/bootstrap-latch.ts';
 import { isTerminating } from '../shared/objects.ts';
@@ -86,10 +84,7 @@ export interface ClusterState extends Members, Roster {
   readonly restore: RestoreSourceState | undefined;
   /** The check of that snapshot; only until the decision to restore it is recorded. */
   readonly snapshotCheck: SnapshotCheck | undefined;
-  /** Why that snapshot cannot be restored. While it is checked once more, the result of the last check is valid. */
-  readonly snapshotProblem: string | undefined;
-  /** The claims of the members, without those of former ones. */
-  readonly volumes: readonly PersistentVolumeClaim[];
+
   /** How many pods the two StatefulSets have by earlier decisions, whether the ensemble is hibernated or not. */
   readonly currentSizes: SetSizes;
   /** How many they need for every listed member to have a pod. */
@@ -159,22 +154,22 @@ export function deriveState(stored: CoordinationCluster, all: Observed, settings
       : probedMembers(cluster, takeOver, candidates),
     observed.now,
   );
-  const sizes = {
-    currentSizes,
-    requiredSizes: takeOver === undefined ? sizesFor(cluster, members.membership) : currentSizes,
-  };
+  const requiredSizes = takeOver === undefined ? sizesFor(cluster, members.membership) : currentSizes;
   const usesCertificates = needsCertificates(cluster, tlsMode, observed);
 
   const restore = restoreSource(cluster, observed);
   const isUndecided = stage === 'New' || (stage === 'Forming' && isDecisionVoid(cluster, latch, restore, observed));
   const bootstrapDecision = isUndecided ? decideBootstrap(cluster, observed) : undefined;
-  const isChecked = (isUndecided || stage === 'Running') && restore !== undefined && 'source' in restore;
-  const check = isChecked ? snapshotCheck(cluster, restore.source, image, observed) : undefined;
+  const named = restore !== undefined && 'source' in restore ? restore.source : undefined;
+  const isChecked = (isUndecided || stage === 'Running') && named !== undefined;
+  // A recorded decision keeps its source even if the CoordinationBackup that the manifest names is deleted or replaced.
+  const snapshots = [(isOneOf(FORMED_STAGES, stage) ? recovery : latch)?.restoreFrom, named];
   const basis = { cluster, observed, now: observed.now };
   return {
     ...basis,
     ...members,
-    ...sizes,
+    currentSizes,
+    requiredSizes,
     stage,
     foreignObserverSet,
     settings,
@@ -189,14 +184,12 @@ export function deriveState(stored: CoordinationCluster, all: Observed, settings
     takeOver,
     violation: clusterViolation(
       cluster,
-      snapshotsToRead(isOneOf(FORMED_STAGES, stage) ? recovery : latch, restore),
+      snapshots.filter((one) => one !== undefined),
       settings,
     ),
     bootstrapDecision,
     restore,
-    snapshotCheck: check,
-    snapshotProblem: check && problemOf(cluster, check),
-    volumes: memberVolumes(cluster, sizes, observed),
+    snapshotCheck: isChecked ? snapshotCheck(cluster, named, image, observed) : undefined,
     isHibernated: stage === 'Running' && hasNoReplicas(cluster, observed),
     operation: isOneOf(SERVING_STAGES, stage) ? cluster.status?.operation : undefined,
     pendingUpdate: stage === 'Running' ? pendingUpdate(ensemble, members.members, observed, settings) : undefined,
@@ -206,15 +199,6 @@ export function deriveState(stored: CoordinationCluster, all: Observed, settings
 /** The pod of the leader. A foreign one is `server.N`, unless a take-over knows its pod or address. */
 export function leaderName({ leader, leaderId, takeOver }: ClusterState): string | undefined {
   return leader?.slot.podName ?? takeOver?.leader?.name ?? (leaderId === undefined ? undefined : `server.${leaderId}`);
-}
-
-/** A recorded decision keeps its source even if the CoordinationBackup that the manifest names is deleted or replaced. */
-function snapshotsToRead(
-  decision: Pick<BootstrapLatch, 'restoreFrom'> | undefined,
-  restore: RestoreSourceState | undefined,
-): RestoreSource[] {
-  const named = restore !== undefined && 'source' in restore ? restore.source : undefined;
-  return [decision?.restoreFrom, named].filter((source) => source !== undefined);
 }
 
 function separateForeignSet(
@@ -270,26 +254,6 @@ function sizesFor(cluster: CoordinationCluster, { voters, observers }: Membershi
   const sizeFor = (role: MemberRole): number =>
     Math.max(0, ...listed.filter((slot) => slot.role === role).map(({ index }) => index + 1));
   return { participant: sizeFor('participant'), observer: sizeFor('observer') };
-}
-
-function problemOf({ status, metadata }: CoordinationCluster, { result }: SnapshotCheck): string | undefined {
-  if (result.is === 'unusable') return result.why;
-  const { snapshotProblem: recorded } = status ?? {};
-  const isPending = result.is === 'unchecked' || result.is === 'running';
-  return isPending && recorded?.observedGeneration === metadata.generation ? recorded?.detail : undefined;
-}
-
-function memberVolumes(
-  cluster: CoordinationCluster,
-  { currentSizes, requiredSizes }: Pick<ClusterState, 'currentSizes' | 'requiredSizes'>,
-  { claims }: Observed,
-): readonly PersistentVolumeClaim[] {
-  const sizes = {
-    participant: Math.max(currentSizes.participant, requiredSizes.participant),
-    observer: Math.max(currentSizes.observer, requiredSizes.observer),
-  };
-  const names = new Set(memberSlots(cluster, sizes).map(({ claimName }) => claimName));
-  return claims.filter((claim) => names.has(claim.metadata.name) && !isTerminating(claim));
 }
 
 /** Only hibernation leaves the voters without replicas. A blocked or paused operator does not hibernate an ensemble, whatever its manifest says. */

@@ -1,23 +1,12 @@
+import type { PodProblem } from '../../../api/cluster-reasons.ts';
 import { findCondition } from '../../../api/conditions.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { explainSickness } from '../../../common/sickness.ts';
-import { isFenced, PORTS, SERVER_CONTAINER } from '../../resources/names.ts';
-import {
-  blockingContainer,
-  elapsedMs,
-  explain,
-  explainBriefly,
-  isStartBlocked,
-  NOT_READY_TIMEOUT_MS,
-  runningSince,
-  unchangedMs,
-} from '../shared/pod-diagnosis.ts';
+import { isFenced, PORTS } from '../../resources/names.ts';
+import { elapsedMs, explain, explainBriefly } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from './cluster-state.ts';
 import { foreignVoters } from './foreign-servers.ts';
-import { ABSENCE_GRACE_PERIOD_MS, majorityOf, takesClients, type Member } from './members.ts';
-
-/** An autoscaler may take this long to add a node (`--max-node-provision-time`), and a volume minutes to move to another one. */
-const PROVISIONING_TIMEOUT_MS = 15 * 60_000;
+import { majorityOf, takesClients, type Member } from './members.ts';
 
 /** After this time, a missing leader is reported as a lost quorum. */
 const ELECTION_TIMEOUT_MS = 10_000;
@@ -85,7 +74,9 @@ export function listAbsent(members: readonly Member[]): string {
 }
 
 /** The first of these members that will not become ready without help, with the cause and the remedy. */
-export function firstFailure(members: readonly Member[]) {
+export function firstFailure(
+  members: readonly Member[],
+): { member: Member; podName: string; reason: PodProblem; why: string } | undefined {
   const member = members.find(({ diagnosis }) => diagnosis !== undefined);
   if (member?.diagnosis === undefined) return undefined;
   const { podName } = member.slot;
@@ -104,41 +95,4 @@ export function listRemaining(members: readonly Member[]): string {
 /** Names of the members' pods, separated by commas. */
 export function listPods(members: readonly Pick<Member, 'slot'>[]): string {
   return members.map(({ slot }) => slot.podName).join(', ');
-}
-
-/** Whether a joining member has failed, or has not synchronized within `timeoutMs`. */
-export function hasJoinTimedOut(
-  { pod, hasLivePod, isInSync, diagnosis }: Member,
-  timeoutMs: number,
-  now: string,
-): boolean {
-  if (pod === undefined || isInSync) return false;
-  if (!hasLivePod) return diagnosis !== undefined;
-  const hasFailed =
-    diagnosis !== undefined && !['NotReady', 'Unschedulable', 'MountFailed'].includes(diagnosis.problem);
-  if (hasFailed) return unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;
-  if (pod.status?.phase === 'Pending') return unchangedMs(pod, now) >= PROVISIONING_TIMEOUT_MS;
-  const startedAt = runningSince(pod);
-  return unchangedMs(pod, now) >= timeoutMs && (startedAt === undefined || elapsedMs(startedAt, now) >= timeoutMs);
-}
-
-/**
- * Whether the pod of an outdated member can be replaced without waiting for the others: it serves no clients, and it cannot start or has
- * not become ready for a while.
- *
- * @param isUpdateFailing The new template was tried and does not start: it may be worse than what the member has.
- */
-export function isSafeToReplace(
-  { pod, hasLivePod, isPodReady, report }: Member,
-  isBootstrapping: boolean,
-  isUpdateFailing: boolean,
-  now: string,
-): boolean {
-  if (pod === undefined || !hasLivePod || isPodReady) return false;
-  // Before the ensemble is bootstrapped, no member has any data.
-  if (isBootstrapping) return true;
-  if (report?.serving === true) return false;
-  if (pod.status?.phase === 'Pending') return true;
-  if (isUpdateFailing) return unchangedMs(pod, now) >= NOT_READY_TIMEOUT_MS;
-  return isStartBlocked(blockingContainer(pod, SERVER_CONTAINER)) || unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;
 }

@@ -116,7 +116,7 @@ export function summarizeMembers(
   // A member serves only under a leader with a quorum, even if the operator cannot reach the foreign voters.
   const hasQuorum =
     (leaderId !== undefined && leader === undefined) || servingVoters >= majorityOf(membership.voters.length);
-  const silent = members.filter(({ isPodReady, report }) => isPodReady && report === undefined);
+  const hasSilent = members.some(({ isSilent }) => isSilent);
   const mayServe = voters.filter((one) => one.report?.serving ?? one.isPodReady).length + otherForeignVoters;
   // Without a status and without a report, the voters are a guess. Any ready pod may then belong to a quorum.
   const isGuess = membership.version === INITIAL_VERSION && members.every(({ report }) => report === undefined);
@@ -134,7 +134,7 @@ export function summarizeMembers(
     absentForeignVoters: absent,
     servingVoters,
     hasQuorum,
-    isQuorumUnknown: !hasQuorum && silent.length > 0 && (isGuess || mayServe >= majorityOf(membership.voters.length)),
+    isQuorumUnknown: !hasQuorum && hasSilent && (isGuess || mayServe >= majorityOf(membership.voters.length)),
     isComplete: members.every((member) => !member.isListed || takesClients(member)),
   };
 }

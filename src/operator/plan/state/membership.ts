@@ -1,5 +1,10 @@
-import type { BootstrapLatch, CoordinationCluster, MembershipStatus } from '../../../api/coordination-cluster.ts';
-import { memberSlots, type MemberSlot } from '../../resources/names.ts';
+import type {
+  BootstrapLatch,
+  CoordinationCluster,
+  ForeignServer,
+  MembershipStatus,
+} from '../../../api/coordination-cluster.ts';
+import { memberSlots, type MemberRole, type MemberSlot } from '../../resources/names.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import { isForeignId, joinedServers } from './foreign-servers.ts';
 
@@ -72,26 +77,28 @@ export function isListed({ voters, observers }: MembershipStatus, { serverId, ro
   return (role === 'participant' ? voters : observers).includes(serverId);
 }
 
-function reportedMembership(
-  cluster: CoordinationCluster,
-  { configuration: { version, servers } }: MemberReport,
-): MembershipStatus {
-  const idsOf = (role: 'participant' | 'observer'): number[] =>
-    servers.flatMap((server) => (server.role === role ? [server.id] : [])).sort((a, b) => a - b);
+function reportedMembership(cluster: CoordinationCluster, { configuration }: MemberReport): MembershipStatus {
+  const { version, servers } = configuration;
   const foreignServers = servers.filter(({ id }) => isForeignId(cluster, id));
   return {
     version,
-    voters: idsOf('participant'),
-    observers: idsOf('observer'),
-    ...(foreignServers.length === 0 ? {} : { foreignServers }),
+    ...idsByRole(servers.toSorted((a, b) => a.id - b.id)),
+    ...(foreignServers.length > 0 && { foreignServers }),
   };
+}
+
+export function idsByRole(
+  servers: readonly Pick<ForeignServer, 'id' | 'role'>[],
+): Record<'voters' | 'observers', number[]> {
+  const idsOf = (role: MemberRole): number[] => servers.flatMap((server) => (server.role === role ? server.id : []));
+  return { voters: idsOf('participant'), observers: idsOf('observer') };
 }
 
 /** The configuration that zoo.cfg lists, valid until the first leader records one. */
 export function initialMembership(cluster: CoordinationCluster, latch: BootstrapLatch | undefined): MembershipStatus {
   if (latch?.origin === 'Joined') {
     const foreignServers = joinedServers(cluster);
-    return { version: INITIAL_VERSION, voters: foreignServers.map(({ id }) => id), observers: [], foreignServers };
+    return { version: INITIAL_VERSION, ...idsByRole(foreignServers), foreignServers };
   }
   const sizes = { participant: latch?.replicas ?? cluster.spec.replicas, observer: 0 };
   return configurationOf(memberSlots(cluster, sizes));
@@ -99,7 +106,5 @@ export function initialMembership(cluster: CoordinationCluster, latch: Bootstrap
 
 /** The configuration of a zoo.cfg that lists these members. */
 export function configurationOf(slots: readonly MemberSlot[]): MembershipStatus {
-  const idsOf = (role: MemberSlot['role']): number[] =>
-    slots.flatMap((slot) => (slot.role === role ? [slot.serverId] : []));
-  return { version: INITIAL_VERSION, voters: idsOf('participant'), observers: idsOf('observer') };
+  return { version: INITIAL_VERSION, ...idsByRole(slots.map(({ serverId: id, role }) => ({ id, role }))) };
 }

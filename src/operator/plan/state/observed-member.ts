@@ -37,6 +37,8 @@ export interface ObservedMember {
   /** Kubernetes counts its pod as ready. */
   readonly isPodReady: boolean;
   readonly report?: MemberReport | undefined;
+  /** Its pod is ready, so it may serve clients, but it does not answer the operator. */
+  readonly isSilent: boolean;
   /** It sheds its clients, and returns by itself. It may still replicate, and its pod counts as ready until the probe has failed. */
   readonly isSick: boolean;
   readonly claim?: PersistentVolumeClaim | undefined;
@@ -89,6 +91,7 @@ export function observeMembers(ensemble: Ensemble, stage: Stage, observed: Obser
       hasLivePod,
       isPodReady: pod !== undefined && isPodReady(pod),
       report,
+      isSilent: pod !== undefined && isPodReady(pod) && report === undefined,
       isSick,
       claim,
       claims,

@@ -5,9 +5,9 @@ import { backupLocation } from '../../resources/backup/backup-jobs.ts';
 import { archiveLocation, hasDestination, isNamespaced, pickLocation } from '../../resources/backup/snapshot-access.ts';
 import { namespaceOf, RESTORABLE_IN_ANNOTATION } from '../../resources/names.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Report } from '../model/report.ts';
+import type { Report } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
-import { explainPruned } from '../shared/pruned-field.ts';
+import { explainPruned, explainSchemaErrors } from '../shared/pruned-field.ts';
 import { isRestorableIn, pendingRestore, type PendingRestore } from '../shared/recovery-requests.ts';
 
 type Resolution = { readonly source: RestoreSource } | { readonly problem: Report };
@@ -29,10 +29,9 @@ export function restoreSource(cluster: CoordinationCluster, observed: Observed):
     ? fromBackup(cluster, field, request.backup, observed)
     : fromLocation(cluster, request);
   if ('source' in resolved && !hasDestination(resolved.source)) return { field, ...unavailable(explainPruned(field)) };
-  return {
-    field,
-    ...(('source' in resolved ? volumeProblem(field, resolved.source, observed) : undefined) ?? resolved),
-  };
+  const claimName = 'source' in resolved ? resolved.source.volume?.claimName : undefined;
+  if (claimName === undefined || observed.restoreClaim !== undefined) return { field, ...resolved };
+  return { field, ...unavailable(`PersistentVolumeClaim ${claimName} does not exist. Create it, or correct ${field}`) };
 }
 
 function fromLocation(cluster: CoordinationCluster, request: RestoreRequest): Resolution {
@@ -70,11 +69,7 @@ function fromBackup(
         `kubectl -n ${namespace} annotate coordinationbackup ${name} ${RESTORABLE_IN_ANNOTATION}=${own}`,
     );
   }
-  if (schemaErrors !== undefined) {
-    return unavailable(
-      `${shown} does not match the schema of this operator (${schemaErrors}). Install the same version of the operator and its CRDs`,
-    );
-  }
+  if (schemaErrors !== undefined) return unavailable(explainSchemaErrors(shown, schemaErrors));
   if (backup === undefined) {
     return unavailable(`${shown} does not exist. Create it, or correct ${field}.backup`);
   }
@@ -97,11 +92,6 @@ function fromBackup(
     );
   }
   return { source: { ...location, ...(status.sha256 === undefined ? {} : { sha256: status.sha256 }) } };
-}
-
-function volumeProblem(field: string, { volume }: RestoreSource, { restoreClaim }: Observed): Resolution | undefined {
-  if (volume === undefined || restoreClaim !== undefined) return undefined;
-  return unavailable(`PersistentVolumeClaim ${volume.claimName} does not exist. Create it, or correct ${field}`);
 }
 
 function unavailable(message: string): Resolution {

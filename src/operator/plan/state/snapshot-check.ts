@@ -30,6 +30,8 @@ export interface SnapshotCheck {
     /** An archive with nothing in it, which the manifest allows. */
     | { readonly is: 'empty' }
     | { readonly is: 'unusable'; readonly why: string };
+  /** Why the snapshot cannot be restored. While it is checked once more, the result of the last check is valid. */
+  readonly problem: string | undefined;
 }
 
 /** Reads the result of the Jobs that check the snapshot. */
@@ -39,7 +41,7 @@ export function snapshotCheck(
   image: string,
   observed: Observed,
 ): SnapshotCheck {
-  const { jobs, pods, creationError } = observed.restoreCheck ?? { jobs: [], pods: [] };
+  const { jobs = [] } = observed.restoreCheck ?? {};
   const isArchiverScheduled = observed.archiver?.pods.some(({ spec }) => spec?.nodeName !== undefined);
   const wantedJob = restoreCheckJob(cluster, source, image, {
     hasAssignedIds: observed.hasAssignedIds,
@@ -47,33 +49,36 @@ export function snapshotCheck(
   });
   const job = jobs.find(({ metadata }) => metadata.name === wantedJob.metadata.name);
   const obsoleteJobs = jobs.filter((one) => one !== job);
-  const known = { source, wantedJob, job, obsoleteJobs };
-  const unusable = (why: string): SnapshotCheck => ({ ...known, result: { is: 'unusable', why } });
+  const result = job === undefined || isTerminating(job) ? UNCHECKED : jobResult(job, source, observed);
+  const { snapshotProblem: last } = cluster.status ?? {};
+  const isRepeated =
+    ['unchecked', 'running'].includes(result.is) && last?.observedGeneration === cluster.metadata.generation;
+  const problem = result.is === 'unusable' ? result.why : isRepeated ? last?.detail : undefined;
+  return { source, wantedJob, job, obsoleteJobs, result, problem };
+}
 
-  if (job === undefined || isTerminating(job)) return { ...known, result: { is: 'unchecked' } };
-  switch (jobProgress(job, pods)) {
-    case 'running': {
-      const problem = podProblem(job, pods, creationError, observed.now);
-      return problem === undefined
-        ? { ...known, result: { is: 'running' } }
-        : unusable(explain(problem, `job/${job.metadata.name}`));
-    }
-    case 'failed':
-      return unusable(lastFailure(job, pods) ?? 'the pod that read it failed');
-    case 'complete':
-      return { ...known, result: resultOf(source, jobOutputs<InspectOutput>(job, pods)[0] ?? {}) };
-  }
+const UNCHECKED = { is: 'unchecked' } as const;
+
+function jobResult(job: Job, source: RestoreSource, { restoreCheck, now }: Observed): SnapshotCheck['result'] {
+  const { pods = [], creationError } = restoreCheck ?? {};
+  const progress = jobProgress(job, pods);
+  if (progress === 'complete') return resultOf(source, jobOutputs<InspectOutput>(job, pods)[0] ?? {});
+  if (progress === 'failed') return { is: 'unusable', why: lastFailure(job, pods) ?? 'the pod that read it failed' };
+  const problem = podProblem(job, pods, creationError, now);
+  return problem === undefined
+    ? { is: 'running' }
+    : { is: 'unusable', why: explain(problem, `job/${job.metadata.name}`) };
 }
 
 function resultOf(source: RestoreSource, output: Unchecked<InspectOutput>): SnapshotCheck['result'] {
   const { empty, zxid, sha256, nextEpoch: epoch, timeline } = output;
   if (empty === true && source.archive?.allowEmpty === true) return { is: 'empty' };
-  if (typeof zxid !== 'string') return { is: 'unchecked' };
+  if (typeof zxid !== 'string') return UNCHECKED;
   if (source.archive !== undefined) {
-    if (typeof epoch !== 'number' || typeof timeline !== 'string') return { is: 'unchecked' };
+    if (typeof epoch !== 'number' || typeof timeline !== 'string') return UNCHECKED;
     return { is: 'valid', source: { ...source, checked: { epoch, zxid, timeline } } };
   }
-  if (typeof sha256 !== 'string') return { is: 'unchecked' };
+  if (typeof sha256 !== 'string') return UNCHECKED;
   if (source.sha256 !== undefined && source.sha256 !== sha256) {
     return { is: 'unusable', why: `the file has SHA-256 ${sha256}, but ${source.sha256} is required` };
   }

@@ -17,7 +17,7 @@ import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import type { Observed, ObservedSource } from '../model/observed.ts';
 import { diagnosePod, elapsedMs, type Diagnosis } from '../shared/pod-diagnosis.ts';
 import { summarizeMembers, type Member, type Members } from './members.ts';
-import type { Membership } from './membership.ts';
+import { idsByRole, type Membership } from './membership.ts';
 import type { ObservedMember } from './observed-member.ts';
 import { startedTakeOver } from './stage.ts';
 import { podNames } from './stateful-sets.ts';
@@ -172,19 +172,13 @@ export function probedMembers(
     return { ...member, isVoter, isListed, isServing, isInSync: isServing };
   };
   const { version = '0', servers = record.servers } = configuration ?? {};
-  const idsOf = (role: MemberRole): number[] => servers.flatMap((server) => (server.role === role ? [server.id] : []));
+
   const foreignServers = servers
     .filter(({ id }) => !newServers.some((own) => own.id === id && own.role !== undefined))
     .map(asForeignServer);
   const summary = summarizeMembers(
     candidates.map(inEnsemble),
-    {
-      version,
-      voters: idsOf('participant'),
-      observers: idsOf('observer'),
-      foreignServers,
-      isCurrent: leader !== undefined,
-    },
+    { version, ...idsByRole(servers), foreignServers, isCurrent: leader !== undefined },
     leader?.id,
     foreignServers.filter(({ id }) => oldServers.some((old) => old.id === id && old.isVoter && !old.isServing)),
   );

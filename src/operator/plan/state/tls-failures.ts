@@ -1,7 +1,7 @@
 import type { TlsFailureReason } from '../../../common/tls-status.ts';
 import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
 import type { ReportedTlsFailure } from '../model/member-report.ts';
-import type { Report } from '../model/report.ts';
+import type { Report } from '../model/result.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from './cluster-state.ts';
 import type { Member } from './members.ts';
@@ -43,11 +43,12 @@ export function diagnoseTls(state: ClusterState): Report | undefined {
   return { reason: 'TlsHandshakeFailed', message: `${problem}. Check the issuer and the clocks of the nodes` };
 }
 
-/** The kinds of connections that members have rejected lately, such as `plaintext on the admin port`. Any pod can cause them. */
-export function rejectedConnections({ members }: ClusterState): readonly string[] {
+/** A sentence about the kinds of connections that members have rejected lately, such as `plaintext on the admin port`. Any pod can cause them. */
+export function describeRejectedConnections({ members }: ClusterState): readonly string[] {
   const failures = members.flatMap(({ report }) => report?.tls?.failures ?? []);
   const incoming = failures.filter(({ direction }) => direction === 'in');
-  return [...new Set(incoming.map(({ reason, port }) => `${reason} on the ${port} port`))].sort();
+  const kinds = [...new Set(incoming.map(({ reason, port }) => `${reason} on the ${port} port`))].sort().join(', ');
+  return kinds === '' ? [] : [`Members recently rejected connections (${kinds}); their logs have the addresses`];
 }
 
 /** Only failures with other members count, so that a stranger cannot change the phase of the cluster. */

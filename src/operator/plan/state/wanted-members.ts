@@ -39,14 +39,8 @@ export function withRoster(
     ({ isListed, slot }) => !cluster.spec.hibernated && !isListed && replaced.includes(slot.podName),
   );
   const members = all.members.filter((member) => !setAside.includes(member));
-  return {
-    ...all,
-    members,
-    wanted: isTerminating(cluster) ? [] : wantedSlots(cluster, replaced),
-    dismissed,
-    replacements,
-    setAside,
-  };
+  const wanted = isTerminating(cluster) ? [] : wantedSlots(cluster, replaced);
+  return { ...all, members, wanted, dismissed, replacements, setAside };
 }
 
 /** Beside the source of a take-over, the members vote only for the goal Complete. */
@@ -93,13 +87,7 @@ function unrecordedReplacements(
     );
     if (standIn === undefined) return [];
     const startedAt = standIn.claim?.metadata.creationTimestamp ?? now;
-    return [
-      {
-        member: slot.podName,
-        cause: member.lacksNode ? 'Unschedulable' : 'Unresponsive',
-        phase: 'SetAside',
-        startedAt,
-      },
-    ];
+    const cause = member.lacksNode ? 'Unschedulable' : 'Unresponsive';
+    return [{ member: slot.podName, cause, phase: 'SetAside', startedAt }];
   });
 }

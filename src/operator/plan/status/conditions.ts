@@ -1,7 +1,13 @@
-import { HEALTHY_REASONS, type ClusterReason, type HealthyReason } from '../../../api/cluster-reasons.ts';
+import {
+  CLUSTER_REASONS,
+  HEALTHY_REASONS,
+  type ClusterReason,
+  type HealthyReason,
+} from '../../../api/cluster-reasons.ts';
 import type { ClusterConditionType, ConditionValue, DutyCondition } from '../../../api/conditions.ts';
 import { RESTART_ANNOTATION } from '../../resources/names.ts';
 import { unreachableMembers } from '../duties/readiness.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isIn, leaderName, type ClusterState } from '../state/cluster-state.ts';
 import { foreignVoters, listForeign } from '../state/foreign-servers.ts';
@@ -15,8 +21,8 @@ import {
   type Stage,
 } from '../state/stage.ts';
 import type { Server } from '../state/take-over.ts';
-import { diagnoseTls, rejectedConnections } from '../state/tls-failures.ts';
-import { needsPerson, preventsManifest, type Finding } from './findings.ts';
+import { describeRejectedConnections, diagnoseTls } from '../state/tls-failures.ts';
+import type { Finding } from './findings.ts';
 import { describeGreedyClients } from './greedy-clients.ts';
 import { manifestWarnings } from './manifest-warnings.ts';
 import { placementWarnings } from './placement-warnings.ts';
@@ -67,29 +73,46 @@ export function clusterConditions(
   state: ClusterState,
   findings: readonly Finding[],
 ): Readonly<Record<ClusterConditionType, ConditionValue>> {
-  const value = (type: DutyCondition): ConditionValue => dutyCondition(type, state, findings);
+  const { cluster, pendingUpdate } = state;
+  const value = (type: DutyCondition, whileTrue?: ConditionValue): ConditionValue => {
+    const found = dutyCondition(type, state, findings);
+    return found.status === 'True' ? (whileTrue ?? found) : found;
+  };
   const [first] = findings;
-  const blocker = findings.find(needsPerson);
-  const obstacle = findings.find(preventsManifest);
+  const blocker = findings.find(({ reason }) => CLUSTER_REASONS[reason].progress === 'blocked');
+  const obstacle = findings.find(({ reason }) => CLUSTER_REASONS[reason].phase === 'Blocked');
+  const progress = first === undefined ? healthy('Idle') : { ...notTrue(first), status: 'True' as const };
+  // A member that slows a greedy client or is in a bad place works, and one that is set aside has a stand-in.
+  const remarks = [
+    ...describeSetAside(state),
+    ...messagesOf(placementWarnings(state)),
+    ...describeGreedyClients(state),
+  ];
+  const window = `The window opens at ${pendingUpdate?.notBefore}. To update the members now, annotate the cluster with ${RESTART_ANNOTATION}`;
+  const tlsReason = cluster.spec.tls.enabled ? 'CertificatesCurrent' : 'TlsDisabled';
   return {
     Ready: ready(state, first),
     Available: available(state),
     // As in a Deployment: False means that the operator cannot continue, not that it is idle.
-    Progressing: blocker === undefined ? progressing(first) : notTrue(blocker),
-    Accepted: obstacle === undefined ? accepted(state) : notTrue(obstacle),
+    Progressing: blocker === undefined ? progress : notTrue(blocker),
+    Accepted: obstacle === undefined ? healthy('SpecAccepted', messagesOf(manifestWarnings(state))) : notTrue(obstacle),
     Bootstrapped: value('Bootstrapped'),
-    MembersHealthy: withRemarks(value('MembersHealthy'), state),
-    Updated: withSchedule(value('Updated'), state),
+    MembersHealthy: value('MembersHealthy', healthy('NoUnexpectedAbsence', remarks)),
+    // The manifest asks for this wait.
+    Updated: value(
+      'Updated',
+      pendingUpdate?.notBefore === undefined ? undefined : healthy('UpdateScheduled', [window]),
+    ),
     AtDesiredScale: value('AtDesiredScale'),
     StorageHealthy: value('StorageHealthy'),
-    TlsHealthy: withTlsDetails(value('TlsHealthy'), state),
-    ArchiveHealthy: state.cluster.spec.archive === undefined ? healthy('ArchiveDisabled') : value('ArchiveHealthy'),
+    // Rejecting connections is what TLS is for.
+    TlsHealthy: value('TlsHealthy', healthy(tlsReason, describeRejectedConnections(state))),
+    ArchiveHealthy: cluster.spec.archive === undefined ? healthy('ArchiveDisabled') : value('ArchiveHealthy'),
   };
 }
 
-function accepted(state: ClusterState): ConditionValue {
-  const value = healthy('SpecAccepted');
-  return { ...value, message: [value, ...manifestWarnings(state)].map(({ message }) => message).join('. ') };
+function messagesOf(events: readonly PlannedEvent[]): string[] {
+  return events.map(({ message }) => message);
 }
 
 function dutyCondition(type: DutyCondition, state: ClusterState, findings: readonly Finding[]): ConditionValue {
@@ -109,43 +132,10 @@ function dutyCondition(type: DutyCondition, state: ClusterState, findings: reado
   return healthy(reason);
 }
 
-/** The condition stays True: a member that slows a greedy client or is in a bad place works, and one that is set aside has a stand-in. */
-function withRemarks(value: ConditionValue, state: ClusterState): ConditionValue {
-  if (value.status !== 'True') return value;
-  const warnings = placementWarnings(state).map(({ message }) => message);
-  const remarks = [...describeSetAside(state), ...warnings, ...describeGreedyClients(state)];
-  return { ...value, message: [value.message, ...remarks].join('. ') };
-}
-
-/** The condition stays True: the manifest asks for this wait. */
-function withSchedule(value: ConditionValue, { pendingUpdate }: ClusterState): ConditionValue {
-  if (value.status !== 'True' || pendingUpdate?.notBefore === undefined) return value;
-  const scheduled = healthy('UpdateScheduled');
-  const message = `${scheduled.message}. The window opens at ${pendingUpdate.notBefore}. To update the members now, annotate the cluster with ${RESTART_ANNOTATION}`;
-  return { ...scheduled, message };
-}
-
-/** Rejected connections are mentioned, but the condition stays True: rejecting them is what TLS is for. */
-function withTlsDetails(value: ConditionValue, state: ClusterState): ConditionValue {
-  if (value.status !== 'True') return value;
-  const base = state.cluster.spec.tls.enabled ? value : healthy('TlsDisabled');
-  const rejected = rejectedConnections(state);
-  if (rejected.length === 0) return base;
-  return {
-    ...base,
-    message: `${base.message}. Members recently rejected connections (${rejected.join(', ')}); their logs have the addresses`,
-  };
-}
-
 function ready({ members }: ClusterState, first: Finding | undefined): ConditionValue {
   if (first !== undefined) return first.reason === 'Attached' ? { ...notTrue(first), status: 'True' } : notTrue(first);
   const count = members.filter(({ isListed }) => isListed).length;
   return { status: 'True', reason: 'AllMembersServe', message: `All ${count} members serve as the manifest asks` };
-}
-
-function progressing(finding: Finding | undefined): ConditionValue {
-  if (finding === undefined) return healthy('Idle');
-  return { status: 'True', reason: finding.reason, message: finding.message };
 }
 
 /** Whether clients are served, and why not. */
@@ -212,6 +202,6 @@ function notTrue({ reason, message }: Finding): ConditionValue {
   return { status: reason === 'MembersUnreachable' ? 'Unknown' : 'False', reason, message };
 }
 
-function healthy(reason: HealthyReason): ConditionValue {
-  return { status: 'True', reason, message: HEALTHY_REASONS[reason].replace(/\.$/, '') };
+function healthy(reason: HealthyReason, remarks: readonly string[] = []): ConditionValue {
+  return { status: 'True', reason, message: [HEALTHY_REASONS[reason].replace(/\.$/, ''), ...remarks].join('. ') };
 }

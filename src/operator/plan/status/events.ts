@@ -2,7 +2,7 @@ import { CLUSTER_REASONS, type ClusterReason, type HealthyReason } from '../../.
 import type { Condition } from '../../../api/common-schemas.ts';
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import { isFormerCondition } from '../../../api/former-names.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 
 /** Every cluster begins with it, and nothing has happened by then. */
 const INITIAL_REASON = 'NotBootstrapped' satisfies ClusterReason;
@@ -25,28 +25,14 @@ export function statusEvents(
     const isProblem = status === 'False' || reason === 'MembersUnreachable';
     if (known.has(reason) || (!isProblem && !isRecovery)) continue;
     known.add(reason);
-    events.push(toEvent(reason as ClusterReason | HealthyReason, message));
+    const isWarning = reason in CLUSTER_REASONS && CLUSTER_REASONS[reason as ClusterReason].isWarning;
+    events.push({ type: isWarning ? 'Warning' : 'Normal', reason: reason as ClusterReason | HealthyReason, message });
   }
-  return [...events, ...leaderChange(previous, next)];
+  if (next.leader === undefined || previous?.leader === next.leader) return events;
+  const former = previous?.leader === undefined ? '' : `. The previous leader was ${previous.leader}`;
+  return [...events, { type: 'Normal', reason: 'LeaderChanged', message: `${next.leader} is the leader${former}` }];
 }
 
 function conditionsOf(status: CoordinationClusterStatus | undefined): Condition[] {
   return (status?.conditions ?? []).filter((condition) => !isFormerCondition(condition));
-}
-
-function toEvent(reason: ClusterReason | HealthyReason, message: string): PlannedEvent {
-  const isWarning = reason in CLUSTER_REASONS && CLUSTER_REASONS[reason as ClusterReason].isWarning;
-  return { type: isWarning ? 'Warning' : 'Normal', reason, message };
-}
-
-function leaderChange(
-  previous: CoordinationClusterStatus | undefined,
-  { leader }: CoordinationClusterStatus,
-): readonly PlannedEvent[] {
-  if (leader === undefined || previous?.leader === leader) return [];
-  const message =
-    previous?.leader === undefined
-      ? `${leader} is the leader`
-      : `${leader} is the leader. The previous leader was ${previous.leader}`;
-  return [{ type: 'Normal', reason: 'LeaderChanged', message }];
 }

@@ -1,8 +1,6 @@
-import { CLUSTER_REASONS } from '../../../api/cluster-reasons.ts';
 import type { DutyCondition } from '../../../api/conditions.ts';
 import type { Outcome } from '../duties/run-duties.ts';
-import type { Report } from '../model/report.ts';
-import type { StepFailure } from '../model/step.ts';
+import type { Report, StepFailure } from '../model/result.ts';
 
 /** Something that keeps the cluster from being as the manifest asks, by priority in a list of them. */
 export interface Finding extends Report {
@@ -35,14 +33,4 @@ export function findings(outcomes: readonly Outcome[], failures: readonly StepFa
     })),
     ...outcomes.flatMap(({ duty: { condition }, result: { report } }) => (report ? [{ ...report, condition }] : [])),
   ];
-}
-
-/** Whether the finding stays until a person changes something. */
-export function needsPerson({ reason }: Report): boolean {
-  return CLUSTER_REASONS[reason].progress === 'blocked';
-}
-
-/** Whether the operator cannot carry out the manifest as it is because of the finding. */
-export function preventsManifest({ reason }: Report): boolean {
-  return CLUSTER_REASONS[reason].phase === 'Blocked';
 }

@@ -1,5 +1,5 @@
 import { describeGreedCause } from '../../../common/greed.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
 

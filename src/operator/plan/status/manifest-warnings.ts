@@ -1,4 +1,4 @@
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { FORMED_STAGES, isOneOf } from '../state/stage.ts';
 

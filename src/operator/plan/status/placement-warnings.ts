@@ -1,6 +1,6 @@
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
-import type { Level } from '../model/topology.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { Level } from '../model/observed.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listPods } from '../state/member-health.ts';
 import { majorityOf } from '../state/members.ts';

@@ -1,7 +1,7 @@
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import type { Replacement } from '../../../api/replacement.ts';
 import { CAUSES } from '../duties/replacement/failure.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
 /** A sentence about each member that is set aside, for the condition MembersHealthy. */

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MemberReport } from '../model/member-report.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import { readyCluster } from '../testing/fake-cluster.ts';
 
 function eventsWith(change: (report: MemberReport, nowMs: number) => Partial<MemberReport>): readonly PlannedEvent[] {

@@ -4,7 +4,7 @@ import type { Ensemble } from '../../resources/ensemble.ts';
 import type { Kind } from '../../resources/kubernetes.ts';
 import { archiverName } from '../../resources/names.ts';
 import { archiverNetworkPolicy } from '../../resources/network-policy.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { apply, deleteByUid, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 

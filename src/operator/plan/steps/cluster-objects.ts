@@ -7,10 +7,12 @@ import { disruptionBudget } from '../../resources/disruption-budget.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import type { ConfigMap, Service, StatefulSet } from '../../resources/kubernetes.ts';
 import {
+  bootstrappedConfigMapName,
   CLIENT_TRAFFIC_LABEL,
   clientServiceName,
   CLUSTER_UID_LABEL,
   DATA_CLAIM,
+  memberSlots,
   OBSERVER_LABEL,
   recoveredConfigMapName,
   type MemberRole,
@@ -18,10 +20,12 @@ import {
 import { ownServiceAccount } from '../../resources/service-account.ts';
 import { clientService, peerService } from '../../resources/services.ts';
 import { statefulSet, type ClaimOptions, type StatefulSetOptions } from '../../resources/stateful-set.ts';
-import type { Step } from '../model/step.ts';
-import { apply, deleteIfUnchanged, findObject } from '../shared/objects.ts';
+import type { Step } from '../model/result.ts';
+import { apply, deleteByUid, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
+import { mounts } from '../state/observed-member.ts';
 import { SERVING_STAGES } from '../state/stage.ts';
+import { isObservedByKubernetes, observedSets } from '../state/stateful-sets.ts';
 import { memberServiceSteps, networkPolicySteps } from './network-objects.ts';
 
 /**
@@ -141,4 +145,26 @@ function setAsideVoters({ setAside }: ClusterState, { sizes }: Ensemble): string
   return setAside
     .filter(({ slot }) => slot.role === 'participant' && slot.index < sizes.participant)
     .map(({ slot }) => slot.podName);
+}
+
+/**
+ * Deletes the ConfigMaps with former versions of zoo.cfg once every member uses the current one. The ConfigMaps that mark the ensemble as
+ * bootstrapped or recovered and the one for clients stay as long as the cluster.
+ */
+export function deleteUnusedConfigMaps(state: ClusterState, ensemble: Ensemble): readonly Step[] {
+  const { cluster, observed, isComplete, members, setAside } = state;
+  const { existing, pods } = observed;
+  const slots = memberSlots(cluster, ensemble.sizes);
+  const hasAllPods = slots.every(({ podName }) => pods.some(({ metadata }) => metadata.name === podName));
+  if (!isComplete || !hasAllPods || [...members, ...setAside].some(({ isOutdated }) => isOutdated)) return [];
+  const { name: current } = configMap(ensemble).metadata;
+  // A pod that dies now is created from the template that Kubernetes has observed.
+  const sets = observedSets(observed);
+  if (!sets.every((set) => isObservedByKubernetes(set) && mounts(set.spec.template.spec, current))) return [];
+  const mounted = pods.flatMap(({ spec }) => spec?.volumes?.map((volume) => volume.configMap?.name) ?? []);
+  const used = new Set([current, bootstrappedConfigMapName(cluster), clientServiceName(cluster), ...mounted]);
+  if (recoveryRecord(cluster) !== undefined) used.add(recoveredConfigMapName(cluster));
+  return existing.flatMap((one) =>
+    one.kind === 'ConfigMap' && !used.has(one.metadata.name) ? deleteByUid('ConfigMap', one) : [],
+  );
 }

@@ -8,7 +8,7 @@ import { clientServiceName, memberSlots, networkPolicyName, peerServiceName } fr
 import { networkPolicy } from '../../resources/network-policy.ts';
 import { multiClusterServices } from '../../resources/services.ts';
 import { caBundle } from '../../resources/tls/secrets.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { apply, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 

@@ -1,14 +1,13 @@
 import { CLUSTER_FINALIZER } from '../../resources/names.ts';
 import type { Outcome } from '../duties/run-duties.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { addFinalizer } from '../shared/objects.ts';
 import { createSecret } from '../shared/prerequisites.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { ARCHIVED_STAGES, SERVING_STAGES } from '../state/stage.ts';
 import { archiverSteps } from './archiver-objects.ts';
-import { clusterObjects } from './cluster-objects.ts';
+import { clusterObjects, deleteUnusedConfigMaps } from './cluster-objects.ts';
 import { listenerSteps } from './network-objects.ts';
-import { deleteUnusedConfigMaps } from './unused-config-maps.ts';
 
 /**
  * The last part of the plan: all steps in the order in which they are safe. Each may be the last one before a crash.
@@ -18,9 +17,8 @@ import { deleteUnusedConfigMaps } from './unused-config-maps.ts';
  */
 export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): readonly Step[] {
   const alone = outcomes.find(({ duty, result }) => duty.runs === 'alone' && result.report !== undefined);
-  const released = outcomes.find(({ result }) => result.releasesResource === true);
-  if (released !== undefined) return released.result.steps ?? [];
-  if (alone !== undefined) return alone.result.steps ?? [];
+  const only = outcomes.find(({ result }) => result.releasesResource === true) ?? alone;
+  if (only !== undefined) return only.result.steps ?? [];
   const stepsOf = ({ result }: Outcome): readonly Step[] => result.steps ?? [];
   const { first = [], others = [] } = Object.groupBy(outcomes, ({ duty }) =>
     duty.actsFirst === true ? 'first' : 'others',

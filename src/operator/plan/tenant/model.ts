@@ -3,8 +3,7 @@ import type { CoordinationTenantStatus } from '../../../api/coordination-tenant.
 import type { TenantReason } from '../../../api/tenant-reasons.ts';
 import type { TenantRecord, TenantUsage } from '../../../common/tenants.ts';
 import type { Secret } from '../../resources/kubernetes.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { PlannedEvent, Step } from '../model/result.ts';
 
 /** A record of the ensemble's table. */
 export interface TableEntry extends TenantRecord {

@@ -4,7 +4,7 @@ import type { CoordinationTenant, CoordinationTenantStatus } from '../../../api/
 import type { TenantCondition, TenantReason } from '../../../api/tenant-reasons.ts';
 import type { TenantUsage } from '../../../common/tenants.ts';
 import { bindingSecretName } from '../../resources/tenants.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import type { ObservedTenant, TenantFinding, TenantOutcome, WriteFailure } from './model.ts';
 import { describeCluster, grantedLimits, isNamespaceAllowed, ownEntry } from './permissions.ts';
 

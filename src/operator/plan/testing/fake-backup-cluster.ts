@@ -13,8 +13,7 @@ import { backupJobName, removalJobName } from '../../resources/backup/backup-job
 import type { Job } from '../../resources/kubernetes.ts';
 import type { ObservedBackup, ResourcePlan } from '../backup/model.ts';
 import { planBackup } from '../backup/plan-backup.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { PlannedEvent, Step } from '../model/result.ts';
 import { FakeJobs } from './fake-jobs.ts';
 
 /** The outcome of the next attempt of a Job. */

@@ -14,9 +14,7 @@ import { KUBECTL_RESTART_ANNOTATION, ORPHAN_FINALIZER } from '../../resources/na
 import { superUser } from '../../resources/operator-secret.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
-import type { PlannedEvent } from '../model/report.ts';
-import type { Plan } from '../model/result.ts';
-import { announcementsOf, type MemberRequest, type Step } from '../model/step.ts';
+import { announcementsOf, type MemberRequest, type Plan, type PlannedEvent, type Step } from '../model/result.ts';
 import { planCluster } from '../plan.ts';
 import type { FakeServer } from './fake-ensemble.ts';
 import { FakeKubernetes } from './fake-kubernetes.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
+import type { Reconfiguration } from '../model/result.ts';
 import { majorityOf } from '../state/members.ts';
 import type { MemberReport } from '../model/member-report.ts';
-import type { Reconfiguration } from '../model/step.ts';
 
 /** A voting configuration, with the ids of its servers. */
 export interface FakeConfiguration {

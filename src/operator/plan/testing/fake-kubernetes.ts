@@ -20,7 +20,7 @@ import {
   POD_CREATION_RETRY_ANNOTATION,
 } from '../../resources/names.ts';
 import { statefulClaims } from '../../resources/stateful-pod.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { assertNoImmutableChange } from './api-validation.ts';
 import { startContainers, waitsForSource } from './fake-containers.ts';
 import { configurationIn, type FakeConfiguration, type FakeDisk, type FakeServer } from './fake-ensemble.ts';

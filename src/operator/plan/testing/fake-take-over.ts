@@ -9,7 +9,7 @@ import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import type { SourcePodSpec, SourceService } from '../../resources/take-over/source-objects.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed, ObservedSource } from '../model/observed.ts';
-import type { Reconfiguration, Step } from '../model/step.ts';
+import type { Reconfiguration, Step } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { FakeCluster } from './fake-cluster.ts';
 import { stageOf } from '../state/stage.ts';

@@ -2,7 +2,7 @@ import { parseCoordinationCluster, type CoordinationCluster } from '../../../api
 import { parseCoordinationTenant, type CoordinationTenant } from '../../../api/coordination-tenant.ts';
 import type { Secret } from '../../resources/kubernetes.ts';
 import { rootOf, userOf } from '../../resources/tenants.ts';
-import type { PlannedEvent } from '../model/report.ts';
+import type { PlannedEvent } from '../model/result.ts';
 import { needsEnsemble } from '../tenant/ensemble-access.ts';
 import { planOrphans } from '../tenant/grants.ts';
 import type { ObservedEnsemble, TableEntry, TenantWrite, WriteFailure } from '../tenant/model.ts';

@@ -13,7 +13,7 @@ import {
   type KeyPair,
 } from '../../resources/tls/secrets.ts';
 import type { ObservedTls, StoredCredentials } from '../model/observed.ts';
-import type { Step } from '../model/step.ts';
+import type { Step } from '../model/result.ts';
 import { patchMetadata } from '../shared/objects.ts';
 import type { CertificateContext, CertificateHolder } from './source.ts';
 import { formatTime, HOUR_MS, renewalDeadlineMs } from './validity.ts';

@@ -4,8 +4,7 @@ import type { MemberSlot } from '../../resources/names.ts';
 import type { Credentials } from '../../resources/tls/secrets.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
-import type { Report } from '../model/report.ts';
-import type { Step } from '../model/step.ts';
+import type { Report, Step } from '../model/result.ts';
 import type { Diagnosis } from '../shared/pod-diagnosis.ts';
 
 /** What the decisions about certificates need to know of a member. */

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import { ACTIVE_RECOVERY_PHASES } from '../../../api/recovery.ts';
 import { TLS_MODES } from '../../../api/tls.ts';
-import type { Step } from '../../plan/model/step.ts';
+import type { Step } from '../../plan/model/result.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
 import { serverId } from '../../plan/testing/fake-kubernetes.ts';
 import { replaceAnnotation } from '../../resources/names.ts';

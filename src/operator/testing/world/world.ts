@@ -1,7 +1,7 @@
 import type { CoordinationClusterSpec, CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import type { SeededRandom } from '../../../common/testing/seeded-random.ts';
 import type { Observed } from '../../plan/model/observed.ts';
-import type { Step } from '../../plan/model/step.ts';
+import type { Step } from '../../plan/model/result.ts';
 import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import type { FakeServer } from '../../plan/testing/fake-ensemble.ts';
 import { serverId, type FakePod } from '../../plan/testing/fake-kubernetes.ts';

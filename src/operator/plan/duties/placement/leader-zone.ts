@@ -23,15 +23,10 @@ export function placeLeader(state: ClusterState): DutyResult {
   const isKnown = state.observed.topology?.places.has(leader.slot.podName) === true;
   if (best === undefined || !isKnown || rank(best) >= rank(leader)) return NOTHING_TO_DO;
   const message = `Moving the leadership from ${leader.slot.podName} to ${best.slot.podName} in zone ${best.zone}, as spec.placement.leaderZones asks`;
+  const request = { transferLeadershipTo: best.slot.serverId };
+  const announce = { type: 'Normal', reason: 'MovingLeader', message } as const;
   return {
-    steps: [
-      {
-        do: 'askMember',
-        podName: leader.slot.podName,
-        request: { transferLeadershipTo: best.slot.serverId },
-        announce: { type: 'Normal', reason: 'MovingLeader', message },
-      },
-    ],
+    steps: [{ do: 'askMember', podName: leader.slot.podName, request, announce }],
     records: { leaderMovedAt: now },
   };
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { fenceAnnotation } from '../../../resources/names.ts';
 import type { Service } from '../../../resources/kubernetes.ts';
-import type { Level } from '../../model/topology.ts';
+import type { Level } from '../../model/observed.ts';
 import { readyCluster, type FakeCluster } from '../../testing/fake-cluster.ts';
 
 /** @param places `zone/node` of each pod, in the order of the pods. */

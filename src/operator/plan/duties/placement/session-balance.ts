@@ -1,4 +1,4 @@
-import type { Step } from '../../model/step.ts';
+import type { Step } from '../../model/result.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { ableMembers } from '../../state/member-health.ts';

@@ -5,8 +5,7 @@ import { awaitsReader, cancelledEpoch } from '../../../resources/backup/recovery
 import { mountsRestoreSource } from '../../../resources/backup/restore.ts';
 import { configuredSlots } from '../../../resources/zoo-cfg.ts';
 import type { Observed } from '../../model/observed.ts';
-import type { Report } from '../../model/report.ts';
-import type { Step } from '../../model/step.ts';
+import type { Report, Step } from '../../model/result.ts';
 import { deleteIfUnchanged, isTerminating } from '../../shared/objects.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import { requestHash } from '../../shared/recovery-requests.ts';
@@ -38,7 +37,7 @@ export function advanceRecovery(state: Recovering): DutyResult {
   switch (recovery.phase) {
     case 'Stopping':
       return isWithdrawn
-        ? end(state, recovery, 'Cancelled', NOTHING_REPLACED)
+        ? end(state, 'Cancelled', NOTHING_REPLACED, recovery.toReinstate)
         : (awaitStop(state) ?? awaitSessions(state));
     case 'Starting':
       return isWithdrawn ? withdraw(state) : awaitQuorum(state);
@@ -68,8 +67,9 @@ function withdraw(state: Recovering): DutyResult {
   const why = isUsed
     ? 'the new timeline has committed transactions already'
     : 'the members may have deleted the old data';
-  return complete(
+  return end(
     state,
+    'Completed',
     `The request was removed or changed too late to cancel the restore or recovery: ${why}. The members keep the new data`,
   );
 }
@@ -119,7 +119,7 @@ function awaitQuorum(state: Recovering): DutyResult {
   if (awaitsReader(recovery)) return awaitReader(state);
   const holdsSource = members.some(({ pod }) => pod !== undefined && mountsRestoreSource(pod));
   if (servesNewTimeline(state) && !holdsSource)
-    return complete(state, 'A majority of the voters serves the new timeline. Clients are admitted now');
+    return end(state, 'Completed', 'A majority of the voters serves the new timeline. Clients are admitted now');
   const survivor = members.find(({ slot }) => slot.podName === recovery.survivor?.name);
   const loss = survivor && survivorLoss(survivor, observed);
   if (loss !== undefined) {
@@ -174,13 +174,12 @@ function awaitOldData(state: Recovering): DutyResult {
       'The cancellation ends when every member has started once. Repair the member, or cordon its node and restart its pod: a member without a node is not waited for';
     return { steps: repair(state), report: failure(awaited, wayOut) ?? { ...CANCELLING, message } };
   }
-  const { toReinstate, ...record } = recovery;
   const isOutside = (name: string): boolean => !members.some(({ slot }) => slot.podName === name);
-  const left = [...pending.map(({ slot }) => slot.podName), ...(toReinstate?.members.filter(isOutside) ?? [])];
+  const left = [...pending.map(({ slot }) => slot.podName), ...(recovery.toReinstate?.members.filter(isOutside) ?? [])];
   if (left.length === 0)
-    return end(state, record, 'Cancelled', 'The restore or recovery is cancelled. Every member has its old data again');
+    return end(state, 'Cancelled', 'The restore or recovery is cancelled. Every member has its old data again');
   const message = `The restore or recovery is cancelled. ${left.join(', ')} cannot start now, and will return to the old data before starting`;
-  return end(state, { ...record, toReinstate: { epoch, members: left } }, 'Cancelled', message);
+  return end(state, 'Cancelled', message, { epoch, members: left });
 }
 
 function isReplaced({ claims, volumeLoss }: Member): boolean {
@@ -209,22 +208,14 @@ function enter({ recovery }: Recovering, change: Partial<RecoveryStatus>, report
   return { records: { recovery: { ...recovery, ...change } }, report };
 }
 
-function complete(state: Recovering, message: string): DutyResult {
-  // A server rejects every earlier timeline from now on, also a cancelled one.
-  const { toReinstate: _, ...record } = state.recovery;
-  return end(state, record, 'Completed', message);
-}
-
+/** @param toReinstate None after Completed: a server then rejects every earlier timeline, also a cancelled one. */
 function end(
-  { now }: Recovering,
-  record: RecoveryStatus,
+  state: Recovering,
   phase: 'Completed' | 'Cancelled',
   message: string,
+  toReinstate?: RecoveryStatus['toReinstate'],
 ): DutyResult {
-  const reason = phase === 'Completed' ? 'RecoveryCompleted' : 'RecoveryCancelled';
+  const recovery = { ...state.recovery, toReinstate, phase, endedAt: state.now };
   // Members that are still starting are no fault.
-  return {
-    records: { recovery: { ...record, phase, endedAt: now }, operation: 'WakeUp' },
-    report: { reason, message },
-  };
+  return { records: { recovery, operation: 'WakeUp' }, report: { reason: `Recovery${phase}`, message } };
 }

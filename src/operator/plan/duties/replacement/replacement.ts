@@ -1,7 +1,7 @@
 import type { Replacement } from '../../../../api/replacement.ts';
 import { isSameJson } from '../../../resources/fingerprint.ts';
 import { allMemberSlots } from '../../../resources/names.ts';
-import type { Report } from '../../model/report.ts';
+import type { Report } from '../../model/result.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isListed } from '../../state/membership.ts';
 import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
@@ -64,23 +64,17 @@ function subjectOf(record: Replacement, { cluster, members, setAside }: ClusterS
   return slot === undefined ? [] : [{ record, slot, member }];
 }
 
+const NEXT_PHASE: Record<Replacement['phase'], (subject: Subject, state: ClusterState) => Replacement['phase']> = {
+  Replacing: afterReplacing,
+  SetAside: afterSetAside,
+  Returning: afterReturning,
+  Completed: () => 'Completed',
+};
+
 function nextRecord(subject: Subject, state: ClusterState): Replacement {
   const { servingSince = state.now, ...record } = subject.record;
-  const phase = nextPhase(subject, state);
+  const phase = NEXT_PHASE[record.phase](subject, state);
   return { ...record, phase, ...(phase === 'SetAside' && subject.member?.isInSync === true && { servingSince }) };
-}
-
-function nextPhase(subject: Subject, state: ClusterState): Replacement['phase'] {
-  switch (subject.record.phase) {
-    case 'Replacing':
-      return afterReplacing(subject, state);
-    case 'SetAside':
-      return afterSetAside(subject, state);
-    case 'Returning':
-      return afterReturning(subject, state);
-    case 'Completed':
-      return 'Completed';
-  }
 }
 
 /** Until the member has left the configuration, the replacement ends if its reason does. */

@@ -1,6 +1,6 @@
 import type { Replacement } from '../../../../api/replacement.ts';
 import { allMemberSlots, logClaimName, type MemberSlot } from '../../../resources/names.ts';
-import type { Step } from '../../model/step.ts';
+import type { Step } from '../../model/result.ts';
 import { deleteIfUnchanged } from '../../shared/objects.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
@@ -80,10 +80,8 @@ export function deleteStandInVolumes({ record, slot }: Subject, state: ClusterSt
 /** Why the member does not return with its present volume. */
 function discardReason(record: Replacement, member: Member, state: ClusterState): string | undefined {
   if (isRequested(member, state)) return CAUSES.Requested;
-  const isFaulty =
-    record.cause === 'VolumeHangs' &&
-    record.faultyClaimUid !== undefined &&
-    record.faultyClaimUid === member.claim?.metadata.uid;
+  const { uid = '' } = member.claim?.metadata ?? {};
+  const isFaulty = record.cause === 'VolumeHangs' && record.faultyClaimUid === uid;
   return isFaulty ? CAUSES[record.cause] : undefined;
 }
 

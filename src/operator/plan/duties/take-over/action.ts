@@ -1,8 +1,7 @@
 import type { TakeOverStatus } from '../../../../api/take-over.ts';
 import { whyNotServing } from '../../../../client/take-over/source-ensemble.ts';
 import { REBUILD_ANNOTATION } from '../../../resources/take-over/interim-sets.ts';
-import type { Report } from '../../model/report.ts';
-import type { Step } from '../../model/step.ts';
+import type { Report, Step } from '../../model/result.ts';
 import { explainBriefly } from '../../shared/pod-diagnosis.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
 import type { StartedStage } from '../../state/stage.ts';

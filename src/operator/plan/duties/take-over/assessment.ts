@@ -91,11 +91,8 @@ function assessStatefulSet(state: Assessing): Assessment {
   const { request, set, pods } = state.source;
   const { name } = state.cluster.metadata;
   const shown = `StatefulSet ${request.statefulSet}`;
-  if (set === undefined || isTerminating(set)) {
-    return {
-      obstacles: [hold('SourceUnavailable', `${shown} does not exist in this namespace. Correct takeOver.statefulSet`)],
-    };
-  }
+  const missing = `${shown} does not exist in this namespace. Correct takeOver.statefulSet`;
+  if (set === undefined || isTerminating(set)) return { obstacles: [hold('SourceUnavailable', missing)] };
   const consent = set.metadata.annotations?.[CONSENT_ANNOTATION] ?? name;
   if (consent !== name || [set, ...pods].some((object) => revisionOf(object) !== undefined)) {
     const message = `${shown} belongs to another take-over. Complete or revert that take-over. The annotation ${CONSENT_ANNOTATION} of the StatefulSet names its cluster`;

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { selectorLabels } from '../../../resources/names.ts';
 import type { SourceService } from '../../../resources/take-over/source-objects.ts';
-import type { Step } from '../../model/step.ts';
+import type { Step } from '../../model/result.ts';
 import { FakeCluster } from '../../testing/fake-cluster.ts';
 import { sourceService } from '../../testing/sources.ts';
 

@@ -5,23 +5,19 @@ import { selectorLabels, selectorString } from '../../../resources/names.ts';
 import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
 import type { SourceService } from '../../../resources/take-over/source-objects.ts';
 import { otherTlsListeners } from '../../../resources/take-over/source-security.ts';
-import type { PlannedEvent } from '../../model/report.ts';
-import type { Step } from '../../model/step.ts';
+import type { PlannedEvent, Step } from '../../model/result.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
-import { proceed, resultOf, type Action, type TakeOverState } from './action.ts';
+import { proceed, type Action, type TakeOverState } from './action.ts';
 
 /** A Service that would lose its last endpoint with the old pods. */
 interface ClientService {
   readonly service: SourceService;
   /** With the ports of the members as their targets. */
   readonly clientPorts: NonNullable<SourceService['spec']['ports']>;
-}
-
-interface SourceClientService extends ClientService {
   /** The admission policy lets the operator change only Services whose name begins with that of the source. */
-  readonly mayRedirect: boolean;
+  readonly mayRedirect?: boolean;
 }
 
 /** The least time between two repairs. A GitOps tool that heals drift undoes each of them at once. */
@@ -33,13 +29,9 @@ const REPAIRED = {
 } as const;
 
 /** Points the client Services of a source StatefulSet to the own members, so that its clients keep their address and their sessions. */
-export function redirectClients(state: TakeOverState): DutyResult {
-  return resultOf(state, redirectServices(state));
-}
 
-/** The next step of {@link redirectClients}. */
 export function redirectServices(state: TakeOverState): Action | undefined {
-  const next = clientServices(state).find(({ mayRedirect }) => mayRedirect);
+  const next = clientServices(state).find(({ mayRedirect }) => mayRedirect === true);
   if (next === undefined) return checkOtherServices(state);
   const message = `Service ${next.service.metadata.name} forwards to the new members from now on`;
   return proceed(message, [redirect(state, next, { type: 'Normal', reason: 'TakingOver', message })]);
@@ -48,16 +40,13 @@ export function redirectServices(state: TakeOverState): Action | undefined {
 function redirect({ cluster }: ClusterState, { service, clientPorts }: ClientService, announce: PlannedEvent): Step {
   const { name, resourceVersion } = service.metadata;
   const removed = Object.keys(service.spec.selector ?? {}).map((key) => [key, null] as const);
-  const spec = {
-    selector: { ...Object.fromEntries(removed), ...selectorLabels(cluster) },
-    ports: clientPorts,
-  };
+  const spec = { selector: { ...Object.fromEntries(removed), ...selectorLabels(cluster) }, ports: clientPorts };
   return { do: 'patchService', name, resourceVersion, spec, announce };
 }
 
 /** Holds while clients may depend on a Service that {@link redirectServices} cannot change. */
 export function checkOtherServices(state: TakeOverState): Action | undefined {
-  const name = clientServices(state).find(({ mayRedirect }) => !mayRedirect)?.service.metadata.name;
+  const name = clientServices(state).find(({ mayRedirect }) => mayRedirect === false)?.service.metadata.name;
   if (name === undefined) return undefined;
   return hold(
     'TakeOverStalled',
@@ -124,7 +113,7 @@ function portsToMembers(
   });
 }
 
-function clientServices(state: TakeOverState): SourceClientService[] {
+function clientServices(state: TakeOverState): ClientService[] {
   const { observed } = state;
   const { record } = state.takeOver;
   const { set, services, pods } = state.source;

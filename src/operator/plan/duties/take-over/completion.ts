@@ -26,14 +26,9 @@ export function closeWayBack(state: TakeOverState): DutyResult {
     return resultOf(state, onTrial('The new members serve as observers'), 'Trial');
   const obstacle = checkOtherServices(state);
   if (obstacle !== undefined) return resultOf(state, obstacle);
-  const result = resultOf(
-    state,
-    proceed('The new members have all data. From now on the take-over cannot be reverted'),
-  );
-  return {
-    ...result,
-    records: { takeOver: { ...state.takeOver.record, stage: 'Moving', clientServices: clientServiceNames(state) } },
-  };
+  const action = proceed('The new members have all data. From now on the take-over cannot be reverted');
+  const takeOver = { ...state.takeOver.record, stage: 'Moving' as const, clientServices: clientServiceNames(state) };
+  return { ...resultOf(state, action), records: { takeOver } };
 }
 
 /** A server that has left still serves clients. TLS between the members would cut it off, so that waits until it is stopped. */

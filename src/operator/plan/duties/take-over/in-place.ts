@@ -2,7 +2,7 @@ import type { SourceLayout } from '../../../../api/take-over.ts';
 import { interimConfigMap, interimSet, revisionOf, zabkeeperSet } from '../../../resources/take-over/interim-sets.ts';
 import { findManifest, takeOverPrefix } from '../../../resources/take-over/saved-manifest.ts';
 import type { SourceSet } from '../../../resources/take-over/source-objects.ts';
-import type { Step } from '../../model/step.ts';
+import type { Step } from '../../model/result.ts';
 import { apply, deleteIfUnchanged, isTerminating } from '../../shared/objects.ts';
 import { isObservedByKubernetes } from '../../state/stateful-sets.ts';
 import { isFinal, type Server } from '../../state/take-over.ts';

@@ -132,15 +132,10 @@ export function detectStorage(
 ): (Directories & Pick<SourceLayout, 'runAsUser' | 'fsGroup'>) | { readonly problems: readonly string[] } {
   const directories = detectDirectories(set, container, evidence);
   const runAsUser = userOf(running, container);
-  if ('problem' in directories || runAsUser === undefined) {
-    const noUser = 'does not show the user of its servers. Set securityContext.runAsUser in its pod template';
-    return {
-      problems: [
-        ...('problem' in directories ? [directories.problem] : []),
-        ...(runAsUser === undefined ? [noUser] : []),
-      ],
-    };
-  }
+  const noUser = 'does not show the user of its servers. Set securityContext.runAsUser in its pod template';
+  if ('problem' in directories)
+    return { problems: [directories.problem, ...(runAsUser === undefined ? [noUser] : [])] };
+  if (runAsUser === undefined) return { problems: [noUser] };
   return { ...directories, runAsUser, fsGroup: (running.spec as SourcePodSpec).securityContext?.fsGroup };
 }
 

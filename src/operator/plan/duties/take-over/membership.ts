@@ -4,7 +4,7 @@ import type { MemberRole } from '../../../resources/names.ts';
 import { superDigest } from '../../../resources/operator-secret.ts';
 import { joiningLine } from '../../../resources/take-over/member-config.ts';
 import { CONSENT_ANNOTATION } from '../../../resources/take-over/source-objects.ts';
-import type { Reconfiguration } from '../../model/step.ts';
+import type { Reconfiguration } from '../../model/result.ts';
 import { isFinal, type Server } from '../../state/take-over.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { awaitServing, proceed, resultOf, type Action, type TakeOverState } from './action.ts';
@@ -105,11 +105,8 @@ function reconfigure(
   const user = leader.isOwn || record.statefulSet !== undefined ? state.superUser : state.source.credentials;
   if (user === undefined) return missingCredentials(state);
   const through = { podName: leader.name, address: leader.address };
-  const announce = {
-    type: 'Normal',
-    reason: change.joining === undefined ? 'MemberLeaving' : 'MemberJoining',
-    message,
-  } as const;
+  const reason = change.joining === undefined ? 'MemberLeaving' : 'MemberJoining';
+  const announce = { type: 'Normal', reason, message } as const;
   return proceed(message, [{ do: 'reconfigure', through, user, ...change, version: configuration.version, announce }]);
 }
 

@@ -1,6 +1,6 @@
 import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
 import type { ObservedSource } from '../../model/observed.ts';
-import type { Step } from '../../model/step.ts';
+import type { Step } from '../../model/result.ts';
 import { deleteByUid, isTerminating } from '../../shared/objects.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
 import type { TakeOverStage } from '../../state/stage.ts';
@@ -8,7 +8,6 @@ import type { Server } from '../../state/take-over.ts';
 import { release } from '../deletion.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { resultOf, type TakeOverState } from './action.ts';
-import { restoreServers } from './in-place.ts';
 import { removeUnwanted } from './membership.ts';
 import { removeMembers } from './own-members.ts';
 
@@ -32,11 +31,6 @@ function quorumOf(servers: readonly Server[]): readonly Server[] {
   const voters = servers.filter(({ isVoter }) => isVoter);
   const serving = voters.filter(({ isServing }) => isServing);
   return serving.length > voters.length / 2 ? serving : servers;
-}
-
-/** Gives a StatefulSet its original servers and manifest back. */
-export function restoreSource(state: TakeOverState): DutyResult {
-  return resultOf(state, restoreServers(state));
 }
 
 /** Deletes the members and their volumes, which ends the way back. */
