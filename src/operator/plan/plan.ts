@@ -1,6 +1,6 @@
 import { CLUSTER_REASONS } from '../../api/cluster-reasons.ts';
 import type { CoordinationCluster } from '../../api/coordination-cluster.ts';
-import { observedFields, recordedFields, runDuties, type Outcome } from './duties/run-duties.ts';
+import { recordedFields, runDuties, type Outcome } from './duties/run-duties.ts';
 import type { Observed, PlanSettings } from './model/observed.ts';
 import { REQUEUE, type Conclusion, type Plan, type StepFailure } from './model/result.ts';
 import { deriveState, isIn, type ClusterState } from './state/cluster-state.ts';
@@ -45,7 +45,9 @@ export function planCluster(cluster: CoordinationCluster, observed: Observed, se
 /** Status and Events after the steps. Decisions are recorded only if none of the steps that should precede them failed. */
 function conclude(state: ClusterState, outcomes: readonly Outcome[], failures: readonly StepFailure[]): Conclusion {
   const decisions = failures.some(({ stopsPlan }) => stopsPlan) ? {} : recordedFields(outcomes);
-  const status = clusterStatus(state, findings(outcomes, failures), [decisions, observedFields(state, outcomes)]);
+  // The duties derive these fields from the state, whether they act or not.
+  const derived = outcomes.map(({ duty }) => duty.status?.(state) ?? {});
+  const status = clusterStatus(state, findings(outcomes, failures), [decisions, ...derived]);
   const changes = [statusEvents, replacementEvents].flatMap((eventsOf) => eventsOf(state.cluster.status, status));
   const notices = [...treeEvents(state), ...greedyClientEvents(state), ...placementEvents(state, status)];
   return { status, events: [...changes, ...notices] };

@@ -13,6 +13,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [2383, 'a restore after a lost status uses a new epoch', /is cancelled[^]*the status is lost[^]*Restoring/],
   [2728, 'a stuck pod does not hide the observer on the node of a voter', /test-3@\S+\(terminating\).*test-5@none/],
   [2743, 'a lost status and unreachable members are no outage', /cannot reach any member[^]*the status is lost/],
+  [4564, 'a member of a take-over that no node can run gets a remedy', /follows "kubectl delete pvc data-test-11"/],
+  [5218, 'a voter whose node is being freed is not replaced', /Ending test-3, which has no vote/],
+  [5621, 'no pod is created for a StatefulSet that shrinks', /cascade=orphan[^]*node-0a is drained/],
+  [8806, 'a ConfigMap is applied again while a cache hides its deletion', /status is lost[^]*by test-4: waiting until/],
+  [10455, 'without a quorum, an empty voter leaves the zone of a voter with data', /Ending test-0, which has no data/],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

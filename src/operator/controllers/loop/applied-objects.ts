@@ -40,6 +40,11 @@ export class AppliedObjects {
     });
   }
 
+  /** Notes a deletion, because a cache may still show the object when it is needed again. */
+  noteDeletion(uid: string): void {
+    for (const [key, applied] of this.#applied) if (applied.uid === uid) this.#applied.delete(key);
+  }
+
   /** Forgets the objects that belong to a cluster that is gone. */
   forget(ownerUid: string): void {
     for (const [key] of this.#applied) if (key.startsWith(`${ownerUid}/`)) this.#applied.delete(key);

@@ -149,6 +149,7 @@ async function executeStep(
           if (!isConflict(error)) throw error;
         });
       }
+      applied.noteDeletion(uid);
       await client.delete(
         KINDS[kind],
         namespace,

@@ -48,15 +48,10 @@ export function planBackup(backup: CoordinationBackup, observed: ObservedBackup,
 function startJob(backup: CoordinationBackup, observed: ObservedBackup, settings: PlanSettings): BackupPlan {
   const { cluster, clusterSchemaErrors, now } = observed;
   const name = `CoordinationCluster ${backup.spec.clusterRef.name}`;
+  const steps = addFinalizer(backup, BACKUP_FINALIZER);
   // The backup starts by itself as soon as it can.
   const pending = (reason: BackupFinding['reason'], message: string): BackupPlan =>
-    conclude(
-      backup,
-      now,
-      { phase: 'Pending', reason, message },
-      addFinalizer(backup, BACKUP_FINALIZER),
-      REQUEUE.waitingMs,
-    );
+    conclude(backup, now, { phase: 'Pending', reason, message }, steps, REQUEUE.waitingMs);
   if (clusterSchemaErrors !== undefined)
     return pending('ClusterUnsupported', explainSchemaErrors(name, clusterSchemaErrors));
   if (cluster === undefined) {
@@ -71,9 +66,9 @@ function startJob(backup: CoordinationBackup, observed: ObservedBackup, settings
     findCondition(cluster.status?.conditions, 'Available') ?? {};
   if (status !== 'True') return pending('ClusterNotAvailable', `${name} is not available. ${message}`);
   const object = backupJob(backup, cluster, podSettings(observed, settings));
-  const steps: readonly Step[] = [...addFinalizer(backup, BACKUP_FINALIZER), { do: 'create', kind: 'Job', object }];
   const statusIfRejected = rejection(backup, now, 'Pending', 'The backup starts by itself once this is corrected');
-  return { ...conclude(backup, now, { ...RUNNING, startedAt: startTime(backup, now) }, steps), statusIfRejected };
+  const finding = { ...RUNNING, startedAt: startTime(backup, now) };
+  return { ...conclude(backup, now, finding, [...steps, { do: 'create', kind: 'Job', object }]), statusIfRejected };
 }
 
 const RUNNING = {

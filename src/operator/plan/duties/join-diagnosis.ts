@@ -1,5 +1,5 @@
 import type { MemberSlot } from '../../resources/names.ts';
-import { objectToVolumeLoss } from '../gate/rules.ts';
+import { adviseNewVolume } from '../gate/rules.ts';
 import type { Report } from '../model/result.ts';
 import {
   elapsedMs,
@@ -53,10 +53,8 @@ export function undoScaling({ cluster: { spec }, voters: { length } }: ClusterSt
 
 function wayOut({ role, serverId }: MemberSlot, state: ClusterState): string | undefined {
   const { cluster, members, wanted } = state;
-  const { claim, claims = [], diagnosis } = members.find(({ slot }) => slot.serverId === serverId) ?? {};
-  const isTied = diagnosis?.problem === 'Unschedulable' && claim?.status?.capacity !== undefined;
-  if (isTied && objectToVolumeLoss(state, [serverId]) === undefined)
-    return `give up its volume with kubectl delete pvc ${claims.map(({ metadata }) => metadata.name).join(' ')}`;
+  const newVolume = adviseNewVolume(state, serverId);
+  if (newVolume !== undefined) return newVolume;
   const replaced = members.find((one) => one.isListed && one.slot.role === role && !isAmong(wanted, one.slot));
   if (replaced !== undefined)
     return replaced.isInSync ? undefined : `repair ${replaced.slot.podName}, so that no stand-in is needed`;

@@ -4,7 +4,7 @@ import { memberSlots, type MemberRole, type SetSizes } from '../../resources/nam
 import { PLACE_LABELS } from '../model/observed.ts';
 import { deleteIfUnchanged } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
-import type { ClusterState } from '../state/cluster-state.ts';
+import { sizesFor, type ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
 import { isAmong } from '../state/wanted-members.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -16,17 +16,17 @@ import { hasEmptyDisk } from './rebuild.ts';
 /** kube-scheduler tries a waiting pod again after ten seconds at most (`podMaxBackoffSeconds`). Until then a rival would win again. */
 const RIVAL_AGE_MIN_MS = 15_000;
 
-/** Another node of a zone may not be what keeps a voter waiting, so its pod is ended only in the first minute. */
+/**
+ * Another node of a zone may not be what keeps a voter waiting, so its pod is ended only in the first minute.
+ * Without a quorum, the first pod of a volume is also ended later.
+ */
 const ZONE_ATTEMPTS_MS = 60_000;
 
 /** Ends a pod without a vote that has a node which a waiting voter could use. The voter is in the scheduler's queue before the successor. */
 export function evictRival(state: ClusterState): DutyResult {
-  const { members, setAside, now } = state;
-  // A pod that cannot end frees no node, and must not hide a pod that would.
-  const others = [...members, ...setAside].filter(({ diagnosis }) => diagnosis?.problem !== 'PodStuckTerminating');
-  for (const voter of state.voters.filter(({ isOutdated }) => !isOutdated)) {
-    const rivals = others.filter((other) => mustYield(other, voter, state) && isInTheWay(other, voter, state));
-    const rival = rivals.find(({ hasLivePod }) => !hasLivePod) ?? rivals.at(-1);
+  const { voters, now } = state;
+  for (const voter of voters) {
+    const rival = rivalOf(voter, state);
     if (rival?.pod === undefined) continue;
     // A pod from before the replacement still counts dead zones, and could not use the free node.
     if (taintAwareRules(voter.pod) < taintAwareRules(state.observed.statefulSet?.spec.template))
@@ -42,13 +42,28 @@ export function evictRival(state: ClusterState): DutyResult {
   return NOTHING_TO_DO;
 }
 
+/** The pod that has to end so that this voter gets a node. */
+export function rivalOf(voter: Member, state: ClusterState): Member | undefined {
+  if (!voter.isVoter || voter.isOutdated) return undefined;
+  // A pod that cannot end frees no node, and must not hide a pod that would.
+  const rivals = [...state.members, ...state.setAside].filter(
+    (one) =>
+      one.diagnosis?.problem !== 'PodStuckTerminating' && mustYield(one, voter, state) && isInTheWay(one, voter, state),
+  );
+  return rivals.find(({ hasLivePod }) => !hasLivePod) ?? rivals.at(-1);
+}
+
 /** A voter on a new, empty volume does not vote yet either. In a recovery, only the survivor has data. */
 function mustYield(other: Member, voter: Member, { recovery }: ClusterState): boolean {
   const isSurvivor = recovery?.phase === 'Starting' && recovery.survivor?.name === voter.slot.podName;
   return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && createdAtMs(other.claim) > createdAtMs(voter.claim));
 }
 
-function isInTheWay({ zone, pod }: Member, voter: Member, { cluster, observed }: ClusterState): boolean {
+function isInTheWay(
+  { zone, pod, claim }: Member,
+  voter: Member,
+  { cluster, observed, hasQuorum }: ClusterState,
+): boolean {
   const nodes = observed.nodesOfVolumes?.get(voter.slot.claimName) ?? [];
   if (nodes.some(({ name }) => name === pod?.spec?.nodeName)) return true;
   if (zone === undefined || !nodes.some((node) => node.zone === zone)) return false;
@@ -58,7 +73,8 @@ function isInTheWay({ zone, pod }: Member, voter: Member, { cluster, observed }:
     ...topologySpreadConstraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule'),
   ];
   const isEarly = createdAtMs(pod) - createdAtMs(voter.pod) < ZONE_ATTEMPTS_MS;
-  return isEarly && rules.some(({ topologyKey }) => topologyKey === PLACE_LABELS.zone);
+  const isFirst = createdAtMs(pod) - createdAtMs(claim) < RIVAL_AGE_MIN_MS;
+  return (isEarly || (isFirst && !hasQuorum)) && rules.some(({ topologyKey }) => topologyKey === PLACE_LABELS.zone);
 }
 
 function taintAwareRules(pod: Pod | PodTemplate | undefined): number {
@@ -84,8 +100,7 @@ export function withoutRivals(
   const bound = new Set(
     observed.claims.flatMap(({ metadata, status }) => (status?.capacity === undefined ? [] : metadata.name)),
   );
-  const kept = memberSlots(cluster, sizes).filter(({ claimName }) => bound.has(claimName));
-  const keptOf = (role: MemberRole): number =>
-    Math.max(requiredSizes[role], (kept.findLast((slot) => slot.role === role)?.index ?? -1) + 1);
+  const kept = sizesFor(memberSlots(cluster, sizes).filter(({ claimName }) => bound.has(claimName)));
+  const keptOf = (role: MemberRole): number => Math.max(requiredSizes[role], kept[role]);
   return { participant: keptOf('participant'), observer: keptOf('observer') };
 }

@@ -41,11 +41,6 @@ function admitted(result: DutyResult, state: ClusterState): DutyResult {
   return { ...result, steps: [], occupiesMembers: false, report: report && { ...report, message } };
 }
 
-/** The status fields that the duties derive from the state, whether they act or not. */
-export function observedFields(state: ClusterState, outcomes: readonly Outcome[]): StatusFields {
-  return mergeFields(outcomes.map(({ duty }) => duty.status?.(state)));
-}
-
 /** The decisions of the duties that acted. */
 export function recordedFields(outcomes: readonly Outcome[]): StatusFields {
   return mergeFields(outcomes.map(({ result }) => result.records));

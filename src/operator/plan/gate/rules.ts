@@ -55,6 +55,14 @@ export function objectToVolumeLoss(state: ClusterState, ids: readonly number[]):
   );
 }
 
+/** The remedy for a member whose volume may be what keeps it from a node, as a clause; undefined if the volume must stay. */
+export function adviseNewVolume(state: ClusterState, id: number): string | undefined {
+  const { claim, claims = [], diagnosis } = state.members.find(({ slot }) => slot.serverId === id) ?? {};
+  const isTied = diagnosis?.problem === 'Unschedulable' && claim?.status?.capacity !== undefined;
+  if (!isTied || objectToVolumeLoss(state, [id]) !== undefined) return undefined;
+  return `give up its volume with kubectl delete pvc ${claims.map(({ metadata }) => metadata.name).join(' ')}`;
+}
+
 /** The voters change only while all that are to stay are in sync, and a quorum of the new voters has volumes that stay. */
 export function objectToVoterChange(state: ClusterState, { joining, leaving }: VoterChange): Objection | undefined {
   const { membership, members, wanted, takeOver } = state;

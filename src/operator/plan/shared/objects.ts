@@ -1,4 +1,4 @@
-import type { KubeObject, ObjectMeta } from '../../../api/objects.ts';
+import type { KubeObject } from '../../../api/objects.ts';
 import type { Kind } from '../../resources/kubernetes.ts';
 import type { PlannedEvent, Step } from '../model/result.ts';
 
@@ -19,14 +19,10 @@ export function listNames(objects: readonly KubeObject[]): string {
 /** A step that deletes an object. */
 export type Deletion = Extract<Step, { readonly do: 'delete' }>;
 
-interface ObservedObject {
-  readonly metadata: Omit<ObjectMeta, 'resourceVersion'> & { readonly resourceVersion?: string | undefined };
-}
-
 /** Deletes an object only if it is unchanged since it was observed. No step if there is none, or if it is terminating already. */
 export function deleteIfUnchanged(
   kind: Kind,
-  object: ObservedObject | undefined,
+  object: KubeObject | undefined,
   announce?: PlannedEvent,
 ): readonly Deletion[] {
   const { name, uid, resourceVersion, deletionTimestamp } = object?.metadata ?? {};
@@ -35,8 +31,8 @@ export function deleteIfUnchanged(
 }
 
 /** Deletes this very object even if it has changed: the status of a pod, for instance, changes with every probe. */
-export function deleteByUid(kind: Kind, object: ObservedObject | undefined): readonly Deletion[] {
-  return deleteIfUnchanged(kind, object && { metadata: { ...object.metadata, resourceVersion: undefined } });
+export function deleteByUid(kind: Kind, object: KubeObject | undefined): readonly Deletion[] {
+  return deleteIfUnchanged(kind, object).map((step) => Object.assign(step, { resourceVersion: undefined }));
 }
 
 /** Changes the metadata of this very object. No step if there is none. */

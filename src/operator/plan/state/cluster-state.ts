@@ -4,7 +4,7 @@ import type { RecoveryStatus } from '../../../api/recovery.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import type { StatefulSet } from '../../resources/kubernetes.ts';
-import { allMemberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
+import { allMemberSlots, type MemberRole, type MemberSlot, type SetSizes } from '../../resources/names.ts';
 import { superDigest, superUser, type SuperUser } from '../../resources/operator-secret.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
 import type { Observed, PlanSettings } from '../model/observed.ts';
@@ -16,7 +16,6 @@ import { planCertificates, type CertificatePlan } from '../tls/certificates.ts';
 import { bootstrapChange, decideBootstrap, voterClaims, type BootstrapDecision } from './bootstrap-decision.ts';
 import { withClusterDomain } from './cluster-domain.ts';
 import { reportedMembers, type Members } from './members.ts';
-import type { Membership } from './membership.ts';
 import { observeMembers } from './observed-member.ts';
 import { pendingUpdate } from './pending-update.ts';
 import { restoreSource, type RestoreSourceState } from './restore-source.ts';
@@ -154,7 +153,9 @@ export function deriveState(stored: CoordinationCluster, all: Observed, settings
       : probedMembers(cluster, takeOver, candidates),
     observed.now,
   );
-  const requiredSizes = takeOver === undefined ? sizesFor(cluster, members.membership) : currentSizes;
+  const { voters, observers } = members.membership;
+  const listed = allMemberSlots(cluster).filter(({ serverId }) => [...voters, ...observers].includes(serverId));
+  const requiredSizes = takeOver === undefined ? sizesFor(listed) : currentSizes;
   const usesCertificates = needsCertificates(cluster, tlsMode, observed);
 
   const restore = restoreSource(cluster, observed);
@@ -235,24 +236,18 @@ function sizesOf(
   { statefulSet, observerSet, pods }: Observed,
 ): SetSizes {
   if (stage !== 'Running') return { participant: replicas, observer: 0 };
+  // The StatefulSet of the observers may have been deleted without its pods.
+  const live = new Set(pods.flatMap((pod) => (isTerminating(pod) ? [] : pod.metadata.name)));
+  const orphans = allMemberSlots(cluster).filter(({ podName }) => live.has(podName));
   return {
     participant: statefulSet === undefined ? replicas : activeReplicas(statefulSet),
-    observer: observerSet === undefined ? orphanedObservers(cluster, pods) : activeReplicas(observerSet),
+    observer: observerSet === undefined ? sizesFor(orphans).observer : activeReplicas(observerSet),
   };
 }
 
-/** The size of a StatefulSet of observers that was deleted without its pods. */
-function orphanedObservers(cluster: CoordinationCluster, pods: Observed['pods']): number {
-  const live = new Set(pods.flatMap((pod) => (isTerminating(pod) ? [] : pod.metadata.name)));
-  const last = allMemberSlots(cluster).findLast(({ role, podName }) => role === 'observer' && live.has(podName));
-  return (last?.index ?? -1) + 1;
-}
-
-function sizesFor(cluster: CoordinationCluster, { voters, observers }: Membership): SetSizes {
-  const ids = new Set([...voters, ...observers]);
-  const listed = allMemberSlots(cluster).filter(({ serverId }) => ids.has(serverId));
-  const sizeFor = (role: MemberRole): number =>
-    Math.max(0, ...listed.filter((slot) => slot.role === role).map(({ index }) => index + 1));
+/** The smallest sizes that include these slots. */
+export function sizesFor(slots: readonly MemberSlot[]): SetSizes {
+  const sizeFor = (role: MemberRole): number => (slots.findLast((slot) => slot.role === role)?.index ?? -1) + 1;
   return { participant: sizeFor('participant'), observer: sizeFor('observer') };
 }
 

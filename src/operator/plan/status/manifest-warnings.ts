@@ -4,9 +4,8 @@ import { FORMED_STAGES, isOneOf } from '../state/stage.ts';
 
 /** Warnings about a valid manifest that is probably not what its author wants. Events expire, so the condition Accepted has them too. */
 export function manifestWarnings(state: ClusterState): readonly PlannedEvent[] {
-  const { spec } = state.cluster;
   const warnings: PlannedEvent[] = [];
-  if (spec.resources.limits?.['memory'] === undefined) {
+  if (state.cluster.spec.resources.limits?.['memory'] === undefined) {
     const message =
       'spec.resources replaces all defaults, and has no limits.memory. Unless a LimitRange adds a limit, the members derive their limits for data and ' +
       'watches from the memory of the node. Set spec.resources.limits.memory';

@@ -1,3 +1,4 @@
+import { isSameJson } from '../../resources/fingerprint.ts';
 import { CLUSTER_FINALIZER } from '../../resources/names.ts';
 import type { Outcome } from '../duties/run-duties.ts';
 import type { Step } from '../model/result.ts';
@@ -27,13 +28,18 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   const ensemble = { ...state.ensemble, sizes };
   const { cluster, observed } = state;
   const firstSteps = first.flatMap(stepsOf);
+  // A duty creates the pods and claims of the StatefulSet that it has observed, which may be about to shrink.
+  const isCurrent = (step: Step): boolean =>
+    step.do !== 'create' ||
+    !['Pod', 'PersistentVolumeClaim'].includes(step.kind) ||
+    isSameJson(sizes, state.currentSizes);
   return [
     ...addFinalizer(cluster, CLUSTER_FINALIZER),
     ...firstSteps,
     ...createSecret(cluster, observed),
     ...clusterObjects(state, ensemble),
     ...deleteUnusedConfigMaps(state, ensemble),
-    ...untilStaleDeletion(others.flatMap(stepsOf), firstSteps),
+    ...untilStaleDeletion(others.flatMap(stepsOf).filter(isCurrent), firstSteps),
     // Last, so that a node port that is taken does not prevent the repair of a member.
     ...(isIn(state, SERVING_STAGES) ? listenerSteps(state, ensemble) : []),
     ...(isIn(state, ARCHIVED_STAGES) ? archiverSteps(state, ensemble) : []),

@@ -158,7 +158,7 @@ export class World extends FakeCluster {
     }
     kubernetes.runControllers((podName) => this.witness?.scaleDown(podName));
     // The bootstrap is retried: nothing of the first attempt is left.
-    const isEmpty = [...this.disks.values()].every(({ configuration }) => configuration === undefined);
+    const isEmpty = [...this.disks].every(([name, disk]) => name.startsWith('data-zk') || !disk.configuration);
     if (isEmpty && !this.isGone && this.status.bootstrap?.phase === 'Started') this.ensemble.reset();
     this.tls.updateVolumes();
     this.elect();
@@ -189,6 +189,9 @@ export class World extends FakeCluster {
 
   override recordStatus(status: CoordinationClusterStatus): void {
     this.witness?.status(status);
+    // Neither a volume nor the status knows an earlier timeline, so a restore may use its epoch again.
+    const isForgotten = !this.status.recovery && [...this.disks.values()].every((disk) => disk.lastWrite === undefined);
+    if (isForgotten && status.recovery?.phase === 'Stopping') this.ensemble.reset();
     this.resource = { ...this.resource, status };
     if (status.bootstrap !== undefined) [this.#hasTakenOver, this.source] = [true, []];
   }

@@ -53,12 +53,8 @@ export function tokenStatus({ cluster }: ClusterState): StatusFields {
 
 function acceptRestore(state: ClusterState): DutyResult {
   const { foreignServers, snapshotCheck, observed } = state;
-  if (foreignServers.length > 0) {
-    return reject(
-      state,
-      `${listForeign(foreignServers)} would keep the present data. Remove the servers outside this cluster from the ensemble first`,
-    );
-  }
+  const outside = `${listForeign(foreignServers)} would keep the present data. Remove the servers outside this cluster from the ensemble first`;
+  if (foreignServers.length > 0) return reject(state, outside);
   if (unreachableMajority(state) !== undefined) return reject(state, NO_MAJORITY);
   const objection = objectToStop(state);
   if (objection?.isLasting === true)
@@ -75,11 +71,8 @@ function acceptRestore(state: ClusterState): DutyResult {
   }
   const epoch = Math.max(source.checked.epoch, nextEpoch(state));
   const restoreFrom = { ...source, checked: { ...source.checked, epoch } };
-  const accepted = accept(
-    state,
-    { epoch, restoreFrom },
-    `Restoring ${sourceAccess(source).url} up to ${source.checked.zxid}`,
-  );
+  const what = `Restoring ${sourceAccess(source).url} up to ${source.checked.zxid}`;
+  const accepted = accept(state, { epoch, restoreFrom }, what);
   return { ...accepted, steps: deleteIfHeld(snapshotCheck.job, observed.restoreCheck?.pods ?? []) };
 }
 

@@ -64,7 +64,8 @@ function withRecord(records: readonly Replacement[], record: Replacement): Repla
 /** What becomes of an absent member, as a sentence that follows its diagnosis. Empty if a replacement would not help. */
 export function replacementOutlook(member: Member, state: ClusterState): string {
   const isPossible = state.stage === 'Running' && state.hasQuorum && !spansClusters(state);
-  if (!isPossible || !member.isListed || failureOf(member, state) === undefined) return '';
+  if (!isPossible || !member.isListed || !isAmong(state.wanted, member.slot) || failureOf(member, state) === undefined)
+    return '';
   const { replacement } = state.cluster.spec;
   return replacement === undefined
     ? `. To replace the member, run kubectl zab replace ${member.slot.podName}. If you set spec.replacement, the operator replaces failed members by itself`
@@ -103,14 +104,8 @@ function obstacleTo({ member, cause }: Candidate, state: ClusterState): string |
     return 'no server id is left for a stand-in. Repair this member, or a member that is set aside';
   }
   // An observer that has failed with the same node must not delay the repair of the quorum.
-  const absent = members.filter(
-    (other) =>
-      other !== member &&
-      other.isListed &&
-      isAmong(wanted, other.slot) &&
-      !other.isInSync &&
-      (other.isVoter || !member.isVoter),
-  );
+  const others = members.filter((one) => one !== member && one.isListed && (one.isVoter || !member.isVoter));
+  const absent = others.filter((one) => isAmong(wanted, one.slot) && !one.isInSync);
   if (absent.length > 0) {
     return `other members are not in sync either, so a zone or the network may have failed: ${listAbsent(absent)}. Bring these members back`;
   }

@@ -1,6 +1,7 @@
 import type { TakeOverStatus } from '../../../../api/take-over.ts';
 import { whyNotServing } from '../../../../client/take-over/source-ensemble.ts';
 import { REBUILD_ANNOTATION } from '../../../resources/take-over/interim-sets.ts';
+import { adviseNewVolume } from '../../gate/rules.ts';
 import type { Report, Step } from '../../model/result.ts';
 import { explainBriefly } from '../../shared/pod-diagnosis.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
@@ -50,10 +51,8 @@ export function onTrial(what: string): Action {
 }
 
 /** Waits until there is a leader and these servers serve. */
-export function awaitServing(
-  { takeOver: { leader, record }, source }: TakeOverState,
-  servers: readonly Server[],
-): Action | undefined {
+export function awaitServing(state: TakeOverState, servers: readonly Server[]): Action | undefined {
+  const [{ leader, record }, source] = [state.takeOver, state.source];
   const absent = servers.filter(({ isServing }) => !isServing);
   // On the way back, no earlier duty reports why no server is probed.
   if (absent.length > 0 && source.storeProblem !== undefined) return hold('ClientSecretUnusable', source.storeProblem);
@@ -62,7 +61,7 @@ export function awaitServing(
       ? '. If the quorum is lost for good, run kubectl zab recover'
       : '';
   const remedy = `Correct the cause${isFinal(record) ? recovery : ', or change takeOver.goal'}`;
-  for (const { name, diagnosis, probe, pod, isOwn } of absent) {
+  for (const { id, name, diagnosis, probe, pod, isOwn } of absent) {
     if (diagnosis === undefined || probe !== undefined) continue;
     const problem = `${name} does not serve: ${explainBriefly(diagnosis)}`;
     const isRebuildable = diagnosis.problem === 'DataCorrupt' && !isOwn && leader !== undefined;
@@ -72,11 +71,12 @@ export function awaitServing(
         `${problem}. The pod is rebuilt when Kubernetes starts its container again, within five minutes. That needs an image of version 0.4 or later`,
       );
     }
-    const offer = `. To set the files of the pod aside and rebuild it from the others, run: kubectl annotate pod ${name} ${REBUILD_ANNOTATION}=true`;
-    return hold(
-      'TakeOverStalled',
-      `${problem}. ${remedy}. The operator changes no other server meanwhile${isRebuildable ? offer : ''}`,
-    );
+    const newVolume = isOwn ? adviseNewVolume(state, id) : undefined;
+    const rebuild = isRebuildable
+      ? `set the files of the pod aside and rebuild it from the others, run: kubectl annotate pod ${name} ${REBUILD_ANNOTATION}=true`
+      : newVolume && `start the member elsewhere, ${newVolume}`;
+    const offer = rebuild === undefined ? '' : `. To ${rebuild}`;
+    return hold('TakeOverStalled', `${problem}. ${remedy}. The operator changes no other server meanwhile${offer}`);
   }
   // A server elsewhere has no pod that would show it to be starting.
   const isOverdue = ({ pod, address, diagnosis, probe }: Server): boolean =>

@@ -20,12 +20,8 @@ export function checkKerberos(
   const { quorumKerberos: kerberos } = sourceCredentials(state.cluster);
   if (kerberos === undefined) {
     if (state.observed.sourceSecrets?.hasKerberosPeers !== true) return [];
-    return [
-      hold(
-        'ManifestUnlikeSource',
-        `The JAAS file of the source uses Kerberos. Replace takeOver.quorumJaas with ${FIELD}`,
-      ),
-    ];
+    const message = `The JAAS file of the source uses Kerberos. Replace takeOver.quorumJaas with ${FIELD}`;
+    return [hold('ManifestUnlikeSource', message)];
   }
   const obstacles: Action[] = [];
   if (settings['kerberos.canonicalizeHostNames'] === 'true') {
