@@ -82,7 +82,7 @@ class Peer implements ZabPeer {
   }
 
   step(input: ZabInput, nowMs: number): readonly ZabOutput[] {
-    this.#context.nowMs = nowMs;
+    this.#advanceClock(nowMs);
     if (this.#context.isReloading && input.type !== 'reloaded') {
       this.#deferredInputs.push(input);
       return [];
@@ -129,6 +129,16 @@ class Peer implements ZabPeer {
 
   contact(): Contact | undefined {
     return this.#role instanceof Leader || this.#role instanceof Learner ? this.#role.contact : undefined;
+  }
+
+  /** After a pause of the process, any input may come before the timer that shows the pause. */
+  #advanceClock(nowMs: number): void {
+    const { health, nowMs: lastMs } = this.#context;
+    if (nowMs - lastMs > health.limits.stallMs) {
+      const lateMs = nowMs - Math.max(lastMs, this.nextDeadlineMs());
+      if (lateMs > 0) health.disk.notePause(lateMs, nowMs);
+    }
+    this.#context.nowMs = nowMs;
   }
 
   #process(input: ZabInput): void {

@@ -27,6 +27,11 @@ export class DiskWatch {
     this.progressAtMs = nowMs;
   }
 
+  /** The disk cannot report a write while this process does not run. */
+  notePause(durationMs: number, nowMs: number): void {
+    this.progressAtMs = Math.min(this.progressAtMs + durationMs, nowMs);
+  }
+
   /**
    * For how long an entry has been committed without being durable here. The other disks have then written the entry, so the result stays 0
    * while all disks are slow. Call this periodically.

@@ -391,3 +391,33 @@ test('the probes during one pause of the leader do not count for a report', () =
   }
   assert.ok(!hasLine(peer.trace, 'to leader: PEERSPUNCTUAL'));
 });
+
+test('a leader that was paused during a write does not blame its disk, but a running one does', () => {
+  for (const [isPaused, isSick] of [
+    [true, false],
+    [false, true],
+  ]) {
+    const peer = servingLeader();
+    reply(peer, [1, 2], 1_000);
+    peer.step('a client writes', { type: 'propose', batch: ProposalBatch.of([entry(EPOCH + 1, 'a')]) });
+    if (isPaused === true) peer.nowMs += 2_500;
+    else reply(peer, [1, 2], 2_500);
+    for (const id of [1, 2]) peer.receiveVote(id, PeerState.looking, 2, 0, 1, 2);
+    assert.ok(hasLine(peer.trace, ELECTION));
+    assert.equal(hasLine(peer.trace, 'is sick: slowDisk'), isSick);
+  }
+});
+
+test('a voter that has never followed the leader has not left it, whatever its round', () => {
+  for (const [epoch, hasLeft] of [
+    [0, false],
+    [1, true],
+  ] as const) {
+    const peer = servingFollower();
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    peer.advance(600);
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    peer.receiveVote(2, PeerState.looking, 2, 0, epoch, 5);
+    assert.equal(hasLine(peer.trace, ELECTION), hasLeft);
+  }
+});

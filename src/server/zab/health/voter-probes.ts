@@ -50,8 +50,9 @@ export class VoterProbes {
     if (!this.#context.isVoterId(from) || (isLooking && zxid === NON_VOTING_ZXID)) return;
     if (this.#probed.get(from)?.noteReply(nowMs) !== undefined) this.#answering.add(from);
     if (isLooking) this.#doubtedAtMs.set(from, nowMs);
-    // A server that has restarted votes in an old round.
-    if (electionEpoch > vote.electionEpoch || peerEpoch > vote.peerEpoch) this.#leftAtMs.set(from, nowMs);
+    // A server that has restarted votes in an old round. One that joins raises its round, but lacks the leader's epoch.
+    const isLater = peerEpoch === vote.peerEpoch ? electionEpoch > vote.electionEpoch : peerEpoch > vote.peerEpoch;
+    if (isLater) this.#leftAtMs.set(from, nowMs);
   }
 
   get hasVoterLeft(): boolean {
