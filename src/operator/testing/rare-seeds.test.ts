@@ -18,6 +18,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [5621, 'no pod is created for a StatefulSet that shrinks', /cascade=orphan[^]*node-0a is drained/],
   [8806, 'a ConfigMap is applied again while a cache hides its deletion', /status is lost[^]*by test-4: waiting until/],
   [10455, 'without a quorum, an empty voter leaves the zone of a voter with data', /Ending test-0, which has no data/],
+  [12931, 'a waiting pod from before a replacement is created again', /test-0 Replacing[^]*deletes Pod test-3/],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

@@ -6,6 +6,7 @@ import { deleteIfUnchanged } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import { sizesFor, type ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
+import { observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { hasEmptyDisk } from './rebuild.ts';
@@ -24,13 +25,18 @@ const ZONE_ATTEMPTS_MS = 60_000;
 
 /** Ends a pod without a vote that has a node which a waiting voter could use. The voter is in the scheduler's queue before the successor. */
 export function evictRival(state: ClusterState): DutyResult {
-  const { voters, now } = state;
+  const { members, voters, observed, now } = state;
+  // A pod from before the replacement still counts dead zones, and cannot use a free node.
+  const stale = members.find(
+    (one) =>
+      (one.isListed ? rivalOf(one, state) !== undefined : one.diagnosis?.problem === 'Unschedulable') &&
+      taintAwareRules(one.pod) < taintAwareRules(observedSet(observed, one.slot.role)?.spec.template),
+  );
+  if (stale !== undefined) return { steps: deleteIfUnchanged('Pod', stale.pod), occupiesMembers: true };
   for (const voter of voters) {
     const rival = rivalOf(voter, state);
     if (rival?.pod === undefined) continue;
-    // A pod from before the replacement still counts dead zones, and could not use the free node.
-    if (taintAwareRules(voter.pod) < taintAwareRules(state.observed.statefulSet?.spec.template))
-      return { steps: deleteIfUnchanged('Pod', voter.pod), occupiesMembers: true };
+
     const message = `Ending ${rival.slot.podName}, which has no ${rival.isVoter ? 'data' : 'vote'}, because the voter ${voter.slot.podName} needs its place`;
     const isDue = elapsedMs(rival.pod.metadata.creationTimestamp ?? now, now) >= RIVAL_AGE_MIN_MS;
     return {
