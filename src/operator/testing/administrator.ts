@@ -22,7 +22,9 @@ const REMEDIES: readonly Remedy[] = [
   [/set spec\.replicas (?:back )?to (\d)/, (world, replicas) => world.edit({ replicas: Number(replicas) })],
   [
     /kubectl zab recover/,
-    (world) => (world.status.recovery?.phase === 'Rejected' ? undefined : recover(world)) ?? restore(world),
+    (world) =>
+      (world.status.recovery?.phase === 'Rejected' && !world.isTakingOver ? undefined : recover(world)) ??
+      restore(world),
   ],
   [/kubectl zab restore/, restore],
   [/Set spec\.paused to false/, (world) => world.edit({ paused: false })],

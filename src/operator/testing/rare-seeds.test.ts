@@ -19,6 +19,20 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [8806, 'a ConfigMap is applied again while a cache hides its deletion', /status is lost[^]*by test-4: waiting until/],
   [10455, 'without a quorum, an empty voter leaves the zone of a voter with data', /Ending test-0, which has no data/],
   [12931, 'a waiting pod from before a replacement is created again', /test-0 Replacing[^]*deletes Pod test-3/],
+  [
+    14773,
+    'a member does not return into a zone that would get a majority',
+    /test-0@node-2c test-1@node-0a test-2@node-2c/,
+  ],
+  [15450, 'a stand-in gets its vote beside two deleted claims', /pvc data-test-1[^]*reconfigures \+server.4 -1/],
+  [16513, 'a StatefulSet that is created again keeps all its pods', /voters 1,2;[^]*deletes StatefulSet test/],
+  [16952, 'a stand-in with a deleted claim gets no vote beside another one', /pvc data-test-3(?![^]*\+server.4)/],
+  [17297, 'a take-over is reverted without the Secret of the super user', /delete cc[^]*super user is deleted/],
+  [
+    18638,
+    'no running member is ended for requests that find no node',
+    /=false(?![^]*deletes Pod[^]*nothing changes)[^]*Ending test-2/,
+  ],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

@@ -75,11 +75,12 @@ export function clusterKind(
     { user, ...change }: Reconfiguration,
     { observed: { superUser, pods, tls }, access }: Planned,
   ): Promise<ReconfigureOutcome> {
-    if (superUser === undefined) return { result: 'unknown', why: 'the Secret of the super user does not exist yet' };
+    const login = user ?? superUser;
+    if (login === undefined) return { result: 'unknown', why: 'the Secret of the super user does not exist yet' };
     const pod = pods.find(({ metadata }) => metadata.name === change.through.podName);
     const isElsewhere = cluster.spec.bootstrap?.takeOver?.servers?.includes(change.through.podName) === true;
     const port = access?.[isElsewhere ? 'servers' : 'pods'] ?? { tls: pod && adminTls(cluster, tls, pod) };
-    const outcome = await options.reconfigure(change, user ?? superUser, port.tls, port.sasl).finally(access?.release);
+    const outcome = await options.reconfigure(change, login, port.tls, port.sasl).finally(access?.release);
     return attempts.recordOutcome(cluster.metadata.uid ?? '', change, outcome);
   }
 

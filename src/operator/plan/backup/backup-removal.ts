@@ -48,8 +48,12 @@ export function planRemoval(
   }
   if (removal === undefined) {
     if (pods.length > 0) return removing(backup, now, WAITING_FOR_JOB);
-    const need = stillNeeded(backup, observed.restoringClusters);
-    if (need !== undefined) return removing(backup, now, { reason: 'StillNeeded', message: need });
+    const needed = (why: string): BackupPlan =>
+      removing(backup, now, { reason: 'StillNeeded', message: `The stored snapshot is not removed yet${why}` });
+    if (observed.restoringClusters === undefined) return needed(`. ${UNREADABLE_CLUSTER}`);
+    const cluster = clusterBootstrappingFrom(backup, observed.restoringClusters);
+    const remedy = `Wait for the end of that restore, delete the cluster, or ${KEEP_SNAPSHOT}`;
+    if (cluster !== undefined) return needed(`, because ${qualifiedName(cluster)} is restoring it. ${remedy}`);
     if (violation !== undefined)
       return removing(backup, now, { reason: 'NotAllowed', message: `${violation}, or ${KEEP_SNAPSHOT}` });
     const steps = [{ do: 'create', kind: 'Job', object: removalJob(backup, settings) }] as const;
@@ -76,16 +80,6 @@ export function planRemoval(
       return removing(backup, now, { message: isExpected ? REMOVING : `${REMOVING}. ${failures}`, isExpected });
     }
   }
-}
-
-function stillNeeded(backup: CoordinationBackup, clusters: ObservedBackup['restoringClusters']): string | undefined {
-  if (clusters === undefined) return `The stored snapshot is not removed yet. ${UNREADABLE_CLUSTER}`;
-  const cluster = clusterBootstrappingFrom(backup, clusters);
-  if (cluster === undefined) return undefined;
-  return (
-    `The stored snapshot is not removed yet, because ${qualifiedName(cluster)} is restoring it. Wait for the end of that restore, delete ` +
-    `the cluster, or ${KEEP_SNAPSHOT}`
-  );
 }
 
 function removing(

@@ -3,7 +3,7 @@ import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { SELECTED_NODE_ANNOTATION } from '../../resources/names.ts';
 import { objectToVolumeLoss } from '../gate/rules.ts';
 import type { Step } from '../model/result.ts';
-import { deleteIfUnchanged } from '../shared/objects.ts';
+import { deleteIfUnchanged, isCreatedSince } from '../shared/objects.ts';
 import { elapsedMs, NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, listPods } from '../state/member-health.ts';
@@ -65,8 +65,8 @@ function misplacedVolume(member: Member, state: ClusterState): string | undefine
   const { slot, isListed, claim } = member;
   const { cluster, wanted, replacements, membership, now } = state;
   const changingSince = findCondition(cluster.status?.conditions, 'Ready')?.lastTransitionTime ?? now;
-  // An older volume was retained on purpose. Kubernetes cuts off the milliseconds.
-  const isNew = elapsedMs(changingSince, claim?.metadata.creationTimestamp ?? '') > -1000;
+  // An older volume was retained on purpose.
+  const isNew = isCreatedSince(claim, changingSince);
   const isReturning = replacements.some((one) => one.member === slot.podName && one.phase !== 'Completed');
   const isJoining = membership.isCurrent && !isListed && !isReturning && isAmong(wanted, slot);
   const isTied =

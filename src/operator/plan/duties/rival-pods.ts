@@ -62,7 +62,10 @@ export function rivalOf(voter: Member, state: ClusterState): Member | undefined 
 /** A voter on a new, empty volume does not vote yet either. In a recovery, only the survivor has data. */
 function mustYield(other: Member, voter: Member, { recovery }: ClusterState): boolean {
   const isSurvivor = recovery?.phase === 'Starting' && recovery.survivor?.name === voter.slot.podName;
-  return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && createdAtMs(other.claim) > createdAtMs(voter.claim));
+  // The waiting voter may be empty too, and the two must not end each other in turn.
+  const isNewer =
+    createdAtMs(other.claim) > createdAtMs(voter.claim) || createdAtMs(other.pod) >= createdAtMs(voter.pod);
+  return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && isNewer);
 }
 
 function isInTheWay(

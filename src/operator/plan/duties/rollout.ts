@@ -16,7 +16,7 @@ import {
 import type { ClusterState } from '../state/cluster-state.ts';
 import { absentMembers, listAbsent, notReadyReason, outdatedMembers } from '../state/member-health.ts';
 import { ABSENCE_GRACE_PERIOD_MS, isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
-import { mounts, wantedAnnotations } from '../state/observed-member.ts';
+import { hasSameDemands, mounts, wantedAnnotations } from '../state/observed-member.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { dnsDelay } from '../state/take-over.ts';
 import { pathTo, targetMode } from '../state/tls-mode.ts';
@@ -53,11 +53,13 @@ export function planRollout(state: ClusterState): DutyResult {
   const updated = members.filter(({ isOutdated }) => !isOutdated);
   const problems = updated.flatMap(({ pod }) => (pod && diagnoseContainer(pod, SERVER_CONTAINER)?.problem) ?? []);
   // No member runs with the new template, and not because of its volume. A member that only lacks a quorum is then better off as it is.
-  const isBroken =
-    problems.some((one) => one !== 'DataCorrupt' && one !== 'DiskFull') &&
-    updated.every(({ report }) => report === undefined);
+  const isBetterOff = ({ pod, report }: Member): boolean =>
+    report !== undefined &&
+    updated.every((one) => one.report === undefined) &&
+    (problems.some((one) => one !== 'DataCorrupt' && one !== 'DiskFull') ||
+      updated.some((one) => one.diagnosis?.problem === 'Unschedulable' && !hasSameDemands(one.pod, pod)));
   const isDown = (member: Member): boolean =>
-    !(isBroken && member.report !== undefined) &&
+    !isBetterOff(member) &&
     staysDown(member, problems.length > 0, now) &&
     objectToRestart(state, member.slot.serverId) === undefined;
   // Before the ensemble is bootstrapped, no member has any data.

@@ -1,5 +1,4 @@
 import { findCondition } from '../../../api/conditions.ts';
-import type { StatefulSet } from '../../resources/kubernetes.ts';
 import { allMemberSlots, memberSlots, serverLine, type MemberRole, type MemberSlot } from '../../resources/names.ts';
 import { objectToRestart, objectToVoterChange, type Objection } from '../gate/rules.ts';
 import type { PlannedEvent, Report } from '../model/result.ts';
@@ -106,7 +105,10 @@ function decide(state: ClusterState, role: MemberRole): RoleDecision {
     };
   if (missing.length === 0)
     return surplus === undefined ? { report: waitForShrinking(state, role) } : exchange(state, undefined, surplus);
-  if (role === 'observer' && foreignObserverSet !== undefined) return { report: observersBlocked(foreignObserverSet) };
+  if (role === 'observer' && foreignObserverSet !== undefined) {
+    const message = `No observer can run: ${describeWithOwner(foreignObserverSet)} already exists and does not belong to this cluster. Set spec.observers.replicas to 0, or create this cluster again under another name. The voters are not affected`;
+    return hold('NameConflict', message);
+  }
 
   // Observers are part of no quorum, so all new ones start together.
   const joiners = role === 'observer' ? missing : missing.slice(0, 1);
@@ -179,14 +181,6 @@ function reportOf(state: ClusterState, what: string, objection: Objection | unde
   const why =
     absent === undefined ? `until there are ${awaited}` : `while other members are not in sync: ${awaited}. ${remedy}`;
   return { reason: 'QuorumEndangered', message: `${what} would endanger the quorum ${why}` };
-}
-
-/** A foreign StatefulSet has the name that the observers need. The voters are not affected. */
-function observersBlocked(set: StatefulSet): Report {
-  const message =
-    `No observer can run: ${describeWithOwner(set)} already exists and does not belong to this cluster. Set spec.observers.replicas ` +
-    'to 0, or create this cluster again under another name. The voters are not affected';
-  return { reason: 'NameConflict', message };
 }
 
 /** Pods of former members that still exist, or that Kubernetes may still create because it acts on a larger StatefulSet. */

@@ -78,7 +78,8 @@ export function objectToVoterChange(state: ClusterState, { joining, leaving }: V
   const absence = awaitSync(state, inSync.length < majorityOf(next.length) ? next : staying);
   if (absence !== undefined) return absence;
   const fleeting = members.filter((one) => one.losesVolumeWithPod && inSync.includes(one.slot.serverId));
-  if (leaving !== undefined && inSync.length - fleeting.length < majorityOf(next.length))
+  const isEvenExchange = joining !== undefined && !fleeting.some(({ slot }) => slot.serverId === joining);
+  if (leaving !== undefined && !isEvenExchange && inSync.length - fleeting.length < majorityOf(next.length))
     return permanentVolumes(state);
   // A member without the current configuration on its disk would use an older one after a restart.
   const late = own.filter(
@@ -138,14 +139,15 @@ function permanentVolumes(state: ClusterState): Objection {
  */
 export function explainTerminatingClaims(state: ClusterState): string | undefined {
   const affected = state.members.filter((one) => one.losesVolumeWithPod && one.hasLivePod);
-  const first = affected[0]?.slot;
+  const dispensable = affected.find(({ slot }) => objectToVolumeLoss(state, [slot.serverId]) === undefined);
+  const first = (dispensable ?? affected[0])?.slot;
   if (first === undefined) return undefined;
   const names = listNames(affected.flatMap(({ claims }) => claims.findLast(isTerminating) ?? []));
   const loss =
     affected.length === 1
       ? `Volume claim ${names} was deleted: its data are lost when the pod ends`
       : `Volume claims ${names} were deleted: their data are lost when the pods end`;
-  if (objectToVolumeLoss(state, [first.serverId]) === undefined)
+  if (dispensable !== undefined)
     return `${loss}. Delete pod ${first.podName} while all members serve. The operator then rebuilds the member from the others`;
   const remedy = state.cluster.spec.replicas < 3 ? 'set spec.replicas to 3' : 'bring all voters into sync';
   return `${loss}. Take a backup and ${remedy}, so that other members have the data before the pod ${first.podName} stops`;

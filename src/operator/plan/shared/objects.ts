@@ -7,6 +7,11 @@ export function isTerminating({ metadata }: KubeObject): boolean {
   return metadata.deletionTimestamp !== undefined;
 }
 
+/** Kubernetes cuts off the milliseconds of the creation time. */
+export function isCreatedSince(object: KubeObject | undefined, time: string): boolean {
+  return Date.parse(object?.metadata.creationTimestamp ?? '') > Date.parse(time) - 1000;
+}
+
 export function findObject(objects: readonly KubeObject[], kind: Kind, name: string): KubeObject | undefined {
   return objects.find((object) => object.kind === kind && object.metadata.name === name);
 }

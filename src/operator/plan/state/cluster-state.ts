@@ -236,12 +236,12 @@ function sizesOf(
   { statefulSet, observerSet, pods }: Observed,
 ): SetSizes {
   if (stage !== 'Running') return { participant: replicas, observer: 0 };
-  // The StatefulSet of the observers may have been deleted without its pods.
+  // A StatefulSet may have been deleted without its pods.
   const live = new Set(pods.flatMap((pod) => (isTerminating(pod) ? [] : pod.metadata.name)));
-  const orphans = allMemberSlots(cluster).filter(({ podName }) => live.has(podName));
+  const orphans = sizesFor(allMemberSlots(cluster).filter(({ podName }) => live.has(podName)));
   return {
-    participant: statefulSet === undefined ? replicas : activeReplicas(statefulSet),
-    observer: observerSet === undefined ? sizesFor(orphans).observer : activeReplicas(observerSet),
+    participant: statefulSet === undefined ? Math.max(replicas, orphans.participant) : activeReplicas(statefulSet),
+    observer: observerSet === undefined ? orphans.observer : activeReplicas(observerSet),
   };
 }
 

@@ -3,6 +3,7 @@ import { activeRecovery } from '../../resources/backup/recovery-record.ts';
 import { mountsRestoreSource, RESTORE_CONTAINER } from '../../resources/backup/restore.ts';
 import { configMap } from '../../resources/config-map.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
+import { isSameJson } from '../../resources/fingerprint.ts';
 import { isPodReady, type PersistentVolumeClaim, type Pod, type StatefulSet } from '../../resources/kubernetes.ts';
 import {
   allMemberSlots,
@@ -198,4 +199,13 @@ function holdsTerminatingClaim(pod: Pod | undefined, claim: PersistentVolumeClai
   // Its PersistentVolume is gone already.
   if (claim.status?.phase === 'Lost') return false;
   return Date.parse(creationTimestamp) <= Date.parse(deletionTimestamp);
+}
+
+/** Whether two pods ask the same of a node. */
+export function hasSameDemands(...pods: readonly [Pod | undefined, Pod | undefined]): boolean {
+  const [one, other] = pods.map((pod) => {
+    const { containers = [], nodeSelector, affinity, tolerations } = pod?.spec ?? {};
+    return [containers.map(({ resources }) => resources), nodeSelector, affinity, tolerations];
+  });
+  return isSameJson(one, other);
 }

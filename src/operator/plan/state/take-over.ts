@@ -97,11 +97,8 @@ export function deriveSource(cluster: CoordinationCluster, { source }: Observed)
   assert(request !== undefined && source !== undefined, 'the source of a take-over is observed');
   const record = startedTakeOver(cluster);
   const allowsWildcards = request.statefulSet !== undefined || (record?.attachOnly ?? request.goal === 'Attach');
-  return {
-    ...source,
-    request,
-    probes: allowsWildcards ? resolveWildcards(source.probes, record?.servers) : source.probes,
-  };
+  const probes = allowsWildcards ? resolveWildcards(source.probes, record?.servers) : source.probes;
+  return { ...source, request, probes };
 }
 
 /** Relates the recorded servers and the joining members to their probes. */
@@ -139,14 +136,9 @@ export function sharedEnsemble(
       probed({ id, name, host, isOwn: true, pod, address: podAddress(pod, DEFAULT_CLIENT_PORT), diagnosis }, isUp),
     );
   const servers = [...oldServers, ...newServers];
-  return {
-    record,
-    configuration,
-    oldServers,
-    newServers,
-    listed: servers.filter(({ role }) => role !== undefined),
-    leader: leading && servers.find(({ probe }) => probe === leading),
-  };
+  const listed = servers.filter(({ role }) => role !== undefined);
+  const leader = leading && servers.find(({ probe }) => probe === leading);
+  return { record, configuration, oldServers, newServers, listed, leader };
 }
 
 const NO_MEMBERSHIP: Membership = { version: '0', voters: [], observers: [], isCurrent: false };
@@ -173,9 +165,8 @@ export function probedMembers(
   };
   const { version = '0', servers = record.servers } = configuration ?? {};
 
-  const foreignServers = servers
-    .filter(({ id }) => !newServers.some((own) => own.id === id && own.role !== undefined))
-    .map(asForeignServer);
+  const isOwn = (id: number): boolean => newServers.some((own) => own.id === id && own.role !== undefined);
+  const foreignServers = servers.filter(({ id }) => !isOwn(id)).map(asForeignServer);
   const summary = summarizeMembers(
     candidates.map(inEnsemble),
     { version, ...idsByRole(servers), foreignServers, isCurrent: leader !== undefined },

@@ -1,12 +1,14 @@
 import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
 import type { Replacement } from '../../../api/replacement.ts';
 import { CAUSES } from '../duties/replacement/failure.ts';
+import { isMisplaced } from '../duties/replacement/set-aside.ts';
 import type { PlannedEvent } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 
 /** A sentence about each member that is set aside, for the condition MembersHealthy. */
-export function describeSetAside({ cluster }: ClusterState): readonly string[] {
-  return (cluster.status?.replacements ?? []).filter(({ phase }) => phase === 'SetAside').map(setAside);
+export function describeSetAside(state: ClusterState): readonly string[] {
+  const records = (state.cluster.status?.replacements ?? []).filter(({ phase }) => phase === 'SetAside');
+  return records.map((record) => (isMisplaced(record, state) ? misplaced(record) : setAside(record)));
 }
 
 /** An Event for each replacement that has entered a later phase. The reason ReplacingMember announces the first one. */
@@ -26,4 +28,8 @@ export function replacementEvents(
 
 function setAside({ member, cause }: Replacement): string {
   return `${member} is set aside (${CAUSES[cause]}), and a stand-in has its place until ${member} works again`;
+}
+
+function misplaced({ member }: Replacement): string {
+  return `${member} stays set aside, because the zone of its new volume would get a majority of the voters. To try another place, run kubectl zab replace ${member}`;
 }

@@ -16,11 +16,8 @@ export interface CertificatePlan {
 export function planCertificates(context: CertificateContext, areNeeded: boolean): CertificatePlan {
   const source = sourceOf(context, areNeeded);
   const behind = membersBehind(context);
-  return {
-    source,
-    behind,
-    publication: source.credentials && publish(context, source.credentials, behind.length === 0),
-  };
+  const publication = source.credentials && publish(context, source.credentials, behind.length === 0);
+  return { source, behind, publication };
 }
 
 function sourceOf(context: CertificateContext, areNeeded: boolean): CertificateSource {

@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { isTerminating } from '../../plan/shared/objects.ts';
 import { serverId } from '../../plan/testing/fake-kubernetes.ts';
 import { placementOf } from '../world/kubernetes.ts';
 import { demandOf, feasibleNodes } from '../world/scheduler.ts';
@@ -30,9 +29,12 @@ export function checkAtRest(world: World): void {
     pods.get(name)?.spec?.nodeName === undefined && !kubernetes.isUsable(`data-${name}`);
   assert.ok(!absent.some(isLost), 'unsettled: a voter gets no new volume');
   const hasFailed = absent.length === 1 && absent.every((name) => hasIntactData(world, name));
-  // Fewer voters are wanted, and the remaining ones would not keep the data.
-  const mustNotShrink = names.length > world.manifest.replicas && [...claims.values()].some(isTerminating);
-  assert.ok(!hasFailed || mustNotShrink || !isStandInPossible(world), 'unsettled: a failed voter gets no stand-in');
+  // The wanted voters would not keep the data, so a person has to deal with the deleted claims first.
+  const deleted = [...pods.keys()].filter(
+    (name) => claims.get(`data-${name}`)?.metadata.deletionTimestamp !== undefined,
+  );
+  const mustWait = deleted.some((name) => names.length > world.manifest.replicas || !world.isVoter(name));
+  assert.ok(!hasFailed || mustWait || !isStandInPossible(world), 'unsettled: a failed voter gets no stand-in');
 }
 
 function isStandInPossible({ manifest: { replacement }, status, statefulSet, kubernetes, pods }: World): boolean {

@@ -1,10 +1,10 @@
 import type { Replacement } from '../../../../api/replacement.ts';
-import { isSameJson } from '../../../resources/fingerprint.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
 import { replaceAnnotation } from '../../../resources/names.ts';
 import { elapsedMs, runningSince, unchangedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import type { Member } from '../../state/members.ts';
+import { hasSameDemands } from '../../state/observed-member.ts';
 import { rivalOf } from '../rival-pods.ts';
 
 type Cause = Replacement['cause'];
@@ -47,23 +47,15 @@ export function isRequested({ slot, claim }: Member, { cluster }: ClusterState):
 }
 
 /** A stand-in would get the same template. So that is suspect until another member serves with it, unless the node is the evident cause. */
-function mayBeTemplatesFault(
-  cause: Cause,
-  { slot, pod, hasLivePod, isOutdated }: Member,
-  { members, observed }: ClusterState,
-): boolean {
+function mayBeTemplatesFault(cause: Cause, member: Member, { members, observed }: ClusterState): boolean {
+  const { slot, pod, hasLivePod, isOutdated } = member;
   const serving = members.filter(({ isInSync }) => isInSync);
   if (cause === 'Unschedulable') {
     const hasLostNode = observed.nodesOfVolumes?.get(slot.claimName)?.length === 0;
-    return !hasLostNode && !serving.some((other) => isSameJson(demandsOf(other.pod), demandsOf(pod)));
+    return !hasLostNode && !serving.some((other) => hasSameDemands(other.pod, pod));
   }
   const isUnproven = hasLivePod && !isOutdated && serving.every((other) => other.isOutdated);
   return isUnproven && (cause === 'Unresponsive' || cause === 'Slow');
-}
-
-function demandsOf(pod: Pod | undefined): unknown {
-  const { containers = [], nodeSelector, affinity, tolerations } = pod?.spec ?? {};
-  return [containers.map(({ resources }) => resources), nodeSelector, affinity, tolerations];
 }
 
 function causeOf(member: Member, pod: Pod, { leader, observed }: ClusterState): Cause | undefined {

@@ -1,11 +1,11 @@
 import type { Replacement } from '../../../../api/replacement.ts';
 import { allMemberSlots, logClaimName, type MemberSlot } from '../../../resources/names.ts';
 import type { Step } from '../../model/result.ts';
-import { deleteIfUnchanged } from '../../shared/objects.ts';
+import { deleteIfUnchanged, isCreatedSince } from '../../shared/objects.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isAbsentForLong, type Member } from '../../state/members.ts';
-import { isAmong, replacedPods } from '../../state/wanted-members.ts';
+import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
 import { NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { rebuild } from '../rebuild.ts';
 import { deleteVolume, hasNoPod } from '../retired-claims.ts';
@@ -27,10 +27,24 @@ export function afterSetAside({ record, slot, member }: Subject, state: ClusterS
   if (member === undefined) return slot.index >= currentSizes[slot.role] ? 'Returning' : 'SetAside';
   if (member.isListed) return 'Returning';
   if (!member.isInSync || discardReason(record, member, state) !== undefined) return 'SetAside';
+  if (isMisplaced(record, state)) return 'SetAside';
   const probationSeconds = record.cause === 'Requested' ? 0 : (cluster.spec.replacement?.afterSeconds ?? 0);
   // Not by the condition Ready: a kubelet that was cut off restores it with its old time.
   const servingMs = Math.abs(elapsedMs(record.servingSince ?? now, now));
   return servingMs >= probationSeconds * 1000 ? 'Returning' : 'SetAside';
+}
+
+/** Whether the member's new volume is in a zone that would have a majority of the voters after its return. */
+export function isMisplaced({ member, startedAt }: Replacement, state: ClusterState): boolean {
+  const { cluster, members, voters, setAside, replacements } = state;
+  const wanted = wantedSlots(cluster, replacedPods(replacements.filter((one) => one.member !== member)));
+  const next = [...members, ...setAside].filter(({ slot }) => slot.role === 'participant' && isAmong(wanted, slot));
+  const isMoved = next.some(({ slot, claim }) => slot.podName === member && isCreatedSince(claim, startedAt));
+  const isCrowded = (all: readonly Member[]): boolean =>
+    all.some(
+      ({ zone }) => zone !== undefined && all.filter((one) => one.zone === zone).length > cluster.spec.replicas / 2,
+    );
+  return isMoved && isCrowded(next) && !isCrowded(voters);
 }
 
 /** Gives a member that is set aside what it needs to return: a new volume, or the current pod template. No pod is deleted by force. */
@@ -70,10 +84,8 @@ export function deleteStandInVolumes({ record, slot }: Subject, state: ClusterSt
       .slice(0, returning)
       .flatMap((one) => (hasNoPod(observed, one) ? [one.claimName, logClaimName(one)] : [])),
   );
-  // Kubernetes cuts off the milliseconds.
-  const isNew = (createdAt = ''): boolean => elapsedMs(record.startedAt, createdAt) > -1000;
   return observed.claims
-    .filter(({ metadata }) => names.has(metadata.name) && isNew(metadata.creationTimestamp))
+    .filter((claim) => names.has(claim.metadata.name) && isCreatedSince(claim, record.startedAt))
     .flatMap((claim) => deleteVolume(claim, `the stand-in for ${slot.podName} has left the ensemble`));
 }
 

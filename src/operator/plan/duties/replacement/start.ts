@@ -4,11 +4,10 @@ import type { ClusterState } from '../../state/cluster-state.ts';
 import { listAbsent, notReadyReason } from '../../state/member-health.ts';
 import type { Member } from '../../state/members.ts';
 import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
+import { DAY_MS } from '../../tls/validity.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { occupantOfNode } from '../rebuild.ts';
 import { CAUSES, failureOf, isRequested } from './failure.ts';
-
-const DAY_MS = 24 * 3_600_000;
 
 /** A new pod needs time for its volume, its image and its name in DNS, however short `afterSeconds` is. */
 const START_MIN_MS = 120_000;
@@ -31,16 +30,10 @@ export function startReplacement(state: ClusterState): DutyResult {
     const why = member.isInSync ? CAUSES[cause] : notReadyReason(member);
     return hold('ReplacementBlocked', `${podName} (${why}) is not replaced: ${obstacle}`);
   }
-  const uid = member.claim?.metadata.uid;
   // A volume that cannot be mounted may be intact: Kubernetes detaches it from a deleted node only after six minutes.
-  const isVolumeFaulty = uid !== undefined && cause === 'VolumeHangs';
-  const record: Replacement = {
-    member: podName,
-    cause,
-    phase: member.isListed ? 'Replacing' : 'SetAside',
-    startedAt: state.now,
-    ...(isVolumeFaulty && { faultyClaimUid: uid }),
-  };
+  const faultyClaimUid = cause === 'VolumeHangs' ? member.claim?.metadata.uid : undefined;
+  const phase = member.isListed ? 'Replacing' : 'SetAside';
+  const record: Replacement = { member: podName, cause, phase, startedAt: state.now, faultyClaimUid };
   return {
     records: { replacements: withRecord(state.replacements, record) },
     report: { reason: 'ReplacingMember', message: `Replacing ${podName}: ${CAUSES[cause]}` },

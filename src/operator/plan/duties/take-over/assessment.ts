@@ -88,7 +88,7 @@ function preparations(state: Assessing): Action[] {
 }
 
 function assessStatefulSet(state: Assessing): Assessment {
-  const { request, set, pods } = state.source;
+  const { request, set, pods, services } = state.source;
   const { name } = state.cluster.metadata;
   const shown = `StatefulSet ${request.statefulSet}`;
   const missing = `${shown} does not exist in this namespace. Correct takeOver.statefulSet`;
@@ -99,7 +99,12 @@ function assessStatefulSet(state: Assessing): Assessment {
     return { obstacles: [hold('SourceClaimed', message)] };
   }
   const { obstacles, ...rest } = assessPods(state, set);
-  return { obstacles: [checkConsent(state, set), checkPeerService(state, set), ...obstacles], ...rest };
+  const peers = services.find(({ metadata }) => metadata.name === set.spec.serviceName);
+  const isPublished = peers?.spec.publishNotReadyAddresses === true;
+  const unpublished = isPublished
+    ? undefined
+    : hold('SourceUnsupported', explainNotReadyAddresses(set.spec.serviceName));
+  return { obstacles: [checkConsent(state, set), unpublished, ...obstacles], ...rest };
 }
 
 function checkConsent({ cluster }: Assessing, { metadata: { name, annotations } }: SourceSet): Action | undefined {
@@ -109,12 +114,6 @@ function checkConsent({ cluster }: Assessing, { metadata: { name, annotations } 
     `StatefulSet ${name} does not allow the take-over. Run: kubectl label namespace ${namespaceOf(cluster)} zabkeeper.dev/take-over=${name}; ` +
       `kubectl annotate statefulset ${name} ${CONSENT_ANNOTATION}=${cluster.metadata.name}`,
   );
-}
-
-function checkPeerService({ source }: Assessing, { spec: { serviceName } }: SourceSet): Action | undefined {
-  const service = source.services.find(({ metadata }) => metadata.name === serviceName);
-  if (service?.spec.publishNotReadyAddresses === true) return undefined;
-  return hold('SourceUnsupported', explainNotReadyAddresses(serviceName));
 }
 
 function assessPods(state: Assessing, set: SourceSet): Assessment {

@@ -45,11 +45,8 @@ export function keytabProblem(state: ClusterState): string | undefined {
 }
 
 /** A member without its key works until it is the one to which others must log in. So that is found here, and not by an outage. */
-function principalProblem(
-  { cluster, observed, source }: ClusterState,
-  kerberos: QuorumKerberos,
-  servers: Servers,
-): string | undefined {
+function principalProblem(state: ClusterState, kerberos: QuorumKerberos, servers: Servers): string | undefined {
+  const { cluster, observed, source } = state;
   if (servers.length === 0) return undefined;
   const { bootstrap, replicas } = cluster.spec;
   const replaced = source !== undefined && bootstrap?.takeOver?.statefulSet !== undefined ? servers : [];
