@@ -64,7 +64,7 @@ test(`random operations and node faults lose no acknowledged write, and leave a 
       const [[fault, inject], node] = [random.pick(FAULTS), random.pick(cluster.workers)];
       const hasFourthNode = random.chance(0.5);
       log(`round ${round}, ${hasFourthNode ? 'four' : 'three'} nodes: ${node} ${fault}`);
-      if (!hasFourthNode) await kubectl(['cordon', cluster.controlPlane]);
+      await kubectl([hasFourthNode ? 'uncordon' : 'cordon', cluster.controlPlane]);
       const repair = await inject(node);
       try {
         for (let count = 0; count < 3; count++) {

@@ -1,42 +1,42 @@
-import { SERVER_EXIT_CODES } from '../../../common/exit-codes.ts';
 import assert from 'node:assert/strict';
-import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { KubeObject } from '../../../api/objects.ts';
 import type { TakeOver } from '../../../api/take-over.ts';
-import { isDynamic, parseSourceConfiguration, type ServerProbe } from '../../../client/take-over/source-ensemble.ts';
-import type { ConfigMap, Pod, StatefulSet } from '../../resources/kubernetes.ts';
-import { superUser } from '../../resources/operator-secret.ts';
+import {
+  parseSourceConfiguration,
+  type ServerProbe,
+  type SourceConfiguration,
+} from '../../../client/take-over/source-ensemble.ts';
+import { SeededRandom } from '../../../common/testing/seeded-random.ts';
+import type { Kind, Pod } from '../../resources/kubernetes.ts';
 import { revisionOf } from '../../resources/take-over/interim-sets.ts';
-import type { SourcePodSpec, SourceService } from '../../resources/take-over/source-objects.ts';
-import type { MemberReport } from '../model/member-report.ts';
+import type { SourceService, SourceSet } from '../../resources/take-over/source-objects.ts';
+import { checkQuorum, checkVolumes } from '../../testing/checkers/no-harm.ts';
+import { isOfSource } from '../../testing/world/kubernetes.ts';
+import { SOURCE_ADDRESSES } from '../../testing/world/source.ts';
+import { World } from '../../testing/world/world.ts';
 import type { Observed, ObservedSource } from '../model/observed.ts';
 import type { Reconfiguration, Step } from '../model/result.ts';
-import { isTerminating } from '../shared/objects.ts';
-import { FakeCluster } from './fake-cluster.ts';
 import { stageOf } from '../state/stage.ts';
 import { isFinal } from '../state/take-over.ts';
-import { serverId } from './fake-kubernetes.ts';
-import { FakeNamespace } from './fake-namespace.ts';
-import { SOURCE_PODS, sourceService, sourceSet } from './sources.ts';
+import { serverId, type FakePod } from './fake-kubernetes.ts';
+import { SOURCE_PODS, sourceSet } from './sources.ts';
 
-/** Where the source runs. One elsewhere has dynamic reconfiguration, unless a test changes that. */
+/** Where the source runs. One elsewhere has dynamic reconfiguration. */
 export type Situation = 'statefulSet' | 'servers';
 
-const SOURCE_USER = superUser('of the source');
-const podOf = (host: string): string => host.split('.')[0] ?? '';
-const addressOf = (pod: string): string => `${pod}.zk-headless:2181`;
+export const TICK_MS = 20_000;
 
-/** For tests: the source `zk`, the cluster `test`, and an operator whose writes are checked for safety. */
+const podOf = (host: string): string => host.split('.')[0] ?? '';
+const nameOf = (id: number): string => `${id > SOURCE_PODS.length ? 'test' : 'zk'}-${id - 1}`;
+
+/** For tests: a take-over of the source `zk` in the simulator's world, in which a test chooses the faults. */
 export class FakeTakeOver {
-  readonly namespace = new FakeNamespace();
-  /** Holds the CoordinationCluster. */
-  readonly cluster: FakeCluster;
-  configuration = parseSourceConfiguration(
-    SOURCE_PODS.map((pod, index) => `server.${index + 1}=${pod}.zk-headless:2888:3888:participant;2181`).join('\n'),
-  );
-  leader: string | undefined = 'zk-1';
+  readonly cluster: World;
+  /** The StatefulSet of the source before the take-over. */
+  readonly original: SourceSet | undefined;
   /** The pods that the operator has deleted, in this order. */
   readonly restarted: string[] = [];
-  /** Whether the server of a pod fails to start. */
+  /** Whether a server fails to start; one of the source finds its files damaged. One outside Kubernetes has a pod with only a name. */
   crashes: (pod: Pod) => boolean = () => false;
   /** Changes the answers of a server. */
   answers: (pod: string) => ServerProbe = () => ({});
@@ -46,16 +46,27 @@ export class FakeTakeOver {
   unreachableHosts: readonly string[] = [];
   /** Why the operator cannot log in. No server is probed then. */
   storeProblem: string | undefined;
-  readonly #situation: Situation;
 
   constructor(situation: Situation, goal: TakeOver['goal'], set = sourceSet()) {
-    this.#situation = situation;
-    const source = situation === 'statefulSet' ? { statefulSet: 'zk' } : { servers: SOURCE_PODS.map(addressOf) };
-    this.cluster = new FakeCluster({ serverIdOffset: 10, bootstrap: { takeOver: { ...source, goal } } });
-    if (situation === 'servers') this.configuration = { ...this.configuration, version: '1' };
-    for (const object of [set, sourceService('zk'), sourceService('zk-headless')]) this.namespace.put(object);
-    this.namespace.tick();
+    const source = situation === 'statefulSet' ? { statefulSet: 'zk' } : { servers: SOURCE_ADDRESSES };
+    const spec = { serverIdOffset: 10, bootstrap: { takeOver: { ...source, goal } } };
+    const cluster = new World(new SeededRandom(1), { spec, sourceSet: set });
+    this.cluster = cluster;
+    this.original = this.set('zk');
+    cluster.addNodes();
+    // An attached member has its role from its own zoo.cfg.
+    if (goal === 'Attach') for (const id of [11, 12, 13]) cluster.reportChanges.set(nameOf(id), { state: 'observer' });
+    cluster.witness = {
+      step: (step, execute) => {
+        this.#check(step);
+        checkVolumes(cluster, step);
+        checkQuorum(cluster, step, execute);
+      },
+      status: () => undefined,
+      scaleDown: (podName) => assert.ok(!cluster.isVoter(podName), 'no voter is stopped'),
+    };
     this.tick();
+    this.leader = 'zk-1';
   }
 
   get stage(): string | undefined {
@@ -69,18 +80,64 @@ export class FakeTakeOver {
 
   /** The pods of the voters. */
   get voters(): string[] {
-    return this.configuration.servers.filter(({ role }) => role === 'participant').map(({ host }) => podOf(host));
+    return this.cluster.voters.map(nameOf);
+  }
+
+  get leader(): string | undefined {
+    return this.cluster.leader === undefined ? undefined : nameOf(this.cluster.leader);
+  }
+
+  set leader(podName: string) {
+    this.cluster.ensemble.leader = serverId(podName);
+  }
+
+  get configuration(): SourceConfiguration {
+    const { voters = [], observers = [], addresses = {}, version = 0 } = this.cluster.ensemble.committed ?? {};
+    const lines = [...voters, ...observers].map((id) => `server.${id}=${addresses[id]}`);
+    return { ...parseSourceConfiguration(lines.join('\n')), version: version.toString(16) };
+  }
+
+  /** Whether the servers elsewhere have `reconfigEnabled=false`. */
+  set isStatic(isStatic: boolean) {
+    for (const { initialConfiguration } of this.cluster.source) Object.assign(initialConfiguration, { isStatic });
+  }
+
+  list<T extends KubeObject>(kind: Kind, prefix = ''): T[] {
+    const { objects, pods, claims } = this.cluster;
+    const all: KubeObject[] = [
+      ...objects.values(),
+      ...[...pods.values()].map((pod) => this.#served(pod)),
+      ...claims.values(),
+    ];
+    return all.filter((one): one is T => one.kind === kind && one.metadata.name.startsWith(prefix));
+  }
+
+  set(name: string): SourceSet | undefined {
+    return this.cluster.objects.get(`StatefulSet/${name}`) as SourceSet | undefined;
+  }
+
+  pod(name: string): Pod | undefined {
+    return this.list<Pod>('Pod', name)[0];
+  }
+
+  /** A person or another tool writes an object. */
+  put(object: KubeObject, changes: object = {}): void {
+    this.cluster.kubernetes.apply({ ...object, ...changes });
+  }
+
+  /** A person deletes an object, without its dependents. */
+  delete(kind: Kind, name: string): void {
+    const { uid = '' } = this.list(kind, name)[0]?.metadata ?? {};
+    this.cluster.kubernetes.delete({ do: 'delete', kind, name, uid, keepsDependents: true });
   }
 
   setGoal(goal: TakeOver['goal']): void {
-    this.cluster.edit({ bootstrap: { takeOver: { ...this.cluster.resource.spec.bootstrap?.takeOver, goal } } });
+    this.cluster.edit({ bootstrap: { takeOver: { ...this.cluster.manifest.bootstrap?.takeOver, goal } } });
   }
 
   /** The PersistentVolume of a pod is gone, and its server with it. */
   loseVolume(podName: string): void {
-    const claim = this.namespace.claim(podName);
-    assert.ok(claim, `${podName} has a claim`);
-    this.namespace.put(claim, { status: { phase: 'Lost' } });
+    this.cluster.losePersistentVolume(`data-${podName}`);
     this.tick();
   }
 
@@ -106,205 +163,87 @@ export class FakeTakeOver {
 
   /** @param writesMax The operator crashes after this many writes. @returns how many it planned */
   reconcile(writesMax = Infinity): number {
-    // From the stage Running on, the fake cluster is the better model.
-    if (this.cluster.isGone || stageOf(this.cluster.resource) === 'Running') return 0;
-    const { steps, status } = this.cluster.plan(this.#observe());
-    for (const step of steps.slice(0, writesMax)) this.#perform(step);
-    if (status !== undefined && steps.length < writesMax) this.#update({ status });
+    const { cluster } = this;
+    if (cluster.isGone || stageOf(cluster.resource) === 'Running') return 0;
+    const { steps, status } = cluster.plan(this.#observe());
+    for (const step of steps.slice(0, writesMax)) cluster.perform(step);
+    if (status !== undefined && steps.length < writesMax) cluster.recordStatus(status);
     return steps.length + 1;
   }
 
-  /** Pods start, and the voters elect a leader. */
   tick(): void {
-    this.namespace.tick();
-    const running = this.voters.filter((name) => this.#isRunning(name));
-    if (running.length <= this.voters.length / 2) this.leader = undefined;
-    else if (!running.includes(this.leader ?? '')) this.leader = running.at(-1);
-    for (const pod of this.namespace.list<Pod>('Pod')) {
-      const { name, creationTimestamp: startedAt } = pod.metadata;
-      const conditions = [
-        { type: 'Ready', status: this.#isRunning(name) && this.leader !== undefined ? 'True' : 'False' },
-      ];
-      const exitCode = SOURCE_PODS.includes(name) ? SERVER_EXIT_CODES.dataCorrupt : SERVER_EXIT_CODES.failed;
-      const container = this.crashes(pod)
-        ? {
-            state: { waiting: { reason: 'CrashLoopBackOff' } },
-            lastState: { terminated: { exitCode, message: 'cannot read snapshot.5' } },
-          }
-        : { state: { running: { startedAt } } };
-      const user = this.imageUser === undefined ? {} : { linux: { uid: this.imageUser } };
-      const containerStatuses = [{ name: (pod.spec as SourcePodSpec).containers[0]?.name, ...container, user }];
-      this.namespace.put(pod, { status: { podIP: name, conditions, containerStatuses } });
-    }
-  }
+    const { cluster } = this;
 
-  #update(change: Partial<CoordinationCluster>): void {
-    this.cluster.resource = { ...this.cluster.resource, ...change };
-  }
-
-  #isRunning(name: string): boolean {
-    const pod = this.namespace.pod(name);
-    return (
-      pod !== undefined &&
-      !isTerminating(pod) &&
-      !this.crashes(pod) &&
-      this.namespace.claim(name)?.status?.phase !== 'Lost' &&
-      pod.metadata.creationTimestamp !== this.namespace.now
+    const running = cluster.source.filter(
+      ({ name }) => !this.crashes({ apiVersion: 'v1', kind: 'Pod', metadata: { name: podOf(name) } }),
     );
+    cluster.foreignServers.splice(0, Infinity, ...running);
+    for (const [name, pod] of cluster.pods) {
+      const fails = this.crashes(pod);
+      if (isOfSource(pod)) cluster.kubernetes.disk(pod.claimName).isCorrupt = fails;
+      else if (fails || pod.process === 'crashing')
+        cluster.pods.set(name, { ...pod, process: fails ? 'crashing' : 'pending' });
+    }
+    cluster.advance(TICK_MS);
   }
 
-  #allowsReconfig(name: string): boolean {
-    const pod = this.namespace.pod(name);
-    if (revisionOf(pod) === undefined) return name.startsWith('test') || this.#situation === 'servers';
-    const [configMap] = this.namespace.list<ConfigMap>('ConfigMap', pod?.spec?.volumes?.[0]?.configMap?.name);
-    return configMap?.data['zoo.cfg']?.includes('reconfigEnabled=true') === true;
+  /** With the whole spec of its template, and the user that its kubelet reports. */
+  #served(pod: FakePod): Pod {
+    const user = this.imageUser === undefined ? {} : { linux: { uid: this.imageUser } };
+    const containerStatuses = pod.status?.containerStatuses?.map((one) => Object.assign({}, one, { user })) ?? [];
+    return { ...pod, spec: { ...pod.containers, ...pod.spec }, status: { ...pod.status, containerStatuses } };
   }
 
   #observe(): Observed {
-    const { namespace, storeProblem } = this;
+    const { source, ...observed } = this.cluster.observe();
+    const { files, storeProblem, unreachableHosts, leader } = this;
+    assert.ok(source);
+    const probes = [...source.probes].map(
+      ([name, probe]) => [name, leader === undefined ? probe : { ...probe, ...this.answers(podOf(name)) }] as const,
+    );
+    const isOwn = ({ metadata }: KubeObject): boolean => metadata.name.includes('test');
     return {
-      ...this.cluster.observe(),
-      now: namespace.now,
-      statefulSet: namespace.list<StatefulSet>('StatefulSet', 'test')[0],
-      pods: namespace.list('Pod', 'test'),
-      claims: namespace.list('PersistentVolumeClaim', 'data-test'),
-      reports: new Map(namespace.list<Pod>('Pod', 'test').flatMap((pod) => this.#report(pod))),
-      source: { ...this.#observeSource(), ...(storeProblem !== undefined && { storeProblem, probes: new Map() }) },
-    };
-  }
-
-  /** What a member answers on its admin port. */
-  #report({ metadata: { name, uid = '' } }: Pod): [string, MemberReport][] {
-    if (!this.#isRunning(name)) return [];
-    const serving = this.leader !== undefined;
-    const role = this.voters.includes(name) ? 'follower' : 'observer';
-    const report: MemberReport = {
-      serverId: serverId(name),
-      state: name === this.leader ? 'leader' : serving ? role : 'looking',
-      serving,
-      epoch: 2,
-      lastZxid: '0x200000000',
-      version: 'test',
-      podUid: uid,
-      configuration: { version: this.configuration.version, servers: [] },
-    };
-    return [[name, report]];
-  }
-
-  #observeSource(): ObservedSource {
-    const { namespace, leader, configuration, files } = this;
-    const isElsewhere = this.#situation === 'servers';
-    const probes = new Map<string, ServerProbe>();
-    for (const { name } of namespace.list('Pod').map(({ metadata }) => metadata)) {
-      if (!this.#isRunning(name)) continue;
-      const mode = name === leader ? 'leader' : 'follower';
-      const probe = {
-        version: '3.9.5',
-        mode,
-        zxid: 2 ** 33,
-        configuration,
-        acceptsCredentials: true,
-        ...this.answers(name),
-      } as const;
-      probes.set(isElsewhere && SOURCE_PODS.includes(name) ? addressOf(name) : name, leader === undefined ? {} : probe);
-    }
-    if (isElsewhere)
-      return {
-        pods: [],
-        services: [],
-        configMaps: [],
+      ...observed,
+      pods: observed.pods.filter(isOwn),
+      claims: observed.claims.filter(isOwn),
+      existing: observed.existing.filter((one) => isOwn(one) && !one.metadata.name.includes('take-over')),
+      source: {
+        ...source,
+        pods: this.list('Pod', 'zk'),
         files,
-        probes,
-        credentials: SOURCE_USER,
-        unreachableHosts: this.unreachableHosts,
-      };
-    return {
-      set: namespace.set('zk'),
-      pods: namespace.list('Pod', 'zk'),
-      services: namespace.list('Service'),
-      configMaps: namespace.list('ConfigMap', 'test-take-over'),
-      files,
-      probes,
+        storeProblem,
+        unreachableHosts,
+        probes: new Map(storeProblem === undefined ? probes : []),
+      },
     };
   }
 
-  #perform(step: Step): void {
-    const { namespace } = this;
-    if (step.do === 'reconfigure') this.#reconfigure(step);
-    else if (step.do === 'delete') this.#delete(step);
-    else if (step.do === 'expandClaim') this.#expand(step);
-    else if (step.do === 'patchService') {
-      const selector = { 'app.kubernetes.io/instance': 'test' };
-      namespace.put(sourceService(step.name), { spec: { ...step.spec, selector } });
-    } else if ('object' in step && step.kind !== 'Secret') {
-      assert.ok(!JSON.stringify(step.object).includes('--initialize'), 'no member may begin with an empty tree');
-      if (step.do === 'create') assert.equal(namespace.set(step.object.metadata.name), undefined);
-      namespace.put(step.object);
-      if (step.do === 'create') this.#checkSourceSet();
-    } else this.cluster.perform(step);
+  /** The rules of a take-over that the simulator's checkers do not have. */
+  #check(step: Step): void {
+    if (step.do === 'reconfigure') this.#checkReconfiguration(step);
+    if (step.do === 'delete' && step.kind === 'Pod') {
+      assert.ok(this.set(step.name.replace(/-\d+$/, '')), 'a StatefulSet creates the pod again');
+      this.restarted.push(step.name);
+    }
+    if (step.do === 'delete' && step.kind === 'StatefulSet' && step.keepsDependents !== true)
+      assert.ok(
+        !this.configuration.servers.some(({ host }) => host.startsWith(`${step.name}-`)),
+        'no listed server is deleted',
+      );
+    if (!('object' in step) || step.kind !== 'StatefulSet') return;
+    assert.ok(!JSON.stringify(step.object).includes('--initialize'), 'no member may begin with an empty tree');
+    const { metadata, spec } = step.object as SourceSet;
+    if (metadata.name !== 'zk') return;
+    if (spec.replicas === 0)
+      assert.equal(this.list<SourceService>('Service', 'zk')[0]?.spec.selector?.['app'], undefined);
+    const hasZabkeeper = this.list('Pod', 'zk').some((pod) => revisionOf(pod) !== undefined);
+    if (hasZabkeeper) assert.deepEqual(spec.updateStrategy, { type: 'OnDelete' }, 'Kubernetes restarts no server');
   }
 
-  #expand({ name, size: storage }: Extract<Step, { do: 'expandClaim' }>): void {
-    assert.ok(!name.startsWith('data-zk'), 'the volumes of the source stay as they are');
-    const [claim] = this.namespace.list('PersistentVolumeClaim', name);
-    assert.ok(claim, `${name} exists`);
-    this.namespace.put(claim, { spec: { resources: { requests: { storage } } }, status: { capacity: { storage } } });
-  }
-
-  #checkSourceSet(): void {
-    const { replicas, updateStrategy } = this.namespace.set('zk')?.spec ?? {};
-    if (replicas === 0) {
-      assert.ok(!SOURCE_PODS.some((name) => this.voters.includes(name)), 'no voter is stopped');
-      assert.equal(this.namespace.list<SourceService>('Service', 'zk')[0]?.spec.selector?.['app'], undefined);
-    }
-    const hasZabkeeper = this.namespace.list('Pod', 'zk').some((pod) => revisionOf(pod) !== undefined);
-    if (hasZabkeeper) assert.deepEqual(updateStrategy, { type: 'OnDelete' }, 'Kubernetes restarts no server');
-  }
-
-  #delete({ kind, name, keepsDependents }: Extract<Step, { do: 'delete' }>): void {
-    const { namespace } = this;
-    assert.ok(!name.startsWith('data-zk'), 'the volumes of the source stay');
-    if (kind === 'PersistentVolumeClaim') {
-      assert.ok(!this.#isRunning(name.slice('data-'.length)), 'no volume is deleted under a running server');
-      assert.ok(this.leader, 'a quorum has the data of a deleted volume');
-    }
-    if (kind === 'Pod') {
-      assert.ok(namespace.set(name.replace(/-\d+$/, '')), 'a StatefulSet creates the pod again');
-      if (this.#isRunning(name))
-        assert.ok(
-          this.voters.every((voter) => this.#isRunning(voter)),
-          'one voter at a time is down',
-        );
-      this.restarted.push(name);
-    }
-    if (kind === 'StatefulSet' && keepsDependents !== true) {
-      for (const { metadata } of namespace.list('Pod', name)) {
-        assert.ok(
-          !this.configuration.servers.some(({ host }) => podOf(host) === metadata.name),
-          'no listed server is deleted',
-        );
-        namespace.delete('Pod', metadata.name);
-      }
-    }
-    namespace.delete(kind, name);
-  }
-
-  #reconfigure({ joining = '', leaving, version, user, through }: Reconfiguration): void {
-    const leader = this.leader ?? '';
-    assert.equal(podOf(through.podName), leader);
+  #checkReconfiguration({ leaving = Infinity, version, user, through }: Reconfiguration): void {
+    assert.equal(podOf(through.podName), this.leader);
     assert.equal(version, this.configuration.version);
-    assert.equal(user === SOURCE_USER, this.#situation === 'servers' && SOURCE_PODS.includes(leader));
-    assert.ok(
-      this.voters.every((name) => !this.#isRunning(name) || this.#allowsReconfig(name)),
-      'all voters apply it',
-    );
-    assert.ok(
-      this.isFinal || (isDynamic(this.configuration) && (leaving ?? Infinity) > SOURCE_PODS.length),
-      'the way back stays open',
-    );
-    const added = parseSourceConfiguration(joining).servers;
-    const kept = this.configuration.servers.filter(({ id }) => id !== leaving && id !== added[0]?.id);
-    this.configuration = { version: String(Number(version) + 1), servers: [...kept, ...added], otherLines: [] };
-    assert.ok(this.voters.filter((name) => this.#isRunning(name)).length > this.voters.length / 2, 'a quorum remains');
+    assert.equal(user?.password === 'of the source', SOURCE_ADDRESSES.includes(through.podName));
+    assert.ok(this.isFinal || leaving > SOURCE_PODS.length, 'the way back stays open');
   }
 }

@@ -7,7 +7,6 @@ import { podNames } from '../../plan/state/stateful-sets.ts';
 import { startContainers, waitsForSource } from '../../plan/testing/fake-containers.ts';
 import type { FakeServer } from '../../plan/testing/fake-ensemble.ts';
 import { FakeKubernetes, statefulSetOf, type FakePod } from '../../plan/testing/fake-kubernetes.ts';
-import { SOURCE_PODS } from '../../plan/testing/sources.ts';
 import { isPodReady, type Pod, type PodTemplate, type StatefulSet } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM } from '../../resources/names.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
@@ -190,7 +189,8 @@ export class SimulatedKubernetes extends FakeKubernetes {
   /** Returns false after an error. */
   #providePod(set: StatefulSet, name: string): boolean {
     const pod = this.pods.get(name);
-    const claimNames = set.spec.volumeClaimTemplates.map(({ metadata }) => `${metadata.name}-${name}`);
+    const templates = set.spec.volumeClaimTemplates.map(({ metadata }) => metadata.name);
+    const claimNames = [DATA_CLAIM, LOG_CLAIM].flatMap((one) => (templates.includes(one) ? `${one}-${name}` : []));
     const isCurrent =
       pod !== undefined && ownerOf(pod) === set.metadata.uid && claimNamesOf(pod).length === claimNames.length;
     if (isCurrent && pod.status?.phase !== 'Pending') return true;
@@ -275,7 +275,7 @@ export function placementOf(pods: readonly FakePod[]): Placed[] {
 }
 
 export function isOfSource({ metadata }: Pod): boolean {
-  return SOURCE_PODS.includes(metadata.name);
+  return statefulSetOf(metadata.name) === 'zk';
 }
 
 function claimNamesOf({ metadata, spec, claimName }: FakePod): string[] {

@@ -1,6 +1,8 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { parseSourceConfiguration, type ServerProbe } from '../../../client/take-over/source-ensemble.ts';
 import type { ObservedSource } from '../../plan/model/observed.ts';
+import { podNames } from '../../plan/state/stateful-sets.ts';
+import { isOfSource } from './kubernetes.ts';
 import type { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import { configurationIn, type FakeServer } from '../../plan/testing/fake-ensemble.ts';
 import { SOURCE_PODS, sourceService, sourceSet } from '../../plan/testing/sources.ts';
@@ -9,15 +11,15 @@ import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 
 // The source of a take-over: three servers outside Kubernetes, or the StatefulSet `zk`.
 
-const serverLines = (domain: string): string =>
-  SOURCE_PODS.map((pod, index) => `server.${index + 1}=${pod}.${domain}:2888:3888:participant;2181`).join('\n');
+const serverLines = (pods = SOURCE_PODS): string =>
+  pods.map((pod, index) => `server.${index + 1}=${pod}.zk-headless:2888:3888:participant;2181`).join('\n');
 
 /** For `takeOver.servers`. */
-export const SOURCE_ADDRESSES = SOURCE_PODS.map((pod) => `${pod}.example:2181`);
+export const SOURCE_ADDRESSES = SOURCE_PODS.map((pod) => `${pod}.zk-headless:2181`);
 
 /** The servers of a source outside Kubernetes. They have data, and allow reconfiguration. */
 export function sourceServers(): FakeServer[] {
-  const initialConfiguration = configurationIn(serverLines('example'));
+  const initialConfiguration = configurationIn(serverLines());
   return SOURCE_ADDRESSES.map((name, index) => ({
     name,
     id: index + 1,
@@ -28,19 +30,21 @@ export function sourceServers(): FakeServer[] {
 }
 
 /** What a chart has installed. */
-export function sourceObjects(reconfigEnabled: boolean): KubeObject[] {
-  const set = sourceSet();
+export function sourceObjects(reconfigEnabled: boolean, set = sourceSet()): KubeObject[] {
   const { template } = set.spec;
   const containers = template.spec.containers.map((one) =>
-    Object.assign(one, { image: 'zookeeper', args: [], resources: {} }),
+    Object.assign({}, one, { image: 'zookeeper', args: [], resources: {} }),
   );
   const volumes = [{ name: 'config', configMap: { name: 'zk' } }];
   const spec = {
     ...set.spec,
     template: { ...template, spec: { ...template.spec, containers, volumes } },
-    volumeClaimTemplates: [{ metadata: { name: 'data' }, spec: { resources: { requests: { storage: '1Gi' } } } }],
+    volumeClaimTemplates: set.spec.volumeClaimTemplates?.map(({ metadata }) => ({
+      metadata,
+      spec: { resources: { requests: { storage: '1Gi' } } },
+    })),
   };
-  const data = { 'zoo.cfg': `reconfigEnabled=${reconfigEnabled}\n${serverLines('zk-headless')}` };
+  const data = { 'zoo.cfg': `reconfigEnabled=${reconfigEnabled}\n${serverLines(podNames(set))}` };
   const objects = [
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name: 'zk' }, data },
     { ...set, spec },
@@ -57,7 +61,9 @@ export function observeSource(world: FakeCluster, reachable: readonly FakeServer
     [...world.objects].flatMap(([key, object]) => (key.startsWith(prefix) ? [object as T] : []));
   return {
     set: list<SourceSet>('StatefulSet/zk')[0],
-    pods: SOURCE_PODS.flatMap((name) => world.pods.get(name) ?? []),
+    pods: [...world.pods.values()]
+      .filter(isOfSource)
+      .toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name)),
     services: list('Service/'),
     configMaps: list('ConfigMap/test-take-over'),
     files: {},

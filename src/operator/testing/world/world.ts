@@ -6,6 +6,7 @@ import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import type { FakeServer } from '../../plan/testing/fake-ensemble.ts';
 import { serverId, type FakePod } from '../../plan/testing/fake-kubernetes.ts';
 import { BACKUP_CLAIM } from '../../plan/testing/fake-snapshot-checks.ts';
+import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import { Backups } from './backups.ts';
 import { SimulatedKubernetes } from './kubernetes.ts';
 import { CSI_NODE_LABEL, SimulatedNode } from './node.ts';
@@ -59,9 +60,10 @@ export class World extends FakeCluster {
   readonly #nodeMemoryBytes: number;
   #hasTakenOver = false;
 
-  constructor(random: SeededRandom) {
+  /** @param script What a test chooses instead of the seed. */
+  constructor(random: SeededRandom, script?: { readonly spec: object; readonly sourceSet: SourceSet }) {
     const topology = random.pick([HOST_LABEL, CSI_NODE_LABEL, ZONE_LABEL, ZONE_LABEL]);
-    super(drawManifest(random), new SimulatedKubernetes(topology, random.fork()));
+    super(script?.spec ?? drawManifest(random), new SimulatedKubernetes(topology, random.fork()));
     this.random = random;
     this.manifest = this.resource.spec;
     this.hasAutoscaler = random.chance(0.25);
@@ -74,7 +76,8 @@ export class World extends FakeCluster {
     const { servers, statefulSet } = this.manifest.bootstrap?.takeOver ?? {};
     if (servers !== undefined) this.source = sourceServers();
     if (statefulSet !== undefined) {
-      for (const object of sourceObjects(random.chance(0.3))) this.kubernetes.apply(object);
+      for (const object of sourceObjects(!script && random.chance(0.3), script?.sourceSet))
+        this.kubernetes.apply(object);
       this.advance(0);
       for (const disk of this.disks.values()) disk.lastWrite = 1;
     }

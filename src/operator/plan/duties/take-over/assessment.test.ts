@@ -175,7 +175,7 @@ it('all obstacles of a StatefulSet are reported at once, and each of them once',
     answers: () => ({ version: '3.10.0', settings: { secureClientPort: '2281' } }),
   });
   const service = sourceService('zk-headless');
-  world.namespace.put(service, { spec: { ...service.spec, publishNotReadyAddresses: false } });
+  world.put(service, { spec: { ...service.spec, publishNotReadyAddresses: false } });
   world.run(1);
   assertObstacles(world, [
     /kubectl annotate/,
@@ -190,7 +190,7 @@ it('all obstacles of a StatefulSet are reported at once, and each of them once',
 
 it('all obstacles of servers elsewhere are reported at once, also while the leader does not serve', () => {
   const world = new FakeTakeOver('servers', 'Trial');
-  world.configuration = { ...world.configuration, version: '0' };
+  world.isStatic = true;
   world.answers = (pod) => (pod === world.leader ? { configuration: undefined } : { settings: { tickTime: '500' } });
   world.cluster.edit({ serverIdOffset: 0 });
   world.run(5);

@@ -20,7 +20,7 @@ describe('an attached observer', () => {
     const world = attached();
     world.cluster.editStorage({ size: '20Gi' });
     world.run(3);
-    assert.equal(world.namespace.claim('test-10')?.status?.capacity?.storage, '20Gi');
+    assert.equal(world.cluster.claims.get('data-test-10')?.status?.capacity?.storage, '20Gi');
     assert.equal(world.cluster.status.volumeSize, '20Gi');
     assert.deepEqual(world.restarted, []);
     assertAttached(world);
@@ -28,23 +28,23 @@ describe('an attached observer', () => {
 
   it('is rebuilt on a new volume when its own is lost', () => {
     const world = attached();
-    const lost = world.namespace.claim('test-11')?.metadata.uid;
+    const lost = world.cluster.claims.get('data-test-11')?.metadata.uid;
     world.loseVolume('test-11');
     world.run(1);
     assert.equal(world.cluster.condition('Ready').reason, 'RebuildingMember');
     world.run(10);
-    assert.notEqual(world.namespace.claim('test-11')?.metadata.uid, lost);
+    assert.notEqual(world.cluster.claims.get('data-test-11')?.metadata.uid, lost);
     assert.deepEqual(world.restarted, ['test-11']);
     assertAttached(world);
   });
 
   it('is rebuilt although the operator crashes between any two writes', () => {
     const world = attached();
-    const lost = world.namespace.claim('test-11')?.metadata.uid;
+    const lost = world.cluster.claims.get('data-test-11')?.metadata.uid;
     world.loseVolume('test-11');
     world.runUntil(() => {
       world.crashRepeatedly();
-      return (world.namespace.claim('test-11')?.metadata.uid ?? lost) !== lost;
+      return (world.cluster.claims.get('data-test-11')?.metadata.uid ?? lost) !== lost;
     });
     world.run(3);
     assertAttached(world);
@@ -56,7 +56,7 @@ describe('an attached observer', () => {
     world.loseVolume('test-11');
     world.run(5);
     assert.equal(world.cluster.condition('MembersHealthy').reason, 'RebuildBlocked');
-    assert.equal(world.namespace.claim('test-11')?.metadata.deletionTimestamp, undefined);
+    assert.equal(world.cluster.claims.get('data-test-11')?.metadata.deletionTimestamp, undefined);
     world.crashes = () => false;
     world.run(10);
     assertAttached(world);

@@ -41,11 +41,11 @@ function obstacleOf(world: FakeTakeOver): string {
   return `${reason}: ${message}`;
 }
 
-function settingsIn({ namespace }: FakeTakeOver, podName: string): Record<string, string> {
-  const pod = namespace.pod(podName);
+function settingsIn(world: FakeTakeOver, podName: string): Record<string, string> {
+  const pod = world.pod(podName);
   assert.match(JSON.stringify(pod), /"mountPath":"\/etc\/zabkeeper-source\/quorum"/);
   const name = pod?.spec?.volumes?.find(({ configMap }) => configMap !== undefined)?.configMap?.name;
-  return parseSettings(namespace.list<ConfigMap>('ConfigMap', name)[0]?.data['zoo.cfg'] ?? '');
+  return parseSettings(world.list<ConfigMap>('ConfigMap', name)[0]?.data['zoo.cfg'] ?? '');
 }
 
 describe('the take-over of a source with Kerberos between its servers does not start', () => {
@@ -102,7 +102,7 @@ it('replaced pods log in as themselves, and members as the first old server, onc
   world.setGoal('Complete');
   world.run(5);
   assert.match(world.cluster.status.message ?? '', /no key for zk\/test-10\./);
-  assert.equal(world.namespace.pod('test-10'), undefined);
+  assert.equal(world.pod('test-10'), undefined);
 
   provideKeys(world, [...OLD_HOSTS, ...memberHosts(world)]);
   world.runUntil(() => world.stage === 'Securing');

@@ -3,7 +3,7 @@ import { describe, it } from 'node:test';
 import type { CoordinationClusterStatus } from '../../../../api/coordination-cluster.ts';
 import { DNS_CACHE_MS } from '../../../../client/take-over/source-ensemble.ts';
 import { readyCluster } from '../../testing/fake-cluster.ts';
-import { FakeTakeOver } from '../../testing/fake-take-over.ts';
+import { FakeTakeOver, TICK_MS } from '../../testing/fake-take-over.ts';
 
 function onTrial(): FakeTakeOver {
   const world = new FakeTakeOver('servers', 'Trial');
@@ -46,7 +46,7 @@ describe('the members of a take-over', () => {
 
   it('are repaired by a corrected manifest', () => {
     const world = onTrial();
-    world.crashes = ({ spec }) => JSON.stringify(spec).includes('crashing:1');
+    world.crashes = ({ spec }) => JSON.stringify(spec ?? {}).includes('crashing:1');
     world.cluster.edit({ image: 'crashing:1' });
     world.run(15);
     assert.equal(world.cluster.condition('Ready').reason, 'TakeOverStalled');
@@ -63,9 +63,9 @@ describe('the members of a take-over', () => {
     world.cluster.edit({ image: 'good:2' });
     world.runUntil(() => world.restarted.length === 3);
     assert.deepEqual(world.restarted, ['test-11', 'test-10', 'test-12']);
-    const startedAt = world.namespace.pod('test-10')?.metadata.creationTimestamp ?? '';
-    const endedAt = world.namespace.pod('test-12')?.metadata.deletionTimestamp ?? '';
-    assert.ok(Date.parse(endedAt) - Date.parse(startedAt) >= DNS_CACHE_MS);
+    const startedAt = world.pod('test-10')?.metadata.creationTimestamp ?? '';
+    const endedAtMs = world.cluster.kubernetes.nowMs - TICK_MS;
+    assert.ok(endedAtMs - Date.parse(startedAt) >= DNS_CACHE_MS);
     assert.equal(world.voters.length, 6);
   });
 
@@ -74,7 +74,9 @@ describe('the members of a take-over', () => {
     world.cluster.editStorage({ size: '20Gi' });
     world.loseVolume('test-10');
     runUntilOnTrial(world);
-    const sizes = ['test-10', 'test-11'].map((pod) => world.namespace.claim(pod)?.status?.capacity?.storage);
+    const sizes = ['test-10', 'test-11'].map(
+      (pod) => world.cluster.claims.get(`data-${pod}`)?.status?.capacity?.storage,
+    );
     assert.deepEqual(sizes, ['20Gi', '20Gi']);
     assert.deepEqual(world.restarted, ['test-10']);
   });

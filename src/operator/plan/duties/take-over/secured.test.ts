@@ -48,7 +48,7 @@ function secured(
 ): FakeTakeOver {
   const world = new FakeTakeOver(situation, 'Trial', sourceSet(container));
   const service = sourceService('zk');
-  world.namespace.put(service, { spec: { ...service.spec, ports: [{ port: 2181, targetPort: 2181 }] } });
+  world.put(service, { spec: { ...service.spec, ports: [{ port: 2181, targetPort: 2181 }] } });
   const takeOver = { ...world.cluster.resource.spec.bootstrap?.takeOver, goal: 'Trial', ...credentials } as const;
   world.cluster.edit({ bootstrap: { takeOver }, listeners: [MUTUAL], config: { skipACL: 'yes' } });
   provideSecrets(world.cluster, situation === 'servers' ? MEMBERS : SOURCE_PODS);
@@ -71,8 +71,8 @@ function settingsOf(pod: Pod | undefined, configMaps: readonly ConfigMap[]): Rec
   return parseSettings(zooCfg);
 }
 
-const settingsIn = ({ namespace }: FakeTakeOver, pod: string): Record<string, string> =>
-  settingsOf(namespace.pod(pod), namespace.list<ConfigMap>('ConfigMap'));
+const settingsIn = (world: FakeTakeOver, pod: string): Record<string, string> =>
+  settingsOf(world.pod(pod), world.list<ConfigMap>('ConfigMap'));
 
 describe('the take-over of a secured source does not start', () => {
   it("without the credentials and settings of Strimzi's image", () => {
@@ -213,14 +213,14 @@ it('a Service keeps both client ports of a source that has plaintext and TLS', (
   const world = secured('statefulSet', { clientTls: STORES, goal: 'Complete' }, { env, ports });
   const service = sourceService('zk');
   const servicePorts = ports.map(({ name, containerPort }) => ({ port: containerPort, targetPort: name }));
-  world.namespace.put(service, { spec: { ...service.spec, ports: servicePorts } });
+  world.put(service, { spec: { ...service.spec, ports: servicePorts } });
   assert.match(obstacleOf(world), /listener on port 3181/);
 
   world.cluster.edit({ listeners: [PLAIN, { ...MUTUAL, name: 'tls', port: 3181 }] });
   world.runUntil(() => world.stage === 'Moving');
   assert.partialDeepStrictEqual(settingsIn(world, 'zk-0'), { clientPort: '2181', 'listener.tls.port': '3181' });
   world.runUntil(() => world.stage === 'Securing');
-  const [redirected] = world.namespace.list<SourceService>('Service', 'zk');
+  const [redirected] = world.list<SourceService>('Service', 'zk');
   assert.deepEqual(
     redirected?.spec.ports?.map(({ targetPort }) => targetPort),
     [3181, 2181],

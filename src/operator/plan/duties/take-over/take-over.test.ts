@@ -1,6 +1,5 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import { parseSourceConfiguration } from '../../../../client/take-over/source-ensemble.ts';
 import type { ConfigMap, Pod } from '../../../resources/kubernetes.ts';
 import { revisionOf } from '../../../resources/take-over/interim-sets.ts';
 import { FakeTakeOver } from '../../testing/fake-take-over.ts';
@@ -14,9 +13,10 @@ function assertHolds(world: FakeTakeOver, reason: string, message = /./): void {
   assert.match(world.cluster.status.message ?? '', message);
 }
 
-function assertOriginal({ namespace, configuration, voters }: FakeTakeOver): void {
-  assert.deepEqual(namespace.set('zk')?.spec, sourceSet().spec);
-  assert.deepEqual(namespace.list('Pod').map(revisionOf), [undefined, undefined, undefined]);
+function assertOriginal(world: FakeTakeOver): void {
+  const { original, configuration, voters } = world;
+  assert.deepEqual(world.set('zk')?.spec, original?.spec);
+  assert.deepEqual(world.list('Pod').map(revisionOf), original ? [undefined, undefined, undefined] : []);
   assert.deepEqual([voters, configuration.servers.length], [SOURCE_PODS, 3]);
 }
 
@@ -97,7 +97,7 @@ for (const situation of ['statefulSet', 'servers'] as const) {
       world.cluster.delete();
       world.runUntil(() => world.cluster.isGone);
       assertOriginal(world);
-      assert.deepEqual(world.namespace.list('PersistentVolumeClaim', 'data-test'), []);
+      assert.deepEqual(world.list('PersistentVolumeClaim', 'data-test'), []);
     });
 
     it('ends with a recovery if the quorum is lost while the old servers leave', () => {
@@ -110,7 +110,7 @@ for (const situation of ['statefulSet', 'servers'] as const) {
       assert.match(cluster.status.message ?? '', /kubectl zab recover/);
       const recover = (foreignServersAreOff: boolean): void => {
         const confirm = cluster.status.confirmationToken ?? '';
-        cluster.edit({ recover: { survivor: 'test-12', zxid: '0x200000000', confirm, foreignServersAreOff } });
+        cluster.edit({ recover: { survivor: 'test-12', zxid: '0x1', confirm, foreignServersAreOff } });
         world.run(1);
       };
       recover(false);
@@ -124,7 +124,7 @@ for (const situation of ['statefulSet', 'servers'] as const) {
     it('stops at a member that cannot read the data, and can be reverted', () => {
       const world = new FakeTakeOver(situation, 'Complete');
       world.crashes = (pod) => revisionOf(pod) !== undefined || NEW_PODS.includes(pod.metadata.name);
-      assertHolds(world, 'TakeOverStalled', /cannot read snapshot/);
+      assertHolds(world, 'TakeOverStalled', /has a damaged record|CrashLoopBackOff/);
       assert.equal(world.leader, 'zk-1');
       revert(world);
     });
@@ -132,11 +132,11 @@ for (const situation of ['statefulSet', 'servers'] as const) {
     it('offers to rebuild only a replaced pod, whose server reads the annotation', () => {
       const world = new FakeTakeOver(situation, 'Complete');
       world.crashes = (pod) => revisionOf(pod) !== undefined || NEW_PODS.includes(pod.metadata.name);
-      assertHolds(world, 'TakeOverStalled', /cannot read snapshot/);
+      assertHolds(world, 'TakeOverStalled', /has a damaged record|CrashLoopBackOff/);
       const offered = /run: kubectl annotate pod (\S+) zabkeeper.dev\/rebuild=true$/.exec(
         world.cluster.condition('Ready').message,
       )?.[1];
-      const replaced = world.namespace.list<Pod>('Pod').find((pod) => revisionOf(pod) !== undefined);
+      const replaced = world.list<Pod>('Pod').find((pod) => revisionOf(pod) !== undefined);
       assert.equal(offered, replaced?.metadata.name, world.cluster.condition('Ready').message);
       assert.equal(
         JSON.stringify(replaced ?? {}).includes("annotations['zabkeeper.dev/rebuild']"),
@@ -150,7 +150,7 @@ for (const situation of ['statefulSet', 'servers'] as const) {
       if (situation === 'statefulSet') world.runUntil(() => world.stage === 'Trial');
       world.setGoal('Complete');
       assertHolds(world, 'ManifestUnlikeSource', /serverIdOffset to 10/);
-      assert.equal(world.namespace.set('test'), undefined);
+      assert.equal(world.set('test'), undefined);
       world.cluster.edit({ serverIdOffset: 10 });
       complete(world);
     });
@@ -169,7 +169,7 @@ describe('a StatefulSet', () => {
     const world = new FakeTakeOver('statefulSet', 'Trial');
     world.runUntil(() => world.stage === 'Trial');
     assert.deepEqual(world.restarted, ['zk-2', 'zk-0', 'zk-1']);
-    const [config] = world.namespace.list<ConfigMap>('ConfigMap', 'test-take-over-config');
+    const [config] = world.list<ConfigMap>('ConfigMap', 'test-take-over-config');
     assert.match(
       config?.data['zoo.cfg'] ?? '',
       /reconfigEnabled=false\nserver.1=zk-0.zk-headless:2888:3888:participant;2181/,
@@ -188,17 +188,17 @@ describe('a StatefulSet', () => {
 
   it('that another tool creates again stops the take-over until it is orphaned', () => {
     const world = new FakeTakeOver('statefulSet', 'Complete');
-    world.runUntil(() => world.namespace.set('zk') === undefined);
-    world.namespace.put(sourceSet());
+    world.runUntil(() => world.set('zk') === undefined);
+    world.put(sourceSet());
     assertHolds(world, 'SourceRecreated', /--cascade=orphan/);
     assert.deepEqual(world.restarted, []);
-    world.namespace.delete('StatefulSet', 'zk');
+    world.delete('StatefulSet', 'zk');
     complete(world);
   });
 
   it('gets its old server back in a pod that runs and opens no sessions', () => {
     const world = new FakeTakeOver('statefulSet', 'Trial');
-    world.answers = (pod) => (revisionOf(world.namespace.pod(pod)) === undefined ? {} : { configuration: undefined });
+    world.answers = (pod) => (revisionOf(world.pod(pod)) === undefined ? {} : { configuration: undefined });
     world.run(20);
     assert.deepEqual(world.restarted, ['zk-2']);
     revert(world);
@@ -218,31 +218,31 @@ describe('a StatefulSet', () => {
     world.crashes = ({ metadata }) => metadata.name === 'zk-0';
     world.tick();
     assertHolds(world, 'TakeOverStalled', /kubectl delete pod zk-1 zk-2$/);
-    for (const pod of ['zk-1', 'zk-2']) world.namespace.delete('Pod', pod);
+    for (const pod of ['zk-1', 'zk-2']) world.delete('Pod', pod);
     complete(world);
   });
 
   it('keeps the way back open while a Service of another name depends on its pods', () => {
     const world = new FakeTakeOver('statefulSet', 'Complete');
-    world.namespace.put(sourceService('coordination'));
+    world.put(sourceService('coordination'));
     world.runUntil(() => world.stage === 'Joining');
     assertHolds(world, 'TakeOverStalled', /kubectl set selector service coordination/);
     assert.ok(!world.isFinal);
-    world.namespace.delete('Service', 'coordination');
+    world.delete('Service', 'coordination');
     complete(world);
   });
 
   it('has its Service redirected again if another tool has restored it', () => {
     const world = new FakeTakeOver('statefulSet', 'Complete');
     world.runUntil(() => world.stage === 'Retiring');
-    world.namespace.put(sourceService('zk'));
+    world.put(sourceService('zk'));
     complete(world);
     assert.deepEqual(world.cluster.status.takeOver?.clientServices, ['zk']);
   });
 
   it('is reported as missing if a pause falls between its deletion and its successor', () => {
     const world = new FakeTakeOver('statefulSet', 'Trial');
-    world.runUntil(() => world.namespace.set('zk') === undefined);
+    world.runUntil(() => world.set('zk') === undefined);
     world.cluster.edit({ paused: true });
     assertHolds(world, 'Paused', /have no StatefulSet/);
   });
@@ -260,8 +260,7 @@ describe('a StatefulSet', () => {
     const world = new FakeTakeOver('statefulSet', 'Trial');
     world.runUntil(() => world.stage === 'Trial');
     const data = { 'statefulset.json': JSON.stringify(sourceSet({ name: 'forged' })) };
-    for (const saved of world.namespace.list('ConfigMap', 'test-take-over-source'))
-      world.namespace.put(saved, { data });
+    for (const saved of world.list('ConfigMap', 'test-take-over-source')) world.put(saved, { data });
     world.setGoal('Revert');
     assertHolds(world, 'TakeOverStalled', /missing or was changed/);
   });
@@ -271,7 +270,7 @@ describe('an ensemble elsewhere', () => {
   it('without reconfiguration gets the lines for one server at a time, the leader last', () => {
     const world = new FakeTakeOver('servers', 'Complete');
     const edited = new Set<string>();
-    world.configuration = { ...world.configuration, version: '0' };
+    world.isStatic = true;
     world.answers = (pod) => ({ acceptsCredentials: edited.has(pod) });
     for (const pod of ['zk-0', 'zk-2', 'zk-1']) {
       assertHolds(
@@ -281,7 +280,7 @@ describe('an ensemble elsewhere', () => {
       );
       edited.add(pod);
     }
-    world.configuration = { ...world.configuration, version: '1' };
+    world.isStatic = false;
     complete(world);
   });
 
@@ -297,8 +296,8 @@ describe('an ensemble elsewhere', () => {
   it('is reverted although the StatefulSet of the new members was deleted', () => {
     const world = new FakeTakeOver('servers', 'Trial');
     world.runUntil(() => world.stage === 'Trial');
-    world.namespace.delete('StatefulSet', 'test');
-    for (const pod of NEW_PODS) world.namespace.delete('Pod', pod);
+    world.delete('StatefulSet', 'test');
+    for (const pod of NEW_PODS) world.delete('Pod', pod);
     revert(world);
   });
 
@@ -324,11 +323,14 @@ describe('an ensemble elsewhere', () => {
   it('belongs to the take-over that adds a member first, even with the same id', () => {
     const world = new FakeTakeOver('servers', 'Complete');
     world.run(3);
-    const servers = [
-      ...world.configuration.servers,
-      ...parseSourceConfiguration('server.11=other:2888:3888:observer').servers,
-    ];
-    world.configuration = { ...world.configuration, servers };
+    const through = { podName: 'zk-1.zk-headless:2181', address: '' };
+    world.cluster.ensemble.reconfigure({
+      do: 'reconfigure',
+      through,
+      joining: 'server.11=other:2888:3888:observer',
+      version: '1',
+    });
+    const { servers } = world.configuration;
     assertHolds(world, 'SourceClaimed', /server.11=other/);
     world.setGoal('Revert');
     assertHolds(world, 'TakeOverReverted');
