@@ -1,3 +1,4 @@
+import type { ClusterTlsStatus } from '../../../api/tls.ts';
 import { mountsCertificates, tlsModeOf } from '../../resources/tls/mode.ts';
 import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
 import type { Report } from '../model/result.ts';
@@ -82,7 +83,7 @@ export function certificateStatus(state: ClusterState): StatusFields {
   // From the Certificates while they exist: this field makes the operator read them until it has deleted them.
   const [certificate] = Object.values(observed.tls.issued).flatMap((issued) => issued.certificate ?? []);
   const issuerRef = cluster.spec.tls.issuerRef ?? certificate?.spec.issuerRef;
-  const status = {
+  const status: ClusterTlsStatus = {
     // Not the planned mode, which a paused or blocked operator does not carry out.
     mode: observed.statefulSet === undefined ? state.ensemble.tlsMode : tlsModeOf(observed.statefulSet.spec.template),
     ...(issuerRef && { issuer: `${issuerRef.kind}/${issuerRef.name}` }),

@@ -61,7 +61,6 @@ export interface ClusterState extends Members, Roster {
   readonly ensemble: Ensemble;
   /** The image of pods that get credentials which the members do not have. */
   readonly toolImage: string;
-
   /** A present or future member uses certificates. */
   readonly needsCertificates: boolean;
   readonly certificates: CertificatePlan;
@@ -83,7 +82,6 @@ export interface ClusterState extends Members, Roster {
   readonly restore: RestoreSourceState | undefined;
   /** The check of that snapshot; only until the decision to restore it is recorded. */
   readonly snapshotCheck: SnapshotCheck | undefined;
-
   /** How many pods the two StatefulSets have by earlier decisions, whether the ensemble is hibernated or not. */
   readonly currentSizes: SetSizes;
   /** How many they need for every listed member to have a pod. */

@@ -189,8 +189,8 @@ export class SimulatedKubernetes extends FakeKubernetes {
   /** Returns false after an error. */
   #providePod(set: StatefulSet, name: string): boolean {
     const pod = this.pods.get(name);
-    const templates = set.spec.volumeClaimTemplates.map(({ metadata }) => metadata.name);
-    const claimNames = [DATA_CLAIM, LOG_CLAIM].flatMap((one) => (templates.includes(one) ? `${one}-${name}` : []));
+    const templates = new Set(set.spec.volumeClaimTemplates.map(({ metadata }) => metadata.name));
+    const claimNames = [DATA_CLAIM, LOG_CLAIM].flatMap((one) => (templates.has(one) ? `${one}-${name}` : []));
     const isCurrent =
       pod !== undefined && ownerOf(pod) === set.metadata.uid && claimNamesOf(pod).length === claimNames.length;
     if (isCurrent && pod.status?.phase !== 'Pending') return true;
