@@ -54,6 +54,22 @@ const OPERATIONS = Object.entries({
   },
 });
 
+/** After a scale-down, a new volume may get the node of a retained one. Only a person may give up the retained volume. */
+async function settle(): Promise<void> {
+  const advice = /cannot run both.*kubectl delete pvc ([\w-]+)/;
+  await cluster.waitForStatus(
+    'it is Ready, or has advice',
+    ({ phase, message = '' }) => phase === 'Ready' || advice.test(message),
+    600_000,
+  );
+  const [command, claim] = advice.exec((await cluster.status()).message ?? '') ?? [];
+  if (claim !== undefined) {
+    log(`  following the advice: ${command}`);
+    await inNamespace('delete', 'pvc', claim);
+  }
+  await cluster.waitUntilReady(600_000);
+}
+
 before(() => cluster.start());
 after(() => cluster.remove());
 
@@ -80,7 +96,7 @@ test(`random operations and node faults lose no acknowledged write, and leave a 
       }
       await uncordon([cluster.controlPlane]);
       await apply(cluster.manifest());
-      await cluster.waitUntilReady(600_000);
+      await settle();
     });
     log(`  none of ${written} acknowledged writes is lost`);
   }
