@@ -47,7 +47,7 @@ export const PARTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
   'src/server/net': ['mutants', ...WITH_SERVERS],
   'src/server/image': WITH_SERVERS,
   'src/operator': WITH_OPERATOR,
-  'src/operator/testing': ['operator-seeds', 'mutants', 'interop/scheduler'],
+  'src/operator/testing': ['operator-seeds', 'mutants', 'interop/scheduler', 'interop/gitops'],
   'src/operator/plan/shared': [...WITH_OPERATOR, 'interop/scheduler'],
   // Tests of the server use it for their certificates.
   'src/operator/pki': [...WITH_OPERATOR, 'interop'],
