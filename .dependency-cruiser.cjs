@@ -80,7 +80,7 @@ const subfolders = {
       'types.ts',
       'client-connection.ts',
       'member-(config|observer|status).ts',
-      '(limit-log|namespaces|throttle-config).ts',
+      '(namespaces|throttle-config).ts',
       'request-types.ts',
       'step.ts',
     ],

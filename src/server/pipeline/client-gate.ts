@@ -6,7 +6,7 @@ import type { Clients } from './clients/clients.ts';
 import type { KeptClients } from './kept-clients.ts';
 import type { ReadOnlyMode } from './read-only-mode.ts';
 import type { Step } from './step.ts';
-import type { MemberInput } from './types.ts';
+import type { ClientInput, MemberInput } from './types.ts';
 
 /** Beyond this many held bytes, a client that sends more is disconnected. */
 const HELD_BYTES_MAX = 64 * 2 ** 20;
@@ -26,8 +26,6 @@ const TOO_MUCH_HELD: CloseReason = {
   code: 'quorumLost',
   text: 'too many requests wait until a leader is elected',
 };
-
-type ClientInput = Extract<MemberInput, { readonly client: ClientId }>;
 
 /** Keeps clients from a member that cannot process their requests: it is sick, or waits for a new leader. */
 export class ClientGate {
@@ -91,13 +89,13 @@ export class ClientGate {
     if (!('client' in input) || input.type === 'clientConnected') return false;
     // New clients wait for a quorum by their own rules.
     if (areWaiting && !this.#keptClients.has(input.client)) return false;
+    const sender = input.type === 'clientFrame' ? this.#clients.get(input.client) : undefined;
     if (input.type === 'clientFrame' && this.#heldBytes > HELD_BYTES_MAX) {
-      const client = this.#clients.get(input.client);
-      if (client !== undefined) this.#clients.close(client, TOO_MUCH_HELD);
+      if (sender !== undefined) this.#clients.close(sender, TOO_MUCH_HELD);
       return true;
     }
     // Its frames show that the client is alive.
-    if (input.type === 'clientFrame') this.#clients.handleProgress(input.client);
+    if (sender !== undefined) this.#clients.keepAlive(sender);
     this.#held.push(input);
     this.#heldBytes += bytesOf(input);
     return true;

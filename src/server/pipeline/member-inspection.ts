@@ -1,10 +1,14 @@
+import type { SyncedLearner } from '../../common/admin-api.ts';
 import type { SessionId } from '../../common/types.ts';
+import { counterOf, epochOf } from '../../common/zxid.ts';
 import { readTimeline } from '../../state/database/timeline-znode.ts';
-import type { ZabPeer } from '../zab/types.ts';
+import type { LearnerStatus, ZabPeer } from '../zab/types.ts';
 import type { ClientId } from './client-connection.ts';
 import type { MemberParts } from './member-parts.ts';
-import type { Inspection, MemberStatus } from './member-status.ts';
+import type { EnsembleStatus, Inspection, MemberStatus } from './member-status.ts';
 import { enforcesTenants } from './tenant-support.ts';
+
+const ROLES = { participant: 'follower', observer: 'observer' } as const;
 
 /** The state and the counts of a member, for `/status` and metrics. */
 export function memberStatus(
@@ -34,12 +38,30 @@ export function memberStatus(
     greedyClients: clients.listGreedy(),
     hasTenants: database.tenants.exist,
     enforcesTenants: enforcesTenants(config),
-    connectionDropProbability: clients.connectionDropProbability,
+    connectionDropProbability: clients.admission.dropProbability,
     pendingSyncs: role.leader?.pendingSyncs ?? 0,
     packetsReceived: clients.framesReceived,
     packetsSent: replies.framesSent,
     counts: step.counts,
   };
+}
+
+/** What a member knows about its ensemble. */
+export function ensembleStatus(parts: MemberParts, zab: ZabPeer | undefined): EnsembleStatus {
+  const { current } = parts.role;
+  const serving = zab?.learners().filter(({ serving }) => serving) ?? [];
+  const learners = serving.map((each) => syncedLearner(each, parts)).toSorted((a, b) => a.id - b.id);
+  const leads = current.state === 'leading' && current.serving;
+  return { voting: zab?.isVoting() ?? false, learners: leads ? learners : undefined };
+}
+
+function syncedLearner(learner: LearnerStatus, { role, database: { lastZxid } }: MemberParts): SyncedLearner {
+  const { serverId: id, replicatedZxid, isLagging } = learner;
+  const member = role.membership.members.find((each) => each.id === id);
+  // Synchronization gave the learner everything from earlier epochs, so it can only lack transactions of the leader's own epoch.
+  const isSameEpoch = epochOf(replicatedZxid) === epochOf(lastZxid);
+  const lag = isSameEpoch ? Math.max(0, lastZxid - replicatedZxid) : counterOf(lastZxid);
+  return { id, role: member === undefined ? 'joining' : ROLES[member.role], lag, ...(isLagging && { sick: true }) };
 }
 
 /** Read access to the sessions, watches and znodes of a member, for administrative commands. */

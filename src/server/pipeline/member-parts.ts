@@ -1,12 +1,10 @@
 import type { Random } from '../../common/types.ts';
 import { createDatabase } from '../../state/database/database.ts';
-import type { Database } from '../../state/database/types.ts';
 import { createAccess } from './auth/access.ts';
 import { ClientGate } from './client-gate.ts';
 import { Clients } from './clients/clients.ts';
 import { ReplyBuffer } from './connections/reply-buffer.ts';
 import { SessionLeases } from './connections/session-leases.ts';
-import { WriteResponder } from './clients/write-responder.ts';
 import { DigestLog } from './digest-log.ts';
 import { KeptClients } from './kept-clients.ts';
 import type { MemberConfig } from './member-config.ts';
@@ -19,25 +17,16 @@ import { WatchEvents } from './reads/watch-events.ts';
 import { WatchQuota } from './reads/watch-quota.ts';
 import { WatchRequests } from './reads/watch-requests.ts';
 import { RequestTags } from './services/request-tags.ts';
-import { SessionIds } from './sessions/session-ids.ts';
 import { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import { Step } from './step.ts';
 import { TreeCheck, type TreeCheckPeer } from './tree-check/tree-check.ts';
 
 /** The parts of a member that serve clients. */
-export interface MemberParts {
-  readonly config: MemberConfig;
-  readonly step: Step;
-  readonly database: Database;
+export interface MemberParts extends Omit<MemberRoleDependencies, keyof MemberCallbacks | 'access' | 'tags'> {
   readonly replies: ReplyBuffer;
-  readonly clients: Clients;
-  readonly keptClients: KeptClients;
   readonly role: MemberRole;
   readonly readOnlyMode: ReadOnlyMode;
   readonly gate: ClientGate;
-  readonly snapshots: SnapshotSchedule;
-  readonly digests: DigestLog | undefined;
-  readonly treeCheck: TreeCheck;
 }
 
 /** How the parts reach the ZAB peer. */
@@ -66,14 +55,13 @@ export function createMemberParts(
     access,
     replies,
     watchRequests,
-    new KeeperReads(database, access, watchRequests, () => role.offeredDialect, observer),
+    new KeeperReads(watchRequests, () => role.offeredDialect, observer),
     () => clients.tenants,
     (client, reason) => clients.close(client, reason),
     observer,
   );
-  const writes = new WriteResponder(database, replies);
-  const sessionIds = new SessionIds(config.zab.serverId, random);
-  const clients: Clients = new Clients(config, database, step, replies, leases, reads, writes, sessionIds, random);
+
+  const clients: Clients = new Clients(config, database, step, replies, leases, reads, random);
   const events: WatchEvents = new WatchEvents(access, replies, clients, observer);
   const digests = config.digestEnabled === true ? new DigestLog() : undefined;
   const snapshots = new SnapshotSchedule(
@@ -83,32 +71,8 @@ export function createMemberParts(
   const readOnlyMode = new ReadOnlyMode(config.readOnlyAfterMs ?? Infinity, database, clients, step);
   const treeCheck = new TreeCheck(config, database, step, callbacks);
   const keptClients = new KeptClients(clients, replies, database, step);
-  const role: MemberRole = new MemberRole({
-    config,
-    database,
-    access,
-    clients,
-    keptClients,
-    step,
-    snapshots,
-    digests,
-    treeCheck,
-    tags: new RequestTags(config.zab.serverId, random),
-    ...callbacks,
-  });
-  const gate = new ClientGate(clients, keptClients, readOnlyMode, step);
-  return {
-    config,
-    step,
-    database,
-    replies,
-    clients,
-    keptClients,
-    role,
-    readOnlyMode,
-    gate,
-    snapshots,
-    digests,
-    treeCheck,
-  };
+  const shared = { config, step, database, clients, keptClients, snapshots, digests, treeCheck };
+  const tags = new RequestTags(config.zab.serverId, random);
+  const role: MemberRole = new MemberRole({ ...shared, access, tags, ...callbacks });
+  return { ...shared, replies, role, readOnlyMode, gate: new ClientGate(clients, keptClients, readOnlyMode, step) };
 }

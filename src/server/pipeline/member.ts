@@ -9,22 +9,18 @@ import { checkAdminAccess, type AdminAccess } from './auth/admin-access.ts';
 import type { Origin } from './auth/authenticate.ts';
 import type { ClientGate } from './client-gate.ts';
 import type { Clients } from './clients/clients.ts';
-import type { ReplyBuffer } from './connections/reply-buffer.ts';
-import { ensembleStatus } from './ensemble-status.ts';
-import { inspectMember, memberStatus } from './member-inspection.ts';
+import { ensembleStatus, inspectMember, memberStatus } from './member-inspection.ts';
 import { createMemberParts, type MemberParts } from './member-parts.ts';
 import type { MemberRole } from './member-role.ts';
-import type { ReadOnlyMode } from './read-only-mode.ts';
 import { Shutdown } from './shutdown.ts';
 import { IncomingSnapshot } from './snapshots/incoming-snapshot.ts';
 import { readStoredConfig, Recovery } from './snapshots/recovery.ts';
-import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
 import type { Step } from './step.ts';
 import { enforcesTenants } from './tenant-support.ts';
 import type { MemberConfig } from './member-config.ts';
 import type { MemberObserver } from './member-observer.ts';
 import type { ClientInfo, Inspection, EnsembleStatus, MemberStatus, ZxidDigest } from './member-status.ts';
-import type { Member, MemberInput, MemberOutput, MemberPersistOperation, Now, StateReceiver } from './types.ts';
+import type { Member, MemberInput, MemberOutput, MemberPersistOperation, Now } from './types.ts';
 
 /** How often a member without requests continues the compaction of its memory. */
 const COMPACTION_INTERVAL_MS = 2;
@@ -36,16 +32,12 @@ export function createMember(config: MemberConfig, random: Random, observer: Mem
 
 class ZabMember implements Member {
   readonly #parts: MemberParts;
-  readonly #config: MemberConfig;
   readonly #step: Step;
   readonly #database: Database;
-  readonly #replies: ReplyBuffer;
   readonly #clients: Clients;
   readonly #gate: ClientGate;
   readonly #role: MemberRole;
-  readonly #readOnlyMode: ReadOnlyMode;
-  readonly #snapshots: SnapshotSchedule;
-  readonly #recovery: Recovery;
+  readonly recovery: Recovery;
   readonly #shutdown: Shutdown;
   #zab: ZabPeer | undefined;
   /** Inputs for the ZAB peer that arose while it was processing another input. */
@@ -60,22 +52,14 @@ class ZabMember implements Member {
       deferZabInput: (input) => this.#deferredZabInputs.push(input),
     });
     this.#parts = parts;
-    this.#config = config;
     this.#step = parts.step;
     this.#database = parts.database;
-    this.#replies = parts.replies;
     this.#clients = parts.clients;
     this.#gate = parts.gate;
     this.#role = parts.role;
-    this.#readOnlyMode = parts.readOnlyMode;
-    this.#snapshots = parts.snapshots;
     this.#incomingSnapshot = new IncomingSnapshot(parts.database);
-    this.#recovery = new Recovery(parts.database, config.zab.committedLogEntries, parts.snapshots);
+    this.recovery = new Recovery(parts.database, config.zab.committedLogEntries, parts.snapshots);
     this.#shutdown = new Shutdown(config.zab.tickTimeMs);
-  }
-
-  get recovery(): StateReceiver {
-    return this.#recovery;
   }
 
   step(inputs: readonly MemberInput[], now: Now): readonly MemberOutput[] {
@@ -95,7 +79,7 @@ class ZabMember implements Member {
       this.#clients.nextDeadlineMs(),
       this.#parts.keptClients.deadlineMs,
       this.#role.leader?.nextDeadlineMs() ?? Infinity,
-      this.#readOnlyMode.deadlineMs,
+      this.#parts.readOnlyMode.deadlineMs,
       this.#shutdown.deadlineMs,
       this.#parts.treeCheck.deadlineMs,
       this.#database.needsCompaction ? this.#step.nowMs + COMPACTION_INTERVAL_MS : Infinity,
@@ -111,8 +95,7 @@ class ZabMember implements Member {
   }
 
   ensemble(): EnsembleStatus {
-    const { current, membership } = this.#role;
-    return ensembleStatus(this.#zab, current, membership, this.#database.lastZxid);
+    return ensembleStatus(this.#parts, this.#zab);
   }
 
   clients(): readonly ClientInfo[] {
@@ -136,8 +119,8 @@ class ZabMember implements Member {
   }
 
   checkAdminAccess(authorization: string | undefined, origin: Origin): AdminAccess {
-    const administrators = this.#config.trustsRootAcl === true ? this.#database.znode('/')?.acl : [];
-    return checkAdminAccess(authorization, origin, this.#config, administrators);
+    const administrators = this.#parts.config.trustsRootAcl === true ? this.#database.znode('/')?.acl : [];
+    return checkAdminAccess(authorization, origin, this.#parts.config, administrators);
   }
 
   #handleInputs(inputs: readonly MemberInput[]): void {
@@ -156,28 +139,20 @@ class ZabMember implements Member {
         this.#gate.admit(input.client);
         break;
       case 'clientFrame':
-        this.#clients.handleFrame(input.client, input.frame);
-        break;
       case 'clientClosed':
-        this.#clients.handleDisconnect(input.client);
-        break;
       case 'clientBehind':
-        this.#clients.handleBehind(input.client);
-        break;
       case 'clientProgress':
-        this.#clients.handleProgress(input.client);
-        break;
       case 'clientDrained':
-        this.#clients.handleDrain(input.client);
+        this.#clients.handleInput(input);
         break;
       case 'leaderSnapshot':
         this.#receiveSnapshot(input.bytes, input.end);
         break;
       case 'snapshotSaved':
-        this.#snapshots.handleSaved();
+        this.#parts.snapshots.handleSaved();
         break;
       case 'reloaded':
-        this.#stepZab({ type: 'reloaded', ...this.#recovery.takeRecovered() });
+        this.#stepZab({ type: 'reloaded', ...this.recovery.takeRecovered() });
         break;
       case 'stop':
         this.#clients.beginShutdown();
@@ -218,11 +193,11 @@ class ZabMember implements Member {
   #start(acceptedEpoch: number, currentEpoch: number, mayVote: boolean, timelineEpoch = 0): void {
     assert(this.#zab === undefined, 'a member must be started only once');
     const timeline = readTimeline(this.#database);
-    const recovered = { acceptedEpoch, currentEpoch, timeline, timelineEpoch, ...this.#recovery.takeRecovered() };
-    this.#readOnlyMode.recover(currentEpoch);
-    const comparesTrees = this.#config.treeCheck !== undefined;
-    const tenants = enforcesTenants(this.#config) ? { exist: () => this.#database.tenants.exist } : undefined;
-    this.#zab = createZabPeer({ ...this.#config.zab, mayVote, comparesTrees, tenants }, recovered);
+    const recovered = { acceptedEpoch, currentEpoch, timeline, timelineEpoch, ...this.recovery.takeRecovered() };
+    this.#parts.readOnlyMode.recover(currentEpoch);
+    const comparesTrees = this.#parts.config.treeCheck !== undefined;
+    const tenants = enforcesTenants(this.#parts.config) ? { exist: () => this.#database.tenants.exist } : undefined;
+    this.#zab = createZabPeer({ ...this.#parts.config.zab, mayVote, comparesTrees, tenants }, recovered);
     this.#clients.stopServing();
     this.#stepZab({ type: 'start' });
   }
@@ -248,7 +223,7 @@ class ZabMember implements Member {
         break;
       case 'role':
         if (output.electionReason !== undefined) this.#step.observer.electionStarted?.(output.electionReason);
-        this.#readOnlyMode.changeRole(output.role);
+        this.#parts.readOnlyMode.changeRole(output.role);
         this.#role.change(output.role, output.contact);
         break;
       case 'sickness':
@@ -307,7 +282,7 @@ class ZabMember implements Member {
       source.zxid === operation.zxid,
       `the snapshot must have zxid ${operation.zxid}, but the database is at ${source.zxid}`,
     );
-    this.#snapshots.reset();
+    this.#parts.snapshots.reset();
     return { type: 'installSnapshot', source };
   }
 
@@ -329,11 +304,11 @@ class ZabMember implements Member {
   #finishStep(): void {
     const { nowMs } = this.#step;
     const { keptClients } = this.#parts;
-    if (nowMs >= this.#readOnlyMode.deadlineMs) keptClients.close();
+    if (nowMs >= this.#parts.readOnlyMode.deadlineMs) keptClients.close();
     // Kept clients can outlast a truncation only if the state has none of its entries.
     const isLooking = this.#zab !== undefined && this.#role.current.state === 'looking';
     if (isLooking && !keptClients.areWaiting) this.#stepZab({ type: 'deliverLog' });
-    this.#readOnlyMode.startIfDue();
+    this.#parts.readOnlyMode.startIfDue();
     if (this.#clients.nextDeadlineMs() <= nowMs) this.#clients.closeIdle();
     do {
       this.#clients.admitWaiting();
@@ -346,12 +321,12 @@ class ZabMember implements Member {
       this.#clients.canAdmitWaiting
     );
     // Without a quorum, the tree can have transactions that were never committed.
-    if (this.#clients.serving && !this.#readOnlyMode.isActive && this.#snapshots.startIfDue()) {
+    if (this.#clients.serving && !this.#parts.readOnlyMode.isActive && this.#parts.snapshots.startIfDue()) {
       this.#step.emit({ type: 'saveSnapshot', source: this.#database.snapshot() });
     }
     this.#database.compact();
     if (this.#shutdown.advance(nowMs, this.#clients, this.#role.leader, () => this.#transferBeforeStop())) this.#stop();
-    this.#replies.flush(this.#step.outputs);
+    this.#parts.replies.flush(this.#step.outputs);
     if (this.#hasStopped) this.#step.emit({ type: 'stopped' });
   }
 

@@ -67,7 +67,7 @@ export class ReadOnlyMode {
     // A new member would answer that no znode exists. That is only right if its ensemble was empty too.
     if (this.#database.lastZxid === 0 && !this.#hasSynchronized) return;
     this.#isActive = true;
-    this.#clients.startReadOnly(new ReadOnlyService(this.#clients));
+    this.#clients.startServing(new ReadOnlyService(this.#clients));
     this.#step.log('warn', 'no leader found: serving only clients that accept a read-only server', {
       withoutLeaderMs: this.#afterMs,
     });

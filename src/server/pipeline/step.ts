@@ -5,6 +5,9 @@ import type { MemberObserver } from './member-observer.ts';
 import { NamespaceMap, QUOTA_NAMESPACES_MAX } from './namespaces.ts';
 import type { MemberOutput, MemberPersistOperation, Now } from './types.ts';
 
+/** A limit that acts on many clients or requests is logged at most this often. */
+const LIMIT_LOG_INTERVAL_MS = 60_000;
+
 type Append = Extract<MemberPersistOperation, { type: 'append' }>;
 
 interface AppendOutput {
@@ -42,6 +45,7 @@ export class Step {
   };
   readonly observer: MemberObserver;
   #lastAppend: AppendOutput | undefined;
+  readonly #limits = new Map<string, { readonly loggedMs: number; timesSinceLastLine: number }>();
 
   constructor(observer: MemberObserver = {}) {
     this.observer = observer;
@@ -73,5 +77,16 @@ export class Step {
 
   log(level: 'debug' | 'info' | 'warn', message: string, fields: Readonly<Record<string, unknown>>): void {
     this.outputs.push({ type: 'log', level, message, fields });
+  }
+
+  /** @param key The key of zoo.cfg that sets the limit, or the cause for which a client is greedy. */
+  logLimit(key: string, message: string, fields: Readonly<Record<string, unknown>>): void {
+    const last = this.#limits.get(key);
+    if (last !== undefined && this.nowMs - last.loggedMs < LIMIT_LOG_INTERVAL_MS) {
+      last.timesSinceLastLine++;
+    } else {
+      this.#limits.set(key, { loggedMs: this.nowMs, timesSinceLastLine: 0 });
+      this.log('warn', message, { key, ...fields, timesSinceLastLine: last?.timesSinceLastLine ?? 0 });
+    }
   }
 }

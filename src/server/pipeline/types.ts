@@ -89,6 +89,8 @@ export type MemberInput =
   /** A `sync` without a client. The output `synced` follows, unless the member does not serve or stops serving first. */
   | { readonly type: 'sync'; readonly token: number };
 
+export type ClientInput = Extract<MemberInput, { readonly client: ClientId }>;
+
 /** A snapshot that is serialized while the driver reads it. Structurally equal to the SnapshotSource of the storage. */
 export interface StateSnapshot {
   readonly zxid: Zxid;

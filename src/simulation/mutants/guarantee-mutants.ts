@@ -63,7 +63,7 @@ export const GUARANTEE_MUTANTS: readonly Mutant[] = [
   {
     name: 'guarantees: the requests that wait when a connection ends are dropped',
     killedBy: 'client churn',
-    replacements: [replace(CLIENTS, 'undefined) this.#scheduler.handleDisconnect(', 'undefined) this.#remove(')],
+    replacements: [replace(CLIENTS, 'return this.#scheduler.handleDisconnect(', 'return this.#remove(')],
   },
   {
     name: 'guarantees: the writes behind a sync are forgotten while their connection goes on',

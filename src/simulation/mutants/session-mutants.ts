@@ -121,8 +121,8 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/prepare/preparer.ts',
-        'if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;\n    if (!this.#tenantQuota.reserve(path, 0, dataLength',
-        'if (!this.#tenantQuota.reserve(path, 0, dataLength',
+        'if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;\n    if (!this.#space.reserve(path, 0, bytes',
+        'if (!this.#space.reserve(path, 0, bytes',
       ),
     ],
   },

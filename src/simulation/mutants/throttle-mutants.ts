@@ -30,8 +30,8 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/clients/request-router.ts',
-        'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);',
-        'this.#order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);\n    this.process(client, frame, 0);',
+        'order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);',
+        'order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);\n    this.process(client, frame, 0);',
       ),
     ],
   },

@@ -143,9 +143,7 @@ export const TREE_CHECK_MUTANTS: readonly Mutant[] = [
   {
     name: 'tree check: the hashes overtake a reconfiguration that waits in a batch',
     killedBy: checkTest(ACCEPTED_CONFIGURATION),
-    replacements: [
-      replace('server/pipeline/services/leader-service.ts', 'if (this.#hasReconfigInBatch) return true;', ''),
-    ],
+    replacements: [replace('server/pipeline/services/entry-batch.ts', 'txn.type === OpCode.reconfig', 'false')],
   },
   {
     name: 'tree check: a difference without a quorum is reported a round late',

@@ -6,14 +6,14 @@ import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
 import { Scheduler } from '../scheduler/scheduler.ts';
 import { Shares } from '../scheduler/shares.ts';
-import type { SessionIds } from '../sessions/session-ids.ts';
+import { SessionIds } from '../sessions/session-ids.ts';
 import type { Step } from '../step.ts';
 import type { ClientId, CloseCode, CloseReason } from '../client-connection.ts';
 import type { MemberConfig } from '../member-config.ts';
 import type { ClientInfo } from '../member-status.ts';
+import type { ClientInput } from '../types.ts';
 import { ClientTimeouts } from './client-timeouts.ts';
 import { Client, describeClient, PendingRequest, type CloseClient } from '../connections/client.ts';
-import { LimitLog } from '../limit-log.ts';
 import { Logins } from '../logins/logins.ts';
 import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import { RequestOrder } from './request-order.ts';
@@ -23,7 +23,9 @@ import { SessionAdmission } from './session-admission.ts';
 import type { SessionLeases } from '../connections/session-leases.ts';
 import { SessionOpener } from './session-opener.ts';
 import { TenantConnections } from '../logins/tenant-connections.ts';
-import type { WriteResponder } from './write-responder.ts';
+import { WriteResponder } from './write-responder.ts';
+
+type ConnectionInput = Exclude<ClientInput, { readonly type: 'clientConnected' }>;
 
 const SHUTTING_DOWN: CloseReason = { code: 'stopping', text: 'this server is stopping' };
 
@@ -40,6 +42,7 @@ const REJECTIONS: ReadonlySet<CloseCode> = new Set([
  */
 export class Clients {
   readonly tenants: TenantConnections;
+  readonly admission: SessionAdmission;
   #isShuttingDown = false;
   readonly #clients = new Map<ClientId, Client>();
   readonly #config: MemberConfig;
@@ -65,8 +68,6 @@ export class Clients {
     replies: ReplyBuffer,
     leases: SessionLeases,
     readService: ReadService,
-    writeResponder: WriteResponder,
-    sessionIds: SessionIds,
     random: Random,
   ) {
     this.#config = config;
@@ -75,15 +76,16 @@ export class Clients {
     this.#replies = replies;
     this.#leases = leases;
     const close = this.#close;
-    const limitLog = new LimitLog(step);
+    const writes = new WriteResponder(database, replies);
+    const sessionIds = new SessionIds(config.zab.serverId, random);
     this.#shares = new Shares(config, step);
-    this.#order = new RequestOrder(readService, writeResponder, close, this.#shares, config.largeRequests);
-    this.tenants = new TenantConnections(database, this.#clients, limitLog, close, (client, reason) =>
+    this.#order = new RequestOrder(readService, writes, close, this.#shares, config.largeRequests);
+    this.tenants = new TenantConnections(database, this.#clients, step, close, (client, reason) =>
       this.#endSession(client, reason),
     );
     this.#logins = new Logins(config, replies, step.counts, this.tenants, close);
-    const admission = new SessionAdmission(config.connectionThrottle, random, step, limitLog);
-    this.#opener = new SessionOpener(config, database, step, replies, sessionIds, admission, {
+    this.admission = new SessionAdmission(config.connectionThrottle, random, step);
+    this.#opener = new SessionOpener(config, database, step, replies, sessionIds, this.admission, {
       close,
       accepted: (client) => this.#timeouts.handleAccepted(client),
       replay: (client, frame) => this.#scheduler.handleFrame(client, frame),
@@ -95,13 +97,12 @@ export class Clients {
       waitMaxMs: config.requestThrottle?.waitMaxMs ?? Infinity,
       tenants: this.tenants,
       replies,
-      limitLog,
       step,
       close,
     });
-    this.#scheduler = new Scheduler(config, this.#shares, step, limitLog, {
+    this.#scheduler = new Scheduler(config, this.#shares, step, {
       process: (client, frame, waitedMs) => this.#router.process(client, frame, waitedMs),
-      keepAlive: (client) => this.#timeouts.keepAlive(client, this.#router.service),
+      keepAlive: (client) => this.keepAlive(client),
       finished: (client) => this.#remove(client),
       close,
     });
@@ -112,20 +113,12 @@ export class Clients {
     return this.#opener.hasQuorum;
   }
 
-  /** The member has a quorum: serves all clients, including those that waited for it. */
-  startServing(service: RequestService, epoch: number, leases: LeaseService | undefined): void {
+  /** @param epoch Undefined if the member has no quorum, and serves only clients that accept this. */
+  startServing(service: RequestService, epoch?: number, leases?: LeaseService): void {
     this.#leases.start(leases, this.all());
     this.#router.service = service;
     this.#shares.restart();
     this.#opener.start(epoch);
-  }
-
-  /** The member has no quorum, and serves only clients that accept this. */
-  startReadOnly(service: RequestService): void {
-    this.#leases.start(undefined, []);
-    this.#router.service = service;
-    this.#shares.restart();
-    this.#opener.start(undefined);
   }
 
   /** The member has no quorum. */
@@ -195,47 +188,40 @@ export class Clients {
     if (this.#isShuttingDown) this.close(client, SHUTTING_DOWN);
   }
 
-  /** The connection was closed by the client. The writes that have arrived are still carried out. */
-  handleDisconnect(id: ClientId): void {
-    const client = this.#clients.get(id);
-    if (client !== undefined) this.#scheduler.handleDisconnect(client);
+  handleInput(input: ConnectionInput): void {
+    const client = this.#clients.get(input.client);
+    // An input can arrive after this member has closed the connection.
+    if (client === undefined) return;
+    switch (input.type) {
+      case 'clientFrame':
+        return this.#isShuttingDown ? this.keepAlive(client) : this.#handleFrame(client, input.frame);
+      case 'clientClosed':
+        return this.#scheduler.handleDisconnect(client);
+      case 'clientBehind':
+        return this.#scheduler.handleReading(client, true);
+      case 'clientProgress':
+        return this.keepAlive(client);
+      case 'clientDrained':
+        if (this.#isShuttingDown) return;
+        // A full socket drains only if the client reads.
+        if (client.isBehind) this.keepAlive(client);
+        return this.#scheduler.handleReading(client, false);
+    }
   }
 
-  handleFrame(id: ClientId, frame: Uint8Array): void {
-    const client = this.#clients.get(id);
-    // The frame can arrive after this member has closed the connection.
-    if (client === undefined) return;
-    if (this.#isShuttingDown) return this.handleProgress(id);
+  #handleFrame(client: Client, frame: Uint8Array): void {
     client.framesReceived++;
     this.#framesReceived++;
     if (frame.length > this.#config.maxFrameBytes) {
       const text = `a frame of ${frame.length} bytes exceeds jute.maxbuffer (${this.#config.maxFrameBytes} bytes)`;
-      this.close(client, { code: 'requestTooLarge', text });
-    } else {
-      this.#scheduler.handleFrame(client, frame);
-      this.#timeouts.keepAlive(client, this.#router.service);
+      return this.close(client, { code: 'requestTooLarge', text });
     }
+    this.#scheduler.handleFrame(client, frame);
+    this.keepAlive(client);
   }
 
-  /** A client has not received much of what was sent to it. */
-  handleBehind(id: ClientId): void {
-    const client = this.#clients.get(id);
-    if (client !== undefined) this.#scheduler.handleReading(client, true);
-  }
-
-  /** A paused client has received a further part of what was sent to it, or a client whose frames wait has sent another one. */
-  handleProgress(id: ClientId): void {
-    const client = this.#clients.get(id);
-    if (client !== undefined) this.#timeouts.keepAlive(client, this.#router.service);
-  }
-
-  /** A client that is paused or behind has received everything that was sent to it. */
-  handleDrain(id: ClientId): void {
-    const client = this.#clients.get(id);
-    if (client === undefined || this.#isShuttingDown) return;
-    // A full socket drains only if the client reads.
-    if (client.isBehind) this.#timeouts.keepAlive(client, this.#router.service);
-    this.#scheduler.handleReading(client, false);
+  keepAlive(client: Client): void {
+    this.#timeouts.keepAlive(client, this.#router.service);
   }
 
   /** Replies to the ConnectRequest of a client, once it is known whether its session is valid. */
@@ -333,11 +319,6 @@ export class Clients {
     if (service === undefined) return;
     this.#scheduler.giveTurns();
     this.#opener.admitWaiting(service);
-  }
-
-  /** How likely a client that connects is dropped at random. */
-  get connectionDropProbability(): number {
-    return this.#opener.dropProbability;
   }
 
   #noteReply(client: Client): void {

@@ -59,12 +59,9 @@ export class RequestOrder {
 
   handleRead(client: Client, xid: number, type: number, frame: Uint8Array): void {
     if (client.pendingRequests.length === 0) {
-      this.#readService.respond(client, xid, type, frame, REQUEST_HEADER_BYTES, client.identities);
+      this.#readService.respond(client, xid, type, frame, client.identities);
     } else {
-      const bytes = Math.max(
-        client.longestWriteBytes,
-        this.#readService.largeReplyBytes(type, frame, REQUEST_HEADER_BYTES),
-      );
+      const bytes = Math.max(client.longestWriteBytes, this.#readService.largeReplyBytes(type, frame));
       const cost = Math.max(readCost(type), Math.floor(bytes / BYTES_PER_READ_COST));
       client.queuedReadCost += cost;
       this.#enqueue(client, xid, type, frame, true).readCost = cost;
@@ -164,11 +161,11 @@ export class RequestOrder {
   }
 
   #respond(client: Client, request: PendingRequest): void {
-    const { xid, type, frame, offset, identities } = request;
+    const { xid, type, frame, identities } = request;
     if (requestKind(type) === 'read') {
       client.queuedReadCost -= request.readCost;
       if (hasTooManyReplyBytes(client)) this.#close(client, REPLIES_TOO_LARGE);
-      else this.#readService.respond(client, xid, type, frame, offset, identities);
+      else this.#readService.respond(client, xid, type, frame, identities);
     } else if (this.#writeResponder.respond(request) === 'close') {
       this.#close(client, type === OpCode.closeSession ? SESSION_CLOSED : SESSION_MOVED);
     }

@@ -3,7 +3,6 @@ import type { Step } from '../step.ts';
 import type { Client } from '../connections/client.ts';
 import { ConnectionThrottle, type Admission } from './connection-throttle.ts';
 import { isRenewal } from './handshake.ts';
-import type { LimitLog } from '../limit-log.ts';
 import type { ConnectionThrottleConfig } from '../throttle-config.ts';
 
 /**
@@ -29,15 +28,13 @@ interface WaitingClient {
 export class SessionAdmission {
   readonly #throttle: ConnectionThrottle | undefined;
   readonly #step: Step;
-  readonly #limitLog: LimitLog;
   readonly #waiting = new Map<Client, WaitingClient>();
   #nextAdmissionMs = Infinity;
 
   /** @param config Undefined for no limit. */
-  constructor(config: ConnectionThrottleConfig | undefined, random: Random, step: Step, limitLog: LimitLog) {
+  constructor(config: ConnectionThrottleConfig | undefined, random: Random, step: Step) {
     this.#throttle = config === undefined ? undefined : new ConnectionThrottle(config, random);
     this.#step = step;
-    this.#limitLog = limitLog;
   }
 
   /** How likely a client is dropped at random. */
@@ -52,7 +49,7 @@ export class SessionAdmission {
     const admission = this.#throttle.request(isRenewal(frame), nowMs, this.#waiting.size > 0);
     this.#step.observer.onSessionRequested?.(this.#throttle.deficit);
     if (admission === 'admit') return admission;
-    this.#limitLog.report('connectionMaxTokens', 'clients wait or are rejected because too many connect at once', {
+    this.#step.logLimit('connectionMaxTokens', 'clients wait or are rejected because too many connect at once', {
       address: client.address,
     });
     if (admission === 'wait') {

@@ -82,11 +82,6 @@ export class SessionOpener {
     return this.#epoch !== undefined;
   }
 
-  /** How likely a client that connects is dropped at random. */
-  get dropProbability(): number {
-    return this.#admission.dropProbability;
-  }
-
   /** When {@link admitWaiting} and {@link rejectLate} must be called next. */
   get nextDeadlineMs(): number {
     const quorumWaitMs = this.#waitingForQuorum.size === 0 ? Infinity : this.#quorumWaitDeadlineMs;

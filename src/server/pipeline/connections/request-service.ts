@@ -51,19 +51,11 @@ export interface LeaseService {
 /** Processes reads from the state of this member. */
 export interface ReadService {
   /** About how long the reply to a read would be now. It may be 0 for a few KiB, and too low beyond the replies of one step. */
-  largeReplyBytes(type: number, frame: Uint8Array, offset: number): number;
+  largeReplyBytes(type: number, frame: Uint8Array): number;
   /**
    * Executes a read and writes its reply, which may be an error.
    *
-   * @param offset Start of the request body in the frame.
    * @param identities The identities of the client when the request arrived.
    */
-  respond(
-    client: Client,
-    xid: number,
-    type: number,
-    frame: Uint8Array,
-    offset: number,
-    identities: readonly Identity[],
-  ): void;
+  respond(client: Client, xid: number, type: number, frame: Uint8Array, identities: readonly Identity[]): void;
 }

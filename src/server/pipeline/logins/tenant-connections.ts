@@ -11,7 +11,7 @@ import type { CloseReason } from '../client-connection.ts';
 import type { TenantStatus } from '../member-status.ts';
 import { usersOf } from '../sessions/session-origins.ts';
 import { ConnectedTenant, REQUEST_HEADER_BYTES, type Client, type CloseClient } from '../connections/client.ts';
-import type { LimitLog } from '../limit-log.ts';
+import type { Step } from '../step.ts';
 
 /** A tenant whose password a client has proved. */
 export interface TenantLogin {
@@ -23,7 +23,7 @@ export interface TenantLogin {
 export class TenantConnections {
   readonly boundary: Boundary;
   readonly #database: Database;
-  readonly #limitLog: LimitLog;
+  readonly #step: Step;
   readonly #close: CloseClient;
   readonly #endSession: CloseClient;
   /** Has an entry for each tenant of {@link #table}. */
@@ -36,14 +36,14 @@ export class TenantConnections {
   constructor(
     database: Database,
     clients: ReadonlyMap<unknown, Client>,
-    limitLog: LimitLog,
+    step: Step,
     close: CloseClient,
     endSession: CloseClient,
   ) {
     this.boundary = new Boundary(database);
     this.#database = database;
     this.#clients = clients;
-    this.#limitLog = limitLog;
+    this.#step = step;
     this.#close = close;
     this.#endSession = endSession;
   }
@@ -138,7 +138,7 @@ export class TenantConnections {
     if (client.tenant !== undefined) client.tenant.counts.requestsDenied++;
     const message =
       'a request fails with NoAuth because it crosses the boundary of a tenant: check the login and the chroot of the client';
-    this.#limitLog.report(`boundary ${client.tenant?.record.name ?? ''}`.trim(), message, {
+    this.#step.logLimit(`boundary ${client.tenant?.record.name ?? ''}`.trim(), message, {
       code: 'ZK_TENANT_BOUNDARY' satisfies ErrorCode,
       address: client.address,
       session: formatSessionId(client.sessionId),
@@ -178,7 +178,7 @@ export class TenantConnections {
     tenant.counts.watchesRejected++;
     const message = 'a tenant has reached its limit of watches on this member: remove watches, or raise the limit';
     const code = 'ZK_TENANT_LIMIT' satisfies ErrorCode;
-    this.#limitLog.report(`watches ${name}`, message, { code, tenant: name, limit: limits.watches });
+    this.#step.logLimit(`watches ${name}`, message, { code, tenant: name, limit: limits.watches });
     return false;
   }
 

@@ -151,7 +151,9 @@ export class OutstandingChanges {
   }
 
   /** Registers that the proposal `zxid` deletes a znode. */
-  recordDelete(record: ChangeRecord, zxid: Zxid): void {
+  recordDelete(record: ChangeRecord, parent: ChangeRecord, zxid: Zxid): void {
+    this.recordChange(parent, zxid);
+    parent.childCount--;
     this.recordChange(record, zxid);
     this.#untrackEphemeral(record);
     record.exists = false;

@@ -6,9 +6,8 @@ import type { OpCode } from '../../../protocol/opcodes.ts';
 import type { Identity } from '../../../protocol/records.ts';
 import type { Txn } from '../../../protocol/transactions.ts';
 import type { Membership } from '../../zab/types.ts';
-import type { DataSizeSettings } from './data-size-limit.ts';
 import type { QuotaSettings } from './quota-check.ts';
-import type { OnTenantFull } from './tenant-quota.ts';
+import type { SpaceSettings } from './space-limits.ts';
 import type { ChangeMembership } from '../member-config.ts';
 
 /** Properties of the request that is being prepared. */
@@ -36,18 +35,15 @@ export interface ReconfigContext {
 }
 
 /** The part of the member's configuration that preparing requests needs. */
-export interface PrepareSettings extends QuotaSettings {
+export interface PrepareSettings extends QuotaSettings, SpaceSettings {
   /** Whether clients may create TTL znodes (`zookeeper.extendedTypesEnabled`). */
   readonly extendedTypesEnabled: boolean;
   /** `jute.maxbuffer`. Members of Apache ZooKeeper cannot read a transaction that is much larger. */
   readonly maxFrameBytes: number;
-  /** Undefined for no limit. */
-  readonly dataSize?: DataSizeSettings | undefined;
   /** Undefined if reconfiguration is disabled (`reconfigEnabled=false`). */
   readonly reconfig?: ReconfigContext | undefined;
   /** Whether all members enforce the boundaries of tenants. */
   readonly canCreateTenant: () => boolean;
-  readonly onTenantFull: OnTenantFull;
 }
 
 /**

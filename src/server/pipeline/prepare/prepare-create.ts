@@ -4,17 +4,14 @@ import { CONTAINER_OWNER, TTL_MAX_MS, ttlOwner } from '../../../state/database/t
 import { aclBytes, ZNODE_BYTES } from '../../../state/database/tree/size-estimate.ts';
 import type { CreateRequest, CreateTtlRequest } from '../../../protocol/client/requests.ts';
 import { CreateMode, OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
-import type { Acl } from '../../../protocol/records.ts';
 import { markedCounter } from '../../../protocol/sequence-marker.ts';
-import type { Txn } from '../../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
-import type { DataSizeLimit } from './data-size-limit.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
 import { isValidPath } from '../../../protocol/valid-path.ts';
 import { parentPath, sequentialPath } from './paths.ts';
 import { isEphemeralOwner, type Prepared, type PrepareContext, type PrepareSettings } from './prepare-context.ts';
 import type { QuotaCheck } from './quota-check.ts';
-import type { TenantQuota } from './tenant-quota.ts';
+import type { SpaceLimits } from './space-limits.ts';
 
 /** The four requests that create a znode. */
 export type AnyCreateRequest =
@@ -34,8 +31,7 @@ export function prepareCreate(
   access: Access,
   settings: PrepareSettings,
   quotas: QuotaCheck,
-  sizeLimit: DataSizeLimit,
-  tenantQuota: TenantQuota,
+  space: SpaceLimits,
 ): Prepared {
   const { flags, data } = request;
   const modeCode = checkMode(request, settings.extendedTypesEnabled);
@@ -56,14 +52,9 @@ export function prepareCreate(
   }
   const dataLength = data?.length ?? 0;
   if (!quotas.allows(path, { znodes: 1, bytes: dataLength })) return ReplyCode.quotaExceeded;
-  if (
-    tenantQuota.isActive &&
-    !tenantQuota.reserve(path, 1, encodeUtf8(path).length + dataLength + aclTextBytes(acl), context.zxid)
-  ) {
-    return ReplyCode.quotaExceeded;
-  }
-  const bytes = ZNODE_BYTES + utf8LengthMax(path) + dataLength + aclBytes(acl);
-  if (!sizeLimit.reserve(path, bytes, context.zxid)) return ReplyCode.quotaExceeded;
+  const bytes = space.hasTenants ? encodeUtf8(path).length + dataLength + aclTextBytes(acl) : 0;
+  const memoryBytes = ZNODE_BYTES + utf8LengthMax(path) + dataLength + aclBytes(acl);
+  if (!space.reserve(path, 1, bytes, memoryBytes, context.zxid)) return ReplyCode.quotaExceeded;
 
   const marked = markedCounter(path);
   const isRaised =
@@ -76,17 +67,7 @@ export function prepareCreate(
   parentRecord.childCount++;
   const ephemeral = isEphemeral(flags);
   changes.recordCreate(path, context.zxid, storedOwner(request, ephemeral ? context.sessionId : 0n), acl, dataLength);
-  return createTxn(request, path, data, acl, ephemeral, parentCVersion);
-}
 
-function createTxn(
-  request: AnyCreateRequest,
-  path: string,
-  data: Uint8Array | null,
-  acl: readonly Acl[],
-  ephemeral: boolean,
-  parentCVersion: number,
-): Txn {
   switch (request.type) {
     case OpCode.create:
     case OpCode.create2:

@@ -40,6 +40,7 @@ class Leader {
       enforceQuota: true,
       onQuotaExceeded: () => undefined,
       canCreateTenant: () => false,
+      onDataFull: () => undefined,
       onTenantFull: () => undefined,
     };
     setQuota(this.#database, '/a', 'count=-1,bytes=-1=;byteHardLimit=4;countHardLimit=3');
@@ -61,10 +62,10 @@ class Leader {
   propose(zxid: number, { session, operations, closes }: typeof event extends fc.Arbitrary<infer T> ? T : never): Txn {
     const writer = new JuteWriter();
     writeMultiRequest(writer, operations);
-    const request = { sessionId: session, cxid: 1, type: OpCode.multi, bytes: writer.copy(), offset: 0 };
+    const request = { sessionId: session, xid: 1, type: OpCode.multi, frame: writer.copy(), offset: 0 };
     const txn = closes
       ? this.#preparer.prepareCloseSession(session, zxid)
-      : this.#preparer.prepare({ ...request, identities: [], owner: LOCAL_OWNER }, zxid, 0);
+      : this.#preparer.prepare({ ...request, identities: [] }, LOCAL_OWNER, zxid, 0);
     // Open the session again, so that later requests have an effect.
     if (closes) this.track(session);
     this.#underWay.push({ header: { sessionId: session, cxid: 1, zxid, timeMs: 0, type: txn.type }, txn });

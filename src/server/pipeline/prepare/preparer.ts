@@ -11,12 +11,11 @@ import { readMultiRequest, type MultiOperation } from '../../../protocol/client/
 import * as requests from '../../../protocol/client/requests.ts';
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { CreateMode, OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
-import type { Identity } from '../../../protocol/records.ts';
 import type { Txn } from '../../../protocol/transactions.ts';
 import type { Access } from '../auth/access.ts';
+import type { ClientWrite } from '../member-observer.ts';
 import type { WriteOpCode } from '../request-types.ts';
 import type { SessionOwner, SessionTracker } from '../sessions/session-tracker.ts';
-import { DataSizeLimit } from './data-size-limit.ts';
 import { flattenParts, KeeperWrites } from './keeper-writes.ts';
 import { OutstandingChanges } from './outstanding-changes.ts';
 import { isValidPath } from '../../../protocol/valid-path.ts';
@@ -31,7 +30,7 @@ import {
 import { isEphemeral, prepareCreate, type AnyCreateRequest } from './prepare-create.ts';
 import { prepareReconfig } from './prepare-reconfig.ts';
 import { QuotaCheck } from './quota-check.ts';
-import { TenantQuota } from './tenant-quota.ts';
+import { SpaceLimits } from './space-limits.ts';
 import { TABLE_ACCESS, TenantWrites } from './tenant-writes.ts';
 
 /**
@@ -48,15 +47,8 @@ const CLOSE_SESSION_PATHS_LENGTH_MAX = 256 * 1024;
 const MULTI_ACL_LENGTH_MAX = 4 * 1024 * 1024;
 
 /** A write request from a client of this server or of a learner. */
-export interface WriteRequest {
-  readonly sessionId: SessionId;
-  readonly cxid: number;
-  readonly type: number;
-  /** Contains the request body from {@link offset} to the end. */
-  readonly bytes: Uint8Array;
-  readonly offset: number;
-  readonly identities: readonly Identity[];
-  readonly owner: SessionOwner;
+export interface WriteRequest extends Omit<ClientWrite, 'client'> {
+  readonly xid: number;
 }
 
 /**
@@ -73,8 +65,7 @@ export class Preparer {
   readonly #settings: PrepareSettings;
   readonly #database: Database;
   readonly #quotas: QuotaCheck;
-  readonly #sizeLimit: DataSizeLimit;
-  readonly #tenantQuota: TenantQuota;
+  readonly #space: SpaceLimits;
   readonly #tenantWrites: TenantWrites;
   /** The last reconfiguration that this leader has proposed. */
   #lastReconfig: { readonly zxid: Zxid; readonly data: Uint8Array | null } = { zxid: 0, data: null };
@@ -86,8 +77,7 @@ export class Preparer {
     this.#settings = settings;
     this.#database = database;
     this.#quotas = new QuotaCheck(database, this.changes.quotaUsage, settings);
-    this.#sizeLimit = new DataSizeLimit(database, settings.dataSize);
-    this.#tenantQuota = new TenantQuota(database, settings.onTenantFull);
+    this.#space = new SpaceLimits(database, settings);
     this.#tenantWrites = new TenantWrites(database, this.changes, settings.canCreateTenant);
   }
 
@@ -95,20 +85,18 @@ export class Preparer {
    * Returns the transaction for a request. If the request is invalid, the transaction has the type `error`; invalid
    * input never throws.
    */
-  prepare(request: WriteRequest, zxid: Zxid, nowMs: number): Txn {
+  prepare(request: WriteRequest, owner: SessionOwner, zxid: Zxid, nowMs: number): Txn {
     try {
-      const prepared = this.#prepare(request, zxid, nowMs);
-      return typeof prepared === 'number' ? { type: OpCode.error, error: prepared } : prepared;
+      return toTxn(this.#prepare(request, owner, zxid, nowMs));
     } catch (error) {
       if (!isMalformed(error)) throw error;
-      return { type: OpCode.error, error: ReplyCode.marshallingError };
+      return toTxn(ReplyCode.marshallingError);
     }
   }
 
   /** Returns the transaction that deletes an empty container znode or an expired TTL znode. */
   prepareDeleteContainer(path: string, zxid: Zxid): Txn {
-    const prepared = this.#deleteContainer(path, zxid);
-    return typeof prepared === 'number' ? { type: OpCode.error, error: prepared } : prepared;
+    return toTxn(this.#deleteContainer(path, zxid));
   }
 
   /**
@@ -121,27 +109,25 @@ export class Preparer {
       const parent = parentForDelete(path);
       const parentRecord = parent === undefined ? undefined : this.changes.get(parent);
       if (record === undefined || parentRecord === undefined) continue;
-      this.changes.recordChange(parentRecord, zxid);
-      parentRecord.childCount--;
-      this.changes.recordDelete(record, zxid);
+      this.changes.recordDelete(record, parentRecord, zxid);
     }
     this.#sessions.setClosing(sessionId);
     const length = paths.reduce((sum, path) => sum + path.length, 0);
     return { type: OpCode.closeSession, paths: length > CLOSE_SESSION_PATHS_LENGTH_MAX ? null : paths };
   }
 
-  #prepare(request: WriteRequest, zxid: Zxid, nowMs: number): Prepared {
+  #prepare(request: WriteRequest, owner: SessionOwner, zxid: Zxid, nowMs: number): Prepared {
     const { sessionId } = request;
     const type = request.type as WriteOpCode | typeof OpCode.createSession;
     if (type === OpCode.closeSession) return this.prepareCloseSession(sessionId, zxid);
-    const reader = new JuteReader(request.bytes, request.offset);
+    const reader = new JuteReader(request.frame, request.offset);
     if (type === OpCode.createSession) {
       const timeoutMs = reader.readInt();
       this.#sessions.track(sessionId, timeoutMs, nowMs);
-      this.#sessions.setOwner(sessionId, request.owner);
+      this.#sessions.setOwner(sessionId, owner);
       return { type, timeoutMs };
     }
-    const sessionCode = this.#sessions.check(sessionId, request.owner);
+    const sessionCode = this.#sessions.check(sessionId, owner);
     // Before any other error, because this one closes the connection.
     if (sessionCode === ReplyCode.sessionMoved) return sessionCode;
     const context: PrepareContext = { zxid, sessionId, identities: request.identities, sessionCode };
@@ -198,16 +184,7 @@ export class Preparer {
     const tableCode = isInTable ? this.#tenantWrites.checkCreate(request, context) : ReplyCode.ok;
     if (tableCode !== ReplyCode.ok) return tableCode;
     const access = isInTable ? TABLE_ACCESS : this.#access;
-    return prepareCreate(
-      request,
-      context,
-      this.changes,
-      access,
-      this.#settings,
-      this.#quotas,
-      this.#sizeLimit,
-      this.#tenantQuota,
-    );
+    return prepareCreate(request, context, this.changes, access, this.#settings, this.#quotas, this.#space);
   }
 
   #delete(request: requests.PathVersionRequest, context: PrepareContext): Prepared {
@@ -224,9 +201,7 @@ export class Preparer {
     if (record.childCount > 0) return ReplyCode.notEmpty;
     const tableCode = this.#tenantWrites.checkDelete(record, context);
     if (tableCode !== ReplyCode.ok) return tableCode;
-    this.changes.recordChange(parentRecord, context.zxid);
-    parentRecord.childCount--;
-    this.changes.recordDelete(record, context.zxid);
+    this.changes.recordDelete(record, parentRecord, context.zxid);
     return { type: OpCode.delete, path };
   }
 
@@ -239,9 +214,7 @@ export class Preparer {
     if (isEphemeralOwner(record.ephemeralOwner, this.#settings)) return ReplyCode.badVersion;
     const parentRecord = this.changes.get(parent);
     if (parentRecord === undefined) return ReplyCode.noNode;
-    this.changes.recordChange(parentRecord, zxid);
-    parentRecord.childCount--;
-    this.changes.recordDelete(record, zxid);
+    this.changes.recordDelete(record, parentRecord, zxid);
     return { type: OpCode.deleteContainer, path };
   }
 
@@ -262,13 +235,10 @@ export class Preparer {
     const configuration = path === CONFIG_PATH ? this.#configuration() : undefined;
     const data = configuration ?? request.data;
     const dataLength = data?.length ?? 0;
-    if (!this.#quotas.allows(path, { znodes: 0, bytes: dataLength - record.dataLength })) {
-      return ReplyCode.quotaExceeded;
-    }
+    const bytes = dataLength - record.dataLength;
+    if (!this.#quotas.allows(path, { znodes: 0, bytes })) return ReplyCode.quotaExceeded;
     if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;
-    if (!this.#tenantQuota.reserve(path, 0, dataLength - record.dataLength, context.zxid))
-      return ReplyCode.quotaExceeded;
-    if (!this.#sizeLimit.reserve(path, dataLength - record.dataLength, context.zxid)) return ReplyCode.quotaExceeded;
+    if (!this.#space.reserve(path, 0, bytes, bytes, context.zxid)) return ReplyCode.quotaExceeded;
     const version = configuration === undefined ? nextVersion(record.version) : CONFIG_VERSION;
     this.changes.recordSetData(record, context.zxid, version, dataLength);
     return { type: OpCode.setData, path, data, version };
@@ -286,8 +256,7 @@ export class Preparer {
     if (isTenantsAcl(record.acl)) return ReplyCode.noAuth;
     if (!versionMatches(record.aversion, request.version)) return ReplyCode.badVersion;
     const addedBytes = aclTextBytes(acl) - aclTextBytes(record.acl);
-    if (!this.#tenantQuota.reserve(path, 0, addedBytes, context.zxid)) return ReplyCode.quotaExceeded;
-    if (!this.#sizeLimit.reserve(path, aclBytes(acl), context.zxid)) return ReplyCode.quotaExceeded;
+    if (!this.#space.reserve(path, 0, addedBytes, aclBytes(acl), context.zxid)) return ReplyCode.quotaExceeded;
     const version = nextVersion(record.aversion);
     this.changes.recordChange(record, context.zxid);
     record.aversion = version;
@@ -331,15 +300,11 @@ export class Preparer {
     let aclLength = 0;
     this.changes.beginMulti();
     for (const operation of operations) {
-      if (failed) {
-        parts.push({ type: OpCode.error, error: ReplyCode.runtimeInconsistency });
-        continue;
-      }
-      let prepared = prepare(operation);
+      let prepared: Prepared = failed ? ReplyCode.runtimeInconsistency : prepare(operation);
       if (typeof prepared !== 'number' && 'acl' in prepared) aclLength += aclTextBytes(prepared.acl);
-      if (aclLength > MULTI_ACL_LENGTH_MAX) prepared = ReplyCode.marshallingError;
+      if (!failed && aclLength > MULTI_ACL_LENGTH_MAX) prepared = ReplyCode.marshallingError;
       failed = typeof prepared === 'number';
-      parts.push(typeof prepared === 'number' ? { type: OpCode.error, error: prepared } : prepared);
+      parts.push(toTxn(prepared));
     }
     if (failed) this.changes.rollbackMulti();
     else this.changes.commitMulti();
@@ -364,6 +329,10 @@ export class Preparer {
         return this.#check(operation, context);
     }
   }
+}
+
+function toTxn(prepared: Prepared): Txn {
+  return typeof prepared === 'number' ? { type: OpCode.error, error: prepared } : prepared;
 }
 
 /** A learner can forward types that no client may send, such as `check`. The parameter makes the compiler require a case for each write. */

@@ -1,5 +1,5 @@
 import { encodeUtf8 } from '../../../common/utf8.ts';
-import type { Database, Znode } from '../../../state/database/types.ts';
+import type { Znode } from '../../../state/database/types.ts';
 import { writeMultiEnd, writeMultiHeader } from '../../../protocol/client/headers.ts';
 import {
   API_VERSION_PATH,
@@ -12,9 +12,8 @@ import { readOperations } from '../../../protocol/client/multi.ts';
 import { writeGetDataResponse } from '../../../protocol/client/responses.ts';
 import type { JuteReader } from '../../../protocol/jute-reader.ts';
 import { JuteWriter } from '../../../protocol/jute-writer.ts';
-import { OpCode, Perm, ReplyCode } from '../../../protocol/opcodes.ts';
+import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
-import type { Access } from '../auth/access.ts';
 import type { Client } from '../connections/client.ts';
 import type { Dialect } from '../connections/dialect.ts';
 import type { MemberObserver } from '../member-observer.ts';
@@ -32,22 +31,12 @@ export type ReadOutcome = Uint8Array | number;
 
 /** Executes the reads of ClickHouse Keeper, including those with which ClickHouse discovers what a server supports. */
 export class KeeperReads {
-  readonly #database: Database;
-  readonly #access: Access;
   readonly #watchRequests: WatchRequests;
   readonly #offer: () => Dialect;
   readonly #observer: MemberObserver;
 
   /** @param offer Returns the dialect that this member supports at the moment. */
-  constructor(
-    database: Database,
-    access: Access,
-    watchRequests: WatchRequests,
-    offer: () => Dialect,
-    observer: MemberObserver,
-  ) {
-    this.#database = database;
-    this.#access = access;
+  constructor(watchRequests: WatchRequests, offer: () => Dialect, observer: MemberObserver) {
     this.#watchRequests = watchRequests;
     this.#offer = offer;
     this.#observer = observer;
@@ -71,7 +60,7 @@ export class KeeperReads {
 
   filteredList(client: Client, reader: JuteReader, identities: readonly Identity[]): ReadOutcome {
     const read = readKeeperRead(reader, OpCode.filteredList);
-    const znode = this.#find(client, read, identities);
+    const znode = this.#watchRequests.lookUp(client, read.type, read.path, read.watch, identities);
     if (typeof znode === 'number') return znode;
     const writer = new JuteWriter();
     client.replyBytes += filterCost(read, znode);
@@ -85,7 +74,7 @@ export class KeeperReads {
     const writer = new JuteWriter();
     let [filterBytes, longestBytes] = [0, 0];
     for (const read of readOperations(reader, readKeeperRead)) {
-      const znode = this.#find(client, read, identities);
+      const znode = this.#watchRequests.lookUp(client, read.type, read.path, read.watch, identities);
       writeMultiHeader(writer, read.type, false, typeof znode === 'number' ? znode : ReplyCode.ok);
       if (typeof znode === 'number') continue;
       filterBytes += filterCost(read, znode);
@@ -100,17 +89,6 @@ export class KeeperReads {
     client.replyBytes += filterBytes;
     writeMultiEnd(writer);
     return writer.view();
-  }
-
-  /** Checks the ACL and sets the watch. Returns the znode or a {@link ReplyCode}. */
-  #find(client: Client, { type, path, watch }: KeeperRead, identities: readonly Identity[]): Znode | number {
-    const znode = this.#database.znode(path);
-    // Only `exists` can watch a missing znode.
-    if (znode === undefined && type !== OpCode.exists) return ReplyCode.noNode;
-    if (znode !== undefined && !this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noAuth;
-    const kind = type === OpCode.exists || type === OpCode.getData ? 'data' : 'children';
-    if (watch && !this.#watchRequests.set(client, kind, path)) return ReplyCode.systemError;
-    return znode ?? ReplyCode.noNode;
   }
 }
 

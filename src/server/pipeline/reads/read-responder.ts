@@ -1,5 +1,5 @@
 import { unreachable } from '../../../common/errors.ts';
-import type { Database, Znode } from '../../../state/database/types.ts';
+import type { Database } from '../../../state/database/types.ts';
 import {
   readMultiRequest,
   writeMultiResponse,
@@ -16,7 +16,7 @@ import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
 import { isAboveRoot } from '../auth/boundary.ts';
 import { REPLY_BYTES_PER_STEP } from '../request-types.ts';
-import type { Client, CloseClient } from '../connections/client.ts';
+import { REQUEST_HEADER_BYTES, type Client, type CloseClient } from '../connections/client.ts';
 import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import type { ReadService } from '../connections/request-service.ts';
 import type { TenantConnections } from '../logins/tenant-connections.ts';
@@ -61,12 +61,12 @@ export class ReadResponder implements ReadService {
     this.#observer = observer;
   }
 
-  largeReplyBytes(type: number, frame: Uint8Array, offset: number): number {
+  largeReplyBytes(type: number, frame: Uint8Array): number {
     const isList = type === OpCode.getChildren || type === OpCode.getChildren2 || type === OpCode.filteredList;
     // Most trees have only short values, and their reads are spared a second lookup.
     if (!isList && !(type === OpCode.getData && this.#database.hasLargeValues)) return 0;
     try {
-      const znode = this.#database.znode(new JuteReader(frame, offset).readString());
+      const znode = this.#database.znode(new JuteReader(frame, REQUEST_HEADER_BYTES).readString());
       return (isList ? znode?.childNamesBytes(REPLY_BYTES_PER_STEP) : znode?.dataLength) ?? 0;
     } catch (error) {
       if (isMalformed(error)) return 0;
@@ -74,17 +74,10 @@ export class ReadResponder implements ReadService {
     }
   }
 
-  respond(
-    client: Client,
-    xid: number,
-    type: number,
-    frame: Uint8Array,
-    offset: number,
-    identities: readonly Identity[],
-  ): void {
+  respond(client: Client, xid: number, type: number, frame: Uint8Array, identities: readonly Identity[]): void {
     let code: number;
     try {
-      code = this.#dispatch(client, xid, type as ReadOpCode, new JuteReader(frame, offset), identities);
+      code = this.#dispatch(client, xid, type as ReadOpCode, new JuteReader(frame, REQUEST_HEADER_BYTES), identities);
     } catch (error) {
       if (!isMalformed(error)) throw error;
       code = ReplyCode.marshallingError;
@@ -134,12 +127,10 @@ export class ReadResponder implements ReadService {
         return this.#setWatches(client, xid, requests.readSetWatchesRequest(reader), identities);
       case OpCode.setWatches2:
         return this.#setWatches(client, xid, requests.readSetWatches2Request(reader), identities);
-      case OpCode.removeWatches: {
-        const code = this.#watchRequests.remove(client, requests.readWatchRequest(reader));
-        return code === ReplyCode.ok ? this.#replyHeader(client, xid) : code;
-      }
+      case OpCode.removeWatches:
       case OpCode.checkWatches: {
-        const code = this.#watchRequests.check(client, requests.readWatchRequest(reader));
+        const action = type === OpCode.removeWatches ? 'remove' : 'check';
+        const code = this.#watchRequests[action](client, requests.readWatchRequest(reader));
         return code === ReplyCode.ok ? this.#replyHeader(client, xid) : code;
       }
       default:
@@ -150,15 +141,12 @@ export class ReadResponder implements ReadService {
   #getData(client: Client, xid: number, reader: JuteReader, identities: readonly Identity[]): number {
     const path = reader.readString();
     const watch = reader.readBoolean();
-    const znode = this.#database.znode(path);
-    if (znode === undefined)
-      return this.#reply(
-        client,
-        xid,
-        readTenantUsage(this.#tenants(), path) ?? this.#keeperReads.discover(client, path),
-      );
-    if (!this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noAuth;
-    if (watch && !this.#watchRequests.set(client, 'data', path)) return ReplyCode.systemError;
+    const znode = this.#watchRequests.lookUp(client, OpCode.getData, path, watch, identities);
+    if (znode === ReplyCode.noNode) {
+      const outcome = readTenantUsage(this.#tenants(), path) ?? this.#keeperReads.discover(client, path);
+      return this.#reply(client, xid, outcome);
+    }
+    if (typeof znode === 'number') return znode;
     const writer = this.#begin(client, xid);
     znode.writeData(writer);
     znode.writeStat(writer);
@@ -173,11 +161,9 @@ export class ReadResponder implements ReadService {
       writeStat(this.#begin(client, xid), EMPTY_STAT);
       return this.#end();
     }
-    const znode = this.#database.znode(path);
-    if (znode !== undefined && !this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noAuth;
-    // A watch on a missing znode fires when the znode is created.
-    if (watch && !this.#watchRequests.set(client, 'data', path)) return ReplyCode.systemError;
-    if (znode === undefined) return this.#lifetime(client, xid, markedZnode(path), identities);
+    const znode = this.#watchRequests.lookUp(client, OpCode.exists, path, watch, identities);
+    if (znode === ReplyCode.noNode) return this.#lifetime(client, xid, markedZnode(path), identities);
+    if (typeof znode === 'number') return znode;
     znode.writeStat(this.#begin(client, xid));
     this.#observer.onRead?.(path, 0);
     return this.#end();
@@ -194,10 +180,8 @@ export class ReadResponder implements ReadService {
 
   #getChildren(client: Client, xid: number, type: number, reader: JuteReader, identities: readonly Identity[]): number {
     const { path, watch } = requests.readPathWatchRequest(reader);
-    const znode = this.#database.znode(path);
-    if (znode === undefined) return ReplyCode.noNode;
-    if (!this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noAuth;
-    if (watch && !this.#watchRequests.set(client, 'children', path)) return ReplyCode.systemError;
+    const znode = this.#watchRequests.lookUp(client, type, path, watch, identities);
+    if (typeof znode === 'number') return znode;
     const writer = this.#begin(client, xid);
     const start = writer.length;
     znode.writeChildNames(writer);
@@ -236,16 +220,12 @@ export class ReadResponder implements ReadService {
   /** Returns undefined if the operation is not a read. */
   #executeRead(client: Client, operation: MultiOperation, identities: readonly Identity[]): MultiResult | undefined {
     if (operation.type !== OpCode.getData && operation.type !== OpCode.getChildren) return undefined;
-    const znode = this.#database.znode(operation.path);
-    if (znode === undefined) return { type: OpCode.error, error: ReplyCode.noNode };
-    if (!this.#access.allows(znode.acl, Perm.read, identities)) {
-      return { type: OpCode.error, error: ReplyCode.noAuth };
-    }
-    const kind = operation.type === OpCode.getData ? 'data' : 'children';
-    if (operation.watch && !this.#watchRequests.set(client, kind, operation.path)) {
-      return { type: OpCode.error, error: ReplyCode.systemError };
-    }
-    return readResult(operation.type, znode);
+    const { type, path, watch } = operation;
+    const znode = this.#watchRequests.lookUp(client, type, path, watch, identities);
+    if (typeof znode === 'number') return { type: OpCode.error, error: znode };
+    return type === OpCode.getData
+      ? { type, data: znode.data, stat: znode.stat }
+      : { type, children: [...znode.children] };
   }
 
   #getEphemerals(client: Client, xid: number, reader: JuteReader): number {
@@ -262,9 +242,8 @@ export class ReadResponder implements ReadService {
 
   #getAllChildrenNumber(client: Client, xid: number, reader: JuteReader, identities: readonly Identity[]): number {
     const path = reader.readString();
-    const znode = this.#database.znode(path);
-    if (znode === undefined) return ReplyCode.noNode;
-    if (!this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noAuth;
+    const znode = this.#watchRequests.lookUp(client, OpCode.getAllChildrenNumber, path, false, identities);
+    if (typeof znode === 'number') return znode;
     const count = this.#database.descendantCount(path);
     client.replyBytes += count * VISITED_ZNODE_BYTES;
     this.#begin(client, xid).writeInt(count);
@@ -315,11 +294,6 @@ export class ReadResponder implements ReadService {
     this.#replies.end();
     return ReplyCode.ok;
   }
-}
-
-function readResult(type: typeof OpCode.getData | typeof OpCode.getChildren, znode: Znode): MultiResult {
-  if (type === OpCode.getData) return { type, data: znode.data, stat: znode.stat };
-  return { type, children: [...znode.children] };
 }
 
 function resultBytes(result: MultiResult): number {

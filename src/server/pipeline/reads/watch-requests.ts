@@ -1,7 +1,7 @@
-import type { Database, WatchKind, WatcherType } from '../../../state/database/types.ts';
+import type { Database, WatchKind, WatcherType, Znode } from '../../../state/database/types.ts';
 import type { SetWatchesRequest, WatchRequest } from '../../../protocol/client/requests.ts';
 import { writeWatcherEvent } from '../../../protocol/client/responses.ts';
-import { EventType, KeeperState, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
+import { EventType, KeeperState, OpCode, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
 import type { Acl, Identity } from '../../../protocol/records.ts';
 import type { Access } from '../auth/access.ts';
 import type { Client } from '../connections/client.ts';
@@ -35,8 +35,19 @@ export class WatchRequests {
     this.#quota = quota;
   }
 
-  /** Adds the watch of a read request. Returns false, without adding it, if the client has reached its quota. */
-  set(client: Client, kind: WatchKind, path: string): boolean {
+  /** Finds the znode of a read, checks its ACL and sets the watch. Returns the znode or a {@link ReplyCode}. */
+  lookUp(client: Client, type: number, path: string, watch: boolean, identities: readonly Identity[]): Znode | number {
+    const znode = this.#database.znode(path);
+    // Only `exists` can watch a missing znode.
+    if (znode === undefined && type !== OpCode.exists) return ReplyCode.noNode;
+    if (znode !== undefined && !this.#access.allows(znode.acl, Perm.read, identities)) return ReplyCode.noAuth;
+    const kind = type === OpCode.exists || type === OpCode.getData ? 'data' : 'children';
+    if (watch && !this.#set(client, kind, path)) return ReplyCode.systemError;
+    return znode ?? ReplyCode.noNode;
+  }
+
+  /** Returns false, without adding the watch, if the client has reached its quota. */
+  #set(client: Client, kind: WatchKind, path: string): boolean {
     if (!this.#quota.allowNew(client, path)) return false;
     this.#database.watches.add(kind, path, client.id);
     return true;
@@ -45,7 +56,7 @@ export class WatchRequests {
   /** Processes addWatch. Returns the reply code, like the other requests below. */
   add(client: Client, { path, kind }: WatchRequest): number {
     if (kind !== 0 && kind !== 1) return ReplyCode.marshallingError;
-    const isSet = this.set(client, kind === 0 ? 'persistent' : 'persistentRecursive', path);
+    const isSet = this.#set(client, kind === 0 ? 'persistent' : 'persistentRecursive', path);
     return isSet ? ReplyCode.ok : ReplyCode.systemError;
   }
 

@@ -4,7 +4,6 @@ import { formatSessionId } from '../../../common/session-id.ts';
 import { usersOf } from '../sessions/session-origins.ts';
 import type { Step } from '../step.ts';
 import type { Client } from '../connections/client.ts';
-import type { LimitLog } from '../limit-log.ts';
 
 /** A client is greedy once it has waited for {@link WAITED_MS_MIN} within this time. A short burst is ordinary. */
 const WINDOW_MS = 5000;
@@ -32,12 +31,10 @@ interface Waits {
 /** Names the clients that keep waiting because they take more than their share. It only reports: the `Scheduler` slows them. */
 export class GreedyClients {
   readonly #step: Step;
-  readonly #limitLog: LimitLog;
   readonly #waits = new Map<Client, Waits>();
 
-  constructor(step: Step, limitLog: LimitLog) {
+  constructor(step: Step) {
     this.#step = step;
-    this.#limitLog = limitLog;
   }
 
   beginWait(client: Client, evidence: Evidence | undefined): void {
@@ -88,7 +85,7 @@ export class GreedyClients {
 
   #log({ address, sessionId, identities }: Client, greed: Greed): void {
     const message = 'a client takes more than its share, so its requests wait while those of other clients go first';
-    this.#limitLog.report(greed.cause, message, {
+    this.#step.logLimit(greed.cause, message, {
       address,
       session: formatSessionId(sessionId),
       users: usersOf(identities),

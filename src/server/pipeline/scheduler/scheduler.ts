@@ -3,7 +3,6 @@ import type { WaitReason } from '../../../common/greed.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { ClientFlow } from '../client-connection.ts';
 import { readRequestType, type Client, type CloseClient } from '../connections/client.ts';
-import type { LimitLog } from '../limit-log.ts';
 import type { MemberConfig } from '../member-config.ts';
 import { requestKind } from '../request-types.ts';
 import type { Step } from '../step.ts';
@@ -56,7 +55,6 @@ export class Scheduler {
   readonly #bytesMax: number;
   readonly #shares: Shares;
   readonly #step: Step;
-  readonly #limitLog: LimitLog;
   readonly #host: SchedulerHost;
   readonly #lines: readonly Line[];
   readonly #backlogs = new Map<Client, Backlog>();
@@ -65,13 +63,12 @@ export class Scheduler {
   #bytes = 0;
   #reviewAtMs = 0;
 
-  constructor(config: MemberConfig, shares: Shares, step: Step, limitLog: LimitLog, host: SchedulerHost) {
-    this.greedy = new GreedyClients(step, limitLog);
+  constructor(config: MemberConfig, shares: Shares, step: Step, host: SchedulerHost) {
+    this.greedy = new GreedyClients(step);
     this.#throttle = config.requestThrottle ?? {};
     this.#bytesMax = config.waitingBytesMax ?? Infinity;
     this.#shares = shares;
     this.#step = step;
-    this.#limitLog = limitLog;
     this.#host = host;
     this.#lines = LIMITS.map((limit) => new Line(limit, shares));
   }
@@ -188,7 +185,7 @@ export class Scheduler {
     if (client.tenant !== undefined && reason === 'tenantRate') client.tenant.counts.rateDelays++;
     if (reason !== 'requestThrottle') return;
     const { outstandingMax } = this.#throttle;
-    this.#limitLog.report('requestThrottleLimit', 'requests wait because too many are outstanding', { outstandingMax });
+    this.#step.logLimit('requestThrottleLimit', 'requests wait because too many are outstanding', { outstandingMax });
   }
 
   #continue(backlog: Backlog): void {

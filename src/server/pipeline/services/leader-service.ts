@@ -28,10 +28,9 @@ import { Preparer, type WriteRequest } from '../prepare/preparer.ts';
 import { LOCAL_OWNER, SessionTracker, type SessionOwner } from '../sessions/session-tracker.ts';
 import type { Step } from '../step.ts';
 import type { MemberConfig } from '../member-config.ts';
-import { BatchPacer, DEFAULT_BATCH_DELAY } from './batch-pacer.ts';
 import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS } from './container-reaper.ts';
 import { EntryBatch } from './entry-batch.ts';
-import { QuotaReporter, reportedDataSizeLimit, reportFullTenants } from './quota-reporter.ts';
+import { QuotaReporter, reportedSpace } from './quota-reporter.ts';
 import { claimSession } from './session-claims.ts';
 import { SyncQueue, type SyncWaiter } from './sync-queue.ts';
 
@@ -80,14 +79,11 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
   readonly #sessions: SessionTracker;
   readonly #preparer: Preparer;
   readonly #containerReaper: ContainerReaper;
-  readonly #syncs: SyncQueue;
+  readonly #syncs = new SyncQueue();
   readonly #proposals = new Fifo<Proposal>();
   /** The requests of this member's clients since a transfer has begun. */
   readonly #dropped: PendingRequest[] = [];
-  readonly #batch = new EntryBatch();
-  readonly #pacer: BatchPacer;
-  /** It is proposed in the step that prepared it. `TreeCheck` relies on that. */
-  #hasReconfigInBatch = false;
+  readonly #batch: EntryBatch;
   #hasEnded = false;
   #isTransferringLeadership = false;
   #lastProposedZxid: Zxid;
@@ -129,15 +125,13 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
       extendedTypesEnabled,
       maxFrameBytes,
       ...ensemble,
-      onTenantFull: reportFullTenants(clients.tenants, step),
-      dataSize: sizeBytesMax === undefined ? undefined : reportedDataSizeLimit(sizeBytesMax, step),
+      ...reportedSpace(sizeBytesMax, clients.tenants, step),
       enforceQuota,
       onQuotaExceeded: (excess) => quotaReporter.report(excess),
     });
     const containers = config.containers ?? DEFAULT_CONTAINER_SETTINGS;
     this.#containerReaper = new ContainerReaper(database, extendedTypesEnabled, containers, step.nowMs);
-    this.#syncs = new SyncQueue();
-    this.#pacer = new BatchPacer(config.batchDelay ?? DEFAULT_BATCH_DELAY);
+    this.#batch = new EntryBatch(config.batchDelay);
   }
 
   touch({ session, timeoutMs }: Client): void {
@@ -161,18 +155,7 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
 
   submit(request: PendingRequest): void {
     if (this.#isTransferringLeadership) this.#dropped.push(request);
-    this.#propose(
-      {
-        sessionId: request.sessionId,
-        cxid: request.xid,
-        type: request.type,
-        bytes: request.frame,
-        offset: request.offset,
-        identities: request.identities,
-        owner: LOCAL_OWNER,
-      },
-      request,
-    );
+    this.#propose(request, LOCAL_OWNER, request);
   }
 
   sync(request: PendingRequest): void {
@@ -231,6 +214,8 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
 
   handleLearnerPacket(connection: LearnerConnection, server: ServerId, packet: QuorumPacket): void {
     const data = packet.data ?? new Uint8Array(0);
+    const reply = (answer: Uint8Array): void =>
+      this.#step.emit({ type: 'sendToLearners', connections: [connection], packet: { ...packet, data: answer } });
     switch (packet.type) {
       case PacketType.request:
         this.#handleForwardedRequest(connection, server, data, packet);
@@ -241,17 +226,13 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
         }
         break;
       case PacketType.lease:
-        this.renewLeases(decodeTouchedSessions(data), (ended) => {
-          const reply = { ...packet, data: encodeTouchedSessions(ended) };
-          this.#step.emit({ type: 'sendToLearners', connections: [connection], packet: reply });
-        });
+        this.renewLeases(decodeTouchedSessions(data), (ended) => reply(encodeTouchedSessions(ended)));
         break;
       case PacketType.revalidate: {
         const { sessionId, timeoutMs } = decodeRevalidateRequest(data);
         const valid = this.#renew({ sessionId, timeoutMs });
         if (valid) this.#sessions.setOwner(sessionId, ownerOf(connection, packet));
-        const reply = { ...packet, data: encodeRevalidateResponse({ sessionId, valid }) };
-        this.#step.emit({ type: 'sendToLearners', connections: [connection], packet: reply });
+        reply(encodeRevalidateResponse({ sessionId, valid }));
         break;
       }
       default:
@@ -307,11 +288,8 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
   }
 
   get #isBatchDue(): boolean {
-    const batch = this.#batch;
-    if (batch.length === 0) return false;
-    const outstanding = this.#proposals.length - batch.length;
-    if (this.#hasReconfigInBatch) return true;
-    return this.#isTransferringLeadership || this.#pacer.isDue(batch, outstanding, this.#step.nowMs);
+    // Before a transfer, nothing waits.
+    return this.#batch.isDue(this.#isTransferringLeadership ? 0 : this.#proposals.length, this.#step.nowMs);
   }
 
   sessionOwner(id: SessionId): SessionOwner | undefined {
@@ -345,7 +323,7 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
     return Math.min(
       this.#isAskingQuorum ? Infinity : Math.max(expiryMs, this.#expiryPausedUntilMs),
       this.#containerReaper.nextCheckMs,
-      this.#batch.length > 0 ? this.#pacer.deadlineMs : Infinity,
+      this.#batch.deadlineMs,
     );
   }
 
@@ -360,9 +338,8 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
     if (kind === 'sync') {
       this.#addSync({ learner: connection });
     } else if (kind === 'write' || ALSO_FORWARDED.has(type)) {
-      const identities = packet.authinfo ?? [];
-      const request = { sessionId, cxid, type, bytes: body, offset: 0, identities, owner: ownerOf(connection, packet) };
-      this.#propose(request, undefined);
+      const write = { sessionId, xid: cxid, type, frame: body, offset: 0, identities: packet.authinfo ?? [] };
+      this.#propose(write, ownerOf(connection, packet), undefined);
     } else {
       this.#step.log('warn', 'ignored a request that a learner forwarded: learners must process this type themselves', {
         server,
@@ -396,21 +373,16 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
     }
   }
 
-  #propose(write: WriteRequest, request: PendingRequest | undefined): void {
+  #propose(write: WriteRequest, owner: SessionOwner, request: PendingRequest | undefined): void {
     if (this.#isTransferringLeadership) return;
     const zxid = this.#nextZxid();
-    const txn = this.#preparer.prepare(write, zxid, this.#step.nowMs);
-    this.#appendProposal(write.sessionId, write.cxid, zxid, txn, request);
+    const txn = this.#preparer.prepare(write, owner, zxid, this.#step.nowMs);
+    this.#appendProposal(write.sessionId, write.xid, zxid, txn, request);
   }
 
   #appendProposal(sessionId: SessionId, cxid: number, zxid: Zxid, txn: Txn, request: PendingRequest | undefined): void {
     const header: TxnHeader = { sessionId, cxid, zxid, timeMs: this.#step.wallMs, type: txn.type };
-    if (this.#batch.length === 0) {
-      this.#pacer.begin(this.#step.nowMs);
-      this.#hasReconfigInBatch = false;
-    }
-    if (txn.type === OpCode.reconfig) this.#hasReconfigInBatch = true;
-    this.#batch.add(header, txn);
+    this.#batch.add(header, txn, this.#step.nowMs);
     this.#proposals.push({ header, txn, request });
   }
 

@@ -1,11 +1,9 @@
 import type { ErrorCode } from '../../../common/error-codes.ts';
 import { detached, shorten } from '../../../common/text.ts';
-import { LimitLog } from '../limit-log.ts';
 import type { TenantConnections } from '../logins/tenant-connections.ts';
 import { namespaceOf } from '../namespaces.ts';
-import type { DataSizeSettings } from '../prepare/data-size-limit.ts';
 import type { QuotaExcess } from '../prepare/quota-check.ts';
-import type { OnTenantFull } from '../prepare/tenant-quota.ts';
+import type { SpaceSettings } from '../prepare/space-limits.ts';
 import type { Step } from '../step.ts';
 
 /** Time between two log lines about the same quota. */
@@ -57,27 +55,21 @@ function messageFor({ isHardLimit, isRejected }: QuotaExcess): string {
   return `a write exceeds the hard limit of a quota, which is not enforced. Set enforceQuota=true in zoo.cfg to reject such writes.`;
 }
 
-/** A limit for all data that counts and logs the writes that it rejects. */
-export function reportedDataSizeLimit(bytesMax: number, step: Step): DataSizeSettings {
-  const log = new LimitLog(step);
-  const message = 'writes fail with QuotaExceeded because the data has reached its limit: delete znodes, or add memory';
+/** Counts and logs the writes that the limit for all data and the limits of tenants reject. */
+export function reportedSpace(bytesMax: number | undefined, tenants: TenantConnections, step: Step): SpaceSettings {
+  const failure = 'writes fail with QuotaExceeded because';
   return {
-    bytesMax,
-    onExceeded: (path) => {
+    sizeBytesMax: bytesMax,
+    onDataFull: (path) => {
       step.counts.dataSizeRejections++;
-      log.report('dataMebibytesMax', message, { path, bytesMax });
+      const message = `${failure} the data has reached its limit: delete znodes, or add memory`;
+      step.logLimit('dataMebibytesMax', message, { path, bytesMax });
     },
-  };
-}
-
-/** Counts and logs the writes that the limits of tenants reject. */
-export function reportFullTenants(tenants: TenantConnections, step: Step): OnTenantFull {
-  const log = new LimitLog(step);
-  const message =
-    'writes fail with QuotaExceeded because a tenant has reached a limit: delete znodes, or raise the limit';
-  const code = 'ZK_TENANT_LIMIT' satisfies ErrorCode;
-  return ({ name, limits }, unit) => {
-    tenants.noteRejectedWrite(name, unit);
-    log.report(`${unit} ${name}`, message, { code, tenant: name, limit: limits[unit] });
+    onTenantFull: ({ name, limits }, unit) => {
+      tenants.noteRejectedWrite(name, unit);
+      const message = `${failure} a tenant has reached a limit: delete znodes, or raise the limit`;
+      const code = 'ZK_TENANT_LIMIT' satisfies ErrorCode;
+      step.logLimit(`${unit} ${name}`, message, { code, tenant: name, limit: limits[unit] });
+    },
   };
 }
