@@ -13,8 +13,8 @@ import { JVM_FLAGS, pidsOf, serverSettings } from './servers.ts';
 import { operatorSetup } from './setups.ts';
 import { startSteadyLoad, type SteadySpec } from './steady-load.ts';
 
-// One round of the fault benchmark, in namespaces of its own. It prints an empty line when its sessions write, and its outcome as JSON.
-// After each, it waits for a line of input, so that the labs beside it are not measured while it starts or removes its servers.
+// One round of the fault benchmark, in namespaces of its own. It prints a line when its machines exist, when its members serve, and with
+// its outcome as JSON. After each, it waits for a line of input, so that it disturbs no lab beside it.
 
 isolateThisProgram();
 
@@ -44,16 +44,17 @@ async function beginFlood(flood: Flood, { client, ports }: Pick<SteadySpec, 'cli
   };
 }
 
-async function measure(run: ScenarioRun, row: FaultRow, awaitStart: () => Promise<void>): Promise<Outcome> {
+async function measure(run: ScenarioRun, row: FaultRow, awaitTurn: () => Promise<void>): Promise<Outcome> {
   const { kind, warmUpMs, measureMs } = run.options;
   const lab = await buildLab(row.voters ?? 3, run.cleanUp);
+  await awaitTurn();
   const { pids, ports, leader } = await startMembers(run, lab, row);
+  await awaitTurn();
   const follower = (leader + 1) % ports.length;
   const victim = row.victim === 'follower' ? follower : leader;
   const client = kind === 'etcd' ? 'etcd' : 'go-zookeeper';
   const sessions = SESSIONS_PER_MEMBER * ports.length;
   const load = run.cleanUp.use(await startSteadyLoad({ ...WRITERS, client, ports, sessions }));
-  await awaitStart();
   if (row.hasDeadMember === true) process.kill(sceneOf(lab, pids, follower).victim.pid, 'SIGKILL');
   await delay(warmUpMs);
   load.beginWindow();

@@ -12,15 +12,15 @@ export interface LabSpec extends Pick<ScenarioOptions, 'kind' | 'warmUpMs' | 'me
   readonly row: string;
 }
 
-/** The faults of two labs begin this far apart, so that they do not hit the same moment between two heartbeats. */
-const OFFSET_MS = 130;
+/** The writers of two labs begin this far apart, and so do the faults. */
+const OFFSET_MS = 1530;
 
 /** A lab that fails ends its output, and has no outcome. */
 class LabProcess implements AsyncDisposable {
   readonly #child;
   readonly #closed: Promise<unknown>;
   readonly #lines: AsyncIterator<string, undefined>;
-  readonly ready: Promise<unknown>;
+  readonly built: Promise<unknown>;
 
   constructor(spec: LabSpec) {
     const args = [join(import.meta.dirname, 'fault-lab.ts'), JSON.stringify(spec)];
@@ -28,13 +28,17 @@ class LabProcess implements AsyncDisposable {
     this.#child.stdin.on('error', () => undefined);
     this.#closed = once(this.#child, 'close');
     this.#lines = createInterface(this.#child.stdout)[Symbol.asyncIterator]();
-    this.ready = this.#lines.next();
+    this.built = this.#lines.next();
+  }
+
+  async advance(): Promise<string | undefined> {
+    this.#child.stdin.write('\n');
+    return (await this.#lines.next()).value;
   }
 
   async measure(afterMs: number): Promise<Outcome | undefined> {
     await delay(afterMs);
-    this.#child.stdin.write('\n');
-    const { value } = await this.#lines.next();
+    const value = await this.advance();
     return value === undefined ? undefined : (JSON.parse(value) as Outcome);
   }
 
@@ -54,7 +58,9 @@ export async function measureTogether(
   const labs = specs.map((spec) => new LabProcess(spec));
   await using cleanUp = new AsyncDisposableStack();
   cleanUp.defer(async () => void (await Promise.all(labs.map((lab) => lab[Symbol.asyncDispose]()))));
-  await Promise.all(labs.map(({ ready }) => ready));
+  await Promise.all(labs.map(({ built }) => built));
+  // Servers that start together starve each other, and then stay patient for a minute.
+  for (const lab of labs) await lab.advance();
   if (hasNeighbour) cleanUp.use(startNeighbour());
   return await Promise.all(labs.map((lab, index) => lab.measure(index * OFFSET_MS)));
 }

@@ -19,7 +19,7 @@ const { values: options } = parseArgs({
     servers: { type: 'string', default: 'zabkeeper,neighbour,apache,etcd' },
     rounds: { type: 'string', default: '5' },
     /** How many rounds run at the same time. */
-    labs: { type: 'string', default: '5' },
+    labs: { type: 'string', default: '3' },
     'measure-ms': { type: 'string', default: '30000' },
     'warm-up-ms': { type: 'string', default: '5000' },
     /** Keeps the rounds of earlier runs, and measures only those that are missing. */
