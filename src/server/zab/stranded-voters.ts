@@ -36,8 +36,7 @@ export class StrandedVoters {
 
   get isSelfStranded(): boolean {
     const { health, nowMs, isVoter, mayVote } = this.#context;
-    if (!health.isEnabled || !isVoter || !mayVote || nowMs - this.#startedAtMs < health.limits.silenceMinMs)
-      return false;
+    if (!health.isEnabled || !isVoter || !mayVote || nowMs - this.#startedAtMs < health.limits.reactionMs) return false;
     const heard = [...this.#heardAtMs].filter(([, atMs]) => nowMs - atMs <= this.#memoryMs);
     return !this.#isQuorumWith(heard.map(([id]) => id));
   }

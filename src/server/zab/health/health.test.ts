@@ -78,9 +78,9 @@ test('a follower stays with a silent leader until a quorum without that leader d
   assert.ok(hasLine(peer.trace, ELECTION));
 });
 
-test('a follower leaves a silent leader after a second, but only while that leader sends heartbeats', () => {
+test('a follower leaves a silent leader after 600 ms, but only while that leader sends heartbeats', () => {
   for (const [pings, limitMs] of [
-    [[heartbeat(Verdict.healthy)], 1_000],
+    [[heartbeat(Verdict.healthy)], 600],
     [[packets.ping(EPOCH)], 10_000],
     [[heartbeat(Verdict.healthy), heartbeat(Verdict.none)], 10_000],
   ] as const) {
@@ -145,10 +145,10 @@ test('a follower loses its patience when another one has left the leader', () =>
     const peer = servingFollower();
     peer.receiveFromLeader(heartbeat(Verdict.healthy));
     peer.receiveVote(2, PeerState.looking, 2, 0, 1, round);
-    peer.advance(900);
+    peer.advance(500);
     peer.receiveFromLeader(heartbeat(Verdict.healthy));
     if (isStarved) starve(peer);
-    shareDoubt(peer, 999);
+    shareDoubt(peer, 599);
     assert.ok(!hasLine(peer.trace, ELECTION));
     peer.advance(1);
     assert.equal(hasLine(peer.trace, ELECTION), leaves);
@@ -319,8 +319,8 @@ function starve(peer: PeerHarness, ranMs = 100, waitedMs = 900): void {
 test('a follower waits longer for its leader if it is starved, and not if it is busy or idle', () => {
   for (const [ranMs, waitedMs, limitMs] of [
     [100, 900, 3_400],
-    [500, 500, 1_000],
-    [2, 40, 1_000],
+    [500, 500, 600],
+    [2, 40, 600],
   ] as const) {
     const peer = servingFollower();
     starve(peer, ranMs, waitedMs);

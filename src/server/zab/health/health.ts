@@ -25,8 +25,10 @@ export interface HealthLimits {
   readonly heartbeatMs: number;
   /** A longer gap between two replies is a stall. 350 ms, so that one retransmission of TCP counts. */
   readonly stallMs: number;
-  /** The shortest silence after which a learner leaves its leader. 1 s. */
+  /** The shortest silence after which a learner leaves its leader. 600 ms: a stall and the next probe must fit in. */
   readonly silenceMinMs: number;
+  /** A server that runs has reacted to an event within this time, also after a lost packet. 1 s. */
+  readonly reactionMs: number;
   /** The score of stalls from which a server is not punctual, 500 ms, and from which it is sick, 2 s. */
   readonly suspectMs: number;
   readonly sickMs: number;
@@ -43,7 +45,8 @@ function limitsOf({ tickTimeMs, syncLimitTicks }: ZabConfig): HealthLimits {
   return {
     heartbeatMs,
     stallMs: 1.75 * heartbeatMs,
-    silenceMinMs: 5 * heartbeatMs,
+    silenceMinMs: 3 * heartbeatMs,
+    reactionMs: 5 * heartbeatMs,
     suspectMs: 2.5 * heartbeatMs,
     sickMs,
     scoreMaxMs: 15 * heartbeatMs,
@@ -140,7 +143,7 @@ export class Health {
   noteCpuTimes({ ranMs, waitedMs }: CpuTimes): void {
     if (waitedMs <= this.limits.stallMs || waitedMs < STARVED_WAIT_FACTOR * ranMs) return;
     this.#starvedUntilMs = this.#host.nowMs + STARVATION_LASTS_MS;
-    this.#noteDelay(Math.min(waitedMs, this.limits.silenceMinMs), 'starved');
+    this.#noteDelay(Math.min(waitedMs, this.limits.reactionMs), 'starved');
   }
 
   /** Such a server is punctual only while it has nothing to do, so it is no evidence that another one is sick. */
@@ -163,7 +166,7 @@ export class Health {
   checkDiskLag(limitMs: number): void {
     const { history, nowMs } = this.#host;
     const { lastLoggedZxid, lastDeliveredZxid } = history;
-    const lagMs = this.disk.sampleLagMs(lastLoggedZxid, lastDeliveredZxid, nowMs, this.limits.silenceMinMs);
+    const lagMs = this.disk.sampleLagMs(lastLoggedZxid, lastDeliveredZxid, nowMs, this.limits.reactionMs);
     if (lagMs < limitMs) return;
     const evidence = `its disk has not written a transaction that the ensemble committed ${Math.round(lagMs)} ms ago`;
     this.fallSick({ cause: 'slowDisk', evidence });
@@ -198,7 +201,7 @@ export class Health {
     this.#resignationPauseMs = isRepeated ? doubledMs : RESIGNATION_PAUSE_MIN_MS;
     this.#resignedAtMs = nowMs;
     // The work of a leader may be what has starved this server. It keeps its clients, and the next leader judges it.
-    this.abstainFor((this.isStarved ? 1 : 3) * this.limits.silenceMinMs);
+    this.abstainFor((this.isStarved ? 1 : 3) * this.limits.reactionMs);
     if (!this.isStarved) this.fallSick({ cause: 'slowReplies', evidence });
     this.#host.startElection(evidence);
   }

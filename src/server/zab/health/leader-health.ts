@@ -97,7 +97,7 @@ export class LeaderHealth {
     if (link === undefined) return;
     link.leftAtMs = nowMs;
     const stays = (handler: LearnerHandler): boolean =>
-      nowMs - (handler.link?.leftAtMs ?? -Infinity) > health.limits.silenceMinMs && this.#isHeard(handler);
+      nowMs - (handler.link?.leftAtMs ?? -Infinity) > health.limits.reactionMs && this.#isHeard(handler);
     if (!this.#learners.hasQuorum(stays))
       this.#context.startElection(`server ${voter} has left, and no quorum remains`);
   }

@@ -156,7 +156,7 @@ export class LearnerHealth {
     const { health, isVoter } = this.#context;
     if (this.contact?.isLost === true) health.noteGivenUp();
     // A sick server takes part in the next election only if the others cannot end it without this server.
-    if (health.sickness?.cause === 'slowReplies') health.abstainFor(health.limits.silenceMinMs);
+    if (health.sickness?.cause === 'slowReplies') health.abstainFor(health.limits.reactionMs);
     // The stalls that a sick server sees are its own.
     if (!this.#hasLeaderStalled || !this.hasHeartbeats || !isVoter || health.sickness !== undefined) return;
     this.#context.unresponsiveLeader = this.#leader;

@@ -65,7 +65,7 @@ export class VoterProbes {
 
   get doesQuorumDoubt(): boolean {
     const { health, nowMs } = this.#context;
-    return this.#isQuorum((id) => nowMs - (this.#doubtedAtMs.get(id) ?? -Infinity) < health.limits.silenceMinMs);
+    return this.#isQuorum((id) => nowMs - (this.#doubtedAtMs.get(id) ?? -Infinity) < health.limits.reactionMs);
   }
 
   /** After a stall, the fault may have been in this server's own network, and the leader's packets are about to follow. */
