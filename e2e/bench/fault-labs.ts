@@ -56,11 +56,15 @@ export async function measureTogether(
   // All machines of the labs share one disk, which would stall them all while it writes the gigabytes of an earlier row.
   execFileSync('sync');
   const labs = specs.map((spec) => new LabProcess(spec));
-  await using cleanUp = new AsyncDisposableStack();
-  cleanUp.defer(async () => void (await Promise.all(labs.map((lab) => lab[Symbol.asyncDispose]()))));
-  await Promise.all(labs.map(({ built }) => built));
-  // Servers that start together starve each other, and then stay patient for a minute.
-  for (const lab of labs) await lab.advance();
-  if (hasNeighbour) cleanUp.use(startNeighbour());
-  return await Promise.all(labs.map((lab, index) => lab.measure(index * OFFSET_MS)));
+  let neighbour: Disposable | undefined;
+  try {
+    await Promise.all(labs.map(({ built }) => built));
+    // Servers that start together starve each other, and then stay patient for a minute.
+    for (const lab of labs) await lab.advance();
+    if (hasNeighbour) neighbour = startNeighbour();
+    return await Promise.all(labs.map((lab, index) => lab.measure(index * OFFSET_MS)));
+  } finally {
+    neighbour?.[Symbol.dispose]();
+    await Promise.all(labs.map((lab) => lab[Symbol.asyncDispose]()));
+  }
 }
