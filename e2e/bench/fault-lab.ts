@@ -1,5 +1,4 @@
 import { tmpdir } from 'node:os';
-import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
 import { sceneOf, type Cure } from '../support/lab/faults.ts';
 import { buildLab, startInLab, type Lab } from '../support/lab/lab.ts';
@@ -13,8 +12,8 @@ import { JVM_FLAGS, pidsOf, serverSettings } from './servers.ts';
 import { operatorSetup } from './setups.ts';
 import { startSteadyLoad, type SteadySpec } from './steady-load.ts';
 
-// One round of the fault benchmark, in namespaces of its own. It prints a line when its machines exist, when its members serve, and with
-// its outcome as JSON. After each, it waits for a line of input, so that it disturbs no lab beside it.
+// One round of the fault benchmark, in namespaces of its own. It prints an empty line after its warm-up, and then its
+// outcome as JSON.
 
 isolateThisProgram();
 
@@ -44,12 +43,10 @@ async function beginFlood(flood: Flood, { client, ports }: Pick<SteadySpec, 'cli
   };
 }
 
-async function measure(run: ScenarioRun, row: FaultRow, awaitTurn: () => Promise<void>): Promise<Outcome> {
+async function measure(run: ScenarioRun, row: FaultRow): Promise<Outcome> {
   const { kind, warmUpMs, measureMs } = run.options;
   const lab = await buildLab(row.voters ?? 3, run.cleanUp);
-  await awaitTurn();
   const { pids, ports, leader } = await startMembers(run, lab, row);
-  await awaitTurn();
   const follower = (leader + 1) % ports.length;
   const victim = row.victim === 'follower' ? follower : leader;
   const client = kind === 'etcd' ? 'etcd' : 'go-zookeeper';
@@ -57,6 +54,7 @@ async function measure(run: ScenarioRun, row: FaultRow, awaitTurn: () => Promise
   const load = run.cleanUp.use(await startSteadyLoad({ ...WRITERS, client, ports, sessions }));
   if (row.hasDeadMember === true) process.kill(sceneOf(lab, pids, follower).victim.pid, 'SIGKILL');
   await delay(warmUpMs);
+  process.stdout.write('\n');
   load.beginWindow();
   const startedMs = performance.now();
   const cure =
@@ -80,16 +78,9 @@ async function measure(run: ScenarioRun, row: FaultRow, awaitTurn: () => Promise
 const spec = JSON.parse(process.argv[2] ?? '') as LabSpec;
 const row = FAULT_ROWS.find(({ name }) => name === spec.row);
 if (row === undefined) throw new Error(`no row is named '${spec.row}'`);
-const input = createInterface(process.stdin)[Symbol.asyncIterator]();
-
-async function report(line: string): Promise<void> {
-  process.stdout.write(`${line}\n`);
-  await input.next();
-}
 
 await ScenarioRun.of(
-  async (run) => report(JSON.stringify(await measure(run, row, () => report('')))),
+  async (run) => void process.stdout.write(`${JSON.stringify(await measure(run, row))}\n`),
   { ...spec, directory: tmpdir(), isWanted: () => true },
   spec.warmUpMs + spec.measureMs + 300_000,
 );
-process.stdin.destroy();

@@ -1,13 +1,15 @@
+import { execFileSync } from 'node:child_process';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { parseArgs } from 'node:util';
 import { replaceSection } from '../support/markdown-section.ts';
 import { drawBars } from './chart.ts';
-import { measureTogether } from './fault-labs.ts';
+import { measureInLabs } from './fault-labs.ts';
 import { cell, missesOf, worstOf, type Rounds } from './fault-report.ts';
 import { SavedRounds } from './fault-rounds.ts';
 import { FAULT_ROWS, type FaultRow } from './fault-rows.ts';
 import { machineName, PERFORMANCE_PAGE, table } from './figures.ts';
+import { startNeighbour } from './neighbour.ts';
 import { log } from './scenario.ts';
 
 // `node e2e/bench/faults.ts` measures what clients experience while a member is sick. See README.md.
@@ -19,7 +21,7 @@ const { values: options } = parseArgs({
     servers: { type: 'string', default: 'zabkeeper,neighbour,apache,etcd' },
     rounds: { type: 'string', default: '5' },
     /** How many rounds run at the same time. */
-    labs: { type: 'string', default: '3' },
+    labs: { type: 'string', default: '4' },
     'measure-ms': { type: 'string', default: '30000' },
     'warm-up-ms': { type: 'string', default: '5000' },
     /** Keeps the rounds of earlier runs, and measures only those that are missing. */
@@ -53,18 +55,18 @@ const saved = await SavedRounds.open(options.resume, [options['warm-up-ms'], opt
 
 async function measureMissing(selected: readonly FaultRow[], column: Column, atOnce: number): Promise<void> {
   const kind = column === 'neighbour' ? 'zabkeeper' : column;
-  const missing = selected.flatMap((row) =>
-    Array.from({ length: roundCount - saved.of(row.name, column).length }, () => row),
-  );
-  while (missing.length > 0) {
-    const batch = missing.splice(0, atOnce);
-    const specs = batch.map(({ name }) => ({ row: name, kind, ...timing }) as const);
-    const outcomes = await measureTogether(specs, column === 'neighbour');
-    for (const [index, row] of batch.entries()) {
-      await saved.add(row.name, column, outcomes[index]);
-      log(`${row.name}, ${column}: ${cell(row, [outcomes[index]])}`);
-    }
-  }
+  // Round by round, so that a slow minute of the machine does not hit all rounds of a row.
+  const specs = Array.from({ length: roundCount }, (_, round) =>
+    selected.filter(({ name }) => saved.of(name, column).length <= round),
+  ).flatMap((missing) => missing.map(({ name }) => ({ row: name, kind, ...timing }) as const));
+  const neighbour = column === 'neighbour' ? startNeighbour() : undefined;
+  await measureInLabs(specs, atOnce, async (spec, outcome) => {
+    await saved.add(spec.row, column, outcome);
+    for (const row of selected) if (row.name === spec.row) log(`${row.name}, ${column}: ${cell(row, [outcome])}`);
+    // All labs share one disk, which would stall the next one while it writes the gigabytes of a flood.
+    if (atOnce === 1) execFileSync('sync');
+  });
+  neighbour?.[Symbol.dispose]();
 }
 
 // A flood takes all CPUs, so it runs alone.

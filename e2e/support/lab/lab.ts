@@ -2,6 +2,8 @@ import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Ensemble, type EnsembleOptions } from '../ensemble.ts';
+import { fourLetterWord } from '../four-letter.ts';
+import { waitFor } from '../wait-for.ts';
 import { LoopDisk } from './loop-disk.ts';
 import { Network, type Host } from './network.ts';
 
@@ -49,6 +51,12 @@ export async function startInLab(
     await disk.hold(member);
     for (const port of [ports.client, ports.admin, ports.metrics]) host.publish(port);
   }
-  await ensemble.startAll();
+  // One after the other, because members on real machines do not take each other's CPU when they start.
+  for (const member of ensemble.members.toReversed()) {
+    await member.start();
+    const explain = (): Promise<string> => member.logTail();
+    await waitFor(`member ${member.spec.id} listens`, () => fourLetterWord(member.clientPort, 'srvr'), { explain });
+  }
+  await ensemble.untilServing();
   return ensemble;
 }
