@@ -138,7 +138,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   {
     name: 'health: waiting for a CPU does not lengthen the limit for silence',
     killedBy: healthTest('a follower waits longer for its leader if it is starved, and not if it is busy or idle'),
-    replacements: [replace(HEALTH, 'Math.min(waitedMs, this.limits.reactionMs)', '0')],
+    replacements: [replace(HEALTH, 'Math.min(waitedMs, reactionMs)', '0')],
   },
   {
     name: 'health: a starved leader blames a follower',

@@ -421,3 +421,49 @@ test('a voter that has never followed the leader has not left it, whatever its r
     assert.equal(hasLine(peer.trace, ELECTION), hasLeft);
   }
 });
+
+test('a mild shortage of CPU makes a follower patient only if it lasts', () => {
+  for (const [seconds, leaves] of [
+    [2, true],
+    [4, false],
+  ] as const) {
+    const peer = servingFollower();
+    for (let second = 0; second < seconds; second++) starve(peer, 100, 500);
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    shareDoubt(peer, 1_000);
+    assert.equal(hasLine(peer.trace, ELECTION), leaves);
+  }
+});
+
+test('a leader resigns when one link has stalled twice, but only if the other one has stalled too', () => {
+  for (const hasOtherStalled of [true, false]) {
+    const peer = servingLeader();
+    for (const punctual of [[2], hasOtherStalled ? [1] : [1, 2], [2]]) {
+      reply(peer, punctual, 400);
+      reply(peer, [1, 2], 600);
+    }
+    peer.receiveFromLearner(2, packet(PacketType.peersPunctual, 0));
+    assert.equal(hasLine(peer.trace, ELECTION), hasOtherStalled);
+  }
+});
+
+test('a leader blames a stalling follower beside jitter on the other link, but itself beside retransmissions', () => {
+  for (const [lateMs, isLeaderSick] of [
+    [60, false],
+    [130, true],
+  ] as const) {
+    const peer = servingLeader();
+    for (let stalls = 0; stalls < 3; stalls++) {
+      reply(peer, [2], 200);
+      peer.advance(lateMs);
+      reply(peer, [2], 200);
+      reply(peer, [1, 2], 600);
+    }
+    assert.equal(
+      peer.learners.some(({ isLagging }) => isLagging === true),
+      !isLeaderSick,
+    );
+    peer.receiveFromLearner(2, packet(PacketType.peersPunctual, 0));
+    assert.equal(hasLine(peer.trace, ELECTION), isLeaderSick);
+  }
+});

@@ -74,6 +74,8 @@ export class Health {
   #delayMs = 0;
   #delayAtMs = 0;
   #delayCause: Patience['cause'] = 'calm';
+  /** What the recent waits for a CPU have exceeded one stall a second by. */
+  #excessWaitMs = 0;
   #starvedUntilMs = Number.NEGATIVE_INFINITY;
   #resignedAtMs = Number.NEGATIVE_INFINITY;
   #abstainUntilMs = Number.NEGATIVE_INFINITY;
@@ -139,11 +141,17 @@ export class Health {
     this.#noteDelay(this.#host.nowMs - dueMs + this.limits.heartbeatMs, 'starved');
   }
 
-  /** Short waits for a CPU delay no timer much. Their sum shows how late a server with one long task would be. */
+  /**
+   * Short waits for a CPU delay no timer much. Their sum shows how late a server with one long task would be. A mild
+   * shortage counts only if it lasts: the start of a pod on the same node must not slow the failovers of a whole minute.
+   */
   noteCpuTimes({ ranMs, waitedMs }: CpuTimes): void {
-    if (waitedMs <= this.limits.stallMs || waitedMs < STARVED_WAIT_FACTOR * ranMs) return;
+    const { stallMs, suspectMs, reactionMs } = this.limits;
+    const lacksCpu = waitedMs > stallMs && waitedMs >= STARVED_WAIT_FACTOR * ranMs;
+    this.#excessWaitMs = lacksCpu ? this.#excessWaitMs + waitedMs - stallMs : this.#excessWaitMs / 2;
+    if (!lacksCpu || (this.#excessWaitMs < suspectMs && !this.isStarved)) return;
     this.#starvedUntilMs = this.#host.nowMs + STARVATION_LASTS_MS;
-    this.#noteDelay(Math.min(waitedMs, this.limits.reactionMs), 'starved');
+    this.#noteDelay(Math.min(waitedMs, reactionMs), 'starved');
   }
 
   /** Such a server is punctual only while it has nothing to do, so it is no evidence that another one is sick. */

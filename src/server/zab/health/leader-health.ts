@@ -7,7 +7,7 @@ import type { LearnerTable } from '../leader/learner-table.ts';
 import type { Contact } from '../types.ts';
 import { LearnerLink } from './learner-link.ts';
 
-/** Within this many heartbeats, three long stalls of one learner, or two that leave no quorum, are a pattern. */
+/** Within this many heartbeats, three long stalls of one learner, or two without a steady quorum, are a pattern. */
 const PATTERN_HEARTBEATS = 30;
 
 /** Sends a ping with a {@link Verdict} to a learner. */
@@ -113,14 +113,14 @@ export class LeaderHealth {
     if (type === PacketType.peersPunctual) this.#resignIfSlow(handler);
     if (type !== PacketType.ack && type !== PacketType.ping) return;
     const { health, nowMs } = this.#context;
-    const gapMs = link.stalls.noteReply(nowMs);
+    const gapMs = link.noteReply(type === PacketType.ping, nowMs);
     if (handler.isVoter) health.noteGap(gapMs);
   }
 
   #sendHeartbeats(): void {
     const { health, nowMs } = this.#context;
     const { suspectMs, sickMs } = health.limits;
-    const isQuorumPunctual = this.#hasQuorumBelow(suspectMs) && this.#hasQuorumWithStalls(0);
+    const isQuorumPunctual = this.#hasQuorumBelow(suspectMs) && this.#hasSteadyQuorum;
     const isQuorumSick = !isQuorumPunctual && !this.#hasQuorumBelow(sickMs);
     const mayBlame = isQuorumPunctual && !health.isStarved;
     const needsProbes = !isQuorumPunctual && health.mayResign;
@@ -152,8 +152,16 @@ export class LeaderHealth {
     return this.#learners.hasQuorum(({ link }) => link !== undefined && link.stalls.scoreMs(nowMs) < scoreMs);
   }
 
-  #hasQuorumWithStalls(countMax: number): boolean {
-    return this.#learners.hasQuorum(({ link }) => link === undefined || this.#recentStallsOf(link) <= countMax);
+  get #hasSteadyQuorum(): boolean {
+    const isSteady = (link: LearnerLink): boolean =>
+      this.#recentStallsOf(link) === 0 && !link.hasHiccupsSince(this.#patternStartMs);
+    return this.#learners.hasQuorum(({ link }) => link === undefined || isSteady(link));
+  }
+
+  /** One outage stalls each link once. Lost packets stall the links at random, so one of them shows the repeat first. */
+  get #isLosingPackets(): boolean {
+    if (this.#hasSteadyQuorum) return false;
+    return [...this.#voterLinks.values()].some((link) => this.#recentStallsOf(link) > 1);
   }
 
   /** After a pause, packets can be processed before the timer. */
@@ -163,21 +171,22 @@ export class LeaderHealth {
   }
 
   /** Stalls up to a pause of this process do not count: another leader might have the same long tasks. */
-  #recentStallsOf({ stalls }: LearnerLink): number {
-    if (this.#isRunningLate) return 0;
+  get #patternStartMs(): number {
+    if (this.#isRunningLate) return Number.POSITIVE_INFINITY;
     const { health, nowMs } = this.#context;
     const { heartbeatMs, stallMs } = health.limits;
-    return stalls.longStallsSince(
-      Math.max(nowMs - PATTERN_HEARTBEATS * heartbeatMs, this.#pausedAtMs + stallMs),
-      nowMs,
-    );
+    return Math.max(nowMs - PATTERN_HEARTBEATS * heartbeatMs, this.#pausedAtMs + stallMs);
+  }
+
+  #recentStallsOf({ stalls }: LearnerLink): number {
+    return stalls.longStallsSince(this.#patternStartMs, this.#context.nowMs);
   }
 
   /** Late replies alone do not show which end is slow. A follower that gets punctual replies from a quorum does. */
   #resignIfSlow({ serverId, isVoter }: LearnerHandler): void {
     const { health } = this.#context;
     const { sickMs } = health.limits;
-    if (!isVoter || !health.mayResign || (this.#hasQuorumBelow(sickMs) && this.#hasQuorumWithStalls(1))) return;
+    if (!isVoter || !health.mayResign || (this.#hasQuorumBelow(sickMs) && !this.#isLosingPackets)) return;
     health.resign(
       `as the leader, it has waited again and again for late replies of its followers, ` +
         `while server ${serverId} gets punctual replies from a quorum`,

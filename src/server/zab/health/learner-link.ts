@@ -13,10 +13,33 @@ export class LearnerLink {
   mustShed = false;
   /** When it last voted for another leader. Its connection may take seconds longer to end. */
   leftAtMs = Number.NEGATIVE_INFINITY;
+  readonly #heartbeatMs: number;
+  #pingAtMs: number;
+  /** When the last two hiccups have ended. */
+  #hiccupsMs: readonly [number, number] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
 
   /** @param previous Of the learner's previous connection. A learner that reconnects because of stalls must not look punctual. */
   constructor(limits: HealthLimits, previous: LearnerLink | undefined, nowMs: number) {
     this.stalls = previous?.stalls ?? new StallMeter(limits, DRAIN_RATE, 0, nowMs);
     this.stalls.noteReply(nowMs);
+    this.#heartbeatMs = limits.heartbeatMs;
+    this.#pingAtMs = nowMs;
+  }
+
+  /**
+   * Returns the time since the previous reply. On a busy link, one retransmission of TCP is too short for a stall. It
+   * shows as a hiccup: no reply for a whole heartbeat, and the answer to a ping half a heartbeat late.
+   */
+  noteReply(isPing: boolean, nowMs: number): number {
+    const gapMs = this.stalls.noteReply(nowMs);
+    if (gapMs > this.#heartbeatMs && nowMs - this.#pingAtMs > 1.5 * this.#heartbeatMs) {
+      this.#hiccupsMs = [this.#hiccupsMs[1], nowMs];
+    }
+    if (isPing) this.#pingAtMs = nowMs;
+    return gapMs;
+  }
+
+  hasHiccupsSince(sinceMs: number): boolean {
+    return this.#hiccupsMs[0] > sinceMs;
   }
 }
