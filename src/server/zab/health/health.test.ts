@@ -467,3 +467,13 @@ test('a leader blames a stalling follower beside jitter on the other link, but i
     assert.equal(hasLine(peer.trace, ELECTION), isLeaderSick);
   }
 });
+
+test('a follower whose probes have encouraged another one to leave does not stay behind', () => {
+  for (const verdict of [Verdict.probePeers, Verdict.healthy]) {
+    const peer = servingFollower();
+    peer.receiveFromLeader(heartbeat(verdict));
+    peer.advance(HEARTBEAT_MS);
+    peer.receiveVote(2, PeerState.looking, 2, 0, 1, 5);
+    assert.equal(hasLine(peer.trace, ELECTION), verdict === Verdict.probePeers);
+  }
+});

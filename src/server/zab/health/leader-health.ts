@@ -120,7 +120,7 @@ export class LeaderHealth {
   #sendHeartbeats(): void {
     const { health, nowMs } = this.#context;
     const { suspectMs, sickMs } = health.limits;
-    const isQuorumPunctual = this.#hasQuorumBelow(suspectMs) && this.#hasSteadyQuorum;
+    const isQuorumPunctual = this.#hasQuorumBelow(suspectMs) && !this.#isLosingPackets(1);
     const isQuorumSick = !isQuorumPunctual && !this.#hasQuorumBelow(sickMs);
     const mayBlame = isQuorumPunctual && !health.isStarved;
     const needsProbes = !isQuorumPunctual && health.mayResign;
@@ -152,16 +152,15 @@ export class LeaderHealth {
     return this.#learners.hasQuorum(({ link }) => link !== undefined && link.stalls.scoreMs(nowMs) < scoreMs);
   }
 
-  get #hasSteadyQuorum(): boolean {
+  /**
+   * Whether no quorum of links is steady, and one link has had this many long stalls. One outage stalls each link once.
+   * Lost packets stall the links at random, so one of them shows the repeat first.
+   */
+  #isLosingPackets(stallsMin: number): boolean {
     const isSteady = (link: LearnerLink): boolean =>
       this.#recentStallsOf(link) === 0 && !link.hasHiccupsSince(this.#patternStartMs);
-    return this.#learners.hasQuorum(({ link }) => link === undefined || isSteady(link));
-  }
-
-  /** One outage stalls each link once. Lost packets stall the links at random, so one of them shows the repeat first. */
-  get #isLosingPackets(): boolean {
-    if (this.#hasSteadyQuorum) return false;
-    return [...this.#voterLinks.values()].some((link) => this.#recentStallsOf(link) > 1);
+    if (this.#learners.hasQuorum(({ link }) => link === undefined || isSteady(link))) return false;
+    return [...this.#voterLinks.values()].some((link) => this.#recentStallsOf(link) >= stallsMin);
   }
 
   /** After a pause, packets can be processed before the timer. */
@@ -186,7 +185,7 @@ export class LeaderHealth {
   #resignIfSlow({ serverId, isVoter }: LearnerHandler): void {
     const { health } = this.#context;
     const { sickMs } = health.limits;
-    if (!isVoter || !health.mayResign || (this.#hasQuorumBelow(sickMs) && !this.#isLosingPackets)) return;
+    if (!isVoter || !health.mayResign || (this.#hasQuorumBelow(sickMs) && !this.#isLosingPackets(2))) return;
     health.resign(
       `as the leader, it has waited again and again for late replies of its followers, ` +
         `while server ${serverId} gets punctual replies from a quorum`,

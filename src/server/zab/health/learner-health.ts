@@ -80,6 +80,8 @@ export class LearnerHealth {
   }
 
   get #hasLeaderStalled(): boolean {
+    // Only the leader has seen these stalls, but the other voter has taken the probes of this server for doubt.
+    if (this.#verdict === Verdict.probePeers && this.#probes.hasVoterLeft) return true;
     return this.#isSilent || this.#context.nowMs < this.#stalledAtMs + this.#context.health.limits.sickMs;
   }
 
