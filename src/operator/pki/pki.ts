@@ -11,7 +11,7 @@ export interface Pki {
 }
 
 /** A Secret that was not read for this long, at most twice as long, is dropped. Every cluster is reconciled more often. */
-const KEPT_MS = 5 * 60_000;
+const KEPT_MS = 15 * 60_000;
 
 interface Parsed {
   readonly resourceVersion: string;

@@ -18,7 +18,10 @@ export async function observeCertificates(
   const namespace = namespaceOf(cluster);
   const read = async (name: string): Promise<StoredCredentials | undefined> => {
     const secret = await client.get<Secret>(KINDS.Secret, namespace, name);
-    return secret && { ...secret, ...pki.read(secret) };
+    if (secret === undefined) return undefined;
+    // Without the encoded files, because a settled cluster keeps its last observation.
+    const { apiVersion, kind, metadata } = secret;
+    return { apiVersion, kind, metadata, ...pki.read(secret) };
   };
   const readIssued = async (purpose: Purpose) => {
     const name = certificateName(cluster, purpose);

@@ -128,7 +128,10 @@ export class KubeClient {
     name: string,
   ): Promise<T | undefined> {
     try {
-      return await this.#read<T>({ method: HttpMethod.GET, path: resourcePath(type, namespace, name) });
+      const object = await this.#read<T>({ method: HttpMethod.GET, path: resourcePath(type, namespace, name) });
+      // As in the caches: nothing reads them, and a settled cluster keeps its last observation.
+      Reflect.deleteProperty(object.metadata ?? {}, 'managedFields');
+      return object;
     } catch (error) {
       if (isNotFound(error)) return undefined;
       throw error;
