@@ -165,12 +165,12 @@ bench-quick: install build ## compare the working tree with a commit [BASE=commi
 	@e2e/bench/install.sh
 	@node e2e/bench/quick.ts $(if $(ZONES),--zones) $(if $(BASE),--base='$(BASE)') $(bench_options)
 
-bench-faults: export NODE_COMPILE_CACHE =
-bench-faults: install build ## measure what clients experience while a member is sick; needs root [ONLY=text|text] [ROUNDS=n] [LABS=n] [SERVERS=zabkeeper,neighbour,apache,etcd] [RESUME=1]
+bench-faults: install build ## measure what clients experience while a member is sick; needs root [ONLY=text|text] [ROUNDS=n] [PEER_ROUNDS=n] [LABS=n] [SERVERS=zabkeeper,neighbour,apache,etcd] [RESUME=1]
 	@e2e/interop/install.sh core
 	@e2e/support/lab/install.sh
 	@e2e/bench/install.sh
-	@BUNDLE=1 node e2e/bench/faults.ts $(if $(RESUME),--resume) $(addprefix --servers=,$(SERVERS)) $(addprefix --labs=,$(LABS)) $(bench_options)
+	@BUNDLE=1 node e2e/bench/faults.ts $(if $(RESUME),--resume) $(addprefix --servers=,$(SERVERS)) $(addprefix --labs=,$(LABS)) \
+	  $(addprefix --peer-rounds=,$(PEER_ROUNDS)) $(bench_options)
 
 bench-floods: export NODE_COMPILE_CACHE =
 bench-floods: install build ## measure reads beside a client that floods a member; needs strace [ONLY=text|text]

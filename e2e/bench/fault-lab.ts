@@ -62,7 +62,7 @@ async function measure(run: ScenarioRun, row: FaultRow): Promise<Outcome> {
       ? await beginFlood(row.fault, { client, ports: ports.slice(follower, follower + 1) })
       : await row.fault(sceneOf(lab, pids, victim));
   await delay(measureMs);
-  const usualWrites = (sessions * (performance.now() - startedMs)) / WRITERS.intervalMs;
+  const usualWrites = sessions * Math.round((performance.now() - startedMs) / WRITERS.intervalMs);
   const [reports] = await Promise.all([load.endWindow(), cure()]);
   const sum = (values: readonly number[]): number => values.reduce((total, value) => total + value);
   const pausesMs = reports.map(({ pauseMaxMs }) => pauseMaxMs);

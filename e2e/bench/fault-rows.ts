@@ -51,7 +51,8 @@ const GAP = { fault: briefly(vanishedNode, 1500), target: HARMLESS };
 export const FAULT_ROWS: readonly FaultRow[] = [
   { name: "the leader's disk hangs", ...DISK },
   { name: "the leader's node vanishes", ...NODE },
-  { name: 'the leader is cut from both followers', fault: cutFromAll, target: { share: 0.92, pauseMs: 2500 } },
+  // That leader cannot know that the cut will last, so it keeps its clients for a third of their timeout of 10 s.
+  { name: 'the leader is cut from both followers', fault: cutFromAll, target: { share: 0.92, pauseMs: 3600 } },
   { name: 'the leader is cut from one follower', fault: cutFromOne, target: { share: 0.97, pauseMs: 2000 } },
   { name: 'the leader loses 30 % of its packets', ...LOSS },
   { name: 'the leader runs for 0.1 s of each second', ...CPU },

@@ -20,6 +20,8 @@ const { values: options } = parseArgs({
     only: { type: 'string', default: '' },
     servers: { type: 'string', default: 'zabkeeper,neighbour,apache,etcd' },
     rounds: { type: 'string', default: '5' },
+    /** For Apache ZooKeeper and etcd, in the rows whose target does not depend on them. Fewer rounds are in their favour. */
+    'peer-rounds': { type: 'string', default: '1' },
     /** How many rounds run at the same time. */
     labs: { type: 'string', default: '4' },
     'measure-ms': { type: 'string', default: '30000' },
@@ -43,21 +45,26 @@ const rows = FAULT_ROWS.filter(({ name }) => options.only.split('|').some((text)
 if (kinds[0] !== 'zabkeeper') throw new Error(`--servers needs zabkeeper, and may have neighbour, apache and etcd`);
 if (rows.length === 0) throw new Error(`no row has '${options.only}'; see e2e/bench/fault-rows.ts`);
 
-function count(option: 'rounds' | 'labs'): number {
+function count(option: 'rounds' | 'peer-rounds' | 'labs'): number {
   const value = Number(options[option]);
   if (!Number.isInteger(value) || value < 1) throw new Error(`--${option} needs a positive whole number`);
   return value;
 }
 
-const [roundCount, labCount] = [count('rounds'), count('labs')];
+const [roundCount, peerRoundCount, labCount] = [count('rounds'), count('peer-rounds'), count('labs')];
 const timing = { warmUpMs: Number(options['warm-up-ms']), measureMs: Number(options['measure-ms']) };
 const saved = await SavedRounds.open(options.resume, [options['warm-up-ms'], options['measure-ms'], options.labs]);
+
+function roundsOf({ target }: FaultRow, column: Column): number {
+  const isJudged = column !== 'etcd' && (column !== 'apache' || target.matchesApache === true);
+  return isJudged ? roundCount : Math.min(roundCount, peerRoundCount);
+}
 
 async function measureMissing(selected: readonly FaultRow[], column: Column, atOnce: number): Promise<void> {
   const kind = column === 'neighbour' ? 'zabkeeper' : column;
   // Round by round, so that a slow minute of the machine does not hit all rounds of a row.
   const specs = Array.from({ length: roundCount }, (_, round) =>
-    selected.filter(({ name }) => saved.of(name, column).length <= round),
+    selected.filter((row) => round >= saved.of(row.name, column).length && round < roundsOf(row, column)),
   ).flatMap((missing) => missing.map(({ name }) => ({ row: name, kind, ...timing }) as const));
   const neighbour = column === 'neighbour' ? startNeighbour() : undefined;
   await measureInLabs(specs, atOnce, async (spec, outcome) => {
@@ -71,12 +78,16 @@ async function measureMissing(selected: readonly FaultRow[], column: Column, atO
 
 // A flood takes all CPUs, so it runs alone.
 const floods = rows.filter(({ fault }) => typeof fault === 'object');
-const others = rows.filter((row) => !floods.includes(row));
-for (const column of kinds) await measureMissing(others, column, labCount);
+const large = rows.filter(({ voters = 3 }) => voters > 3);
+const others = rows.filter((row) => !floods.includes(row) && !large.includes(row));
+for (const column of kinds) {
+  await measureMissing(others, column, labCount);
+  await measureMissing(large, column, Math.ceil(labCount / 2));
+}
 for (const row of floods) for (const column of kinds) await measureMissing([row], column, 1);
 const results = rows.map((row) => ({
   row,
-  outcomes: kinds.map((kind) => saved.of(row.name, kind).slice(0, roundCount)),
+  outcomes: kinds.map((kind) => saved.of(row.name, kind).slice(0, roundsOf(row, kind))),
 }));
 
 const names = kinds.map((kind) => SERVERS[kind]);
@@ -99,6 +110,6 @@ if (!options['print-only'] && rows.length === FAULT_ROWS.length && kinds.length 
       .map((share) => ({ share, text: `${Math.floor(100 * share)} %` })),
   }));
   await writeFile(join(dirname(PERFORMANCE_PAGE), 'performance-faults.svg'), drawBars(title, names, groups));
-  const method = `The worst of ${roundCount} rounds on ${machineName()}, with the median share in brackets. Each fault lasts ${Number(options['measure-ms']) / 1000} s.`;
+  const method = `The worst of ${roundCount} rounds on ${machineName()}, with the median share in brackets. A cell without brackets is from one round. Each fault lasts ${Number(options['measure-ms']) / 1000} s.`;
   await replaceSection(PERFORMANCE_PAGE, 'faults', `![${title}](performance-faults.svg)\n\n${method}\n\n${figures}`);
 }
