@@ -195,4 +195,21 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
     killedBy: 'short faults',
     replacements: [replace(LEARNER, '!follows ||', 'true ||')],
   },
+  {
+    name: 'health: a follower that was asked to probe stays when another one leaves',
+    killedBy: healthTest('a follower whose probes have encouraged another one to leave does not stay behind'),
+    replacements: [replace(LEARNER, 'Verdict.probePeers && this.#probes.hasVoterLeft', '-1')],
+  },
+  {
+    name: 'health: a link with retransmissions counts as steady',
+    killedBy: healthTest(
+      'a leader blames a stalling follower beside jitter on the other link, but itself beside retransmissions',
+    ),
+    replacements: [replace(LEADER, 'link.hasHiccupsSince(this.#patternStartMs)', 'false')],
+  },
+  {
+    name: 'health: one busy second makes a server patient',
+    killedBy: healthTest('a mild shortage of CPU makes a follower patient only if it lasts'),
+    replacements: [replace(HEALTH, 'this.#excessWaitMs < suspectMs', 'false')],
+  },
 ];
