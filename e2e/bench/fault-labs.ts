@@ -34,13 +34,15 @@ export async function measureInLabs(
 ): Promise<void> {
   const running = new Set<Promise<void>>();
   let recorded = Promise.resolve();
+  const measure = async (spec: LabSpec, onWarm: () => void): Promise<void> => {
+    const outcome = await runLab(spec, onWarm);
+    recorded = recorded.then(() => record(spec, outcome));
+    await recorded;
+  };
   for (const spec of specs) {
     if (running.size >= atOnce) await Promise.race(running);
     await new Promise<void>((onWarm) => {
-      const round = runLab(spec, onWarm).then(async (outcome) => {
-        await (recorded = recorded.then(() => record(spec, outcome)));
-        running.delete(round);
-      });
+      const round: Promise<void> = measure(spec, onWarm).finally(() => running.delete(round));
       running.add(round);
     });
   }
