@@ -477,3 +477,19 @@ test('a follower whose probes have encouraged another one to leave does not stay
     assert.equal(hasLine(peer.trace, ELECTION), verdict === Verdict.probePeers);
   }
 });
+
+test('two stalls make a follower shed its clients only beside retransmissions', () => {
+  for (const lateMs of [0, 130]) {
+    const peer = servingLeader();
+    for (let stalls = 0; stalls < 2; stalls++) {
+      reply(peer, [2], lateMs, lateMs);
+      reply(peer, [1, 2], 400);
+      reply(peer, [2], 400);
+      reply(peer, [1, 2], 600);
+    }
+    assert.equal(
+      peer.learners.some(({ isLagging }) => isLagging === true),
+      lateMs > 0,
+    );
+  }
+});

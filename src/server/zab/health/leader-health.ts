@@ -7,7 +7,7 @@ import type { LearnerTable } from '../leader/learner-table.ts';
 import type { Contact } from '../types.ts';
 import { LearnerLink } from './learner-link.ts';
 
-/** Within this many heartbeats, three long stalls of one learner, or two without a steady quorum, are a pattern. */
+/** Within this many heartbeats, three long stalls of one learner, or two among hiccups, are a pattern. */
 const PATTERN_HEARTBEATS = 30;
 
 /** Sends a ping with a {@link Verdict} to a learner. */
@@ -129,7 +129,8 @@ export class LeaderHealth {
       if (link === undefined) continue;
       const scoreMs = link.stalls.scoreMs(nowMs);
       const stalls = this.#recentStallsOf(link);
-      const isRepeated = stalls >= 3 || (scoreMs > sickMs && link.stalls.hasStalledRepeatedly);
+      const isLossy = stalls >= 2 && link.hiccupsSince(this.#patternStartMs) >= 4;
+      const isRepeated = stalls >= 3 || isLossy || (scoreMs > sickMs && link.stalls.hasStalledRepeatedly);
       const mustShed = link.mustShed ? (scoreMs > 0 || stalls > 0) && !isQuorumSick : isRepeated && mayBlame;
       link.isLagging = mustShed || (scoreMs > sickMs && mayBlame);
       if (mustShed && !link.mustShed) {
@@ -158,7 +159,7 @@ export class LeaderHealth {
    */
   #isLosingPackets(stallsMin: number): boolean {
     const isSteady = (link: LearnerLink): boolean =>
-      this.#recentStallsOf(link) === 0 && !link.hasHiccupsSince(this.#patternStartMs);
+      this.#recentStallsOf(link) === 0 && link.hiccupsSince(this.#patternStartMs) < 2;
     if (this.#learners.hasQuorum(({ link }) => link === undefined || isSteady(link))) return false;
     return [...this.#voterLinks.values()].some((link) => this.#recentStallsOf(link) >= stallsMin);
   }

@@ -15,8 +15,8 @@ export class LearnerLink {
   leftAtMs = Number.NEGATIVE_INFINITY;
   readonly #heartbeatMs: number;
   #pingAtMs: number;
-  /** When the last two hiccups have ended. */
-  #hiccupsMs: readonly [number, number] = [Number.NEGATIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  /** When the last four hiccups have ended. */
+  #hiccupsMs: readonly number[] = [];
 
   /** @param previous Of the learner's previous connection. A learner that reconnects because of stalls must not look punctual. */
   constructor(limits: HealthLimits, previous: LearnerLink | undefined, nowMs: number) {
@@ -33,13 +33,14 @@ export class LearnerLink {
   noteReply(isPing: boolean, nowMs: number): number {
     const gapMs = this.stalls.noteReply(nowMs);
     if (gapMs > this.#heartbeatMs && nowMs - this.#pingAtMs > 1.5 * this.#heartbeatMs) {
-      this.#hiccupsMs = [this.#hiccupsMs[1], nowMs];
+      this.#hiccupsMs = [...this.#hiccupsMs.slice(-3), nowMs];
     }
     if (isPing) this.#pingAtMs = nowMs;
     return gapMs;
   }
 
-  hasHiccupsSince(sinceMs: number): boolean {
-    return this.#hiccupsMs[0] > sinceMs;
+  /** Each stall counts as a hiccup too. */
+  hiccupsSince(sinceMs: number): number {
+    return this.#hiccupsMs.filter((endMs) => endMs > sinceMs).length;
   }
 }
