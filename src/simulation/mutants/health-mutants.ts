@@ -205,7 +205,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
     killedBy: healthTest(
       'a leader blames a stalling follower beside jitter on the other link, but itself beside retransmissions',
     ),
-    replacements: [replace(LEADER, 'link.hiccupsSince(this.#patternStartMs) < 2', 'true')],
+    replacements: [replace(LEADER, 'link.hiccupsSince(this.#patternStartMs) <= hiccupsMax', 'true')],
   },
   {
     name: 'health: one busy second makes a server patient',

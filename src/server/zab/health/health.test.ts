@@ -478,9 +478,15 @@ test('a follower whose probes have encouraged another one to leave does not stay
   }
 });
 
-test('two stalls make a follower shed its clients only beside retransmissions', () => {
-  for (const lateMs of [0, 130]) {
+test('two stalls make a follower shed its clients only beside retransmissions on its link alone', () => {
+  for (const [lateMs, otherLateMs, sheds] of [
+    [0, 0, false],
+    [130, 0, true],
+    [130, 130, false],
+  ] as const) {
     const peer = servingLeader();
+    reply(peer, [1], otherLateMs, otherLateMs);
+    reply(peer, [1, 2], 400);
     for (let stalls = 0; stalls < 2; stalls++) {
       reply(peer, [2], lateMs, lateMs);
       reply(peer, [1, 2], 400);
@@ -489,7 +495,7 @@ test('two stalls make a follower shed its clients only beside retransmissions', 
     }
     assert.equal(
       peer.learners.some(({ isLagging }) => isLagging === true),
-      lateMs > 0,
+      sheds,
     );
   }
 });

@@ -129,7 +129,8 @@ export class LeaderHealth {
       if (link === undefined) continue;
       const scoreMs = link.stalls.scoreMs(nowMs);
       const stalls = this.#recentStallsOf(link);
-      const isLossy = stalls >= 2 && link.hiccupsSince(this.#patternStartMs) >= 4;
+      // This pattern appears within seconds, when the other links of a lossy leader may have had only one hiccup.
+      const isLossy = stalls >= 2 && link.hiccupsSince(this.#patternStartMs) >= 4 && this.#hasSteadyQuorum(0);
       const isRepeated = stalls >= 3 || isLossy || (scoreMs > sickMs && link.stalls.hasStalledRepeatedly);
       const mustShed = link.mustShed ? (scoreMs > 0 || stalls > 0) && !isQuorumSick : isRepeated && mayBlame;
       link.isLagging = mustShed || (scoreMs > sickMs && mayBlame);
@@ -153,14 +154,18 @@ export class LeaderHealth {
     return this.#learners.hasQuorum(({ link }) => link !== undefined && link.stalls.scoreMs(nowMs) < scoreMs);
   }
 
+  #hasSteadyQuorum(hiccupsMax: number): boolean {
+    const isSteady = (link: LearnerLink): boolean =>
+      this.#recentStallsOf(link) === 0 && link.hiccupsSince(this.#patternStartMs) <= hiccupsMax;
+    return this.#learners.hasQuorum(({ link }) => link === undefined || isSteady(link));
+  }
+
   /**
    * Whether no quorum of links is steady, and one link has had this many long stalls. One outage stalls each link once.
    * Lost packets stall the links at random, so one of them shows the repeat first.
    */
   #isLosingPackets(stallsMin: number): boolean {
-    const isSteady = (link: LearnerLink): boolean =>
-      this.#recentStallsOf(link) === 0 && link.hiccupsSince(this.#patternStartMs) < 2;
-    if (this.#learners.hasQuorum(({ link }) => link === undefined || isSteady(link))) return false;
+    if (this.#hasSteadyQuorum(1)) return false;
     return [...this.#voterLinks.values()].some((link) => this.#recentStallsOf(link) >= stallsMin);
   }
 
