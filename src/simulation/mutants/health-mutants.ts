@@ -78,7 +78,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'health: a slow leader stays',
-    killedBy: 'lasting: slow members',
+    killedBy: healthTest('a slow leader resigns only after the report of a follower, and not again soon'),
     replacements: [replace(LEADER, 'this.#resignIfSlow(handler);', 'return;')],
   },
   {
@@ -94,7 +94,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   {
     name: 'health: a sick follower is elected',
     killedBy: healthTest('a sick follower gives the others a second to elect a leader without it'),
-    replacements: [replace('server/zab/learner/learner.ts', 'this.#health?.end(', 'void (')],
+    replacements: [replace('server/zab/learner/learner.ts', 'this.#health?.end()', 'void 0')],
   },
   {
     name: 'health: a follower that reconnects looks punctual',
@@ -192,7 +192,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'health: a follower stays with a stalled leader that another one has left',
-    killedBy: 'short faults',
+    killedBy: healthTest('a voter that has never followed the leader has not left it, whatever its round'),
     replacements: [replace(LEARNER, '!follows ||', 'true ||')],
   },
   {
