@@ -9,6 +9,8 @@ const LEARNER = 'server/zab/health/learner-health.ts';
 const PROBES = 'server/zab/health/voter-probes.ts';
 
 const healthTest = (name: string): TestName => ({ file: 'server/zab/health/health.test.ts', name });
+const leaderTest = (name: string): TestName => ({ file: 'server/zab/health/leader-health.test.ts', name });
+const learnerTest = (name: string): TestName => ({ file: 'server/zab/health/learner-health.test.ts', name });
 
 /** Defects of the rules for sick members: the ensemble does not heal itself, or the cure does harm. */
 export const HEALTH_MUTANTS: readonly Mutant[] = [
@@ -68,17 +70,17 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'health: a server that was paused blames the others',
-    killedBy: healthTest('a follower that was paused does not blame its leader, and syncLimit stays the upper bound'),
+    killedBy: learnerTest('a follower that was paused does not blame its leader, and syncLimit stays the upper bound'),
     replacements: [replace(LEARNER, 'health.noteTimer(this.deadlineMs);', '')],
   },
   {
     name: 'health: a leader sends heartbeats beside an earlier release',
-    killedBy: healthTest('one learner without heartbeats ends them for all, until it has left'),
+    killedBy: leaderTest('one learner without heartbeats ends them for all, until it has left'),
     replacements: [replace(LEADER, 'serving.every(', 'serving.some(')],
   },
   {
     name: 'health: a slow leader stays',
-    killedBy: healthTest('a slow leader resigns only after the report of a follower, and not again soon'),
+    killedBy: leaderTest('a slow leader resigns only after the report of a follower, and not again soon'),
     replacements: [replace(LEADER, 'this.#resignIfSlow(handler);', 'return;')],
   },
   {
@@ -88,17 +90,17 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'health: a slow leader resigns again and again',
-    killedBy: healthTest('a slow leader resigns only after the report of a follower, and not again soon'),
+    killedBy: leaderTest('a slow leader resigns only after the report of a follower, and not again soon'),
     replacements: [replace(LEADER, '!isVoter || !health.mayResign ||', '!isVoter ||')],
   },
   {
     name: 'health: a sick follower is elected',
-    killedBy: healthTest('a sick follower gives the others a second to elect a leader without it'),
+    killedBy: learnerTest('a sick follower gives the others a second to elect a leader without it'),
     replacements: [replace('server/zab/learner/learner.ts', 'this.#health?.end()', 'void 0')],
   },
   {
     name: 'health: a follower that reconnects looks punctual',
-    killedBy: healthTest('a follower that reconnects keeps the score of its stalls'),
+    killedBy: leaderTest('a follower that reconnects keeps the score of its stalls'),
     replacements: [replace(LEADER, 'this.#voterLinks.get(serverId)', 'undefined')],
   },
   {
@@ -137,42 +139,42 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'health: waiting for a CPU does not lengthen the limit for silence',
-    killedBy: healthTest('a follower waits longer for its leader if it is starved, and not if it is busy or idle'),
+    killedBy: learnerTest('a follower waits longer for its leader if it is starved, and not if it is busy or idle'),
     replacements: [replace(HEALTH, 'Math.min(waitedMs, reactionMs)', '0')],
   },
   {
     name: 'health: a starved leader blames a follower',
-    killedBy: healthTest('a starved leader blames no follower until the shortage ends'),
+    killedBy: leaderTest('a starved leader blames no follower until the shortage ends'),
     replacements: [replace(LEADER, ' && !health.isStarved', '')],
   },
   {
     name: 'health: a starved follower makes its leader resign',
-    killedBy: healthTest('a starved follower does not make its leader resign'),
+    killedBy: learnerTest('a starved follower does not make its leader resign'),
     replacements: [replace(LEARNER, ' && !health.isStarved', '')],
   },
   {
     name: 'health: a follower returns at once to a leader that has stalled',
-    killedBy: healthTest('a follower returns to a leader that has stalled only after six seconds'),
+    killedBy: learnerTest('a follower returns to a leader that has stalled only after six seconds'),
     replacements: [replace(ELECTION, 'this.#hasAvoidedStalled && vote.leader === this.#avoided', 'false')],
   },
   {
     name: 'health: a follower avoids a leader that has not stalled',
-    killedBy: healthTest('a follower returns to a leader that has stalled only after six seconds'),
+    killedBy: learnerTest('a follower returns to a leader that has stalled only after six seconds'),
     replacements: [replace(LEARNER, '!this.#hasLeaderStalled || ', '')],
   },
   {
     name: 'health: a leader that has stalled is avoided for long although the quorum needs it',
-    killedBy: healthTest('a leader that has stalled can win again sooner if the quorum needs it'),
+    killedBy: learnerTest('a leader that has stalled can win again sooner if the quorum needs it'),
     replacements: [replace(ELECTION, ' && this.#stranded.reachesQuorumWithout(this.#avoided)', '')],
   },
   {
     name: 'health: a follower stays patient while the others wait for it to elect another leader',
-    killedBy: healthTest('a follower loses its patience when another one has left the leader'),
+    killedBy: learnerTest('a follower loses its patience when another one has left the leader'),
     replacements: [replace(LEARNER, 'probes.hasQuorumLeft', 'false')],
   },
   {
     name: 'health: a restarted server takes the patience of a follower',
-    killedBy: healthTest('a follower loses its patience when another one has left the leader'),
+    killedBy: learnerTest('a follower loses its patience when another one has left the leader'),
     replacements: [replace(PROBES, 'electionEpoch > vote.electionEpoch', 'isLooking')],
   },
   {
@@ -192,24 +194,24 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'health: a follower stays with a stalled leader that another one has left',
-    killedBy: healthTest('a voter that has never followed the leader has not left it, whatever its round'),
+    killedBy: learnerTest('a voter that has never followed the leader has not left it, whatever its round'),
     replacements: [replace(LEARNER, '!follows ||', 'true ||')],
   },
   {
     name: 'health: a follower that was asked to probe stays when another one leaves',
-    killedBy: healthTest('a follower whose probes have encouraged another one to leave does not stay behind'),
+    killedBy: learnerTest('a follower whose probes have encouraged another one to leave does not stay behind'),
     replacements: [replace(LEARNER, 'Verdict.probePeers && this.#probes.hasVoterLeft', '-1')],
   },
   {
     name: 'health: a link with retransmissions counts as steady',
-    killedBy: healthTest(
+    killedBy: leaderTest(
       'a leader blames a stalling follower beside jitter on the other link, but itself beside retransmissions',
     ),
     replacements: [replace(LEADER, 'link.hiccupsSince(this.#patternStartMs) <= hiccupsMax', 'true')],
   },
   {
     name: 'health: one busy second makes a server patient',
-    killedBy: healthTest('a mild shortage of CPU makes a follower patient only if it lasts'),
+    killedBy: learnerTest('a mild shortage of CPU makes a follower patient only if it lasts'),
     replacements: [replace(HEALTH, 'this.#excessWaitMs < suspectMs', 'false')],
   },
 ];
