@@ -6,7 +6,15 @@ import type { Measurement } from './scenario.ts';
 import { FAILOVER_PAUSE } from './scenarios/failover.ts';
 import { treeRow } from './scenarios/large-tree.ts';
 import { TAIL_LATENCY } from './scenarios/snapshot-tail.ts';
-import { IDLE_MEMORY, LARGE_MEMORY, LARGE_WINDOWS, LOADED_MEMORY, WINDOWS } from './scenarios/throughput.ts';
+import {
+  IDLE_MEMORY,
+  LARGE_MEMORY,
+  LARGE_WINDOWS,
+  LOADED_MEMORY,
+  RESTED_LARGE_MEMORY,
+  RESTED_MEMORY,
+  WINDOWS,
+} from './scenarios/throughput.ts';
 import { LOOPBACK_LOADS, ZONE_LOADS, ZONE_LOCK_LOAD } from './workloads.ts';
 import { floorRow } from './zones/floor.ts';
 
@@ -21,8 +29,10 @@ const ZONE_ROWS = [...ZONE_LOADS, ZONE_LOCK_LOAD];
 const OTHER_ROWS: readonly (readonly [string, string])[] = [
   [TAIL_LATENCY, TAIL_LATENCY],
   [IDLE_MEMORY, IDLE_MEMORY],
+  [RESTED_MEMORY, RESTED_MEMORY],
   [LOADED_MEMORY, LOADED_MEMORY],
   [LARGE_MEMORY, LARGE_MEMORY],
+  [RESTED_LARGE_MEMORY, RESTED_LARGE_MEMORY],
   ['memory with 1,000,000 znodes', treeRow(1_000_000, 'filled')],
   ['start with 1,000,000 znodes', treeRow(1_000_000, 'start')],
   ['pause of writes when the leader is killed', FAILOVER_PAUSE],

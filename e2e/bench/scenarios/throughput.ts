@@ -3,7 +3,7 @@ import type { Ensemble } from '../../support/ensemble.ts';
 import { startEtcd } from '../etcd.ts';
 import { Load, runLoad, warmUp, type LoadTarget, type LoadWindow } from '../load.ts';
 import { residentMib, untilIdle } from '../process-usage.ts';
-import type { Scenario, ScenarioOptions, ScenarioRun } from '../scenario.ts';
+import { REST_FACTOR, type Scenario, type ScenarioOptions, type ScenarioRun } from '../scenario.ts';
 import { JVM_FLAGS, startEnsemble, targetOf } from '../servers.ts';
 import { clientTlsSetup, loginSetup, operatorSetup, type Setup } from '../setups.ts';
 import type { Turns } from '../turns.ts';
@@ -26,6 +26,8 @@ import { floorRow, measureFloor } from '../zones/floor.ts';
 export const IDLE_MEMORY = 'memory of an idle member';
 export const LOADED_MEMORY = 'memory of a member after the first six loads';
 export const LARGE_MEMORY = 'memory of a member after the large values';
+export const RESTED_MEMORY = 'memory of an idle member after a rest';
+export const RESTED_LARGE_MEMORY = 'memory of a member after the large values and a rest';
 
 /** In multiples of `warmUpMs`. */
 export const WARM_UP_FACTOR_MAX = 40;
@@ -76,6 +78,7 @@ export const smallValues: Scenario = {
       const started = await startServers(run, operatorSetup);
       await delay(4 * run.options.warmUpMs);
       run.record(IDLE_MEMORY, residentMib(started.pids), 'MiB');
+      await recordAfterRest(run, started, RESTED_MEMORY);
       return started;
     });
     await turns.take(() => warmUpServers(run, target));
@@ -95,6 +98,7 @@ export const largeValues: Scenario = {
     const target = await turns.take(() => startServers(run, operatorSetup, { jvm: LARGE_JVM_FLAGS }));
     await turns.take(() => warmUpServers(run, target));
     await measureRows(run, turns, target, LARGE_LOADS, LARGE_MEMORY);
+    if (run.options.isWanted(LARGE_MEMORY)) await recordAfterRest(run, target, RESTED_LARGE_MEMORY);
   },
 };
 
@@ -111,6 +115,12 @@ export const tlsClients: Scenario = {
 };
 
 type SetupOf = (options: ScenarioOptions) => Setup;
+
+/** A runtime returns the garbage of its start, or of a load, only after some calm seconds. */
+async function recordAfterRest(run: ScenarioRun, { pids }: LoadTarget, row: string): Promise<void> {
+  await delay(REST_FACTOR * run.options.warmUpMs);
+  run.record(row, residentMib(pids), 'MiB');
+}
 
 async function measureZones(
   run: ScenarioRun,
