@@ -229,7 +229,18 @@ void describe('an archiver', { concurrency: true }, () => {
     await first.untilComplete(0);
     const second = copy.startArchiver({}, production.objects);
     await second.untilStatus('it runs', ({ verifiedAt }) => verifiedAt);
-    await Promise.all([production.create('/production'), copy.create('/copy')]);
+    // An archiver that sees the other's segment before it stores its own leaves alone, and the timeline has no fork.
+    const bothStored = Promise.withResolvers<void>();
+    const list = production.objects.list.bind(production.objects);
+    t.mock.method(production.objects, 'list', (directory: string) => bothStored.promise.then(() => list(directory)));
+    try {
+      await copy.create('/copy');
+      await second.untilComplete();
+      await production.create('/production');
+      await first.untilComplete();
+    } finally {
+      bothStored.resolve();
+    }
     const [own, other] = await Promise.all(
       [first, second].map(({ untilStatus }) =>
         untilStatus(
