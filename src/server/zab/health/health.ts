@@ -32,6 +32,8 @@ export interface HealthLimits {
   /** The score of stalls from which a server is not punctual, 500 ms, and from which it is sick, 2 s. */
   readonly suspectMs: number;
   readonly sickMs: number;
+  /** Stalls within this time can form a pattern. 6 s. */
+  readonly patternMs: number;
   /** Limits how long a server needs to recover. 3 s. */
   readonly scoreMaxMs: number;
   /** How long a disk may lag behind the commits. 5 s, because the quorum hides it from clients meanwhile. */
@@ -49,6 +51,7 @@ function limitsOf({ tickTimeMs, syncLimitTicks }: ZabConfig): HealthLimits {
     reactionMs: 5 * heartbeatMs,
     suspectMs: 2.5 * heartbeatMs,
     sickMs,
+    patternMs: 30 * heartbeatMs,
     scoreMaxMs: 15 * heartbeatMs,
     diskLagMs: Math.max(sickMs, syncLimitMs / 2),
   };

@@ -193,3 +193,12 @@ test('two stalls make a follower shed its clients only beside retransmissions on
     );
   }
 });
+
+test('a leader dates the loss of its quorum from the last reply of a quorum', () => {
+  const peer = servingLeader();
+  reply(peer, [1, 2], 1_000);
+  reply(peer, [2], 30, 30);
+  const lastMs = peer.nowMs;
+  peer.advance(1_000);
+  assert.deepEqual(peer.contact, { lastMs, isLost: true });
+});

@@ -7,9 +7,6 @@ import type { LearnerTable } from '../leader/learner-table.ts';
 import type { Contact } from '../types.ts';
 import { LearnerLink } from './learner-link.ts';
 
-/** Within this many heartbeats, three long stalls of one learner, or two among hiccups, are a pattern. */
-const PATTERN_HEARTBEATS = 30;
-
 /** Sends a ping with a {@link Verdict} to a learner. */
 export type SendHeartbeat = (handler: LearnerHandler, verdict: number) => void;
 
@@ -85,7 +82,7 @@ export class LeaderHealth {
     }
     // Silent learners stay connected until syncLimit. If they can form a quorum without this server, they leave by themselves.
     if (this.#learners.hasQuorum((handler) => this.#isHeard(handler))) this.#silentSinceMs = undefined;
-    else this.#silentSinceMs ??= nowMs - health.silenceLimitMs;
+    else this.#silentSinceMs ??= this.#quorumHeardAtMs;
     health.checkDiskLag(health.limits.diskLagMs);
     this.#sendHeartbeats();
   }
@@ -104,6 +101,13 @@ export class LeaderHealth {
 
   #isHeard({ link, lastReceivedAtMs }: LearnerHandler): boolean {
     return link === undefined || this.#context.nowMs - lastReceivedAtMs < this.#context.health.silenceLimitMs;
+  }
+
+  get #quorumHeardAtMs(): number {
+    const hasQuorumSince = (sinceMs: number): boolean =>
+      this.#learners.hasQuorum(({ link, lastReceivedAtMs }) => link === undefined || lastReceivedAtMs >= sinceMs);
+    const timesMs = this.#learners.inStage('serving').map(({ lastReceivedAtMs }) => lastReceivedAtMs);
+    return Math.max(...timesMs.filter(hasQuorumSince));
   }
 
   /** Notes a packet of a serving learner. A forwarded request is no reply: it does not show that the learner receives anything. */
@@ -179,8 +183,8 @@ export class LeaderHealth {
   get #patternStartMs(): number {
     if (this.#isRunningLate) return Number.POSITIVE_INFINITY;
     const { health, nowMs } = this.#context;
-    const { heartbeatMs, stallMs } = health.limits;
-    return Math.max(nowMs - PATTERN_HEARTBEATS * heartbeatMs, this.#pausedAtMs + stallMs);
+    const { patternMs, stallMs } = health.limits;
+    return Math.max(nowMs - patternMs, this.#pausedAtMs + stallMs);
   }
 
   #recentStallsOf({ stalls }: LearnerLink): number {

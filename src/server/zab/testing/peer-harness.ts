@@ -10,6 +10,7 @@ import { entryPacket, learnerInfoPacket, packet } from '../packets.ts';
 import { createZabPeer } from '../peer.ts';
 import type {
   LearnerConnection,
+  Contact,
   LearnerStatus,
   Membership,
   RecoveredState,
@@ -71,6 +72,10 @@ export class PeerHarness {
 
   get nextDeadlineMs(): number {
     return this.#peer.nextDeadlineMs();
+  }
+
+  get contact(): Contact | undefined {
+    return this.#peer.contact();
   }
 
   get learners(): readonly LearnerStatus[] {
