@@ -12,8 +12,22 @@ const healthTest = (name: string): TestName => ({ file: 'server/zab/health/healt
 const leaderTest = (name: string): TestName => ({ file: 'server/zab/health/leader-health.test.ts', name });
 const learnerTest = (name: string): TestName => ({ file: 'server/zab/health/learner-health.test.ts', name });
 
+const OWN_NETWORK = learnerTest(
+  'a follower blames its own network only if the stalls repeat, and a content voter answers late too',
+);
+
 /** Defects of the rules for sick members: the ensemble does not heal itself, or the cure does harm. */
 export const HEALTH_MUTANTS: readonly Mutant[] = [
+  {
+    name: 'health: a follower blames its own network for a leader that stalls',
+    killedBy: OWN_NETWORK,
+    replacements: [replace(LEARNER, ' && this.#probes.isOwnNetworkSlow', '')],
+  },
+  {
+    name: 'health: a follower blames its own network although the others doubt the leader too',
+    killedBy: OWN_NETWORK,
+    replacements: [replace(PROBES, ' && !isRecent(this.#doubtedAtMs.get(id))', '')],
+  },
   {
     name: 'health: a leader whose disk lags stays',
     killedBy: 'lasting: sick disks',

@@ -199,3 +199,34 @@ test('a follower whose probes have encouraged another one to leave does not stay
     assert.equal(hasLine(peer.trace, ELECTION), verdict === Verdict.probePeers);
   }
 });
+
+test('a follower blames its own network only if the stalls repeat, and a content voter answers late too', () => {
+  for (const [stallsMs, other, isSick] of [
+    [[800, 800, 800], 'late', true],
+    [[1_800, 1_800], 'late', true],
+    [[800, 800], 'late', false],
+    [[5_000], 'late', false],
+    [[800, 800, 800], 'punctual', false],
+    [[800, 800, 800], 'doubting', false],
+    [[800, 800, 800], 'dead', false],
+  ] as const) {
+    const peer = servingFollower();
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    for (const stallMs of stallsMs) {
+      for (let elapsedMs = 100; elapsedMs <= stallMs; elapsedMs += 100) {
+        peer.advance(100);
+        if (other === 'punctual') peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+      }
+      peer.receiveFromLeader(heartbeat(Verdict.healthy));
+      if (other === 'doubting') peer.receiveVote(2, PeerState.looking, 3, 0, 1, 0);
+      if (other !== 'dead') peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+    }
+    assert.equal(hasLine(peer.trace, 'is sick: slowReplies'), isSick, `${stallsMs.join()}, ${other}`);
+    assert.ok(!hasLine(peer.trace, 'is healthy') && !hasLine(peer.trace, ELECTION));
+    for (let beat = 0; beat < 30; beat++) {
+      peer.advance(HEARTBEAT_MS);
+      peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    }
+    assert.equal(hasLine(peer.trace, 'is healthy'), isSick);
+  }
+});

@@ -21,7 +21,8 @@ export class LearnerHealth {
   #probeUntilMs = Number.NEGATIVE_INFINITY;
   readonly #probes: VoterProbes;
   #hasReported = false;
-  #stalledAtMs = Number.NEGATIVE_INFINITY;
+  /** The last three stalls of the leader's packets that are over. */
+  #stalls: readonly { readonly gapMs: number; readonly endMs: number }[] = [];
   #heardAtMs: number;
   /** Since when the verdict `unheard` counts as silence. */
   #unheardSinceMs = Number.POSITIVE_INFINITY;
@@ -82,7 +83,22 @@ export class LearnerHealth {
   get #hasLeaderStalled(): boolean {
     // Only the leader has seen these stalls, but the other voter has taken the probes of this server for doubt.
     if (this.#verdict === Verdict.probePeers && this.#probes.hasVoterLeft) return true;
-    return this.#isSilent || this.#context.nowMs < this.#stalledAtMs + this.#context.health.limits.sickMs;
+    return this.#isSilent || this.#stallsWithinMs(this.#context.health.limits.sickMs).length > 0;
+  }
+
+  /** The durations of the recent stalls, including one that still lasts. */
+  #stallsWithinMs(periodMs: number): number[] {
+    const { health, nowMs } = this.#context;
+    const gapsMs = this.#stalls.filter(({ endMs }) => nowMs - endMs < periodMs).map(({ gapMs }) => gapMs);
+    return [...gapsMs, nowMs - this.#heardAtMs].filter((gapMs) => gapMs > health.limits.stallMs);
+  }
+
+  /** The leader finds this out too, but its verdict can take many seconds to cross such a link. */
+  get #isLosingPackets(): boolean {
+    const { limits, isStarved } = this.#context.health;
+    const [firstMs = 0, secondMs, thirdMs] = this.#stallsWithinMs(limits.patternMs);
+    if (secondMs === undefined || isStarved) return false;
+    return (thirdMs !== undefined || firstMs + secondMs > limits.scoreMaxMs) && this.#probes.isOwnNetworkSlow;
   }
 
   get silenceEvidence(): string {
@@ -96,7 +112,7 @@ export class LearnerHealth {
     this.#heardAtMs = nowMs;
     if (!this.hasHeartbeats) return;
     health.noteGap(gapMs);
-    if (gapMs > health.limits.stallMs) this.#stalledAtMs = nowMs;
+    if (gapMs > health.limits.stallMs) this.#stalls = [...this.#stalls.slice(-2), { gapMs, endMs: nowMs }];
   }
 
   receivePing({ data }: QuorumPacket): void {
@@ -107,7 +123,7 @@ export class LearnerHealth {
     if (this.#verdict === Verdict.lagging) {
       const evidence = `its replies to leader ${this.#leader} were late again and again, while a quorum was punctual`;
       health.fallSick({ cause: 'slowReplies', evidence });
-    } else if (nowMs >= this.#probationUntilMs) health.recover();
+    } else if (nowMs >= this.#probationUntilMs && !this.#isLosingPackets) health.recover();
     health.checkDiskLag(this.hasHeartbeats ? health.limits.diskLagMs : Math.max(syncLimitMs, health.limits.diskLagMs));
   }
 
@@ -150,6 +166,10 @@ export class LearnerHealth {
     if (nowMs < this.#probeUntilMs || this.#isSilent) this.#probes.send();
     else this.#probes.stop();
     this.#readProbes();
+    if (this.#isLosingPackets) {
+      const evidence = `the packets of leader ${this.#leader} were late again and again, and those of other voters too`;
+      health.fallSick({ cause: 'slowReplies', evidence });
+    }
     this.#hasReported = this.#verdict === Verdict.probePeers && this.#probes.isQuorumPunctual && !health.isStarved;
     if (this.#hasReported) this.#context.emit({ type: 'sendToLeader', packet: packet(PacketType.peersPunctual, 0) });
   }

@@ -21,6 +21,9 @@ export class VoterProbes {
   /** When each voter last probed or looked for a leader, and when it last voted in a later election than this leader's. */
   readonly #doubtedAtMs = new Map<ServerId, number>();
   readonly #leftAtMs = new Map<ServerId, number>();
+  /** When each voter got its oldest unanswered probe, and when it last needed more than a heartbeat for an answer. */
+  readonly #askedAtMs = new Map<ServerId, number>();
+  readonly #answeredLateAtMs = new Map<ServerId, number>();
 
   constructor(context: PeerContext, leader: ServerId) {
     this.#context = context;
@@ -34,6 +37,7 @@ export class VoterProbes {
     for (const id of voters) {
       if (id === serverId || id === this.#leader) continue;
       if (!this.#probed.has(id)) this.#probed.set(id, new StallMeter(health.limits, DRAIN_RATE, initialScoreMs, nowMs));
+      if (!this.#askedAtMs.has(id)) this.#askedAtMs.set(id, nowMs);
       this.#context.sendVote(id, { ...vote, state: PeerState.looking, electionEpoch: 0 });
     }
   }
@@ -45,10 +49,13 @@ export class VoterProbes {
 
   /** Any election message of a probed voter counts as its answer. */
   receive(from: ServerId, { state, electionEpoch, peerEpoch, zxid }: Notification): void {
-    const { nowMs, vote } = this.#context;
+    const { health, nowMs, vote } = this.#context;
     const isLooking = state === PeerState.looking;
     if (!this.#context.isVoterId(from) || (isLooking && zxid === NON_VOTING_ZXID)) return;
     if (this.#probed.get(from)?.noteReply(nowMs) !== undefined) this.#answering.add(from);
+    const waitedMs = nowMs - (this.#askedAtMs.get(from) ?? nowMs);
+    this.#askedAtMs.delete(from);
+    if (waitedMs > health.limits.heartbeatMs) this.#answeredLateAtMs.set(from, nowMs);
     if (isLooking) this.#doubtedAtMs.set(from, nowMs);
     // A server that has restarted votes in an old round. One that joins raises its round, but lacks the leader's epoch.
     const isLater = peerEpoch === vote.peerEpoch ? electionEpoch > vote.electionEpoch : peerEpoch > vote.peerEpoch;
@@ -72,6 +79,13 @@ export class VoterProbes {
   get doesQuorumAnswer(): boolean {
     const { nowMs } = this.#context;
     return this.#isQuorum((id) => this.#answering.has(id) && this.#probed.get(id)?.hasStalledLately(nowMs) === false);
+  }
+
+  /** Voters that are content with the leader answer late too. Their doubt would have arrived before their answer. */
+  get isOwnNetworkSlow(): boolean {
+    const { health, nowMs } = this.#context;
+    const isRecent = (atMs = -Infinity): boolean => nowMs - atMs < health.limits.patternMs;
+    return this.#isQuorum((id) => isRecent(this.#answeredLateAtMs.get(id)) && !isRecent(this.#doubtedAtMs.get(id)));
   }
 
   get isQuorumPunctual(): boolean {
