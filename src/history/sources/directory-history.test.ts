@@ -144,3 +144,13 @@ test('a log without a snapshot is enough only if it begins with the first transa
   await assert.rejects(stateAt(join(root, 'purged'), 'latest'), { code: 'ZK_SNAPSHOT_CORRUPT' });
   await assert.rejects(stateAt(root, 'latest'), { code: 'ZK_STORAGE_MISSING', message: /has no version-2/ });
 });
+
+test('a running server may finish its snapshot and begin a log file after the directory was listed', async (t) => {
+  const data = await temporaryDirectory(t);
+  writeLog(data, FIRST.slice(0, 2));
+  truncateSync(writeSnapshot(data, FIRST.slice(0, 5), 0x200000002), 100);
+  const source = new DirectoryHistory(data);
+  writeLog(data, FIRST.slice(2));
+  writeSnapshot(data, FIRST.slice(0, 5), 0x200000002);
+  assert.equal((await source.resolve({ type: 'latest' })).zxid, 0x200000006);
+});

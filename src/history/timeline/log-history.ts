@@ -11,7 +11,7 @@ const BATCH_BYTES = 128 * 1024;
 
 /** The log of a data directory, ours or Apache ZooKeeper's. Unlike start-up recovery, it repairs nothing, and a server may be writing. */
 export class LogHistory {
-  readonly #files: readonly LogFile[];
+  readonly #disks: readonly ReadableDisk[];
   readonly #snapshotZxids: readonly Zxid[];
 
   /**
@@ -20,14 +20,19 @@ export class LogHistory {
    *   at the end of an epoch.
    */
   constructor(disks: readonly ReadableDisk[], snapshotZxids: readonly Zxid[]) {
-    const files = disks.toReversed().flatMap(listLogs);
-    this.#files = [...new Map(files.map((file) => [file.zxid, file])).values()].sort((a, b) => a.zxid - b.zxid);
+    this.#disks = disks;
     this.#snapshotZxids = snapshotZxids.toSorted((a, b) => a - b);
+  }
+
+  /** Listed for each use: a snapshot that a running server has finished meanwhile can need a new file. */
+  #listFiles(): LogFile[] {
+    const files = this.#disks.toReversed().flatMap(listLogs);
+    return [...new Map(files.map((file) => [file.zxid, file])).values()].sort((a, b) => a.zxid - b.zxid);
   }
 
   /** The zxid in the name of the oldest file. */
   get firstZxid(): Zxid | undefined {
-    return this.#files[0]?.zxid;
+    return this.#listFiles()[0]?.zxid;
   }
 
   /**
@@ -36,7 +41,7 @@ export class LogHistory {
    */
   *entries(after: Zxid, through: Zxid = Infinity): Generator<readonly LogEntry[]> {
     const snapshots = this.#snapshotZxids.filter((zxid) => zxid > after);
-    const { overlapping, following } = filesAfter(this.#files, after);
+    const { overlapping, following } = filesAfter(this.#listFiles(), after);
     const files = overlapping === undefined ? following : [overlapping, ...following];
     const repeats = new RepeatCheck(files);
     let last = after;
