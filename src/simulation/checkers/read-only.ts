@@ -55,6 +55,8 @@ export function checkReadOnly(
 function findProblem({ operation, outcome }: OperationRecord, writtenValues: ReadonlySet<string>): string | undefined {
   const isRead = operation.type === 'get' || operation.type === 'getChildren';
   const code = outcome.type === 'error' ? outcome.code : ReplyCode.ok;
+  // `throttledOpWaitTime` applies in this mode too, as when the server pauses while requests wait.
+  if (code === ReplyCode.throttledOp) return undefined;
   const expected = isRead ? ReplyCode.ok : ReplyCode.notReadOnly;
   if (code !== expected) return `returned the code ${code} instead of ${expected}`;
   if (outcome.type !== 'ok' || outcome.value === undefined || writtenValues.has(outcome.value)) return undefined;
