@@ -120,5 +120,6 @@ it('a frozen leader is one event, with the time for which a client could not wri
   const events = await zabctl(`events ${since}`);
   t.diagnostic(events);
   assert.equal(events.match(/^.*(election|serves as).*$/gm)?.length, 1);
-  assertNear(t, 1000 * Number(/No write was possible for (\S+) s/.exec(events)?.[1]), measuredMs, 800);
+  const [, amount, unit] = /No write was possible for (\S+) (m?s)/.exec(events) ?? [];
+  assertNear(t, Number(amount) * (unit === 's' ? 1000 : 1), measuredMs, 800);
 });
