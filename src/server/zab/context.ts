@@ -76,6 +76,7 @@ export class PeerContext {
    * not change which quorums are required.
    */
   #peerMembership: Membership | undefined;
+  #peerMembershipAtMs = 0;
   /**
    * The epochs as last passed to the disk. They may not be durable yet; whatever depends on them waits for the ticket.
    */
@@ -226,10 +227,17 @@ export class PeerContext {
   notePeerConfig(text: string): boolean {
     const membership = text === '' ? undefined : this.readMembership(text);
     const known = this.#peerMembership ?? this.nextMembership ?? this.membership;
-    if (membership === undefined || membership.version <= known.version) return false;
+    if (membership === undefined || membership.version < known.version) return false;
+    this.#peerMembershipAtMs = this.nowMs;
+    if (membership.version === known.version) return false;
     this.#peerMembership = membership;
     this.emit({ type: 'nextConfiguration', membership });
     return true;
+  }
+
+  /** How long no server has repeated the configuration of {@link notePeerConfig}; 0 without one. */
+  get peerConfigAgeMs(): number {
+    return this.#peerMembership === undefined ? 0 : this.nowMs - this.#peerMembershipAtMs;
   }
 
   /** Forgets {@link notePeerConfig}: after synchronization, a pending reconfiguration is in this server's own log. */

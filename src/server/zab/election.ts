@@ -25,6 +25,9 @@ const RESEND_MAX_MS = 5_000;
  */
 const NON_VOTER_RESEND_MAX_MS = 1_000;
 
+/** A server that is reachable has repeated its message within this time. */
+const REPEAT_MAX_MS = RESEND_MAX_MS + NON_VOTER_RESEND_MAX_MS;
+
 /**
  * How long a leader that did not answer cannot win against another server. With a partition in one direction, its votes
  * may still arrive, but a connection to it fails only after a timeout. Afterwards it can win again, because it may be
@@ -85,7 +88,7 @@ export class Election implements Role {
   /** @param hasSyncFailed Whether this server could not synchronize with the leader of the previous election. */
   constructor(context: PeerContext, hasSyncFailed: boolean) {
     this.#context = context;
-    this.#stranded = new StrandedVoters(context, RESEND_MAX_MS + NON_VOTER_RESEND_MAX_MS);
+    this.#stranded = new StrandedVoters(context, REPEAT_MAX_MS);
     this.#hasSyncFailed = hasSyncFailed;
     this.#joinAtMs = hasSyncFailed ? context.nowMs + REJOIN_DELAY_MS : context.nowMs;
     context.round++;
@@ -129,6 +132,12 @@ export class Election implements Role {
     }
     if (nowMs >= this.#avoidUntilMs) this.#stopAvoiding();
     if (nowMs < this.#resendAtMs) return;
+    // The server that had logged it is gone, or has discarded it. One that never heard of it ignores all votes for its new voters.
+    if (this.#context.peerConfigAgeMs > REPEAT_MAX_MS) {
+      this.#context.clearPeerConfig();
+      this.#context.startElection('no server reports the uncommitted configuration any more');
+      return;
+    }
     this.#sendVoteToAll();
     this.#resendMs = Math.min(this.#resendMs * 2, this.#canVote ? RESEND_MAX_MS : NON_VOTER_RESEND_MAX_MS);
     this.#resendAtMs = nowMs + this.#resendMs;

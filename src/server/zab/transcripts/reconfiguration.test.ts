@@ -1,3 +1,5 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
 import type { ServerId } from '../../../common/types.ts';
 import { makeZxid } from '../../../common/zxid.ts';
 import { readMembership } from '../../config/reconfiguration.ts';
@@ -136,3 +138,21 @@ transcript('a server with a discarded reconfiguration joins the leader of the ot
   cluster.runFor(2_000);
   return cluster.trace;
 });
+
+for (const hasHeard of [false, true]) {
+  test(`a voter leads after the only copy of a reconfiguration is lost, of which ${hasHeard ? 'all' : 'some'} have heard`, () => {
+    const cluster = reconfigurableCluster();
+    for (const id of [1, 2, 4, 5]) cluster.crash(id);
+    cluster.reconfigure(3, [1, 2, 3, 4, 5]);
+    cluster.settle();
+    cluster.crash(3);
+    if (!hasHeard) cluster.cut(1, 3);
+    cluster.start(1, 2, 4, 3);
+    cluster.settle();
+    cluster.crash(3);
+    cluster.clearTrace();
+    cluster.runFor(30_000);
+    const leaders = cluster.trace.flatMap((line) => /(\d) is LEADING.*serving/.exec(line)?.[1] ?? []);
+    assert.equal(leaders.at(-1), '2');
+  });
+}
