@@ -39,7 +39,7 @@ together := $(filter-out $(alone) $(timed) $(long),$(suites))
 core_interop := $(patsubst %,e2e/interop/%.test.ts,clients differential disk-format leader-kill mixed-ensemble reconfiguration)
 core_suites := $(patsubst %,e2e/suites/%.test.ts,bad-day backup scaling take-over-in-place rolling-update privileges installation dead-node.alone upgrade.alone)
 # Suites that run their own operator use these namespaces, which the deployed operator ignores.
-OWN_OPERATOR := e2e-west,e2e-recovery-crashes,e2e-north,e2e-take-over-faults,e2e-api-faults,e2e-backup-crashes,e2e-operator-crashes,e2e-restricted-a,e2e-restricted-b
+OWN_OPERATOR := e2e-west,e2e-recovery-crashes,e2e-north,e2e-take-over-faults,e2e-api-faults,e2e-backup-crashes,e2e-restricted-a,e2e-restricted-b
 long_tests = node e2e/long/main.ts --only=$(call quote,$(ONLY)) $(if $(LIST),--list) $(core_interop) $(core_suites)
 on_cluster = $(kind)/with-tools.sh $(node_test)
 
