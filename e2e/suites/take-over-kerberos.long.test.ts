@@ -90,7 +90,7 @@ async function assertCompleted(cluster: ClusterUnderTest): Promise<void> {
   assert.doesNotMatch(JSON.stringify(await cluster.pod('zoo-10')), /zabkeeper-source/);
 }
 
-describe('trial, way back and completion lose no write and no session', { concurrency: true }, () => {
+describe('trial, way back and completion lose no write and no session', () => {
   before(async () => {
     await Promise.all(NAMESPACES.map((name) => recreateNamespace(name)));
     await startKdcPod(kdc, ELSEWHERE);
