@@ -193,8 +193,13 @@ const repairMachines: Action = (world) => {
   world.kubernetes.nodes.forEach(repairNode);
   world.kubernetes.hangingVolumes.clear();
   world.addNodes();
+  const isOnFullNode = (name: string): boolean => {
+    const pod = world.pods.get(name);
+    const isWaiting = pod !== undefined && pod.spec?.nodeName === undefined;
+    return isWaiting && world.leader !== undefined && world.kubernetes.nodesFor(pod).length === 0;
+  };
   // The operator never touches a volume of the source.
-  for (const name of SOURCE_PODS.filter((one) => !world.kubernetes.isUsable(`data-${one}`))) {
+  for (const name of SOURCE_PODS.filter((one) => !world.kubernetes.isUsable(`data-${one}`) || isOnFullNode(one))) {
     world.deleteClaim(`data-${name}`);
     world.killPod(name);
   }

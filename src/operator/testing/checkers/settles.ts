@@ -25,8 +25,9 @@ export function checkAtRest(world: World): void {
     absent.length === 0 && names.length === world.manifest.replicas && serverId(joiner) < Math.max(...world.voters);
   const isReplacing = status.replacements?.some(({ phase }) => phase === 'Replacing') === true;
   assert.ok(joiner === '' || !hasStandIn || isReplacing, 'unsettled: not Ready with all voters');
+  // Damaged files show only when a pod starts on them.
   const isLost = (name: string): boolean =>
-    pods.get(name)?.spec?.nodeName === undefined && !kubernetes.isUsable(`data-${name}`);
+    pods.get(name)?.spec?.nodeName === undefined && kubernetes.isLost(`data-${name}`);
   assert.ok(!absent.some(isLost), 'unsettled: a voter gets no new volume');
   const hasFailed = absent.length === 1 && absent.every((name) => hasIntactData(world, name));
   // The wanted voters would not keep the data, so a person has to deal with the deleted claims first.

@@ -83,11 +83,16 @@ export class SimulatedKubernetes extends FakeKubernetes {
     return feasibleNodes({ ...demand, labels }, this.nodes, placementOf(rivals));
   }
 
-  /** A local volume is lost with its node. */
   override isUsable(claimName: string): boolean {
-    const [, place] = this.#volumes.get(this.claims.get(claimName)?.metadata.uid)?.affinity ?? [];
-    const isLost = this.machines.some(({ name, deletedAtMs }) => name === place && deletedAtMs !== undefined);
-    return this.claims.has(claimName) && !isLost && super.isUsable(claimName);
+    return !this.isLost(claimName) && super.isUsable(claimName);
+  }
+
+  /** A local volume is lost with its node. */
+  isLost(claimName: string): boolean {
+    const claim = this.claims.get(claimName);
+    if (claim === undefined || claim.status?.phase === 'Lost') return true;
+    const [, place] = this.#volumes.get(claim.metadata.uid)?.affinity ?? [];
+    return this.machines.some(({ name, deletedAtMs }) => name === place && deletedAtMs !== undefined);
   }
 
   /** The machine loses power. */

@@ -193,7 +193,9 @@ export class World extends FakeCluster {
   override recordStatus(status: CoordinationClusterStatus): void {
     this.witness?.status(status);
     // Neither a volume nor the status knows an earlier timeline, so a restore may use its epoch again.
-    const isForgotten = !this.status.recovery && [...this.disks.values()].every((disk) => disk.lastWrite === undefined);
+    const isForgotten =
+      !this.status.recovery &&
+      [...this.disks].every(([name, disk]) => disk.lastWrite === undefined || this.kubernetes.isLost(name));
     if (isForgotten && status.recovery?.phase === 'Stopping') this.ensemble.reset();
     this.resource = { ...this.resource, status };
     if (status.bootstrap !== undefined) [this.#hasTakenOver, this.source] = [true, []];
