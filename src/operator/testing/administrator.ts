@@ -30,6 +30,11 @@ const REMEDIES: readonly Remedy[] = [
   [/Set spec\.paused to false/, (world) => world.edit({ paused: false })],
   // A cluster with another name would have other volumes.
   [/The volumes (.*) exist already/, (world, names) => names.split(', ').forEach((name) => world.deleteClaim(name))],
+  // The simulated scheduler knows no preferences.
+  [
+    /to ScheduleAnyway/,
+    (world) => world.edit({ scheduling: { ...world.manifest.scheduling, topologySpreadConstraints: [] } }),
+  ],
   [/Add (?:a node|nodes)/, (world) => world.addNodes()],
   [/takeOver\.goal to start again/, setGoal('Complete')],
   [/or change takeOver\.goal/, setGoal('Revert')],

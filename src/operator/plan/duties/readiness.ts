@@ -4,7 +4,14 @@ import { objectToVolumeLoss } from '../gate/rules.ts';
 import type { Report } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { absentMembers, firstFailure, listAbsent, listPods, unexpectedlyAbsent } from '../state/member-health.ts';
+import {
+  absentMembers,
+  firstFailure,
+  listAbsent,
+  listPods,
+  spreadAdvice,
+  unexpectedlyAbsent,
+} from '../state/member-health.ts';
 import type { Member } from '../state/members.ts';
 import { diagnoseTls } from '../state/tls-failures.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -39,7 +46,7 @@ export function checkReadiness(state: ClusterState): DutyResult {
     const { member, podName, reason, why } = failed;
     return hold(
       reason,
-      `${outage}${podName} is not ready: ${why}${replacementOutlook(member, state)}${listOthers(absent, member)}`,
+      `${outage}${podName} is not ready: ${why}${replacementOutlook(member, state)}${spreadAdvice(state)}${listOthers(absent, member)}`,
     );
   }
   // Also during an update or scaling: the operator has not caused it.

@@ -96,3 +96,15 @@ export function listRemaining(members: readonly Member[]): string {
 export function listPods(members: readonly Pick<Member, 'slot'>[]): string {
   return members.map(({ slot }) => slot.podName).join(', ');
 }
+
+/**
+ * A sentence for an outage that further nodes may not end; otherwise empty. If a new volume leaves a zone without any, a
+ * strict spread admits only one pod to each of the other zones.
+ */
+export function spreadAdvice({ cluster, voters, observed }: ClusterState): string {
+  const { topologySpreadConstraints: rules = [] } = cluster.spec.scheduling;
+  const isStrict = rules.some(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule');
+  const refused = voters.filter(({ slot }) => (observed.nodesOfVolumes?.get(slot.claimName)?.length ?? 0) > 0);
+  if (!isStrict || refused.length < voters.length / 2) return '';
+  return '. If the volumes are spread unevenly, set whenUnsatisfiable in spec.scheduling to ScheduleAnyway';
+}

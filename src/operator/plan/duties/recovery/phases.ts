@@ -10,7 +10,7 @@ import { deleteIfUnchanged, isTerminating } from '../../shared/objects.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import { requestHash } from '../../shared/recovery-requests.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
-import { firstFailure, listAbsent, listRemaining } from '../../state/member-health.ts';
+import { firstFailure, listAbsent, listRemaining, spreadAdvice } from '../../state/member-health.ts';
 import type { Member } from '../../state/members.ts';
 import { configurationOf } from '../../state/membership.ts';
 import { sessionTimeoutMaxMs } from '../../state/session-passwords.ts';
@@ -131,7 +131,7 @@ function awaitQuorum(state: Recovering): DutyResult {
   const unreachable = unreachableMajority(state);
   const blocked: Report | undefined =
     unreachable === undefined
-      ? failure(absent, WAY_BACK)
+      ? failure(absent, WAY_BACK + spreadAdvice(state))
       : { reason: 'RecoveryBlocked', message: `The members cannot start: ${unreachable}` };
   return { steps: repair(state), report: blocked ?? { reason: 'StartingTimeline', message } };
 }

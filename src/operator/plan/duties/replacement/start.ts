@@ -100,7 +100,8 @@ function obstacleTo({ member, cause }: Candidate, state: ClusterState): string |
   const others = members.filter((one) => one !== member && one.isListed && (one.isVoter || !member.isVoter));
   const absent = others.filter((one) => isAmong(wanted, one.slot) && !one.isInSync);
   if (absent.length > 0) {
-    return `other members are not in sync either, so a zone or the network may have failed: ${listAbsent(absent)}. Bring these members back`;
+    const outlook = member.isInSync && absent.length === 1 && absent[0] ? replacementOutlook(absent[0], state) : '';
+    return `other members are not in sync either, so a zone or the network may have failed: ${listAbsent(absent)}. Bring these members back${outlook}`;
   }
   const started = replacements.filter((one) => one.cause !== 'Requested' && isRecent(one, now)).length;
   if (cause !== 'Requested' && started >= (cluster.spec.replacement?.perDayMax ?? 0)) {
