@@ -68,7 +68,9 @@ export class ClientPod {
 
   /** Runs a script until it exits, and returns its output. @throws KubectlError with its output if it fails */
   async run(script: string, ...args: string[]): Promise<string> {
-    const python = ['python3', '-c', await readScript(script), ...args];
+    // kazoo warns when it connects again, as it must while a Service gets its endpoints. That is not part of the result.
+    const quiet = 'import logging; logging.disable(logging.WARNING); ';
+    const python = ['python3', '-c', quiet + (await readScript(script)), ...args];
     return kubectl(['-n', this.namespace, 'exec', this.name, '--', ...python], { timeoutMs: 400_000 });
   }
 
