@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { SeededRandom } from '../../common/testing/seeded-random.ts';
 import { FakeClusterApi, type WriteOutcome } from '../controllers/testing/fake-cluster-api.ts';
 import { isTerminating } from '../plan/shared/objects.ts';
+import { INITIAL_VERSION } from '../plan/state/membership.ts';
 import { checkStatus } from '../plan/testing/safety-rules.ts';
 import { SOURCE_PODS } from '../plan/testing/sources.ts';
 import { followAdvice } from './administrator.ts';
@@ -182,7 +183,10 @@ export class Run {
     if (isWorldUnchanged) checkTruth(world);
     const canAct =
       isMeantToServe(world) && !world.manifest.paused && !world.isOperatorCutOff && world.unreachable.size === 0;
-    const isDisplaced = canAct && displacedVoter(world) !== undefined;
+    // On the volumes of an earlier cluster, only a running server can tell which pods vote.
+    const { version = INITIAL_VERSION } = world.status.membership ?? {};
+    const canKnowVoters = world.kubernetes.runningServers.length > 0 || version !== INITIAL_VERSION;
+    const isDisplaced = canAct && canKnowVoters && displacedVoter(world) !== undefined;
     this.#displacedRounds = isDisplaced ? this.#displacedRounds + 1 : 0;
     const isLasting = this.#displacedRounds > DISPLACED_ROUNDS_MAX || (isDisplaced && this.#quietMs > 60_000);
     assert.ok(!isLasting, 'harm: a pod without a vote keeps a voter from its node');

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { isDeepStrictEqual } from 'node:util';
 import type { Reconfiguration } from '../model/result.ts';
 import { majorityOf } from '../state/members.ts';
 import type { MemberReport } from '../model/member-report.ts';
@@ -114,15 +115,18 @@ export class FakeEnsemble {
       lastWrite >= this.acknowledged,
       `${leader.name} leads with write ${lastWrite}, although write ${this.acknowledged} was acknowledged`,
     );
+    // The first leader commits the configuration of zoo.cfg with a zxid of its timeline as the version.
+    const version = this.timelineEpoch * 2 ** 32 + 1;
+    const committed = configuration.version === 0 ? { ...configuration, version } : configuration;
+    // A restore that has lost its volumes reads the backup again, and arrives at the same configuration.
+    const isRestoredAgain = this.timelineEpoch > 0 && isDeepStrictEqual(committed, this.committed);
     assert.ok(
-      configuration.version >= (this.committed?.version ?? 0),
+      configuration.version >= (this.committed?.version ?? 0) || isRestoredAgain,
       `${leader.name} leads with configuration ${configuration.version}, although ${this.committed?.version} was committed`,
     );
     if (this.leader !== leader.id) this.#epoch = Math.max(this.#epoch, this.timelineEpoch) + 1;
     this.leader = leader.id;
-    // The first leader commits the configuration of zoo.cfg with a zxid of its timeline as the version.
-    const version = this.timelineEpoch * 2 ** 32 + 1;
-    this.committed = configuration.version === 0 ? { ...configuration, version } : configuration;
+    this.committed = committed;
     for (const { disk } of running) {
       disk.lastWrite = lastWrite;
       disk.configuration = this.committed;
