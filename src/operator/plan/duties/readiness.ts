@@ -15,6 +15,7 @@ import {
 import type { Member } from '../state/members.ts';
 import { diagnoseTls } from '../state/tls-failures.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { hasEmptyDisk } from './rebuild.ts';
 import { replacementOutlook } from './replacement/start.ts';
 
 /** No member is changed while the operator cannot tell whether the ensemble serves. */
@@ -46,7 +47,7 @@ export function checkReadiness(state: ClusterState): DutyResult {
     const { member, podName, reason, why } = failed;
     return hold(
       reason,
-      `${outage}${podName} is not ready: ${why}${replacementOutlook(member, state)}${spreadAdvice(state)}${listOthers(absent, member)}`,
+      `${outage}${podName} is not ready: ${why}${replacementOutlook(member, state)}${spreadAdvice(state)}${listOthers(absent, member)}${outage && lastResort(state)}`,
     );
   }
   // Also during an update or scaling: the operator has not caused it.
@@ -65,6 +66,12 @@ export function checkStuckPods({ cluster, members, setAside }: ClusterState): Du
   const awaited = isTerminating(cluster) ? [...members, ...setAside] : members;
   const stuck = firstFailure(awaited.filter(({ diagnosis }) => diagnosis?.problem === 'PodStuckTerminating'));
   return stuck === undefined ? NOTHING_TO_DO : hold(stuck.reason, `${stuck.podName} is still there: ${stuck.why}`);
+}
+
+/** A voter that cannot start may be empty too, and then no repair brings the quorum back. */
+function lastResort({ voters }: ClusterState): string {
+  const empty = listPods(voters.filter(hasEmptyDisk));
+  return empty && `. The data of ${empty} are lost. If no other member can return, run kubectl zab recover`;
 }
 
 function listOthers(absent: readonly Member[], named: Member): string {
