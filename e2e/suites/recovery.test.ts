@@ -141,5 +141,5 @@ test('a request in the manifest can be cancelled, is carried out once, and does 
 });
 
 test('the operator can be inspected', async () => {
-  assert.match(await follow('A lost operator'), /zabkeeper-operator-/);
+  assert.match(await shell(await commandsOf('troubleshoot.md', 'Nothing happens')), /zabkeeper-operator-/);
 });
