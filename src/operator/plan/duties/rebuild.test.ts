@@ -126,6 +126,29 @@ test('a member whose volume claim was deleted is rebuilt only once it does not s
   assert.equal(cluster.status.phase, 'Ready');
 });
 
+for (const [phase, deleted] of [
+  ['Pending', ['Pod']],
+  ['Bound', []],
+] as const)
+  test(`a pod that cannot mount a claim is scheduled again only if the claim has no volume: ${phase}`, () => {
+    const cluster = readyCluster({ replicas: 3, storage: { transactionLog: { size: '1Gi' } } });
+    cluster.hang('test-1');
+    cluster.overrideObserved((observed) => ({
+      ...observed,
+      mountErrors: new Map([['test-1', 'FailedMount: Unable to attach or mount volumes']]),
+      pods: observed.pods.map((pod) =>
+        pod.metadata.name === 'test-1' ? { ...pod, status: { phase: 'Pending' } } : pod,
+      ),
+      claims: observed.claims.map((one) =>
+        one.metadata.name === 'txnlog-test-1' ? { ...one, status: { phase } } : one,
+      ),
+    }));
+    assert.deepEqual(
+      cluster.plan().steps.flatMap((step) => (step.do === 'delete' ? step.kind : [])),
+      deleted,
+    );
+  });
+
 test('a volume that no present node can use is kept until a person deletes its claim', () => {
   const cluster = readyCluster({ replicas: 3 });
   const before = claimUid(cluster, 1);

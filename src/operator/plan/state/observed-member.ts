@@ -115,11 +115,22 @@ export function observeMembers(ensemble: Ensemble, stage: Stage, observed: Obser
 function isOutdated(pod: Pod, slot: MemberSlot, ensemble: Ensemble, stage: Stage, observed: Observed): boolean {
   const wanted = wantedAnnotations(ensemble, slot.role, observedSet(observed, slot.role));
   if (Object.entries(wanted).some(([key, value]) => pod.metadata.annotations?.[key] !== value)) return true;
+  if (needsSchedulingAgain(slot, observed)) return true;
   // The members of a new ensemble need the same zoo.cfg: their addresses are recorded nowhere else yet.
   if (stage === 'Forming') return !mounts(pod.spec, configMap(ensemble).metadata.name);
   // After a restart of its node, a pod that once restored a snapshot would need that snapshot, its Secret or its volume again.
   if (stage === 'Running' && failedInitContainer(pod)?.name === RESTORE_CONTAINER) return true;
   return mustReleaseSource(pod, observed.reports.get(slot.podName), ensemble.cluster, stage);
+}
+
+/**
+ * A claim was replaced while the scheduler gave the pod its node. The new claim gets a volume only when a pod is scheduled with it, so the
+ * kubelet would wait for ever.
+ */
+function needsSchedulingAgain(slot: MemberSlot, { claims, mountErrors }: Observed): boolean {
+  if (mountErrors?.has(slot.podName) !== true) return false;
+  const own = claims.filter(({ metadata: { name } }) => name === slot.claimName || name === logClaimName(slot));
+  return own.some(({ status }) => status?.phase === 'Pending');
 }
 
 /**
