@@ -1,6 +1,6 @@
-"""Tries the member ports of HOST. Usage: stranger.py HOST plaintext|anonymous|PEM, where PEM has a certificate and its key.
+"""Tries the member ports of HOST. Usage: stranger.py HOST IP plaintext|anonymous|PEM.
 
-Prints the names of the attempts that the member answered.
+PEM has a certificate and its key. Prints the names of the attempts that the member answered.
 """
 import socket
 import ssl
@@ -8,7 +8,7 @@ import struct
 import sys
 import tempfile
 
-host, identity = sys.argv[1:3]
+host, ip, identity = sys.argv[1:4]
 
 # The next id of an ensemble of three, as if it were scaled up.
 SERVER_ID = 4
@@ -36,7 +36,7 @@ if identity not in ('plaintext', 'anonymous'):
 
 for name, (port, request, answer) in ATTEMPTS.items():
     # A timeout is an error: the member itself must reject the attempt, not the network.
-    connection = socket.create_connection((host, port), timeout=30)
+    connection = socket.create_connection((ip, port), timeout=30)
     try:
         if identity != 'plaintext':
             connection = context.wrap_socket(connection)

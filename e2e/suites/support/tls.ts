@@ -13,8 +13,11 @@ export async function readKeyPair({ namespace }: ClusterUnderTest, secret: strin
 
 /** Which attempts of `python/stranger.py` the leader answers. */
 export async function answeredAttempts(cluster: ClusterUnderTest, pod: ClientPod, identity: string): Promise<string[]> {
-  const host = `${await cluster.leader()}.${cluster.name}-peers.${cluster.namespace}.svc.cluster.local`;
-  return (await pod.run('stranger', host, identity)).match(/\w+/g) ?? [];
+  const leader = await cluster.leader();
+  // DNS caches may still deny the name of a new pod, or have its former address.
+  const { podIP = '' } = (await cluster.pod(leader)).status;
+  const host = `${leader}.${cluster.name}-peers.${cluster.namespace}.svc.cluster.local`;
+  return (await pod.run('stranger', host, podIP, identity)).match(/\w+/g) ?? [];
 }
 
 /** Makes a change, waits until the members use new certificates of the same or of another CA, and checks that none has restarted. */
