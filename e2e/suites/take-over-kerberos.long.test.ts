@@ -117,7 +117,8 @@ describe('trial, way back and completion lose no write and no session', () => {
     const refusal = { reason: 'ManifestUnlikeSource', message: /no key for zk\/zoo-10\./ };
     await inPlace.waitForCondition('Ready', refusal, GOAL_TIMEOUT_MS);
 
-    await withoutLoss(client, 'zookeeper:2181', async () => {
+    // As the guide advises for Java: the Service may send an attempt to a pod that has just ended.
+    await withoutLoss(client, 'zookeeper:2181,zookeeper:2181,zookeeper:2181', async () => {
       await reach(inPlace, 'Trial', 'OnTrial');
       assert.equal(await countApacheServers(namespace), 0);
       await reach(inPlace, 'Revert', 'TakeOverReverted');

@@ -34,6 +34,7 @@ public final class ReconnectingClient {
         do {
             state = states.poll(TIMEOUT_S, TimeUnit.SECONDS);
             if (state == null) throw new AssertionError("no connection within " + TIMEOUT_S + " seconds");
+            if (state == KeeperState.Expired) throw new AssertionError("the session has expired");
         } while (state != KeeperState.SyncConnected);
     }
 }
