@@ -16,7 +16,7 @@ import { revisionOf } from '../../resources/take-over/interim-sets.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import type { Observed, ObservedSource } from '../model/observed.ts';
 import { diagnosePod, elapsedMs, type Diagnosis } from '../shared/pod-diagnosis.ts';
-import { summarizeMembers, type Member, type Members } from './members.ts';
+import { majorityOf, summarizeMembers, type Member, type Members } from './members.ts';
 import { idsByRole, type Membership } from './membership.ts';
 import type { ObservedMember } from './observed-member.ts';
 import { startedTakeOver } from './stage.ts';
@@ -173,11 +173,16 @@ export function probedMembers(
     leader?.id,
     foreignServers.filter(({ id }) => oldServers.some((old) => old.id === id && old.isVoter && !old.isServing)),
   );
-  return { ...summary, isQuorumUnknown: leader === undefined && [...oldServers, ...newServers].some(mayServe) };
+  return { ...summary, isQuorumUnknown: leader === undefined && mayHaveQuorum(ensemble) };
 }
 
-function mayServe({ probe, pod }: Server): boolean {
-  return probe === undefined ? pod !== undefined && isPodReady(pod) : probe.mode !== undefined;
+function mayHaveQuorum({ record, oldServers, newServers }: SharedEnsemble): boolean {
+  const servers = [...oldServers, ...newServers];
+  const silent = servers.filter(({ probe, pod }) => probe === undefined && pod !== undefined && isPodReady(pod));
+  // Otherwise the voters may have changed since they were recorded, or have no pods to count.
+  const canCount = record.statefulSet !== undefined && !isFinal(record);
+  const needed = canCount ? majorityOf(idsByRole(record.servers).voters.length) : 1;
+  return silent.length >= needed || servers.some(({ probe }) => probe?.mode !== undefined);
 }
 
 function asForeignServer({ id, role, host, quorumPort, electionPort }: SourceServer): ForeignServer {

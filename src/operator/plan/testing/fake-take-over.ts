@@ -40,6 +40,8 @@ export class FakeTakeOver {
   crashes: (pod: Pod) => boolean = () => false;
   /** Changes the answers of a server. */
   answers: (pod: string) => ServerProbe = () => ({});
+  /** These pods give no answer at all. */
+  silent: readonly string[] = [];
   files: ObservedSource['files'] = {};
   /** The user that the kubelet reports for containers. */
   imageUser: number | undefined;
@@ -198,9 +200,11 @@ export class FakeTakeOver {
     const { source, ...observed } = this.cluster.observe();
     const { files, storeProblem, unreachableHosts, leader } = this;
     assert.ok(source);
-    const probes = [...source.probes].map(
-      ([name, probe]) => [name, leader === undefined ? probe : { ...probe, ...this.answers(podOf(name)) }] as const,
-    );
+    const probes = [...source.probes]
+      .filter(([name]) => !this.silent.includes(name))
+      .map(
+        ([name, probe]) => [name, leader === undefined ? probe : { ...probe, ...this.answers(podOf(name)) }] as const,
+      );
     const isOwn = ({ metadata }: KubeObject): boolean => metadata.name.includes('test');
     return {
       ...observed,

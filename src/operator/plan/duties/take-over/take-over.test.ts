@@ -186,6 +186,19 @@ describe('a StatefulSet', () => {
     assert.equal(world.cluster.condition('Available').reason, 'NoQuorum');
   });
 
+  for (const [silent, status] of [
+    [['zk-0'], 'False'],
+    [['zk-0', 'zk-1'], 'Unknown'],
+  ] as const)
+    it(`may have a quorum only if the silent servers are a majority: ${silent.join()}`, () => {
+      const world = new FakeTakeOver('statefulSet', 'Trial');
+      world.run(60);
+      world.answers = () => ({ mode: undefined, configuration: undefined });
+      world.silent = silent;
+      world.run(15);
+      assert.equal(world.cluster.condition('Available').status, status);
+    });
+
   it('that another tool creates again stops the take-over until it is orphaned', () => {
     const world = new FakeTakeOver('statefulSet', 'Complete');
     world.runUntil(() => world.set('zk') === undefined);
