@@ -5,7 +5,7 @@ import { deleteIfHeld } from '../shared/job-progress.ts';
 import { addFinalizer } from '../shared/objects.ts';
 import { formingReplicas } from '../state/bootstrap-decision.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
-import { firstFailure, listAbsent } from '../state/member-health.ts';
+import { firstFailure, listAbsent, spreadAdvice } from '../state/member-health.ts';
 import { initialMembership } from '../state/membership.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
@@ -49,7 +49,8 @@ function describe({ origin, replicas, restoreFrom }: BootstrapLatch): string {
 }
 
 /** Waits until all members of a new ensemble serve together, then marks the latch as completed. */
-export function completeBootstrap({ latch, isComplete, members, now }: StateIn<'Forming'>): DutyResult {
+export function completeBootstrap(state: StateIn<'Forming'>): DutyResult {
+  const { latch, isComplete, members, now } = state;
   if (isComplete && members.length === latch.replicas) {
     const message = 'All members serve. Clients are admitted now';
     return {
@@ -58,7 +59,8 @@ export function completeBootstrap({ latch, isComplete, members, now }: StateIn<'
     };
   }
   const failed = firstFailure(members);
-  if (failed !== undefined) return hold(failed.reason, `${failed.podName} cannot join the new ensemble: ${failed.why}`);
+  if (failed !== undefined)
+    return hold(failed.reason, `${failed.podName} cannot join the new ensemble: ${failed.why}${spreadAdvice(state)}`);
   const absent = members.filter((member) => !member.isServing || !member.isPodReady);
   const message =
     absent.length === 0 ? 'Waiting for the members to elect a leader' : `Waiting for ${listAbsent(absent)}`;

@@ -99,12 +99,12 @@ export function listPods(members: readonly Pick<Member, 'slot'>[]): string {
 
 /**
  * A sentence for an outage that further nodes may not end; otherwise empty. If a new volume leaves a zone without any, a
- * strict spread admits only one pod to each of the other zones.
+ * strict spread admits only one pod to each of the other zones. A new ensemble needs all its members.
  */
-export function spreadAdvice({ cluster, voters, observed }: ClusterState): string {
+export function spreadAdvice({ cluster, stage, voters, observed }: ClusterState): string {
   const { topologySpreadConstraints: rules = [] } = cluster.spec.scheduling;
   const isStrict = rules.some(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule');
   const refused = voters.filter(({ slot }) => (observed.nodesOfVolumes?.get(slot.claimName)?.length ?? 0) > 0);
-  if (!isStrict || refused.length < voters.length / 2) return '';
+  if (!isStrict || refused.length < (stage === 'Forming' ? 1 : voters.length / 2)) return '';
   return '. If the volumes are spread unevenly, set whenUnsatisfiable in spec.scheduling to ScheduleAnyway';
 }
