@@ -41,19 +41,26 @@ const REMEDIES: readonly Remedy[] = [
   [/Then stop .* for good/, (world) => world.stopSource()],
 ];
 
+const LAST_RESORT = /If no other member can return.*/;
+
 /** Follows the message of the status as a person would, who knows nothing else. */
-export const followAdvice: Action = (world) => {
+export const followAdvice: Action = (world) => followText(world, (message) => message.replace(LAST_RESORT, ''));
+
+/** The same, once more nodes and repairs have not helped. */
+export const followLastResort: Action = (world) => followText(world, (message) => message);
+
+function followText(world: World, read: (message: string) => string): ReturnType<Action> {
   if (world.isGone || world.status.observedGeneration !== world.resource.metadata.generation) return undefined;
   for (const message of [world.status.message ?? '', world.condition('Progressing').message]) {
     for (const [words, follow] of REMEDIES) {
-      const [advice, argument = ''] = words.exec(message) ?? [];
+      const [advice, argument = ''] = words.exec(read(message)) ?? [];
       if (advice === undefined) continue;
       follow(world, argument);
       return `the administrator follows "${advice}"`;
     }
   }
   return undefined;
-};
+}
 
 function deleteDeadNodes(world: World): void {
   for (const node of world.kubernetes.nodes) if (!node.isUp) world.deleteNode(node);

@@ -5,7 +5,7 @@ import { isTerminating } from '../plan/shared/objects.ts';
 import { INITIAL_VERSION } from '../plan/state/membership.ts';
 import { checkStatus } from '../plan/testing/safety-rules.ts';
 import { SOURCE_PODS } from '../plan/testing/sources.ts';
-import { followAdvice } from './administrator.ts';
+import { followAdvice, followLastResort } from './administrator.ts';
 import {
   checkDecisions,
   checkQuorum,
@@ -120,7 +120,7 @@ export class Run {
     for (let attempt = 0; !isDone(); attempt++) {
       if (isBeyondRepair(this.#world)) return false;
       assert.ok(attempt < 16, 'unsettled: neither the advice nor working nodes help');
-      if (attempt % 4 === 3 || !this.#act(followAdvice)) this.#act(repairMachines);
+      if (attempt % 4 === 3 || !this.#act(attempt < 8 ? followAdvice : followLastResort)) this.#act(repairMachines);
       await this.#settle();
     }
     return true;
