@@ -36,6 +36,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [900676, 'an old pod on a dead node gets a remedy at the end of a take-over', /The old pod zk-1 does not terminate/],
   [900843, 'a waiting request does not hide the remedy for a failed voter', /members back\. To replace the member/],
   [901923, 'a strict spread that keeps a majority waiting gets a remedy', /follows "to ScheduleAnyway"/],
+  [
+    930777,
+    'an empty voter that has waited for long leaves the node of a voter with data',
+    /Ending test-2, which has no data/,
+  ],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

@@ -62,19 +62,21 @@ export function rivalOf(voter: Member, state: ClusterState): Member | undefined 
 }
 
 /** A voter on a new, empty volume does not vote yet either. In a recovery, only the survivor has data. */
-function mustYield(other: Member, voter: Member, { recovery }: ClusterState): boolean {
+function mustYield(other: Member, voter: Member, { recovery, hasQuorum }: ClusterState): boolean {
   const isSurvivor = recovery?.phase === 'Starting' && recovery.survivor?.name === voter.slot.podName;
   // The waiting voter may be empty too, and the two must not end each other in turn.
   const isNewer =
     createdAtMs(other.claim) > createdAtMs(voter.claim) || createdAtMs(other.pod) >= createdAtMs(voter.pod);
-  return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && isNewer);
+  return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && (isNewer || (isFirstPod(other) && !hasQuorum)));
 }
 
-function isInTheWay(
-  { zone, pod, claim }: Member,
-  voter: Member,
-  { cluster, observed, hasQuorum }: ClusterState,
-): boolean {
+/** The pod was created together with its volume claim, so a rule for such pods ends a member only once. */
+function isFirstPod({ pod, claim }: Member): boolean {
+  return createdAtMs(pod) - createdAtMs(claim) < RIVAL_AGE_MIN_MS;
+}
+
+function isInTheWay(other: Member, voter: Member, { cluster, observed, hasQuorum }: ClusterState): boolean {
+  const { zone, pod } = other;
   const nodes = observed.nodesOfVolumes?.get(voter.slot.claimName) ?? [];
   if (nodes.some(({ name }) => name === pod?.spec?.nodeName)) return true;
   if (zone === undefined || !nodes.some((node) => node.zone === zone)) return false;
@@ -84,8 +86,9 @@ function isInTheWay(
     ...topologySpreadConstraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule'),
   ];
   const isEarly = createdAtMs(pod) - createdAtMs(voter.pod) < ZONE_ATTEMPTS_MS;
-  const isFirst = createdAtMs(pod) - createdAtMs(claim) < RIVAL_AGE_MIN_MS;
-  return (isEarly || (isFirst && !hasQuorum)) && rules.some(({ topologyKey }) => topologyKey === PLACE_LABELS.zone);
+  return (
+    (isEarly || (isFirstPod(other) && !hasQuorum)) && rules.some(({ topologyKey }) => topologyKey === PLACE_LABELS.zone)
+  );
 }
 
 function taintAwareRules(pod: Pod | PodTemplate | undefined): number {
