@@ -7,6 +7,9 @@ import type { RunResult } from './run.ts';
 // the code that it has optimized for those. The flags apply to the threads that start later.
 setFlagsFromString('--min-semi-space-size=32 --retain-maps-for-n-gc=100 --no-parallel-scavenge');
 
+/** A run takes seconds. */
+const RUN_TIMEOUT_MS = 600_000;
+
 /** A thread that simulates one run at a time. */
 export class RunThread {
   readonly #worker: Worker;
@@ -16,11 +19,13 @@ export class RunThread {
     this.#worker = new Worker(script);
   }
 
-  /** Rejects if the run throws an error: a bug of the simulator, as errors of servers are violations. */
+  /** Rejects if the run does not end, or throws an error: a bug of the simulator, as errors of servers are violations. */
   async run(seed: number): Promise<RunResult> {
     const result = once(this.#worker, 'message');
     this.#worker.postMessage(seed);
-    const [message] = (await result) as [RunResult];
+    const endless = new Error(`The run does not end. Look for an endless loop with: make sim SEED=${seed}`);
+    const timer = setTimeout(() => this.#worker.emit('error', endless), RUN_TIMEOUT_MS);
+    const [message] = (await result.finally(() => clearTimeout(timer))) as [RunResult];
     return message;
   }
 

@@ -19,8 +19,8 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         SCHEDULER,
-        'this.#backlogs.size === 0 ? undefined',
-        "this.backlogOf(client)?.reason === 'requestThrottle' && isOnlyForReply(frame) ? undefined",
+        'let backlog = ',
+        "if (this.backlogOf(client)?.reason === 'requestThrottle' && isOnlyForReply(frame)) return this.#process(client, frame, 0); let backlog = ",
       ),
     ],
   },
@@ -49,8 +49,8 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         SCHEDULER,
-        'this.#backlogs.size === 0 ? undefined',
-        "this.backlogOf(client)?.reason === 'heavyWrites' && frame.length < 40 ? undefined",
+        'let backlog = ',
+        "if (this.backlogOf(client)?.reason === 'heavyWrites' && frame.length < 40) return this.#process(client, frame, 0); let backlog = ",
       ),
     ],
   },
