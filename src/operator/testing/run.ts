@@ -183,9 +183,13 @@ export class Run {
     if (isWorldUnchanged) checkTruth(world);
     const canAct =
       isMeantToServe(world) && !world.manifest.paused && !world.isOperatorCutOff && world.unreachable.size === 0;
-    // On the volumes of an earlier cluster, only a running server can tell which pods vote.
+    // On the volumes of an earlier cluster, only a running server with the configuration can tell which pods vote.
     const { version = INITIAL_VERSION } = world.status.membership ?? {};
-    const canKnowVoters = world.kubernetes.runningServers.length > 0 || version !== INITIAL_VERSION;
+    const canKnowVoters =
+      version !== INITIAL_VERSION ||
+      world.kubernetes.runningServers.some(
+        ({ disk }) => disk.configuration?.version === world.ensemble.committed?.version,
+      );
     const isDisplaced = canAct && canKnowVoters && displacedVoter(world) !== undefined;
     this.#displacedRounds = isDisplaced ? this.#displacedRounds + 1 : 0;
     const isLasting = this.#displacedRounds > DISPLACED_ROUNDS_MAX || (isDisplaced && this.#quietMs > 60_000);
