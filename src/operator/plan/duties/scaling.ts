@@ -169,7 +169,9 @@ function awaitUpdate(state: ClusterState, what: string, leaver: Member | undefin
     return objection === undefined || (objection.absent !== undefined && !objection.isLasting);
   };
   const isUpdating = state.pendingUpdate === undefined && outdatedMembers(state).some(canRestart);
-  return isUpdating && !staysDown ? changing(`${what}: waiting for the update of the members`) : undefined;
+  // The update waits for an observer without a node, which only this change may free.
+  const isStuck = state.members.some((one) => one.isListed && !one.isVoter && one.lacksNode);
+  return isUpdating && !staysDown && !isStuck ? changing(`${what}: waiting for the update of the members`) : undefined;
 }
 
 /** A short absence only delays the change. A long one needs an administrator. */
