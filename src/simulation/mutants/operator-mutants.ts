@@ -81,7 +81,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   mutant(
     'takes a source that it cannot reach for one without a quorum',
     'while clients are served',
-    inPlan('state/take-over.ts', 'mayHaveQuorum(ensemble)', 'newServers.some(mayServe)'),
+    inPlan('state/take-over.ts', 'mayHaveQuorum(ensemble)', 'mayHaveQuorum({ ...ensemble, oldServers: [] })'),
   ),
   mutant(
     'keeps restarting a pod of the source that cannot end',
