@@ -41,7 +41,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'an empty voter that has waited for long leaves the node of a voter with data',
     /Ending test-2, which has no data/,
   ],
-  [931249, 'a replacement does not wait for an update that waits for an observer', /replace test-4[^]*\+server.6 -5/],
+  [
+    931249,
+    'a member joins although an update waits for an observer',
+    /Restarting test-observer-9(?:(?!deletes)[^])*reconfigures \+server.11 -\n/,
+  ],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,
