@@ -1,4 +1,4 @@
-import type { ClusterPhase } from './coordination-cluster.ts';
+import type { ClusterPhase } from './cluster-status.ts';
 
 /** A cluster is only Ready while there is no finding. */
 type FindingPhase = Exclude<ClusterPhase, 'Ready'>;

@@ -1,10 +1,10 @@
 import { rule } from './cel.ts';
 import { KEEPS_CLUSTER_DOMAIN } from './cluster-domain.ts';
+import { coordinationClusterStatus } from './cluster-status.ts';
 import {
   CLUSTER_NAME_LENGTH_MAX,
   COORDINATION_CLUSTER,
   coordinationClusterSpec,
-  coordinationClusterStatus,
   OBSERVERS_MAX,
   SERVER_ID_MAX,
   VOTERS_MAX,

@@ -1,4 +1,5 @@
-import { COORDINATION_CLUSTER, type CoordinationCluster, type MemberStatus } from '../../api/coordination-cluster.ts';
+import type { MemberStatus } from '../../api/cluster-status.ts';
+import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { KubeObject, ResourceType } from '../../api/objects.ts';
 import { invalidArgument } from '../command-line/arguments.ts';
 import { CodedError } from '../../common/errors.ts';

@@ -1,4 +1,5 @@
-import { COORDINATION_CLUSTER, type CoordinationCluster, type ForeignServer } from '../../api/coordination-cluster.ts';
+import type { ForeignServer } from '../../api/cluster-status.ts';
+import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../api/coordination-cluster.ts';
 import type { ObjectMeta } from '../../api/objects.ts';
 import type { TlsMode } from '../../api/tls.ts';
 import { namespaceOf, objectLabels, type SetSizes } from './names.ts';

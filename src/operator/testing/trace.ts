@@ -1,4 +1,4 @@
-import type { CoordinationClusterStatus } from '../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../api/cluster-status.ts';
 import type { Step } from '../plan/model/result.ts';
 import { isTerminating } from '../plan/shared/objects.ts';
 import type { World } from './world/world.ts';

@@ -7,7 +7,7 @@ import {
 import { CLUSTER_REASONS, HEALTHY_REASONS, type ReasonInfo } from '../../api/cluster-reasons.ts';
 import { EVENT_REASONS } from '../../api/event-reasons.ts';
 import { CLUSTER_CONDITIONS } from '../../api/conditions.ts';
-import type { ClusterPhase } from '../../api/coordination-cluster.ts';
+import type { ClusterPhase } from '../../api/cluster-status.ts';
 import { FORMER_CONDITIONS } from '../../api/former-names.ts';
 import { TENANT_CONDITIONS, TENANT_REASONS } from '../../api/tenant-reasons.ts';
 import { code, codeBlock, page, prose, table, type Blocks } from './markdown.ts';

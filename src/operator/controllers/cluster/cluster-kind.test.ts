@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import { coordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import { coordinationClusterStatus } from '../../../api/cluster-status.ts';
 import { ApiError } from '../../kube/client/errors.ts';
 import { conditionOf, FakeCluster, readyCluster } from '../../plan/testing/fake-cluster.ts';
 import { FakeClusterApi, type ApiFaults } from '../testing/fake-cluster-api.ts';

@@ -1,8 +1,8 @@
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import {
   COORDINATION_CLUSTER,
   parseCoordinationCluster,
   type CoordinationCluster,
-  type CoordinationClusterStatus,
 } from '../../../api/coordination-cluster.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { EventRecorder } from '../../kube/event-recorder.ts';

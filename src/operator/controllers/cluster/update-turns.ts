@@ -1,4 +1,4 @@
-import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 
 /** An update is reconciled every few seconds. One that was not for this long belongs to a cluster that is gone or cannot be read. */
 const TURN_MS = 60_000;

@@ -1,9 +1,9 @@
 import assert, { AssertionError } from 'node:assert/strict';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import {
   COORDINATION_CLUSTER,
   parseCoordinationCluster,
   type CoordinationCluster,
-  type CoordinationClusterStatus,
 } from '../../../api/coordination-cluster.ts';
 import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import { CodedError } from '../../../common/errors.ts';

@@ -1,4 +1,5 @@
-import type { BootstrapLatch, CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { BootstrapLatch } from '../../../api/cluster-status.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { counterOf, epochOf } from '../../../common/zxid.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import { DATA_CLAIM, LOG_CLAIM, PORTS } from '../../resources/names.ts';

@@ -1,4 +1,4 @@
-import type { BootstrapLatch } from '../../../api/coordination-cluster.ts';
+import type { BootstrapLatch } from '../../../api/cluster-status.ts';
 import { sourceAccess } from '../../resources/backup/snapshot-access.ts';
 import { CLUSTER_FINALIZER } from '../../resources/names.ts';
 import { deleteIfHeld } from '../shared/job-progress.ts';

@@ -1,5 +1,5 @@
 import type { DutyCondition } from '../../../api/conditions.ts';
-import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import type { SetSizes } from '../../resources/names.ts';
 import type { Report, Step } from '../model/result.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';

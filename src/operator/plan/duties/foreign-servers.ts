@@ -1,4 +1,5 @@
-import { OBSERVERS_MAX, VOTERS_MAX, type ForeignServer } from '../../../api/coordination-cluster.ts';
+import type { ForeignServer } from '../../../api/cluster-status.ts';
+import { OBSERVERS_MAX, VOTERS_MAX } from '../../../api/coordination-cluster.ts';
 import { objectToVoterChange } from '../gate/rules.ts';
 import type { Report } from '../model/result.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';

@@ -1,4 +1,4 @@
-import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import { objectToSteps } from '../gate/admit.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { DUTIES } from './duty-table.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
-import type { MembershipStatus } from '../../../api/coordination-cluster.ts';
+import type { MembershipStatus } from '../../../api/cluster-status.ts';
 import type { PlannedEvent } from '../model/result.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 

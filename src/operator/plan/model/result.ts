@@ -6,7 +6,7 @@ import type {
 } from '../../../api/backup-reasons.ts';
 import type { ClusterReason, HealthyReason } from '../../../api/cluster-reasons.ts';
 import type { EventReason } from '../../../api/event-reasons.ts';
-import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import type { KubeObject, OwnerReference } from '../../../api/objects.ts';
 import type { TenantReason } from '../../../api/tenant-reasons.ts';
 import type { PeerAddresses } from '../../../common/admin-api.ts';

@@ -1,4 +1,5 @@
-import type { BootstrapLatch, CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { BootstrapLatch } from '../../../api/cluster-status.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 
 /**
  * The bootstrap latch of this cluster. A latch with the UID of another resource, copied by a backup tool for instance, says nothing about

@@ -1,4 +1,5 @@
-import { VOTERS_MAX, type BootstrapLatch, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { BootstrapLatch } from '../../../api/cluster-status.ts';
+import { VOTERS_MAX, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { RestoreSource } from '../../../api/restore.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';

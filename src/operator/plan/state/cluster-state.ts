@@ -1,4 +1,5 @@
-import type { BootstrapLatch, ClusterOperation, CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import type { BootstrapLatch, ClusterOperation } from '../../../api/cluster-status.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { PendingUpdate } from '../../../api/maintenance.ts';
 import type { RecoveryStatus } from '../../../api/recovery.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';

@@ -1,4 +1,5 @@
-import type { CoordinationCluster, ForeignServer, MembershipStatus } from '../../../api/coordination-cluster.ts';
+import type { ForeignServer, MembershipStatus } from '../../../api/cluster-status.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { allMemberSlots } from '../../resources/names.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';

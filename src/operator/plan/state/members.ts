@@ -1,4 +1,5 @@
-import type { BootstrapLatch, CoordinationCluster, ForeignServer } from '../../../api/coordination-cluster.ts';
+import type { BootstrapLatch, ForeignServer } from '../../../api/cluster-status.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { counterOf, epochOf } from '../../../common/zxid.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';

@@ -1,9 +1,5 @@
-import type {
-  BootstrapLatch,
-  CoordinationCluster,
-  ForeignServer,
-  MembershipStatus,
-} from '../../../api/coordination-cluster.ts';
+import type { BootstrapLatch, ForeignServer, MembershipStatus } from '../../../api/cluster-status.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { memberSlots, type MemberRole, type MemberSlot } from '../../resources/names.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import { isForeignId, joinedServers } from './foreign-servers.ts';

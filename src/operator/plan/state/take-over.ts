@@ -1,4 +1,5 @@
-import type { CoordinationCluster, ForeignServer } from '../../../api/coordination-cluster.ts';
+import type { ForeignServer } from '../../../api/cluster-status.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
 import { FINAL_STAGES, type TakeOver, type TakeOverStatus } from '../../../api/take-over.ts';
 import { assert } from '../../../common/errors.ts';

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ClusterReason } from '../../../api/cluster-reasons.ts';
-import type { ClusterPhase } from '../../../api/coordination-cluster.ts';
+import type { ClusterPhase } from '../../../api/cluster-status.ts';
 import { SERVER_EXIT_CODES } from '../../../common/exit-codes.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 import { checkConsistency } from '../testing/safety-rules.ts';

@@ -1,6 +1,6 @@
 import { CLUSTER_REASONS, type ClusterReason, type HealthyReason } from '../../../api/cluster-reasons.ts';
 import type { Condition } from '../../../api/common-schemas.ts';
-import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import { isFormerCondition } from '../../../api/former-names.ts';
 import type { PlannedEvent } from '../model/result.ts';
 

@@ -1,5 +1,5 @@
 import { CLUSTER_REASONS } from '../../../api/cluster-reasons.ts';
-import type { ClusterPhase } from '../../../api/coordination-cluster.ts';
+import type { ClusterPhase } from '../../../api/cluster-status.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { TAKE_OVER_STAGES } from '../state/stage.ts';
 import { available } from './conditions.ts';

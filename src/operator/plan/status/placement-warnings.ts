@@ -1,4 +1,4 @@
-import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import type { Level } from '../model/observed.ts';
 import type { PlannedEvent } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';

@@ -1,4 +1,4 @@
-import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import type { Replacement } from '../../../api/replacement.ts';
 import { CAUSES } from '../duties/replacement/failure.ts';
 import { isMisplaced } from '../duties/replacement/set-aside.ts';

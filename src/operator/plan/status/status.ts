@@ -1,5 +1,5 @@
 import { nextConditions, truncateMessage } from '../../../api/conditions.ts';
-import type { CoordinationClusterStatus, MemberStatus, PermanentField } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus, MemberStatus, PermanentField } from '../../../api/cluster-status.ts';
 import { formerConditions } from '../../../api/former-names.ts';
 import { recoveryRecord } from '../../resources/backup/recovery-record.ts';
 import { isSameJson } from '../../resources/fingerprint.ts';

@@ -2,11 +2,8 @@ import assert from 'node:assert/strict';
 import { isDeepStrictEqual } from 'node:util';
 import type { Condition } from '../../../api/common-schemas.ts';
 import type { ClusterConditionType } from '../../../api/conditions.ts';
-import {
-  parseCoordinationCluster,
-  type CoordinationCluster,
-  type CoordinationClusterStatus,
-} from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
+import { parseCoordinationCluster, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { Restrictions } from '../../../api/restrictions.ts';
 import { unreachable } from '../../../common/errors.ts';
 import type { PersistentVolumeClaim, Pod } from '../../resources/kubernetes.ts';

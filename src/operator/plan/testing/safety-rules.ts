@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { CLUSTER_REASONS, type ClusterReason } from '../../../api/cluster-reasons.ts';
-import type { CoordinationCluster, CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
+import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { isFormerCondition } from '../../../api/former-names.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import { ACTIVE_RECOVERY_PHASES } from '../../../api/recovery.ts';
 import { TLS_MODES } from '../../../api/tls.ts';
 import type { Step } from '../../plan/model/result.ts';

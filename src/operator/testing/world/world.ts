@@ -1,4 +1,5 @@
-import type { CoordinationClusterSpec, CoordinationClusterStatus } from '../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
+import type { CoordinationClusterSpec } from '../../../api/coordination-cluster.ts';
 import type { SeededRandom } from '../../../common/testing/seeded-random.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import type { Step } from '../../plan/model/result.ts';

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
-import type { CoordinationClusterStatus } from '../../../../api/coordination-cluster.ts';
+import type { CoordinationClusterStatus } from '../../../../api/cluster-status.ts';
 import { DNS_CACHE_MS } from '../../../../client/take-over/source-ensemble.ts';
 import { readyCluster } from '../../testing/fake-cluster.ts';
 import { FakeTakeOver, TICK_MS } from '../../testing/fake-take-over.ts';
