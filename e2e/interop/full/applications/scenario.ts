@@ -77,7 +77,9 @@ export function failoverScenario(
       ]),
     async run(folders) {
       const ensemble = await Ensemble.start({ kind: serverUnderTest(), directory: folders.scratch });
-      const deployment = new Deployment(application, folders, ensemble.connectString);
+      // The manual advises to repeat the address, so each application must accept that.
+      const connectString = Array.from({ length: 3 }, () => ensemble.connectString).join();
+      const deployment = new Deployment(application, folders, connectString);
       try {
         return await runSteps(failoverSteps(application, deployment, ensemble));
       } finally {
