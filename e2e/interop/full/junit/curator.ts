@@ -19,6 +19,7 @@ const races: readonly ExplainedTests[] = [
       'TestReconfiguration.testAddAsync',
       'TestReconfiguration.testBasicGetConfig',
       'TestReconfiguration.testNewMembersWithEmptyList',
+      'TestReconfiguration.testRemoveWithChroot',
       'TestSharedCount.testDisconnectReconnectEventDoesNotFireValueWatcher',
     ],
     reason:
@@ -43,11 +44,6 @@ const races: readonly ExplainedTests[] = [
     reason:
       'A race in `CuratorCache`, also with Apache ZooKeeper: it compares only versions, and so misses that a znode was deleted during a ' +
       'reconnect and created again.',
-  },
-  {
-    tests: ['TestReconfiguration.testRemoveWithChroot'],
-    reason:
-      "Curator's `TestingCluster` can choose the same random port for two members, and then fails before it starts a server.",
   },
 ];
 

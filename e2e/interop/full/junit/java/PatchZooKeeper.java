@@ -4,13 +4,14 @@ import java.util.List;
 import javassist.CannotCompileException;
 import javassist.ClassPool;
 import javassist.CtClass;
+import javassist.CtField;
 import javassist.CtMethod;
 import javassist.expr.ExprEditor;
 import javassist.expr.MethodCall;
 import javassist.expr.NewExpr;
 
 /**
- * Writes changed copies of a few classes of Apache ZooKeeper into a folder. With it first on the class path, ZooKeeper's tests start processes
+ * Writes changed copies of a few classes of Apache ZooKeeper and Curator into a folder. With it first on the class path, ZooKeeper's tests start processes
  * instead of embedded servers. Usage: PatchZooKeeper FOLDER
  */
 public final class PatchZooKeeper {
@@ -62,8 +63,13 @@ public final class PatchZooKeeper {
     CtClass nameTest = pool.get("org.apache.zookeeper.server.SSLHostnameVerificationTest");
     replaceArgument(nameTest.getDeclaredMethod("checkConnectState"), "ofSeconds", "8L");
 
+    // Curator releases each port before it asks for the next, so the kernel can give one cluster the same port twice.
+    CtClass ports = pool.get("org.apache.curator.test.InstanceSpec");
+    ports.addField(CtField.make("static final java.util.Set GIVEN = java.util.concurrent.ConcurrentHashMap.newKeySet();", ports));
+    ports.getDeclaredMethod("getRandomPort").insertAfter("if (!GIVEN.add(Integer.valueOf($_))) $_ = getRandomPort();");
+
     for (CtClass patched : List.of(
-        factory, peer, peerMain, testPeerMain, serverMain, testBase, quorum, metrics, jmx, watchTest, tlsTest, nameTest)) {
+        factory, peer, peerMain, testPeerMain, serverMain, testBase, quorum, metrics, jmx, watchTest, tlsTest, nameTest, ports)) {
       patched.writeFile(args[0]);
     }
 
