@@ -17,6 +17,12 @@ const cluster = new ProductionCluster('e2e-random-operations');
 const inNamespace = (...args: string[]) => kubectl(['-n', cluster.namespace, ...args]);
 const annotate = (entry: string) => inNamespace('annotate', '--overwrite', 'cc', cluster.name, entry);
 const log = (text: string) => process.stdout.write(`${new Date().toISOString()} ${text}\n`);
+let appliedChanges = {};
+
+function applyWith(changes: object): Promise<string> {
+  appliedChanges = changes;
+  return apply(cluster.manifest(changes));
+}
 
 /** Each returns the repair. */
 const FAULTS = Object.entries({
@@ -37,11 +43,12 @@ const FAULTS = Object.entries({
 
 const OPERATIONS = Object.entries({
   'rolling restart': () => annotate(`zabkeeper.dev/restarted-at=${random.uint32()}`),
-  'five voters': () => apply(cluster.manifest({ replicas: 5 })),
-  'one voter': () => apply(cluster.manifest({ replicas: 1 })),
-  'an observer': () => apply(cluster.manifest({ observers: { replicas: 1 } })),
-  hibernation: () => apply(cluster.manifest({ hibernated: true })),
-  'a wrong image': () => apply(cluster.manifest({ image: 'zabkeeper:none', imagePullPolicy: 'Never' })),
+  'five voters': () => applyWith({ replicas: 5 }),
+  'one voter': () => applyWith({ replicas: 1 }),
+  'an observer': () => applyWith({ observers: { replicas: 1 } }),
+  // The API server refuses another size together with hibernation.
+  hibernation: () => applyWith({ ...appliedChanges, hibernated: true }),
+  'a wrong image': () => applyWith({ image: 'zabkeeper:none', imagePullPolicy: 'Never' }),
   'a pod restarts': () =>
     inNamespace('delete', 'pod', `example-${random.between(0, 2)}`, '--wait=false', '--ignore-not-found'),
   'a replacement': async () => {
@@ -50,7 +57,7 @@ const OPERATIONS = Object.entries({
   },
   'deleted and applied again': async () => {
     await inNamespace('delete', 'cc', cluster.name);
-    await apply(cluster.manifest());
+    await applyWith({});
   },
 });
 
@@ -95,7 +102,7 @@ test(`random operations and node faults lose no acknowledged write, and leave a 
         await repair();
       }
       await uncordon([cluster.controlPlane]);
-      await apply(cluster.manifest());
+      await applyWith({});
       await settle();
     });
     log(`  none of ${written} acknowledged writes is lost`);
