@@ -20,6 +20,7 @@ function row(what: Timing, all: readonly Measurement[]): string {
   const times = latest.map(({ ms }) => ms).toSorted((a, b) => a - b);
   const median = times[Math.floor(times.length / 2)];
   if (median === undefined) return `| ${what} | not measured | | |`;
+  if (times.length === 1) return `| ${what} | ${seconds(median)} | one run | ${latest[0]?.load} |`;
   const spread = `${seconds(times[0] ?? median)} to ${seconds(times.at(-1) ?? median)}`;
   const loads = latest.map(({ load }) => load);
   const busy = `${Math.min(...loads).toFixed(1)} to ${Math.max(...loads).toFixed(1)}`;
