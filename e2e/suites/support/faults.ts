@@ -90,8 +90,14 @@ export async function mountFreezableDisk(namespace: string, podName: string): Pr
 
 /** Runs a script on the node of a pod, in the directory of its volume. */
 export async function onVolume(namespace: string, podName: string, script: string): Promise<void> {
+  const run = await volumeShell(namespace, podName);
+  await run(script);
+}
+
+/** The same as a function, which still works after the pod has ended. */
+export async function volumeShell(namespace: string, podName: string): Promise<(script: string) => Promise<string>> {
   const [pod, { path }] = await Promise.all([podOf(namespace, podName), volumeOf(namespace, podName)]);
-  await docker('exec', pod.spec.nodeName ?? '', 'bash', '-ec', `cd ${path}; ${script}`);
+  return (script) => docker('exec', pod.spec.nodeName ?? '', 'bash', '-ec', `cd ${path}; ${script}`);
 }
 
 async function podOf(namespace: string, podName: string): Promise<PodObject> {

@@ -183,3 +183,50 @@ test('a pending pod whose claim has lost its labels is not deleted: the volume i
   cluster.runUnderWrites(10);
   assert.equal(podOf('test-1').metadata.uid, uid);
 });
+
+describe('a former member that returns with its retained volume', () => {
+  function returning() {
+    const cluster = readyCluster({ replicas: 3 });
+    const disk = cluster.kubernetes.disk('data-test-1');
+    const stored = disk.configuration;
+    assert.ok(stored);
+    cluster.edit({ replicas: 1 });
+    cluster.runUnderWrites();
+    disk.configuration = { ...stored, voters: [2, 3, 4] };
+    cluster.edit({ replicas: 3 });
+    return { cluster, before: [claimUid(cluster, 1), claimUid(cluster, 2)] };
+  }
+
+  function runForMinutes(cluster: FakeCluster) {
+    for (let minute = 0; minute < 3; minute++) {
+      cluster.runUnderWrites();
+      cluster.kubernetes.nowMs += 60_000;
+    }
+  }
+
+  test('gets a new volume if all voters that it knows have left', () => {
+    const { cluster, before } = returning();
+    runForMinutes(cluster);
+    assert.equal(cluster.status.phase, 'Ready');
+    assert.notEqual(claimUid(cluster, 1), before[0]);
+    assert.equal(claimUid(cluster, 2), before[1]);
+  });
+
+  const knowing = (id: number, version: string) => ({
+    configuration: { version, servers: [{ id, role: 'participant' as const, address: '' }] },
+  });
+  for (const [when, changes] of Object.entries({
+    'it knows a voter, and fails for another reason': knowing(1, '1'),
+    'it has only the list of its zoo.cfg': knowing(4, '0'),
+    'its configuration is newer than that of the leader': knowing(4, 'ff'),
+    'its data is of another timeline': { timeline: { id: 'other' } },
+  })) {
+    test(`keeps the volume if ${when}`, () => {
+      const { cluster, before } = returning();
+      cluster.reportChanges.set('test-1', changes);
+      runForMinutes(cluster);
+      assert.notEqual(cluster.status.phase, 'Ready');
+      assert.equal(claimUid(cluster, 1), before[0]);
+    });
+  }
+});

@@ -8,6 +8,7 @@ import { elapsedMs, NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diag
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, listPods } from '../state/member-health.ts';
 import { isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
+import { idsByRole, INITIAL_VERSION, versionNumber } from '../state/membership.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -21,7 +22,7 @@ export function planRebuild(state: ClusterState): DutyResult {
   if (cluster.spec.hibernated) return NOTHING_TO_DO;
   // A pod on a dead node keeps its claims, and must not hold up the others.
   for (const member of members.filter(({ diagnosis }) => diagnosis?.problem !== 'PodStuckTerminating')) {
-    const loss = member.dataLoss ?? misplacedVolume(member, state);
+    const loss = member.dataLoss ?? misplacedVolume(member, state) ?? obsoleteConfiguration(member, state);
     if (loss !== undefined) return rebuild(member, loss, state);
   }
   const unreachable = members.find(
@@ -77,6 +78,27 @@ function misplacedVolume(member: Member, state: ClusterState): string | undefine
   const isLater = elapsedMs(owner?.claim?.metadata.creationTimestamp ?? now, changingSince) > 0;
   const isDisplaced = isListed && isLater && owner !== undefined;
   return isDisplaced ? `its new volume is on the node of ${owner.slot.podName}` : undefined;
+}
+
+/**
+ * A server asks only the voters of its stored configuration for the leader. If all of them have left while it was away, it never finds the
+ * ensemble. Its data is an earlier state of the same timeline, which a synchronization would replace too.
+ */
+function obsoleteConfiguration({ slot, report, diagnosis, isVoter }: Member, state: ClusterState): string | undefined {
+  const { membership, members, wanted } = state;
+  if (report?.serving !== false || diagnosis?.problem !== 'NotReady' || isVoter || !isAmong(wanted, slot))
+    return undefined;
+  const { configuration, timeline } = report;
+  const serving = members.filter(({ isServing }) => isServing);
+  const isEarlier =
+    configuration.version !== INITIAL_VERSION &&
+    versionNumber(configuration) < versionNumber(membership) &&
+    serving.some((other) => other.report?.timeline?.id === timeline?.id);
+  const informed = new Set([...membership.voters, ...serving.map((other) => other.slot.serverId)]);
+  const knowsSome = idsByRole(configuration.servers).voters.some((id) => informed.has(id));
+  return membership.isCurrent && isEarlier && !knowsSome
+    ? 'all voters that it knows have left the ensemble'
+    : undefined;
 }
 
 /** Gives a member a new volume, once a quorum of other voters is in sync. @param loss Why, as a clause. */

@@ -87,9 +87,20 @@ export class FakeEnsemble {
   }
 
   #running(timelineEpoch = this.timelineEpoch): readonly FakeServer[] {
-    if (!this.mayMixTimelines) return this.#all();
-    return this.#all().filter(
-      ({ disk }) => disk.lastWrite === undefined || (disk.timelineEpoch ?? 0) === timelineEpoch,
+    const connected = this.#all().filter((server) => this.#findsEnsemble(server));
+    if (!this.mayMixTimelines) return connected;
+    return connected.filter(({ disk }) => disk.lastWrite === undefined || (disk.timelineEpoch ?? 0) === timelineEpoch);
+  }
+
+  /** A server asks only the voters of its stored configuration for the leader, and nobody contacts one that has no vote. */
+  #findsEnsemble({ id, disk: { configuration: stored, timelineEpoch = 0 } }: FakeServer): boolean {
+    const { committed } = this;
+    if (stored === undefined || committed === undefined || timelineEpoch !== this.timelineEpoch) return true;
+    if (stored.version >= committed.version || committed.voters.includes(id)) return true;
+    return this.#all().some(
+      (other) =>
+        stored.voters.includes(other.id) &&
+        (committed.voters.includes(other.id) || configurationOf(other).version === committed.version),
     );
   }
 
@@ -169,7 +180,9 @@ export class FakeEnsemble {
     const { id, podUid } = server;
     const configuration = configurationOf(server);
     const { timelineEpoch = 0 } = server.disk;
-    const serving = this.leader !== undefined && (!this.mayMixTimelines || this.serving.includes(server.name));
+    const serving =
+      this.leader !== undefined &&
+      (this.mayMixTimelines ? this.serving.includes(server.name) : this.#findsEnsemble(server));
     const isObserver = configuration.observers.includes(id);
     const role = id === this.leader ? 'leader' : isObserver ? 'observer' : 'follower';
     return {
