@@ -51,7 +51,13 @@ import { awaitOwnCertificates, renewOwnCertificates } from './take-over/credenti
 import { holdTrialInPlace, replaceInPlace, restoreServers } from './take-over/in-place.ts';
 import { admitMembers, awaitSource, checkSource, removeOldServers } from './take-over/membership.ts';
 import { awaitMembers } from './take-over/own-members.ts';
-import { cleanUpAfterRevert, deleteMembers, releaseTakeOver, withdrawMembers } from './take-over/revert.ts';
+import {
+  cleanUpAfterRevert,
+  deleteMembers,
+  finishRevert,
+  releaseTakeOver,
+  withdrawMembers,
+} from './take-over/revert.ts';
 
 /**
  * The duties by priority, each with the stages in which it runs and with why it stands where it does. The first one that reports something
@@ -94,6 +100,8 @@ export const DUTIES: readonly Duty[] = [
   duty((state) => resultOf(state, restoreServers(state)), ['Reverting'], 'alone'),
   // The last row of its stage: it records Reverted.
   duty(deleteMembers, ['Reverting'], 'alone'),
+  // Above the rows that would take the restored StatefulSet for the work of another tool.
+  duty(finishRevert, ['Replacing'], 'alone'),
   // The saved manifest is deleted only after that record.
   duty(cleanUpAfterRevert, ['Reverted'], 'alone'),
   // The old pods trust the CA of the members from their first start, so that they need no restart for it.

@@ -8,6 +8,7 @@ import type { Server } from '../../state/take-over.ts';
 import { release } from '../deletion.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { resultOf, type TakeOverState } from './action.ts';
+import { restoreServers } from './in-place.ts';
 import { removeUnwanted } from './membership.ts';
 import { removeMembers } from './own-members.ts';
 
@@ -36,7 +37,13 @@ function quorumOf(servers: readonly Server[]): readonly Server[] {
 /** Deletes the members and their volumes, which ends the way back. */
 export function deleteMembers(state: TakeOverState): DutyResult {
   const action = removeMembers(state);
-  return action === undefined ? resultOf(state, REVERTED, 'Reverted') : resultOf(state, action);
+  return action === undefined ? resultOf(state, REVERTED, 'Reverted') : resultOf(state, action, 'Reverting');
+}
+
+/** Once the original StatefulSet is back, the record no longer describes it. Another goal then needs a new assessment. */
+export function finishRevert(state: TakeOverState): DutyResult {
+  const isRestored = state.takeOver.record.stage === 'Reverting' && restoreServers(state) === undefined;
+  return isRestored ? deleteMembers(state) : NOTHING_TO_DO;
 }
 
 /** Deletes what only the way back needed. */
