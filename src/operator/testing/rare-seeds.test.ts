@@ -46,6 +46,12 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'a member joins although an update waits for an observer',
     /Restarting test-observer-9(?:(?!deletes)[^])*reconfigures \+server.11 -\n/,
   ],
+  [
+    952027,
+    'another goal in the last step of a revert starts a new take-over',
+    /"Complete"}}}\n.*take-over is reverted/,
+  ],
+  [953445, 'members of different timelines are not shown as progress', /no quorum.*different timelines/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

@@ -41,8 +41,8 @@ export function checkReadiness(state: ClusterState): DutyResult {
   const outage = hasQuorum || state.isQuorumUnknown ? '' : 'The ensemble has no quorum: clients are not served. ';
   const absent = absentMembers(members);
   const mixed = absent.length === 0 ? undefined : mixedTimelines(state);
-  if (mixed !== undefined) return hold('MembersNotReady', outage + mixed);
   const failed = firstFailure(absent);
+  if (mixed !== undefined) return hold(failed?.reason ?? 'MembersNotReady', outage + mixed);
   if (failed !== undefined) {
     const { member, podName, reason, why } = failed;
     return hold(
