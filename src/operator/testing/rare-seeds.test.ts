@@ -52,6 +52,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     /"Complete"}}}\n.*take-over is reverted/,
   ],
   [953445, 'members of different timelines are not shown as progress', /no quorum.*different timelines/],
+  [961389, 'only a person gives up the volume of a rebuilt voter', /test-1@node-1b [^]*test-1@none.*test-3@node-1b /],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

@@ -4,7 +4,7 @@ import { SELECTED_NODE_ANNOTATION } from '../../resources/names.ts';
 import { objectToVolumeLoss } from '../gate/rules.ts';
 import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged, isCreatedSince } from '../shared/objects.ts';
-import { elapsedMs, NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diagnosis.ts';
+import { NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, listPods } from '../state/member-health.ts';
 import { isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
@@ -59,7 +59,7 @@ function findsNoNode({ pod, diagnosis, isOutdated }: Member, now: string): boole
 }
 
 /**
- * A member that has yet to join, or is being rebuilt, takes all data from the leader, so its new volume is worth nothing. That volume must not tie the member
+ * A member that has yet to join takes all data from the leader, so its new volume is worth nothing. That volume must not tie the member
  * to a node on which it cannot run. Only a StorageClass that waits for the scheduler would choose a better place next time.
  */
 function misplacedVolume(member: Member, state: ClusterState): string | undefined {
@@ -72,12 +72,8 @@ function misplacedVolume(member: Member, state: ClusterState): string | undefine
   const isJoining = membership.isCurrent && !isListed && !isReturning && isAmong(wanted, slot);
   const isTied =
     claim?.status?.capacity !== undefined && claim.metadata.annotations?.[SELECTED_NODE_ANNOTATION] !== undefined;
-  if (!isNew || !findsNoNode(member, now) || !isTied) return undefined;
-  if (isJoining) return 'it has not joined yet, and no node can run it with its volume';
-  const owner = occupantOfNode(member, state);
-  const isLater = elapsedMs(owner?.claim?.metadata.creationTimestamp ?? now, changingSince) > 0;
-  const isDisplaced = isListed && isLater && owner !== undefined;
-  return isDisplaced ? `its new volume is on the node of ${owner.slot.podName}` : undefined;
+  const isMisplaced = isJoining && isNew && isTied && findsNoNode(member, now);
+  return isMisplaced ? 'it has not joined yet, and no node can run it with its volume' : undefined;
 }
 
 /**
