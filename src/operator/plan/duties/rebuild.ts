@@ -46,11 +46,12 @@ export function planRebuild(state: ClusterState): DutyResult {
   );
 }
 
-/** The serving voter on the node that holds the volume of a waiting member. One of the two got that node while the other one restarted. */
-export function occupantOfNode(member: Member, { voters, observed, now }: ClusterState): Member | undefined {
+/** The working voter on the node that holds the volume of a waiting member. One of the two got that node while the other one restarted. */
+export function occupantOfNode(member: Member, { voters, observed, stage, now }: ClusterState): Member | undefined {
   const node = observed.nodesOfVolumes?.get(member.slot.claimName)?.find(({ holdsVolume }) => holdsVolume);
   if (node === undefined || !findsNoNode(member, now)) return undefined;
-  return voters.find((one) => one.isServing && !one.isOutdated && one.pod?.spec?.nodeName === node.name);
+  const works = (one: Member): boolean => (stage === 'Recovering' ? one.report !== undefined : one.isServing);
+  return voters.find((one) => works(one) && !one.isOutdated && one.pod?.spec?.nodeName === node.name);
 }
 
 function findsNoNode({ pod, diagnosis, isOutdated }: Member, now: string): boolean {
