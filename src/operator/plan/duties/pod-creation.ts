@@ -43,10 +43,11 @@ function retry(set: StatefulSet, now: string): readonly Step[] {
  * ordinals and all surplus pods (`slowStartBatch` in stateful_set_control.go). So one pod would keep every later voter from
  * returning: a pod that lacks a new log volume, or one on a dead node that an earlier StatefulSet has left.
  */
-export function provideSkippedPods({ cluster, observed, members, setAside }: ClusterState): DutyResult {
+export function provideSkippedPods({ cluster, observed, members, setAside, currentSizes }: ClusterState): DutyResult {
   const steps = (['participant', 'observer'] as const).flatMap((role) => {
     const set = observedSet(observed, role);
-    if (set === undefined || isTerminating(set)) return [];
+    // A StatefulSet that has grown just as a restore was accepted is about to shrink.
+    if (set === undefined || isTerminating(set) || set.spec.replicas > currentSizes[role]) return [];
     const names = podNames(set);
     const podOf = (name: string): Pod | undefined => observed.pods.find(({ metadata }) => metadata.name === name);
     const isObstacle = (name: string): boolean => stopsController(podOf(name), set, observed);
