@@ -118,7 +118,9 @@ export function summarizeMembers(
   const hasQuorum =
     (leaderId !== undefined && leader === undefined) || servingVoters >= majorityOf(membership.voters.length);
   const hasSilent = members.some(({ isSilent }) => isSilent);
-  const mayServe = voters.filter((one) => one.report?.serving ?? one.isPodReady).length + otherForeignVoters;
+  // A new member may have got its vote since the last report.
+  const mayVote = members.filter((one) => one.isVoter || (one.isSilent && one.slot.role === 'participant'));
+  const mayServe = mayVote.filter((one) => one.report?.serving ?? one.isPodReady).length + otherForeignVoters;
   // Without a status and without a report, the voters are a guess. Any ready pod may then belong to a quorum.
   const isGuess = membership.version === INITIAL_VERSION && members.every(({ report }) => report === undefined);
   return {
