@@ -53,6 +53,22 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   ],
   [953445, 'members of different timelines are not shown as progress', /no quorum.*different timelines/],
   [961389, 'only a person gives up the volume of a rebuilt voter', /test-1@node-1b [^]*test-1@none.*test-3@node-1b /],
+  [970102, 'a recovery gets a remedy for volumes on the node of the survivor', /Another voter has the node of/],
+  [
+    973216,
+    'a cluster starts from the volumes of a voter and a stand-in',
+    /delete pvc[^]*delete pvc[^]*Starting 4 members/,
+  ],
+  [
+    973677,
+    'a stand-in whose vote was not observed may complete the quorum',
+    /\+server.4 -2[^]*cannot reach any member/,
+  ],
+  [
+    973853,
+    'no pod is created for a stand-in once a restore is accepted',
+    /Replacing StatefulSet[^]*Replacing\] Restoring/,
+  ],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

@@ -9,7 +9,6 @@ import type { Observed } from '../model/observed.ts';
 import type { Report } from '../model/result.ts';
 import { isTerminating, listNames } from '../shared/objects.ts';
 import { isOwnedBy } from '../shared/ownership.ts';
-import { majorityOf } from './members.ts';
 import type { RestoreSourceState } from './restore-source.ts';
 import { joinedServers } from './foreign-servers.ts';
 
@@ -71,7 +70,8 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
       'Otherwise delete this cluster (the volumes stay) and create it with the former serverIdOffset',
     );
   }
-  if (claims.length < majorityOf(members)) {
+  // With an even number, the last one may have been a stand-in. If it was not, the stored configuration denies the quorum.
+  if (claims.length < members / 2) {
     const most = 2 * claims.length - 1;
     const fits = claims.every(({ index }) => index < most);
     return unusable(
