@@ -1,6 +1,5 @@
 import { PORTS } from '../../../api/ports.ts';
 import { explainSickness } from '../../../common/sickness.ts';
-import { objectToVolumeLoss } from '../gate/rules.ts';
 import type { Report } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -15,6 +14,7 @@ import {
 import type { Member } from '../state/members.ts';
 import { diagnoseTls } from '../state/tls-failures.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
+import { mixedTimelines } from './mixed-timelines.ts';
 import { hasEmptyDisk } from './rebuild.ts';
 import { replacementOutlook } from './replacement/start.ts';
 
@@ -77,18 +77,4 @@ function lastResort({ voters }: ClusterState): string {
 function listOthers(absent: readonly Member[], named: Member): string {
   const others = absent.filter((member) => member !== named);
   return others.length === 0 ? '' : `. Also not ready: ${listAbsent(others)}`;
-}
-
-/** A cluster that is deleted during a restore leaves such volumes. Its record is gone, so only a person knows which data is wanted. */
-function mixedTimelines(state: ClusterState): string | undefined {
-  const found = state.members.flatMap(({ slot, report }) =>
-    report === undefined || Number(report.lastZxid) === 0 ? [] : [{ name: slot.podName, id: report.timeline?.id }],
-  );
-  if (new Set(found.map(({ id }) => id)).size <= 1) return undefined;
-  const list = found.map(({ name, id }) => `${name} (${id === undefined ? 'never restored' : `timeline ${id}`})`);
-  const remedy =
-    objectToVolumeLoss(state, []) === undefined
-      ? 'If the majority serves the data that you want, delete the volume claims and pods of the other members. Otherwise use kubectl zab restore'
-      : 'Bring a majority of one timeline back, or use kubectl zab restore';
-  return `The members have data of different timelines, and cannot all serve: ${list.join(', ')}. ${remedy}`;
 }

@@ -6,6 +6,7 @@ import type { Member } from '../../state/members.ts';
 import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
 import { DAY_MS } from '../../tls/validity.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
+import { mixedTimelines } from '../mixed-timelines.ts';
 import { occupantOfNode } from '../rebuild.ts';
 import { CAUSES, failureOf, isRequested } from './failure.ts';
 
@@ -25,8 +26,8 @@ export function startReplacement(state: ClusterState): DutyResult {
   const { podName } = member.slot;
   const obstacle = obstacleTo(next, state);
   if (obstacle !== undefined) {
-    // The rebuild names a remedy that needs no stand-in.
-    if (occupantOfNode(member, state) !== undefined) return NOTHING_TO_DO;
+    // A later duty names a remedy that needs no stand-in.
+    if (occupantOfNode(member, state) !== undefined || mixedTimelines(state) !== undefined) return NOTHING_TO_DO;
     const why = member.isInSync ? CAUSES[cause] : notReadyReason(member);
     return hold('ReplacementBlocked', `${podName} (${why}) is not replaced: ${obstacle}`);
   }
