@@ -69,6 +69,12 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'no pod is created for a stand-in once a restore is accepted',
     /Replacing StatefulSet[^]*Replacing\] Restoring/,
   ],
+  [
+    983126,
+    'a blocked replacement does not hide different timelines',
+    /observer-10 \(never restored\)[^]*follows "kubectl zab restore"/,
+  ],
+  [982578, 'too few volumes for a lost status get a remedy', /status is lost[^]*follows "set spec.replicas to 1"/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,
