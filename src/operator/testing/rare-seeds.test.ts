@@ -74,7 +74,6 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'a blocked replacement does not hide different timelines',
     /observer-10 \(never restored\)[^]*follows "kubectl zab restore"/,
   ],
-  [982578, 'too few volumes for a lost status get a remedy', /status is lost[^]*follows "set spec.replicas to 1"/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

@@ -17,9 +17,7 @@ export function checkAtRest(world: World): void {
   if (!isMeantToServe(world) || world.isTakingOver) return;
   const names = world.voters.map((id) => `test-${id - 1}`);
   const lacksPod = names.some((name) => !pods.has(name) && claims.has(`data-${name}`));
-  // Without its status and its StatefulSet, the operator cannot tell a smaller ensemble from one that has lost most volumes.
-  const isSizeUnknown = !status.bootstrap && !world.statefulSet && names.length < world.manifest.replicas / 2;
-  assert.ok(!lacksPod || isSizeUnknown, 'unsettled: a voter gets no pod');
+  assert.ok(!lacksPod, 'unsettled: a voter gets no pod');
   if (world.leader === undefined) return;
   const absent = names.filter((name) => !world.serving.includes(name));
   const [, joiner = ''] = /^(test-\d+) cannot join/.exec(status.message ?? '') ?? [];
