@@ -246,7 +246,7 @@ export const CLUSTER_REASONS = {
   RebuildingMember: {
     ...working(
       'Degraded',
-      'A member has lost its data for good and gets a new volume, which it fills from the others.',
+      'A member cannot continue with its data and gets a new volume, which it fills from the others.',
     ),
     isWarning: true,
   },

@@ -102,7 +102,7 @@ export const DUTIES: readonly Duty[] = [
   duty(deleteMembers, ['Reverting'], 'alone'),
   // Above the rows that would take the restored StatefulSet for the work of another tool.
   duty(finishRevert, ['Replacing'], 'alone'),
-  // The saved manifest is deleted only after that record.
+  // The saved manifest is deleted only after Reverted is recorded.
   duty(cleanUpAfterRevert, ['Reverted'], 'alone'),
   // The old pods trust the CA of the members from their first start, so that they need no restart for it.
   duty(awaitOwnCertificates, SHARED_STAGES, 'alone'),

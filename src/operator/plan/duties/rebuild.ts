@@ -14,7 +14,7 @@ import { isAmong } from '../state/wanted-members.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
 /**
- * Replaces the lost or damaged volume of a member. The member synchronizes from the leader, and votes only afterwards.
+ * Replaces the lost, damaged or obsolete volume of a member. The member synchronizes from the leader, and votes only afterwards.
  * That needs a leader and a quorum of other voters in sync: their disks have every acknowledged write. One member at a time.
  */
 export function planRebuild(state: ClusterState): DutyResult {
