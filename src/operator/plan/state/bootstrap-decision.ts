@@ -3,11 +3,17 @@ import { VOTERS_MAX, type CoordinationCluster } from '../../../api/coordination-
 import type { RestoreSource } from '../../../api/restore.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
-import { allMemberSlots, isMemberClaim, ordinalOfClaim, selectorString } from '../../resources/names.ts';
+import {
+  allMemberSlots,
+  bootstrappedConfigMapName,
+  isMemberClaim,
+  ordinalOfClaim,
+  selectorString,
+} from '../../resources/names.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Report } from '../model/result.ts';
-import { isTerminating, listNames } from '../shared/objects.ts';
+import { findObject, isTerminating, listNames } from '../shared/objects.ts';
 import { isOwnedBy } from '../shared/ownership.ts';
 import type { RestoreSourceState } from './restore-source.ts';
 import { joinedServers } from './foreign-servers.ts';
@@ -62,8 +68,10 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
   }
 
   const names = listNames(claims.map(({ claim }) => claim));
+  // The manifest may be ahead of the ensemble. If volumes are missing instead, the stored configuration denies the quorum.
+  const isGrowing = claims.length < replicas / 2 && hasLostStatus(cluster, observed);
   // Every former voter starts; scaling removes the surplus ones afterwards.
-  const members = Math.max(replicas, ...claims.map(({ index }) => index + 1));
+  const members = Math.max(isGrowing ? 1 : replicas, ...claims.map(({ index }) => index + 1));
   if (members > VOTERS_MAX || claims.some(({ index }) => index < 0)) {
     return unusable(
       `The volumes ${names} belong to an earlier cluster of this name with another serverIdOffset`,
@@ -81,6 +89,12 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
   }
   const completed = { phase: 'Completed', origin: 'ExistingVolumes', completedAt: observed.now } as const;
   return { latch: { ...completed, ...bootstrap, replicas: members } };
+}
+
+/** This very resource has completed a bootstrap. So its volumes are not those that a backup tool is still restoring. */
+function hasLostStatus(cluster: CoordinationCluster, { existing }: Observed): boolean {
+  const mark = findObject(existing, 'ConfigMap', bootstrappedConfigMapName(cluster));
+  return mark !== undefined && isOwnedBy(cluster, mark);
 }
 
 const KEEP_VOLUMES =
