@@ -74,6 +74,12 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'a blocked replacement does not hide different timelines',
     /observer-10 \(never restored\)[^]*follows "kubectl zab restore"/,
   ],
+  [991025, 'an empty voter with an old pod leaves its node to a voter with data', /Ending test-2, which has no data/],
+  [
+    982578,
+    'a cluster that loses its status before it grows starts with its volume',
+    /status is lost\n.*Starting 1 member/,
+  ],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

@@ -5,7 +5,7 @@ import { PLACE_LABELS } from '../model/observed.ts';
 import { deleteIfUnchanged } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import { sizesFor, type ClusterState } from '../state/cluster-state.ts';
-import type { Member } from '../state/members.ts';
+import { wasEmpty, type Member } from '../state/members.ts';
 import { observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -62,12 +62,13 @@ export function rivalOf(voter: Member, state: ClusterState): Member | undefined 
 }
 
 /** A voter on a new, empty volume does not vote yet either. In a recovery, only the survivor has data. */
-function mustYield(other: Member, voter: Member, { recovery, hasQuorum }: ClusterState): boolean {
+function mustYield(other: Member, voter: Member, { cluster, recovery, hasQuorum }: ClusterState): boolean {
   const isSurvivor = recovery?.phase === 'Starting' && recovery.survivor?.name === voter.slot.podName;
   // The waiting voter may be empty too, and the two must not end each other in turn.
   const isNewer =
     createdAtMs(other.claim) > createdAtMs(voter.claim) || createdAtMs(other.pod) >= createdAtMs(voter.pod);
-  return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && (isNewer || (isFirstPod(other) && !hasQuorum)));
+  const isNeeded = !hasQuorum && !wasEmpty(cluster, voter);
+  return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && (isNewer || isNeeded));
 }
 
 /** The pod was created together with its volume claim, so a rule for such pods ends a member only once. */

@@ -76,6 +76,11 @@ export function takesClients({ isServing, isPodReady, isSick }: ObservedMember &
   return isServing && isPodReady && !isSick;
 }
 
+/** Whether the status shows the member without any transaction. It cannot get one while there is no quorum. */
+export function wasEmpty({ status }: CoordinationCluster, { slot }: Member): boolean {
+  return (status?.members ?? []).some(({ name, zxid }) => name === slot.podName && Number(zxid) === 0);
+}
+
 /** How many voters make a quorum. */
 export function majorityOf(voters: number): number {
   return Math.floor(voters / 2) + 1;

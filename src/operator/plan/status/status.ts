@@ -9,7 +9,7 @@ import type { StatusFields } from '../duties/duty.ts';
 import { mergeFields } from '../duties/run-duties.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import { leaderName, type ClusterState } from '../state/cluster-state.ts';
-import type { Member } from '../state/members.ts';
+import { wasEmpty, type Member } from '../state/members.ts';
 import { operatorIdentity } from '../state/pending-update.ts';
 import { clusterConditions } from './conditions.ts';
 import type { Finding } from './findings.ts';
@@ -38,7 +38,7 @@ export function clusterStatus(
   const readyObservers = members.filter((member) => member.slot.role === 'observer' && isReady(member)).length;
   const withPod = members.filter(({ pod }) => pod !== undefined);
   // They receive no clients, even if they run.
-  const setAside = state.setAside.map((member) => Object.assign(memberStatus(member), { ready: false }));
+  const setAside = state.setAside.map((member) => Object.assign(memberStatus(member, state), { ready: false }));
   const conditions = clusterConditions(state, findings);
   const former = formerConditions({ spec: cluster.spec, conditions, findings, hasPods: withPod.length > 0 });
   const summary: StatusFields = {
@@ -54,7 +54,7 @@ export function clusterStatus(
     selector: selectorString(cluster),
     leader: leaderName(state),
     version: state.leader?.report?.version ?? previous?.version,
-    members: [...members.map(memberStatus), ...setAside],
+    members: [...members.map((member) => memberStatus(member, state)), ...setAside],
     membersObservedAt: now,
     operator: operatorIdentity(state.settings),
     pendingUpdate: state.pendingUpdate,
@@ -74,7 +74,7 @@ export function clusterStatus(
   return previous !== undefined && isUnchanged(previous, next, now) ? previous : next;
 }
 
-function memberStatus(member: Member): MemberStatus {
+function memberStatus(member: Member, { cluster, hasQuorum }: ClusterState): MemberStatus {
   const { slot, report, lag, isVoter, isVolumeNearlyFull } = member;
   return {
     name: slot.podName,
@@ -84,6 +84,8 @@ function memberStatus(member: Member): MemberStatus {
     voting: isVoter,
     volumeNearlyFull: isVolumeNearlyFull,
     ...(lag === undefined ? {} : { lag }),
+    // A member that waits for a node cannot say that it is empty, and would take the node of another empty one.
+    ...(!hasQuorum && wasEmpty(cluster, member) && { zxid: '0x0' }),
     ...(report === undefined ? {} : { zxid: report.lastZxid, version: report.version }),
   };
 }
