@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
-import type { RequestListener, ServerResponse } from 'node:http';
+import { once } from 'node:events';
+import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { readFile, readdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
@@ -9,6 +10,7 @@ import { FileStore } from '../stores/file-store.ts';
 import type { VerifySnapshot, SnapshotStore } from '../stores/snapshot-store.ts';
 import { inspectSnapshot, type InspectedFile } from '../streams/snapshot-file.ts';
 import { FakeS3, respondWithError } from '../testing/fake-s3.ts';
+import { portOf } from '../../common/testing/free-ports.ts';
 import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import { startHttpServer, startFakeMember } from '../testing/http-server.ts';
 import { sampleSnapshot } from '../testing/snapshots.ts';
@@ -189,6 +191,34 @@ test('if all members are rate limited, a backup waits as long as they ask for, w
   await takeBackup(new FileStore(join(directory, 'f')), { ...options, waitTimeoutMs: 60_000 });
   assert.deepEqual([requests, waits.length, waits[0]?.[0]], [2, 1, 10]);
   assert.match(waits[0]?.[1] ?? '', /answered 429 \(too many snapshots\)/);
+});
+
+test('with --wait, a refused connection is repeated, but not for the whole time', async (t) => {
+  const directory = await temporaryDirectory(t);
+  const member = createServer(({ url }, response) => {
+    response.writeHead(url === '/status' ? 404 : 200, HEADERS).end(sampleSnapshot());
+  });
+  await once(member.listen(0, '127.0.0.1'), 'listening');
+  const port = portOf(member);
+  await once(member.close(), 'close');
+  t.after(() => member.close().closeAllConnections());
+  let nowMs = 0;
+  t.mock.method(performance, 'now', () => nowMs);
+  const backUp = (waitTimeoutMs: number, onWait: () => unknown) =>
+    takeBackup(new FileStore(join(directory, 'f')), {
+      ...OPTIONS,
+      servers: `127.0.0.1:${port}`,
+      waitTimeoutMs,
+      onWait,
+    });
+  const passTime = () => (nowMs += 30_000);
+
+  await assert.rejects(backUp(0, passTime), /ECONNREFUSED/);
+  assert.equal(nowMs, 0);
+  await assert.rejects(backUp(600_000, passTime), /ECONNREFUSED/);
+  assert.equal(nowMs, 30_000);
+  const { source } = await backUp(600_000, () => member.listen(port, '127.0.0.1'));
+  assert.equal(source?.address, `127.0.0.1:${port}`);
 });
 
 test('with --resume, a complete backup is verified and kept, and incomplete files are removed', async (t) => {

@@ -6,6 +6,7 @@ import type { ClientTls } from '../../client/tls.ts';
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { abortable } from '../streams/abortable.ts';
+import { errorCodeOf } from '../streams/disk-errors.ts';
 import { idleTimeoutError, withIdleTimeout } from '../streams/idle-timeout.ts';
 import { inspectSnapshot, verifyInTransit, type InspectedFile } from '../streams/snapshot-file.ts';
 import { parseAdminAddresses, rankSnapshotSources, type SnapshotSource } from './snapshot-sources.ts';
@@ -22,7 +23,7 @@ export interface BackupOptions {
   readonly idleTimeoutMs: number;
   /** Accept a complete backup that an earlier attempt stored, and remove its incomplete files. */
   readonly resume: boolean;
-  /** How long to wait if all members are rate limited. */
+  /** How long to wait if all members are rate limited or cannot be reached. */
   readonly waitTimeoutMs: number;
   /** Called before each wait. */
   readonly onWait?: (waitMs: number, reason: string) => void;
@@ -35,6 +36,16 @@ export interface BackupResult {
   /** The member that returned the snapshot. Undefined if an earlier attempt stored it. */
   readonly source: SnapshotSource | undefined;
 }
+
+/**
+ * A NetworkPolicy admits a new pod only some seconds after its start. Another attempt of the Job would be a new pod again, so this process
+ * has to try again.
+ */
+const ADMISSION = {
+  timeoutMs: 30_000,
+  retryMs: 2000,
+  errorCodes: ['ECONNREFUSED', 'EHOSTUNREACH', 'EAI_AGAIN'],
+};
 
 /** A member returned a snapshot a short time ago, and does not return another one yet. */
 class RateLimitedError extends CodedError {
@@ -119,24 +130,30 @@ interface SnapshotResponse {
   readonly source: SnapshotSource;
 }
 
-/** Requests a snapshot from one member after another. Waits and repeats that if a rate limit is the only obstacle. */
+/** Requests a snapshot from one member after another. Waits and repeats that if the obstacle may pass. */
 async function requestSnapshot(
   addresses: readonly string[],
   options: BackupOptions,
   gzip: boolean,
 ): Promise<SnapshotResponse> {
-  const deadlineMs = performance.now() + options.waitTimeoutMs;
+  const startMs = performance.now();
   for (;;) {
     const result = await requestFromEach(addresses, options, gzip);
     if (!Array.isArray(result)) return result;
-    const waitMs = Math.min(
-      ...result.map((error) => (error instanceof RateLimitedError ? error.retryAfterMs : Infinity)),
-    );
+    const elapsedMs = performance.now() - startMs;
+    const waitMs = Math.min(...result.map((error) => retryDelayMs(error, elapsedMs)));
     const reasons = result.map(({ message }) => message).join('; ');
-    if (!(performance.now() + waitMs <= deadlineMs)) throw backupFailed(reasons, result[0]);
+    if (!(elapsedMs + waitMs <= options.waitTimeoutMs)) throw backupFailed(reasons, result[0]);
     options.onWait?.(waitMs, reasons);
     await delay(waitMs, undefined, { signal: options.signal });
   }
+}
+
+/** Infinity if waiting does not help. */
+function retryDelayMs(error: CodedError, elapsedMs: number): number {
+  if (error instanceof RateLimitedError) return error.retryAfterMs;
+  const mayBeAdmitted = elapsedMs < ADMISSION.timeoutMs && ADMISSION.errorCodes.includes(errorCodeOf(error.cause));
+  return mayBeAdmitted ? ADMISSION.retryMs : Infinity;
 }
 
 /** The response of the first member that returns a snapshot, or the errors of all members. */
