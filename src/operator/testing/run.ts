@@ -192,7 +192,8 @@ export class Run {
       );
     const isDisplaced = canAct && canKnowVoters && displacedVoter(world) !== undefined;
     this.#displacedRounds = isDisplaced ? this.#displacedRounds + 1 : 0;
-    const isLasting = this.#displacedRounds > DISPLACED_ROUNDS_MAX || (isDisplaced && this.#quietMs > 60_000);
+    // In the first round, the scheduler has not yet seen the step that has made room for the voter.
+    const isLasting = this.#displacedRounds > (this.#quietMs > 60_000 ? 1 : DISPLACED_ROUNDS_MAX);
     assert.ok(!isLasting, 'harm: a pod without a vote keeps a voter from its node');
   }
 }
