@@ -80,6 +80,18 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'a cluster that loses its status before it grows starts with its volume',
     /status is lost\n.*Starting 1 member/,
   ],
+  [
+    1000653,
+    'a member without a node is not replaced while its image fails elsewhere',
+    /missing:1[^]*test-observer-9 is not ready: no node/,
+  ],
+  [1001636, 'an outdated list of voters proves no outage', /cannot reach any member\n.*status: Unknown/],
+  [
+    1002613,
+    'a failed voter leaves before one that only the operator cannot reach',
+    /"replicas":3}\n.*reconfigures \+ -3/,
+  ],
+  [1003559, 'a voter on the node of another volume is named also during an update', /is on the node of test-1/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

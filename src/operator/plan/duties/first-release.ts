@@ -1,6 +1,5 @@
-import type { Pod } from '../../resources/kubernetes.ts';
-import { SERVER_CONTAINER } from '../../resources/names.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { imageOf } from '../state/observed-member.ts';
 import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 
 /** Stops everything while the manifest asks for a server that rejects the zoo.cfg of this operator, or would expose tenants. */
@@ -22,10 +21,6 @@ function checkTenants({ members }: ClusterState, image: string): DutyResult {
   if (!isTooOld || !members.some(({ report }) => report?.hasTenants === true)) return NOTHING_TO_DO;
   const message = `spec.image is ${image}, whose server does not enforce the boundary of this ensemble's tenants. Set the former image again at once, because a pod that restarts gets this one. To go back to this version, remove the tenants first`;
   return hold('ImageUnsupported', message);
-}
-
-function imageOf(pod: Pod | undefined): string | undefined {
-  return pod?.spec?.containers?.find(({ name }) => name === SERVER_CONTAINER)?.image;
 }
 
 /** Remembers that image after its last member has gone, so that a rollback to it is refused too. */

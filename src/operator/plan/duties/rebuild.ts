@@ -9,6 +9,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent, listPods } from '../state/member-health.ts';
 import { isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
 import { idsByRole, INITIAL_VERSION, versionNumber } from '../state/membership.ts';
+import { hasSameDemands } from '../state/observed-member.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -51,7 +52,9 @@ export function occupantOfNode(member: Member, { voters, observed, stage, now }:
   const node = observed.nodesOfVolumes?.get(member.slot.claimName)?.find(({ holdsVolume }) => holdsVolume);
   if (node === undefined || !findsNoNode(member, now)) return undefined;
   const works = (one: Member): boolean => (stage === 'Recovering' ? one.report !== undefined : one.isServing);
-  return voters.find((one) => works(one) && !one.isOutdated && one.pod?.spec?.nodeName === node.name);
+  // With other demands, the new template may be what keeps the member from its node.
+  const isAlike = (one: Member): boolean => !one.isOutdated || hasSameDemands(one.pod, member.pod);
+  return voters.find((one) => works(one) && isAlike(one) && one.pod?.spec?.nodeName === node.name);
 }
 
 function findsNoNode({ pod, diagnosis, isOutdated }: Member, now: string): boolean {

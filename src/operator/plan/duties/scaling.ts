@@ -6,7 +6,7 @@ import { describeWithOwner } from '../shared/ownership.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
 import { listForeign } from '../state/foreign-servers.ts';
 import { listRemaining, notReadyReason, outdatedMembers } from '../state/member-health.ts';
-import { isAbsentForLong, type Member } from '../state/members.ts';
+import { isAbsentForLong, isConnected, type Member } from '../state/members.ts';
 import { isListed } from '../state/membership.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
@@ -90,9 +90,10 @@ function decide(state: ClusterState, role: MemberRole): RoleDecision {
   const { cluster, members, membership, currentSizes, wanted, foreignObserverSet } = state;
   const missing = wanted.filter((slot) => slot.role === role && !isListed(membership, slot));
   // One that is absent anyway leaves first, and then from the last to the first.
+  const presence = (member: Member): number => Number(member.isInSync) + Number(isConnected(member, state));
   const [surplus] = members
     .filter((member) => member.slot.role === role && member.isListed && !isAmong(wanted, member.slot))
-    .toSorted((a, b) => Number(a.isInSync) - Number(b.isInSync) || b.slot.index - a.slot.index);
+    .toSorted((a, b) => presence(a) - presence(b) || b.slot.index - a.slot.index);
   // A new timeline lists the pods without a vote as observers, because a server must be in its own zoo.cfg.
   const stray = allMemberSlots(cluster).find(
     (slot) => slot.role === 'participant' && membership.observers.includes(slot.serverId),

@@ -5,7 +5,7 @@ import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
 import { elapsedMs, unchangedMs } from '../shared/pod-diagnosis.ts';
 import { absentForeignVoters, foreignVoters, isForeignId } from './foreign-servers.ts';
-import { currentMembership, INITIAL_VERSION, isListed, type Membership } from './membership.ts';
+import { currentMembership, isListed, type Membership } from './membership.ts';
 import type { ObservedMember } from './observed-member.ts';
 
 /** One member of the ensemble with all that is known of it. */
@@ -126,8 +126,8 @@ export function summarizeMembers(
   // A new member may have got its vote since the last report.
   const mayVote = members.filter((one) => one.isVoter || (one.isSilent && one.slot.role === 'participant'));
   const mayServe = mayVote.filter((one) => one.report?.serving ?? one.isPodReady).length + otherForeignVoters;
-  // Without a status and without a report, the voters are a guess. Any ready pod may then belong to a quorum.
-  const isGuess = membership.version === INITIAL_VERSION && members.every(({ report }) => report === undefined);
+  // Without a report the voters are a guess, because the status may lack the last change. Any ready pod may then belong to a quorum.
+  const isGuess = members.every(({ report }) => report === undefined);
   return {
     members,
     voters,

@@ -212,6 +212,11 @@ function holdsTerminatingClaim(pod: Pod | undefined, claim: PersistentVolumeClai
   return Date.parse(creationTimestamp) <= Date.parse(deletionTimestamp);
 }
 
+/** The image of the server. */
+export function imageOf(pod: Pod | undefined): string | undefined {
+  return pod?.spec?.containers?.find(({ name }) => name === SERVER_CONTAINER)?.image;
+}
+
 /** Whether two pods ask the same of a node. */
 export function hasSameDemands(...pods: readonly [Pod | undefined, Pod | undefined]): boolean {
   const [one, other] = pods.map((pod) => {

@@ -4,7 +4,7 @@ import { replaceAnnotation } from '../../../resources/names.ts';
 import { elapsedMs, runningSince, unchangedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import type { Member } from '../../state/members.ts';
-import { hasSameDemands } from '../../state/observed-member.ts';
+import { hasSameDemands, imageOf } from '../../state/observed-member.ts';
 import { rivalOf } from '../rival-pods.ts';
 
 type Cause = Replacement['cause'];
@@ -52,7 +52,11 @@ function mayBeTemplatesFault(cause: Cause, member: Member, { members, observed }
   const serving = members.filter(({ isInSync }) => isInSync);
   if (cause === 'Unschedulable') {
     const hasLostNode = observed.nodesOfVolumes?.get(slot.claimName)?.length === 0;
-    return !hasLostNode && !serving.some((other) => hasSameDemands(other.pod, pod));
+    const tried = members.filter(
+      (other) => other.pod?.spec?.nodeName !== undefined && imageOf(other.pod) === imageOf(pod),
+    );
+    const isImageSuspect = tried.length > 0 && !tried.some(({ isInSync }) => isInSync);
+    return !hasLostNode && (isImageSuspect || !serving.some((other) => hasSameDemands(other.pod, pod)));
   }
   const isUnproven = hasLivePod && !isOutdated && serving.every((other) => other.isOutdated);
   return isUnproven && (cause === 'Unresponsive' || cause === 'Slow');
