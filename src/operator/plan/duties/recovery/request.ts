@@ -1,3 +1,4 @@
+import type { PodProblem } from '../../../../api/cluster-reasons.ts';
 import type { RecoverRequest, RecoveryStatus } from '../../../../api/recovery.ts';
 import { chooseSurvivor, reportedEpoch } from '../../../../common/survivor.ts';
 import { epochOf } from '../../../../common/zxid.ts';
@@ -11,7 +12,8 @@ import { END_STUCK_POD } from '../../shared/pod-diagnosis.ts';
 import { confirmationToken, requestHash } from '../../shared/recovery-requests.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { listForeign } from '../../state/foreign-servers.ts';
-import { notReadyReason } from '../../state/member-health.ts';
+import { firstFailure, listAbsent, notReadyReason } from '../../state/member-health.ts';
+import type { Member } from '../../state/members.ts';
 import { isListed } from '../../state/membership.ts';
 import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
 import { checkSource } from '../restore.ts';
@@ -19,6 +21,8 @@ import { unreachableMajority } from './unreachable-volumes.ts';
 
 /** How far a new timeline begins above the highest known epoch: members that did not answer may have held further elections. */
 const EPOCH_MARGIN = 1000;
+
+const DATA_PROBLEMS = new Set<PodProblem | undefined>(['DataCorrupt', 'DiskFull', 'OutOfMemory']);
 
 const NO_MAJORITY =
   'a majority of the voters could not start, because no node could use their volumes. Repeat the request once a majority can start';
@@ -65,6 +69,15 @@ function acceptRestore(state: ClusterState): DutyResult {
   if (snapshotCheck?.result.is !== 'valid') return checkSource(state);
   if (objection !== undefined)
     return hold('CheckingRestore', `The restore begins once every pod can end. Waiting for ${objection.awaited}`);
+  const unread = unreadVoters(state);
+  if (unread.length > 0) {
+    const failed = firstFailure(unread);
+    const why = failed ? `${failed.podName} cannot start: ${failed.why}` : `Waiting for ${listAbsent(unread)}`;
+    return hold(
+      failed?.reason ?? 'CheckingRestore',
+      `The restore begins once a majority of the voters has read its volumes. ${why}`,
+    );
+  }
   const { source } = snapshotCheck.result;
   if (source.checked === undefined) {
     return reject(state, "the members' image cannot restore in place. Remove spec.image, or set a newer image");
@@ -74,6 +87,18 @@ function acceptRestore(state: ClusterState): DutyResult {
   const what = `Restoring ${sourceAccess(source).url} up to ${source.checked.zxid}`;
   const accepted = accept(state, { epoch, restoreFrom }, what);
   return { ...accepted, steps: deleteIfHeld(snapshotCheck.job, observed.restoreCheck?.pods ?? []) };
+}
+
+/**
+ * The voters to wait for, while the epoch on the volumes of an earlier cluster is unknown. A member that has reached the epoch of a restore
+ * takes it for done, and would serve its old data. One that fails on its data cannot do that, and needs the restore.
+ */
+function unreadVoters({ cluster: { status }, voters }: ClusterState): readonly Member[] {
+  if (status?.membership !== undefined) return [];
+  const unread = voters.filter(
+    ({ report, dataLoss, diagnosis }) => (report ?? dataLoss) === undefined && !DATA_PROBLEMS.has(diagnosis?.problem),
+  );
+  return unread.length < voters.length / 2 ? [] : unread;
 }
 
 /** A request that does not fit the facts is rejected for good: kept pending, it would be carried out at some later outage. */
@@ -87,7 +112,7 @@ function acceptRecovery(
   if (state.isQuorumUnknown)
     return reject(
       state,
-      'Kubernetes counts a majority of the voters as ready, so the ensemble may have a quorum. Repeat the request if the condition Available becomes False',
+      'Kubernetes counts members as ready that do not answer the operator, so the ensemble may have a quorum. Repeat the request if the condition Available becomes False',
     );
   const best = chooseSurvivor(
     voters.flatMap(({ slot, report }) => (report ? [{ ...report, name: slot.podName }] : [])),
