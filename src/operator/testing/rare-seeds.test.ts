@@ -92,6 +92,8 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     /"replicas":3}\n.*reconfigures \+ -3/,
   ],
   [1003559, 'a voter on the node of another volume is named also during an update', /is on the node of test-1/],
+  [1100653, 'a volume that no longer hangs is kept', /test-3: its volume hangs[^]*test-3 Returning/],
+  [1202363, 'a restore waits for the epoch on the volumes of an earlier cluster', /has read its volumes/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

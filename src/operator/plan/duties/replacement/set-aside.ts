@@ -94,7 +94,8 @@ function discardReason(record: Replacement, member: Member, state: ClusterState)
   if (isRequested(member, state)) return CAUSES.Requested;
   const { uid = '' } = member.claim?.metadata ?? {};
   const isFaulty = record.cause === 'VolumeHangs' && record.faultyClaimUid === uid;
-  return isFaulty ? CAUSES[record.cause] : undefined;
+  const hasRecovered = member.isInSync && !member.losesVolumeWithPod;
+  return isFaulty && !hasRecovered ? CAUSES[record.cause] : undefined;
 }
 
 /** Whether as many voters as the manifest asks for are in sync, on volumes that stay, and no comparison of their trees is undecided. */
