@@ -275,6 +275,9 @@ export class FakeClusterApi {
             return found as T;
           }
           if (this.#faults.expansionError !== undefined) throw this.#faults.expansionError;
+          // A cache may still show the volume.
+          if (this.#cluster.claims.get(name)?.status?.phase === 'Lost')
+            throw new ApiError('write', 422, { message: 'spec is immutable except for bound claims' });
           const size = spec.resources.requests.storage;
           this.#cluster.perform({ do: 'expandClaim', name, uid: metadata.uid, size });
           return found as T;
