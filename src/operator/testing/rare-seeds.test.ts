@@ -94,6 +94,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [1003559, 'a voter on the node of another volume is named also during an update', /is on the node of test-1/],
   [1100653, 'a volume that no longer hangs is kept', /test-3: its volume hangs[^]*test-3 Returning/],
   [1202363, 'a restore waits for the epoch on the volumes of an earlier cluster', /has read its volumes/],
+  [1106522, 'a log volume alone does not tie a stand-in to a node', /deletes PersistentVolumeClaim \w*log-test-3/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

@@ -67,15 +67,17 @@ function findsNoNode({ pod, diagnosis, isOutdated }: Member, now: string): boole
  * to a node on which it cannot run. Only a StorageClass that waits for the scheduler would choose a better place next time.
  */
 function misplacedVolume(member: Member, state: ClusterState): string | undefined {
-  const { slot, isListed, claim } = member;
+  const { slot, isListed, claim, claims } = member;
   const { cluster, wanted, replacements, membership, now } = state;
   const changingSince = findCondition(cluster.status?.conditions, 'Ready')?.lastTransitionTime ?? now;
   // An older volume was retained on purpose.
   const isNew = isCreatedSince(claim, changingSince);
   const isReturning = replacements.some((one) => one.member === slot.podName && one.phase !== 'Completed');
   const isJoining = membership.isCurrent && !isListed && !isReturning && isAmong(wanted, slot);
-  const isTied =
-    claim?.status?.capacity !== undefined && claim.metadata.annotations?.[SELECTED_NODE_ANNOTATION] !== undefined;
+  const isTied = claims.some(
+    ({ status, metadata }) =>
+      status?.capacity !== undefined && metadata.annotations?.[SELECTED_NODE_ANNOTATION] !== undefined,
+  );
   const isMisplaced = isJoining && isNew && isTied && findsNoNode(member, now);
   return isMisplaced ? 'it has not joined yet, and no node can run it with its volume' : undefined;
 }

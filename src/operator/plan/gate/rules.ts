@@ -57,8 +57,8 @@ export function objectToVolumeLoss(state: ClusterState, ids: readonly number[]):
 
 /** The remedy for a member whose volume may be what keeps it from a node, as a clause; undefined if the volume must stay. */
 export function adviseNewVolume(state: ClusterState, id: number): string | undefined {
-  const { claim, claims = [], diagnosis } = state.members.find(({ slot }) => slot.serverId === id) ?? {};
-  const isTied = diagnosis?.problem === 'Unschedulable' && claim?.status?.capacity !== undefined;
+  const { claims = [], diagnosis } = state.members.find(({ slot }) => slot.serverId === id) ?? {};
+  const isTied = diagnosis?.problem === 'Unschedulable' && claims.some(({ status }) => status?.capacity !== undefined);
   if (!isTied || objectToVolumeLoss(state, [id]) !== undefined) return undefined;
   return `give up its volume with kubectl delete pvc ${claims.map(({ metadata }) => metadata.name).join(' ')}`;
 }

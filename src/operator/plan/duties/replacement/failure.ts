@@ -63,7 +63,7 @@ function mayBeTemplatesFault(cause: Cause, member: Member, { members, observed }
 }
 
 function causeOf(member: Member, pod: Pod, { leader, observed }: ClusterState): Cause | undefined {
-  const { slot, report, diagnosis, claim } = member;
+  const { slot, report, diagnosis, claims } = member;
   // Before the sickness, because this cause keeps the volume: the quorum that outvoted the member may have been wrong.
   if (report?.divergence !== undefined && !report.serving) return 'DataDiffers';
   if (report?.sickness !== undefined) return report.sickness.cause === 'slowDisk' ? 'VolumeHangs' : 'Slow';
@@ -77,7 +77,9 @@ function causeOf(member: Member, pod: Pod, { leader, observed }: ClusterState): 
   if (problem === 'MountFailed')
     return concernsClaim(observed.mountErrors?.get(slot.podName), member) ? problem : undefined;
   // Without a volume that ties it to a node, a stand-in would find no node either.
-  return problem === 'Unschedulable' && claim?.status?.capacity !== undefined ? problem : undefined;
+  return problem === 'Unschedulable' && claims.some(({ status }) => status?.capacity !== undefined)
+    ? problem
+    : undefined;
 }
 
 /** A missing Secret or ConfigMap fails a mount too. For a claim, the kubelet names its PersistentVolume. */
