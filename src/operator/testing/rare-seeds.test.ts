@@ -95,6 +95,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [1100653, 'a volume that no longer hangs is kept', /test-3: its volume hangs[^]*test-3 Returning/],
   [1202363, 'a restore waits for the epoch on the volumes of an earlier cluster', /has read its volumes/],
   [1106522, 'a log volume alone does not tie a stand-in to a node', /deletes PersistentVolumeClaim \w*log-test-3/],
+  [1108306, 'a strict spread that keeps two of five voters waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

@@ -1,7 +1,7 @@
 import type { Replacement } from '../../../../api/replacement.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
-import { listAbsent, notReadyReason } from '../../state/member-health.ts';
+import { listAbsent, notReadyReason, spreadAdvice } from '../../state/member-health.ts';
 import type { Member } from '../../state/members.ts';
 import { isAmong, replacedPods, wantedSlots } from '../../state/wanted-members.ts';
 import { DAY_MS } from '../../tls/validity.ts';
@@ -102,7 +102,7 @@ function obstacleTo({ member, cause }: Candidate, state: ClusterState): string |
   const absent = others.filter((one) => isAmong(wanted, one.slot) && !one.isInSync);
   if (absent.length > 0) {
     const outlook = member.isInSync && absent.length === 1 && absent[0] ? replacementOutlook(absent[0], state) : '';
-    return `other members are not in sync either, so a zone or the network may have failed: ${listAbsent(absent)}. Bring these members back${outlook}`;
+    return `other members are not in sync either, so a zone or the network may have failed: ${listAbsent(absent)}. Bring these members back${outlook}${spreadAdvice(state)}`;
   }
   const started = replacements.filter((one) => one.cause !== 'Requested' && isRecent(one, now)).length;
   if (cause !== 'Requested' && started >= (cluster.spec.replacement?.perDayMax ?? 0)) {
