@@ -96,6 +96,13 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [1202363, 'a restore waits for the epoch on the volumes of an earlier cluster', /has read its volumes/],
   [1106522, 'a log volume alone does not tie a stand-in to a node', /deletes PersistentVolumeClaim \w*log-test-3/],
   [1108306, 'a strict spread that keeps two of five voters waiting gets a remedy', /follows "to ScheduleAnyway"/],
+  [
+    1111484,
+    'an empty voter leaves the node of a voter with data in a take-over too',
+    /Ending test-11, which has no data/,
+  ],
+  [1112313, 'a terminating pod elsewhere does not hide the pod on the node of a voter', /Ending test-observer-10/],
+  [1212953, 'a member of another timeline gets a stand-in during an update', /test-0 Replacing/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

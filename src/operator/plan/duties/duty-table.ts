@@ -153,7 +153,7 @@ export const DUTIES: readonly Duty[] = [
   // Above all rows that would take the silence of the members for an outage.
   duty(checkReachability, ['Running'], 'members', { condition: 'MembersHealthy' }),
   // Above the rows that would wait for the voter, or replace it.
-  duty(evictRival, ['Running', 'Recovering'], 'members', { condition: 'MembersHealthy' }),
+  duty(evictRival, ['Running', 'Recovering', 'Joining', 'Moving'], 'members', { condition: 'MembersHealthy' }),
   // Above the rows that would blame the members that still have the data.
   duty(checkDataLoss, ['Running'], 'together', { condition: 'StorageHealthy' }),
   // Above rebuild and rollout, which would wait for a pod that never ends. It leaves them the members that they can repair.

@@ -57,8 +57,9 @@ export function rivalOf(voter: Member, state: ClusterState): Member | undefined 
       one.diagnosis?.problem !== 'PodStuckTerminating' && mustYield(one, voter, state) && isInTheWay(one, voter, state),
   );
   const home = state.observed.nodesOfVolumes?.get(voter.slot.claimName)?.find(({ holdsVolume }) => holdsVolume);
-  const occupant = home && rivals.findLast(({ pod }) => pod?.spec?.nodeName === home.name);
-  return rivals.find(({ hasLivePod }) => !hasLivePod) ?? occupant ?? rivals.at(-1);
+  const occupants = rivals.filter(({ pod }) => home !== undefined && pod?.spec?.nodeName === home.name);
+  const nearest = occupants.length > 0 ? occupants : rivals;
+  return nearest.find(({ hasLivePod }) => !hasLivePod) ?? nearest.at(-1);
 }
 
 /** A voter on a new, empty volume does not vote yet either. In a recovery, only the survivor has data. */

@@ -5,6 +5,7 @@ import { elapsedMs, runningSince, unchangedMs } from '../../shared/pod-diagnosis
 import type { ClusterState } from '../../state/cluster-state.ts';
 import type { Member } from '../../state/members.ts';
 import { hasSameDemands, imageOf } from '../../state/observed-member.ts';
+import { mixedTimelines } from '../mixed-timelines.ts';
 import { rivalOf } from '../rival-pods.ts';
 
 type Cause = Replacement['cause'];
@@ -46,8 +47,9 @@ export function isRequested({ slot, claim }: Member, { cluster }: ClusterState):
   return uid !== undefined && uid === claim?.metadata.uid;
 }
 
-/** A stand-in would get the same template. So that is suspect until another member serves with it, unless the node is the evident cause. */
-function mayBeTemplatesFault(cause: Cause, member: Member, { members, observed }: ClusterState): boolean {
+/** A stand-in would get the same template. So that is suspect until another member serves with it, unless the node or the data is the evident cause. */
+function mayBeTemplatesFault(cause: Cause, member: Member, state: ClusterState): boolean {
+  const { members, observed } = state;
   const { slot, pod, hasLivePod, isOutdated } = member;
   const serving = members.filter(({ isInSync }) => isInSync);
   if (cause === 'Unschedulable') {
@@ -59,7 +61,7 @@ function mayBeTemplatesFault(cause: Cause, member: Member, { members, observed }
     return !hasLostNode && (isImageSuspect || !serving.some((other) => hasSameDemands(other.pod, pod)));
   }
   const isUnproven = hasLivePod && !isOutdated && serving.every((other) => other.isOutdated);
-  return isUnproven && (cause === 'Unresponsive' || cause === 'Slow');
+  return isUnproven && (cause === 'Unresponsive' || cause === 'Slow') && mixedTimelines(state) === undefined;
 }
 
 function causeOf(member: Member, pod: Pod, { leader, observed }: ClusterState): Cause | undefined {
