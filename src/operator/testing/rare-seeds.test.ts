@@ -103,6 +103,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   ],
   [1112313, 'a terminating pod elsewhere does not hide the pod on the node of a voter', /Ending test-observer-10/],
   [1212953, 'a member of another timeline gets a stand-in during an update', /test-0 Replacing/],
+  [
+    1114596,
+    'a restore does not stop a leader whose follower has just returned',
+    /every pod has to end first|once every pod can end/,
+  ],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

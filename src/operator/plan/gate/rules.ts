@@ -92,8 +92,9 @@ export function objectToVoterChange(state: ClusterState, { joining, leaving }: V
 
 /** A new timeline starts only after every pod has ended. So a serving ensemble is not stopped while one of them may never end. */
 export function objectToStop(state: ClusterState): Objection | undefined {
-  const { members, setAside, hasQuorum, isQuorumUnknown, observed } = state;
-  if (!hasQuorum && !isQuorumUnknown) return undefined;
+  const { members, setAside, leaderId, isQuorumUnknown, observed } = state;
+  // A leader may have followers whose new pods the operator has not seen yet.
+  if (leaderId === undefined && !isQuorumUnknown) return undefined;
   const absent = [...members, ...setAside].filter((member) => {
     const { pod, hasLivePod, isPodReady, report } = member;
     if (pod === undefined) return false;
