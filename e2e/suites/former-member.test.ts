@@ -53,3 +53,15 @@ test('a former member joins again, although all voters that it knows have left',
   assert.equal((await run('exec', 'zoo-1', '--', 'zabctl', 'get', '/kept')).trim(), 'value');
   assert.equal((await cluster.claims()).get('data-zoo-2'), retained.get('data-zoo-2'));
 });
+
+test('one of three volumes does not serve alone, although the cluster starts with one member', async () => {
+  await run('delete', 'cc/zoo');
+  await run('delete', 'pvc', 'data-zoo-1', 'data-zoo-2');
+  await cluster.create({ replicas: 1 });
+  await cluster.waitForStatus(
+    'the three stored voters look for a leader',
+    ({ members }) => members?.map(({ role }) => role).join() === 'looking,looking,looking',
+  );
+  await cluster.waitForCondition('Available', { status: 'False' });
+  assert.equal((await cluster.status()).membership, undefined, 'no leader has reported a configuration');
+});

@@ -147,6 +147,19 @@ describe('a cluster that finds volumes of an earlier cluster of its name', () =>
     });
   }
 
+  test('does not serve from a minority of its own volumes after it has lost its status', () => {
+    const cluster = readyCluster();
+    cluster.edit({ hibernated: true });
+    cluster.run();
+    for (const name of ['data-test-1', 'data-test-2']) cluster.deleteClaim(name);
+    cluster.run(3);
+    cluster.resource = { ...cluster.resource, status: {} };
+    cluster.edit({ hibernated: false });
+    cluster.run();
+    assert.equal(cluster.status.bootstrap?.replicas, 1);
+    assert.deepEqual([cluster.leader, cluster.condition('Available').status], [undefined, 'False']);
+  });
+
   test('waits while they are terminating', () => {
     const cluster = clusterWithEarlierVolumes({});
     cluster.deleteClaim('data-test-1');
