@@ -151,8 +151,7 @@ describe('a cluster that finds volumes of an earlier cluster of its name', () =>
     const cluster = readyCluster();
     cluster.edit({ hibernated: true });
     cluster.run();
-    for (const name of ['data-test-1', 'data-test-2']) cluster.deleteClaim(name);
-    cluster.run(3);
+    for (const name of ['data-test-1', 'data-test-2']) cluster.loseVolume(name);
     cluster.resource = { ...cluster.resource, status: {} };
     cluster.edit({ hibernated: false });
     cluster.run();

@@ -14,7 +14,7 @@ import type { ClusterState } from '../../state/cluster-state.ts';
 import { listForeign } from '../../state/foreign-servers.ts';
 import { firstFailure, listAbsent, notReadyReason } from '../../state/member-health.ts';
 import type { Member } from '../../state/members.ts';
-import { isListed } from '../../state/membership.ts';
+import { INITIAL_VERSION, isListed } from '../../state/membership.ts';
 import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
 import { checkSource } from '../restore.ts';
 import { unreachableMajority } from './unreachable-volumes.ts';
@@ -94,7 +94,7 @@ function acceptRestore(state: ClusterState): DutyResult {
  * takes it for done, and would serve its old data. One that fails on its data cannot do that, and needs the restore.
  */
 function unreadVoters({ cluster: { status }, voters }: ClusterState): readonly Member[] {
-  if (status?.membership !== undefined) return [];
+  if ((status?.membership?.version ?? INITIAL_VERSION) !== INITIAL_VERSION) return [];
   const unread = voters.filter(
     ({ report, dataLoss, diagnosis }) => (report ?? dataLoss) === undefined && !DATA_PROBLEMS.has(diagnosis?.problem),
   );
