@@ -3,7 +3,7 @@ import { after, before, test } from 'node:test';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { eventMessages } from './support/events.ts';
 import { volumeShell } from './support/faults.ts';
-import { kubectl } from './support/kubectl.ts';
+import { apply, kubectl } from './support/kubectl.ts';
 
 const cluster = new ClusterUnderTest('e2e-former-member');
 const { namespace } = cluster;
@@ -57,7 +57,7 @@ test('a former member joins again, although all voters that it knows have left',
 test('one of three volumes does not serve alone, although the cluster starts with one member', async () => {
   await run('delete', 'cc/zoo');
   await run('delete', 'pvc', 'data-zoo-1', 'data-zoo-2');
-  await cluster.create({ replicas: 1 });
+  await apply(cluster.manifest({ replicas: 1 }));
   await cluster.waitForStatus(
     'the three stored voters look for a leader',
     ({ members }) => members?.map(({ role }) => role).join() === 'looking,looking,looking',
