@@ -21,7 +21,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   mutant(
     'stops all members beside a pod that cannot end',
     'one of its pods cannot end',
-    inPlan('gate/rules.ts', 'if (!hasQuorum && !isQuorumUnknown) return', 'return'),
+    inPlan('gate/rules.ts', 'if (leaderId === undefined && !isQuorumUnknown) return', 'return'),
   ),
   mutant(
     'waits for a StatefulSet controller that is stuck',
