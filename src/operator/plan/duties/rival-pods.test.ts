@@ -14,7 +14,12 @@ function isEndedFor(waiting: 'empty' | 'with data'): boolean {
     ...observed,
     pods: observed.pods.map((pod) =>
       pod.metadata.name === 'test-2'
-        ? { metadata: { ...pod.metadata, creationTimestamp: observed.now }, spec: { volumes: pod.spec?.volumes ?? [] } }
+        ? {
+            ...pod,
+            status: {},
+            metadata: { ...pod.metadata, creationTimestamp: observed.now },
+            spec: { volumes: pod.spec?.volumes ?? [] },
+          }
         : { ...pod, spec: { ...pod.spec, nodeName: `node-of-${pod.metadata.name}` } },
     ),
     reports: new Map([...observed.reports].filter(([name]) => name !== 'test-2')),
