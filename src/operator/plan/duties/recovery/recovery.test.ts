@@ -263,6 +263,20 @@ test('a request that met a quorum is not carried out when the quorum is lost lat
   assert.equal(cluster.leader, undefined);
 });
 
+test('a serving ensemble is not recovered while the cache lacks the pods of its followers', () => {
+  const cluster = clusterWithWrites();
+  const survivor = cluster.status.leader;
+  cluster.overrideObserved((observed) => ({
+    ...observed,
+    pods: observed.pods.filter(({ metadata }) => metadata.name === survivor),
+  }));
+  recover(cluster, { survivor });
+  cluster.run(3);
+  assert.equal(cluster.status.recovery?.phase, 'Rejected');
+  assert.match(cluster.status.recovery.message ?? '', /still has a leader/);
+  assert.equal(cluster.serving.length, 3);
+});
+
 test('a survivor whose volume would end with its pod is not stopped', () => {
   const cluster = withLostQuorum();
   cluster.deleteClaim('data-test-1');

@@ -109,6 +109,12 @@ function acceptRecovery(
   const { voters, hasQuorum, foreignServers } = state;
   if (hasQuorum)
     return reject(state, 'the ensemble has a quorum, and nothing needs to be recovered. Remove spec.recover');
+  // A leader may have followers whose new pods the operator has not seen yet. Without a quorum, it soon steps down.
+  if (state.leaderId !== undefined)
+    return reject(
+      state,
+      'the ensemble still has a leader, so it may have a quorum. Repeat the request if no member serves',
+    );
   if (state.isQuorumUnknown)
     return reject(
       state,
