@@ -6093,7 +6093,7 @@ spec:
                         type: string
                         format: date-time
                       faultyClaimUid:
-                        description: The UID of its claim, if that is deleted once the stand-in serves.
+                        description: The UID of its claim, if the volume hung. The claim is deleted once the stand-in serves, unless the member is in sync again.
                         type: string
                     required:
                       - member

@@ -397,7 +397,10 @@ export const CLUSTER_REASONS = {
     'Blocked',
     'spec.restore or spec.recover has a stale token, or does not fit the state of the ensemble. Nothing was changed. Remove the request, or correct it and confirm it with status.confirmationToken.',
   ),
-  CheckingRestore: working('Updating', 'A Job reads the source of spec.restore. The ensemble keeps serving meanwhile.'),
+  CheckingRestore: working(
+    'Updating',
+    'A Job reads the source of spec.restore, or the restore waits for the members that the message names. No member is stopped meanwhile.',
+  ),
   RecoveryAccepted: working('Recovering', 'The operator has recorded the request, and stops all members next.'),
   StoppingMembers: working('Recovering', 'All members stop, so that none continues the old timeline.'),
   WaitingForSessions: waiting(

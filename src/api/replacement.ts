@@ -40,7 +40,12 @@ const replacement = z.object({
     ),
   startedAt: timestamp.describe('When the replacement started.'),
   servingSince: timestamp.optional().describe('Since when the member is in sync again, while it is set aside.'),
-  faultyClaimUid: z.string().optional().describe('The UID of its claim, if that is deleted once the stand-in serves.'),
+  faultyClaimUid: z
+    .string()
+    .optional()
+    .describe(
+      'The UID of its claim, if the volume hung. The claim is deleted once the stand-in serves, unless the member is in sync again.',
+    ),
 });
 
 /** `status.replacements`. */

@@ -42,7 +42,10 @@ export interface Members {
   readonly servingVoters: number;
   /** A majority of the voters serves under one leader. */
   readonly hasQuorum: boolean;
-  /** A majority may serve, but the operator does not reach enough of the pods that Kubernetes counts as ready. */
+  /**
+   * A majority may serve, but the operator does not reach enough of the pods that Kubernetes counts as ready. If no member answers, the
+   * voters are not known, so one ready pod is enough.
+   */
   readonly isQuorumUnknown: boolean;
   /** Every listed member takes clients under one leader. */
   readonly isComplete: boolean;
