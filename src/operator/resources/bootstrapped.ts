@@ -18,7 +18,8 @@ export function bootstrappedConfigMap(cluster: CoordinationCluster): ConfigMap {
     kind: 'ConfigMap',
     metadata: ownedMetadata(cluster, bootstrappedConfigMapName(cluster)),
     data: { [keyOf(cluster)]: 'true' },
-    immutable: true,
+    // A kubelet could keep the immutable mark of a deleted cluster, and never see this one. See `operator-secret.ts`.
+    immutable: false,
   };
 }
 

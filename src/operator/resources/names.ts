@@ -17,7 +17,7 @@ export const MANAGER = 'zabkeeper-operator';
  */
 export const TEMPLATE_HASH_ANNOTATION = 'zabkeeper.dev/template';
 
-/** Annotation of a pod with the hash of the zoo.cfg settings that it was created with. */
+/** Annotation of a pod with the hash of the zoo.cfg settings that it was created with. For the archiver, only the super user counts. */
 export const CONFIG_HASH_ANNOTATION = 'zabkeeper.dev/config';
 
 /** Annotation of a CoordinationCluster, copied to its pods: a new value restarts all members, one at a time. */

@@ -38,25 +38,28 @@ export function superDigest({ spec }: CoordinationCluster, { username, password 
 }
 
 /**
- * The Secret with the super user's credentials and the session secret. It is created once and never changed, because
+ * The Secret with the super user's credentials and the session secret. The operator never changes it, because
  * running members know only these values.
  */
 export function operatorSecret(cluster: CoordinationCluster, secrets: DerivedSecrets): Secret {
-  return immutableSecret(cluster, operatorSecretName(cluster), { username: USERNAME, ...secrets });
+  return ownedSecret(cluster, operatorSecretName(cluster), { username: USERNAME, ...secrets });
 }
 
 /** The session secret of a cluster whose {@link operatorSecret} lacks it, because version 0.1 created that. */
 export function separateSessionSecret(cluster: CoordinationCluster, { sessionSecret }: DerivedSecrets): Secret {
-  return immutableSecret(cluster, sessionSecretName(cluster), { sessionSecret });
+  return ownedSecret(cluster, sessionSecretName(cluster), { sessionSecret });
 }
 
-function immutableSecret(cluster: CoordinationCluster, name: string, stringData: Record<string, string>): Secret {
+/**
+ * It must not be immutable. A kubelet never reads an immutable object again while a pod of its node refers to the name, so new pods would
+ * get the values of a deleted Secret: https://github.com/kubernetes/kubernetes/issues/131589.
+ */
+function ownedSecret(cluster: CoordinationCluster, name: string, stringData: Record<string, string>): Secret {
   return {
     apiVersion: 'v1',
     kind: 'Secret',
     metadata: ownedMetadata(cluster, name),
     type: 'Opaque',
     stringData,
-    immutable: true,
   };
 }

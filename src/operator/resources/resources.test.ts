@@ -186,7 +186,7 @@ describe('pods', () => {
     assert.deepEqual(environment(false), [rejectLinks, stopDelay]);
     assert.equal(parseStopDelayMs(stopDelay.value), 3000);
     const { metadata, data, immutable } = bootstrappedConfigMap(ensemble().cluster);
-    assert.deepEqual([metadata.name, data, immutable], ['books-bootstrapped', { 'uid-1': 'true' }, true]);
+    assert.deepEqual([metadata.name, data, immutable], ['books-bootstrapped', { 'uid-1': 'true' }, false]);
   });
 
   test('of a restore read it in both containers, and keep their template hash afterwards', () => {

@@ -155,3 +155,14 @@ test('one manifest begins empty, continues with its volumes, and restores its ar
   cluster.create(spec);
   assert.deepEqual(applyAgain(), ['Restored', 3, 5]);
 });
+
+test('a new password of the super user restarts the archiver, and a new setting of the members does not', () => {
+  const cluster = archivedCluster();
+  const before = deployment(cluster)?.spec.template;
+  cluster.edit({ config: { maxClientCnxns: 7 } });
+  cluster.run(2);
+  assert.deepEqual(deployment(cluster)?.spec.template, before);
+  cluster.overrideObserved((observed) => ({ ...observed, superUser: { username: 'super', password: 'new' } }));
+  cluster.run(2);
+  assert.notDeepEqual(deployment(cluster)?.spec.template, before);
+});

@@ -54,10 +54,12 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
 function marks({ cluster, observed: { existing } }: ClusterState): ConfigMap[] {
   const present = (name: string): ConfigMap | undefined => findObject(existing, 'ConfigMap', name) as ConfigMap;
   const mark = bootstrappedConfigMap(cluster);
+  // The pods of the bootstrap read the key of the cluster that created them, so an adopted mark keeps its data. One of version 0.4 or
+  // earlier is immutable, which cannot be undone.
+  const { data = mark.data, immutable } = present(mark.metadata.name) ?? mark;
   const record = recoveryRecord(cluster);
   return [
-    // An adopted one keeps its data: they are immutable, and the pods of the bootstrap read the key of the cluster that created them.
-    { ...mark, data: present(mark.metadata.name)?.data ?? mark.data },
+    { ...mark, data, immutable },
     ...(record === undefined ? [] : [recoveredConfigMap(cluster, record, present(recoveredConfigMapName(cluster)))]),
   ];
 }

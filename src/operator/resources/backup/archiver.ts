@@ -2,11 +2,13 @@ import type { ArchiveSpec } from '../../../api/archive.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { ARCHIVER_PATHS } from '../../../common/archive-status.ts';
 import { ownedMetadata, type Ensemble } from '../ensemble.ts';
+import { fingerprint } from '../fingerprint.ts';
 import type { Deployment, EnvVar } from '../kubernetes.ts';
 import { ARCHIVER_PORT } from '../../../api/ports.ts';
 import {
   archiverLabels,
   archiverName,
+  CONFIG_HASH_ANNOTATION,
   memberAddress,
   memberSlots,
   namespaceOf,
@@ -46,7 +48,9 @@ export function archiver(ensemble: Ensemble, archive: ArchiveSpec, image: string
     ...snapshot.zabctlVariables,
     ...tls.zabctlVariables,
   });
-  const options = withMemoryForTree(cluster, { ...jobs, resources: archive.resources });
+  // A container reads its variables only at its start, so a new password needs a new pod.
+  const podAnnotations = { ...jobs?.podAnnotations, [CONFIG_HASH_ANNOTATION]: fingerprint(ensemble.superDigest) };
+  const options = withMemoryForTree(cluster, { ...jobs, podAnnotations, resources: archive.resources });
   const template = zabctlPod(
     labels,
     { image, imagePullPolicy, cluster, hasAssignedIds, options },
