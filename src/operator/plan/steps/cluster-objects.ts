@@ -56,7 +56,7 @@ function marks({ cluster, observed: { existing } }: ClusterState): ConfigMap[] {
   const mark = bootstrappedConfigMap(cluster);
   // The pods of the bootstrap read the key of the cluster that created them, so an adopted mark keeps its data. One of version 0.4 or
   // earlier is immutable, which cannot be undone.
-  const { data = mark.data, immutable = false }: Partial<ConfigMap> = present(mark.metadata.name) ?? mark;
+  const { data = mark.data, immutable = false } = (present(mark.metadata.name) ?? mark) as Partial<ConfigMap>;
   const record = recoveryRecord(cluster);
   return [
     { ...mark, data, immutable },
