@@ -1,7 +1,12 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { waitFor } from '../support/wait-for.ts';
-import { deployEarlierOperator, deployOperator, installByKubectl } from './support/alone/deployed-operator.ts';
+import {
+  deployEarlierOperator,
+  deployOperator,
+  installByKubectl,
+  OPERATOR_NAMESPACE,
+} from './support/alone/deployed-operator.ts';
 import { uncordon } from './support/alone/nodes.ts';
 import { archivedNow, archiveStatus, startArchivedCluster } from './support/archived-cluster.ts';
 import type { ClientPod } from './support/client-pod.ts';
@@ -79,6 +84,32 @@ test('the upgrade keeps the stand-in, the tenant and the archive, and the member
     await writer.stop();
   }
   await writer.stopAndVerify();
+  await assertTenantAndArchive();
+});
+
+test('the values of its immutable Secret are replaced while the ensemble hibernates', async () => {
+  const hibernate = (hibernated: boolean) =>
+    shell(`kubectl patch cc zoo --type=merge -p '${JSON.stringify({ spec: { hibernated } })}'`);
+  await hibernate(true);
+  await waitFor('all pods have ended', async () => !(await shell('kubectl get pods -o name')).includes('/zoo-'), {
+    timeoutMs: 120_000,
+    intervalMs: 500,
+  });
+  await kubectl(['-n', OPERATOR_NAMESPACE, 'delete', 'secret', 'zabkeeper-operator-key']);
+  await kubectl(['-n', OPERATOR_NAMESPACE, 'delete', 'pods', '--all']);
+  await shell('kubectl delete secret zoo-operator');
+  await hibernate(false);
+  await cluster.waitUntilReady();
+
+  await waitFor(
+    'the tenant has a new password',
+    async () => (await tenant.secret())['password'] !== login['password'],
+    {
+      timeoutMs: 120_000,
+      intervalMs: 500,
+    },
+  );
+  login = await tenant.secret();
   await assertTenantAndArchive();
 });
 
