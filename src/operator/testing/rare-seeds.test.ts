@@ -108,6 +108,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'a restore does not stop a leader whose follower has just returned',
     /every pod has to end first|once every pod can end/,
   ],
+  [1403383, 'two observers that a strict spread keeps from their volumes get a remedy', /follows "to ScheduleAnyway"/],
   [923281, 'a strict spread that keeps a new ensemble waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     910026,

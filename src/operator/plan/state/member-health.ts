@@ -99,12 +99,14 @@ export function listPods(members: readonly Pick<Member, 'slot'>[]): string {
 
 /**
  * A sentence for an absence that further nodes may not end; otherwise empty. If a new volume leaves a zone without any, a
- * strict spread admits only one pod to each of the other zones. A single voter can be replaced, except in a new ensemble.
+ * strict spread admits only one pod to each of the other zones. A single member can be replaced, except in a new ensemble.
  */
-export function spreadAdvice({ cluster, stage, voters, observed }: ClusterState): string {
+export function spreadAdvice({ cluster, stage, members, voters, observed }: ClusterState): string {
   const { topologySpreadConstraints: rules = [] } = cluster.spec.scheduling;
   const isStrict = rules.some(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule');
-  const refused = voters.filter(({ slot }) => (observed.nodesOfVolumes?.get(slot.claimName)?.length ?? 0) > 0);
+  const refused = members.filter(
+    ({ slot, isListed }) => isListed && (observed.nodesOfVolumes?.get(slot.claimName)?.length ?? 0) > 0,
+  );
   if (!isStrict || refused.length < (stage === 'Forming' ? 1 : Math.min(2, voters.length / 2))) return '';
   return '. If the volumes are spread unevenly, set whenUnsatisfiable in spec.scheduling to ScheduleAnyway';
 }
