@@ -48,7 +48,8 @@ const OPERATIONS = Object.entries({
   'an observer': () => applyWith({ observers: { replicas: 1 } }),
   // The API server refuses another size together with hibernation.
   hibernation: () => applyWith({ ...appliedChanges, hibernated: true }),
-  'a wrong image': () => applyWith({ image: 'zabkeeper:none', imagePullPolicy: 'Never' }),
+  'an image that the restrictions refuse': () => applyWith({ image: 'zabkeeper:none', imagePullPolicy: 'Never' }),
+  'an update that fits on no node': () => applyWith({ resources: { requests: { cpu: '1000' } } }),
   'a pod restarts': () =>
     inNamespace('delete', 'pod', `example-${random.between(0, 2)}`, '--wait=false', '--ignore-not-found'),
   'a replacement': async () => {
