@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { connect, createServer, type AddressInfo } from 'node:net';
+import { join } from 'node:path';
 import { pipeline } from 'node:stream';
 import { after, test, type TestContext } from 'node:test';
 import { Ensemble } from '../support/ensemble.ts';
 import { runProgram } from '../support/run-program.ts';
-import { javaCommand, serverUnderTest, testJvmFlags } from '../support/server-programs.ts';
+import { interopPaths, javaCommand, serverUnderTest, testJvmFlags } from '../support/server-programs.ts';
 
-// A Service can send a connection to a pod that is gone. docs/guide/connect.md therefore lets Java clients repeat the address.
+// A Service can send a connection to a pod that is gone. docs/guide/connect.md says how Java and kazoo clients survive that.
 
 const ensemble = await Ensemble.start({ kind: serverUnderTest(), settings: { maxSessionTimeout: 12_000 } });
 after(() => ensemble.stop());
@@ -35,4 +37,25 @@ test('one unanswered attempt costs a Java client with one address its session', 
 
 test('with the same address three times, the client keeps its session', async (t) => {
   assert.match(await reconnect(t, 3), /^(session -?\d+)$[^]*^\1$/m);
+});
+
+/** The same for the kazoo client that this code creates. */
+async function reconnectKazoo(code: string): Promise<string> {
+  const input = code.replace('example-client:2181', `127.0.0.1:${(await ensemble.leader()).clientPort}`);
+  const args = [join(interopPaths.sources, 'python/unanswered_attempt.py')];
+  const { output } = await runProgram({ program: interopPaths.python, args, input, timeoutMs: 90_000 });
+  // kazoo logs the text of the error number, and a timeout has none.
+  assert.match(output, /socket connection error: None/);
+  return output;
+}
+
+test('one unanswered attempt costs kazoo with its default handler the session', async () => {
+  const code = 'from kazoo.client import KazooClient\nclient = KazooClient("example-client:2181", timeout=20)';
+  assert.match(await reconnectKazoo(code), /^expired$/m);
+});
+
+test('the kazoo client of the guide keeps its session', async () => {
+  const guide = await readFile(new URL('../../docs/guide/connect.md', import.meta.url), 'utf8');
+  const [, code = ''] = /^```python\n(.*?)^client\.start/ms.exec(guide) ?? [];
+  assert.match(await reconnectKazoo(code), /^kept$/m);
 });

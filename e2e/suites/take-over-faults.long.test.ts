@@ -15,7 +15,7 @@ import {
   sourceStatefulSet,
 } from './support/take-over/apache-ensemble.ts';
 import { followGuide } from './support/take-over/guide.ts';
-import { GOAL_TIMEOUT_MS, reachGoal, withoutLoss } from './support/take-over/workload.ts';
+import { GOAL_TIMEOUT_MS, reachGoal, withConnectTimeout, withoutLoss } from './support/take-over/workload.ts';
 
 // One take-over in which everything goes wrong, with an operator that crashes after every write that changes something.
 
@@ -52,7 +52,7 @@ after(async () => {
 });
 
 test('a member that cannot read its snapshots stops the take-over, and the old servers keep serving', async () => {
-  await withoutLoss(client, SERVICE, async () => {
+  await withoutLoss(withConnectTimeout(client), SERVICE, async () => {
     // A server that joins late gets a snapshot from the leader, and writes its epoch afterwards.
     const haveJoined = () =>
       inDataDirectories('test "$(cat currentEpoch)" -gt 0').then(
@@ -90,7 +90,7 @@ test('no pod is replaced and no write is lost while the source has lost its quor
 });
 
 test('a StatefulSet that a GitOps tool creates again stops the take-over, and the status has the remedy', async () => {
-  await withoutLoss(client, SERVICE, async () => {
+  await withoutLoss(withConnectTimeout(client), SERVICE, async () => {
     await inDataDirectories(`rm ${DAMAGED}; for file in ../*.intact; do mv $file $(basename $file .intact); done`);
     // Otherwise the operator could create its own StatefulSet first.
     await patch({ paused: true });

@@ -13,7 +13,7 @@ import {
   SOURCE_PODS,
 } from './support/take-over/apache-ensemble.ts';
 import { followGuide } from './support/take-over/guide.ts';
-import { GOAL_TIMEOUT_MS, withoutLoss } from './support/take-over/workload.ts';
+import { GOAL_TIMEOUT_MS, withConnectTimeout, withoutLoss } from './support/take-over/workload.ts';
 
 // The shortest way through a take-over. take-over.long.test.ts adds Kafka, NetworkPolicies, the way back, and limits for pauses.
 
@@ -28,7 +28,7 @@ before(async () => {
 after(() => kubectl(['delete', 'namespace', namespace, '--wait=false']));
 
 test('three servers of Apache ZooKeeper are replaced on their volumes, without losing a write or a session', async () => {
-  await withoutLoss(client, 'zookeeper:2181', async () => {
+  await withoutLoss(withConnectTimeout(client), 'zookeeper:2181', async () => {
     await followGuide(namespace, 'Trial');
     await cluster.waitForCondition('Ready', { reason: 'OnTrial' }, GOAL_TIMEOUT_MS);
   });

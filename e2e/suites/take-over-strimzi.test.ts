@@ -15,7 +15,7 @@ import {
   STRIMZI_ADDRESS,
   STRIMZI_PODS,
 } from './support/take-over/strimzi.ts';
-import { withoutLoss } from './support/take-over/workload.ts';
+import { withConnectTimeout, withoutLoss } from './support/take-over/workload.ts';
 
 // The commands of docs/guide/migrate/strimzi.md, for a source with mutual TLS on all ports and SASL between its servers.
 
@@ -60,7 +60,7 @@ test('trial, way back and completion lose no write and no session of clients tha
     await followGuide(namespace, 'Complete for Strimzi');
     await followUntil(cluster, 'True');
   };
-  await withoutLoss(broker, STRIMZI_ADDRESS, takeOver, BROKER_TLS);
+  await withoutLoss(withConnectTimeout(broker), STRIMZI_ADDRESS, takeOver, BROKER_TLS);
 
   assert.equal(await run('get', 'cc', cluster.name, '-o', 'jsonpath={.status.takeOver.stage}'), 'Completed');
   assert.deepEqual((await cluster.status()).membership?.voters, [11, 12, 13]);

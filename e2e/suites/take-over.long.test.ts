@@ -15,7 +15,7 @@ import {
 } from './support/take-over/apache-ensemble.ts';
 import { followGuide } from './support/take-over/guide.ts';
 import { KAFKA_LOGIN, startKafka, verifyKafka } from './support/take-over/kafka.ts';
-import { GOAL_TIMEOUT_MS, reachGoal, underWorkload } from './support/take-over/workload.ts';
+import { GOAL_TIMEOUT_MS, reachGoal, underWorkload, withConnectTimeout } from './support/take-over/workload.ts';
 import { recordTiming } from './support/timings.ts';
 
 // The commands of docs/guide/migrate/statefulset.md for Bitnami's chart.
@@ -58,7 +58,7 @@ test('nothing changes without the consent of the source, or without its logins',
 });
 
 test('the trial replaces all servers on their volumes', async () => {
-  const { durationMs, pauseMs } = await underWorkload(client, SERVICE, async () => {
+  const { durationMs, pauseMs } = await underWorkload(withConnectTimeout(client), SERVICE, async () => {
     await followGuide(namespace, 'Logins');
     await cluster.waitForCondition('Ready', { reason: 'OnTrial' }, GOAL_TIMEOUT_MS);
   });
@@ -85,7 +85,9 @@ test('the way back restores the servers and their StatefulSet', async () => {
 });
 
 test('a complete take-over ends as an ordinary cluster, and clients keep their address', async () => {
-  const { durationMs, pauseMs } = await underWorkload(client, SERVICE, () => followGuide(namespace, 'Complete'));
+  const { durationMs, pauseMs } = await underWorkload(withConnectTimeout(client), SERVICE, () =>
+    followGuide(namespace, 'Complete'),
+  );
   await recordTiming('complete take-over, with new names and TLS', durationMs);
   await recordTiming('pause of writes: complete take-over', pauseMs);
   assert.deepEqual((await cluster.status()).membership?.voters, [11, 12, 13]);

@@ -1,8 +1,9 @@
-"""Runs clients that write until the input ends, and checks them. Usage: sessions_workload.py HOSTS PATH CLIENTS [TLS].
+"""Runs clients that write until the input ends, and checks them.
 
 Each client counts in an ephemeral znode with conditional writes, so a lost write or a lost session fails its next request. Prints
-`started`, and at the end one line of JSON. TLS is a directory with ca.crt, tls.crt and tls.key.
+`started`, and at the end one line of JSON.
 """
+import argparse
 import json
 import logging
 import sys
@@ -11,17 +12,36 @@ import time
 
 from kazoo.client import KazooClient
 from kazoo.exceptions import ConnectionLoss
+from kazoo.handlers.threading import SequentialThreadingHandler
 
 PAUSE_S = 0.5
+SESSION_TIMEOUT_S = 30
+RETRY = {'max_tries': -1, 'delay': 0.1, 'max_delay': 0.3}
 
 logging.disable(logging.WARNING)
-hosts, path, count = sys.argv[1], sys.argv[2], int(sys.argv[3])
+parser = argparse.ArgumentParser()
+parser.add_argument('hosts')
+parser.add_argument('path')
+parser.add_argument('count', type=int)
+parser.add_argument('tls', nargs='?', help='a directory with ca.crt, tls.crt and tls.key')
+parser.add_argument('--connect-timeout-s', type=float, default=SESSION_TIMEOUT_S)
+options = parser.parse_args()
 tls = {}
-for directory in sys.argv[4:]:
+if directory := options.tls:
     tls = {'use_ssl': True, 'ca': f'{directory}/ca.crt', 'certfile': f'{directory}/tls.crt', 'keyfile': f'{directory}/tls.key'}
 stop = threading.Event()
 failures = []
-acknowledged = [[] for _ in range(count)]
+unanswered = []
+acknowledged = [[] for _ in range(options.count)]
+
+
+class Handler(SequentialThreadingHandler):
+    def create_connection(self, *args, **kwargs):
+        try:
+            return super().create_connection(*args, **{**kwargs, 'timeout': options.connect_timeout_s})
+        except TimeoutError:
+            unanswered.append(time.strftime('%T'))
+            raise
 
 
 def count_up(client, znode, times):
@@ -57,9 +77,9 @@ def longest_pause_ms(times):
 
 threads = []
 for number, times in enumerate(acknowledged):
-    client = KazooClient(hosts=hosts, timeout=30, connection_retry={'max_tries': -1, 'delay': 0.1, 'max_delay': 0.3}, **tls)
+    client = KazooClient(hosts=options.hosts, timeout=SESSION_TIMEOUT_S, handler=Handler(), connection_retry=RETRY, **tls)
     client.start(timeout=60)
-    znode = client.create(f'{path}/{number}', b'0', ephemeral=True, makepath=True)
+    znode = client.create(f'{options.path}/{number}', b'0', ephemeral=True, makepath=True)
     threads.append(threading.Thread(target=run, args=(client, znode, times)))
     threads[-1].start()
 print('started', flush=True)
@@ -70,6 +90,7 @@ for thread in threads:
 everything = sorted(moment for times in acknowledged for moment in times)
 print(json.dumps({
     'failures': failures,
+    'unanswered': unanswered,
     'writes': len(everything),
     'pauseMs': longest_pause_ms(everything),
     'clientPauseMs': max(map(longest_pause_ms, acknowledged)),

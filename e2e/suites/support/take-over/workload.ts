@@ -21,6 +21,14 @@ interface Result {
   readonly clientPauseMs: number;
 }
 
+/**
+ * Gives the clients the connection timeout that docs/guide/move-in.md requires while pods of Apache ZooKeeper stop behind a Service. Such a
+ * pod can be gone before kube-proxy's next update. Pods of zabkeeper wait for that update, so all other tests keep kazoo's default.
+ */
+export function withConnectTimeout(client: ClientPod): Pick<ClientPod, 'background'> {
+  return { background: (...args) => client.background(...args, '--connect-timeout-s=3') };
+}
+
 /** Like {@link withoutLoss}, and asserts that writes pause only for elections. */
 export async function underWorkload(...args: Parameters<typeof withoutLoss>): ReturnType<typeof withoutLoss> {
   const times = await withoutLoss(...args);
