@@ -26,7 +26,7 @@ interface Result {
  * pod can be gone before kube-proxy's next update. Pods of zabkeeper wait for that update, so all other tests keep kazoo's default.
  */
 export function withConnectTimeout(client: ClientPod): Pick<ClientPod, 'background'> {
-  return { background: (...args) => client.background(...args, '--connect-timeout-s=3') };
+  return { background: (...args) => client.background(...args, '--connect-timeout-s=10') };
 }
 
 /** Like {@link withoutLoss}, and asserts that writes pause only for elections. */
