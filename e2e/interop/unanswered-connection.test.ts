@@ -41,9 +41,14 @@ test('with the same address three times, the client keeps its session', async (t
 
 /** The same for the kazoo client that this code creates. */
 async function reconnectKazoo(code: string): Promise<string> {
-  const input = code.replace('example-client:2181', `127.0.0.1:${(await ensemble.leader()).clientPort}`);
-  const args = [join(interopPaths.sources, 'python/unanswered_attempt.py')];
-  const { output } = await runProgram({ program: interopPaths.python, args, input, timeoutMs: 90_000 });
+  const creation = code.replace('example-client:2181', `127.0.0.1:${(await ensemble.leader()).clientPort}`);
+  const { output } = await runProgram({
+    program: interopPaths.python,
+    args: ['-B', '-'],
+    input: `from unanswered_attempt import reconnect\n${creation}\nreconnect(client)`,
+    directory: join(interopPaths.sources, 'python'),
+    timeoutMs: 90_000,
+  });
   // kazoo logs the text of the error number, and a timeout has none.
   assert.match(output, /socket connection error: None/);
   return output;
