@@ -1,5 +1,5 @@
 import { viewOf } from '../formats/log-format.ts';
-import { decodeFrame, FRAME_HEADER_BYTES, frameBytes, payloadBytesAt, type Frame } from './frames.ts';
+import { decodeFrame, FRAME_HEADER_BYTES, payloadBytesAt, type Frame } from './frames.ts';
 import type { RingReader } from './ring-buffer.ts';
 
 /** Reads frames from the ring buffer, in the worker thread. */
@@ -37,7 +37,7 @@ export class FrameReceiver {
   next(): Frame | undefined {
     const start = this.#start;
     if (start + FRAME_HEADER_BYTES > this.#end) return undefined;
-    const end = start + frameBytes(payloadBytesAt(this.#view, start));
+    const end = start + FRAME_HEADER_BYTES + payloadBytesAt(this.#view, start);
     if (end > this.#end) return undefined;
     this.#start = end;
     return decodeFrame(this.#bytes, this.#view, start);

@@ -6,7 +6,6 @@ import type { SnapshotSource, StorageOperation } from '../types.ts';
 /*
  * The messages from the main thread to the log worker, which travel through the ring buffer. A frame consists of a header and a payload.
  * The header has 16 bytes: the length of the payload (4), the type (4), and a number with a meaning that depends on the type (8, a double).
- * A frame is padded to a multiple of 8 bytes, because V8 copies shared memory byte by byte unless both sides are aligned.
  */
 
 /** Size of a frame header. */
@@ -53,7 +52,7 @@ const EMPTY = new Uint8Array(0);
 /** Much smaller than the ring, so that other requests fit beside the chunks of a snapshot. */
 const INSTALL_CHUNK_BYTES = 64 * 1024;
 
-/** A longer batch travels entry by entry, because both threads keep a buffer for the longest frame. */
+/** A longer batch travels entry by entry, because the worker keeps a buffer for the longest frame. */
 const BATCH_FRAME_BYTES_MAX = 128 * 1024;
 
 /** Creates a frame. */
@@ -61,17 +60,10 @@ export function frame(type: FrameType, number = 0, payload: Uint8Array = EMPTY):
   return { type, number, payload };
 }
 
-/** The size of a frame with its header and padding. */
-export function frameBytes(payloadBytes: number): number {
-  return FRAME_HEADER_BYTES + ((payloadBytes + 7) & ~7);
-}
-
-/** @param view A view of `target`. */
-export function encodeFrame(target: Uint8Array, view: DataView, at: number, { type, number, payload }: Frame): void {
-  view.setUint32(at, payload.length);
-  view.setUint32(at + 4, type);
-  view.setFloat64(at + 8, number);
-  target.set(payload, at + FRAME_HEADER_BYTES);
+export function encodeHeader(view: DataView, { type, number, payload }: Frame): void {
+  view.setUint32(0, payload.length);
+  view.setUint32(4, type);
+  view.setFloat64(8, number);
 }
 
 /** Reads the length of the payload from a header. */

@@ -21,10 +21,17 @@ const SPACE_REQUESTED = 3;
 const COMPLETED = 4;
 const CONTROL_BYTES = 64;
 
+const BUFFER_METHODS = Buffer.prototype as Buffer;
+
 /** Allocates a ring buffer. `capacity` is in bytes, and must be a power of two. */
 export function createRing(capacity: number): SharedArrayBuffer {
   assert((capacity & (capacity - 1)) === 0, `the capacity of a ring must be a power of two, and not ${capacity}`);
   return new SharedArrayBuffer(CONTROL_BYTES + capacity);
+}
+
+/** `set` of a typed array would copy shared memory word by word, or even byte by byte. The methods of a Buffer accept any Uint8Array. */
+function copy(source: Uint8Array, from: number, target: Uint8Array, to: number, count: number): void {
+  BUFFER_METHODS.copy.call(source, target, to, from, from + count);
 }
 
 /** The side of the main thread. */
@@ -48,8 +55,8 @@ export class RingWriter {
     const count = Math.min(end - from, capacity - used);
     const at = this.#head & (capacity - 1);
     const first = Math.min(count, capacity - at);
-    this.#bytes.set(bytes.subarray(from, from + first), at);
-    if (first < count) this.#bytes.set(bytes.subarray(from + first, from + count), 0);
+    copy(bytes, from, this.#bytes, at, first);
+    if (first < count) copy(bytes, from + first, this.#bytes, 0, count - first);
     this.#head = (this.#head + count) >>> 0;
     return count;
   }
@@ -116,8 +123,8 @@ export class RingReader {
     const count = end - start;
     const at = this.#tail & (capacity - 1);
     const first = Math.min(count, capacity - at);
-    target.set(this.#bytes.subarray(at, at + first), start);
-    if (first < count) target.set(this.#bytes.subarray(0, count - first), start + first);
+    copy(this.#bytes, at, target, start, first);
+    if (first < count) copy(this.#bytes, 0, target, start + first, count - first);
     this.#tail = (this.#tail + count) >>> 0;
     this.#release();
   }
