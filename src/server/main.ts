@@ -38,6 +38,7 @@ import { setUnreadableDataAside } from './net/unreadable-data.ts';
 import { commandLine } from './runtime/command-line.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
 import { logMissingInterfacesTo } from './runtime/missing-interfaces.ts';
+import { keepOptimizedCode } from './runtime/optimized-code.ts';
 import { USAGE } from './usage.ts';
 
 const EXIT_CODES: Readonly<Partial<Record<ErrorCode, number>>> = {
@@ -125,6 +126,7 @@ function parseArguments() {
 }
 
 async function main(): Promise<void> {
+  keepOptimizedCode();
   const { file: argument, initialize, ...flags } = parseArguments();
   const stopDelayMs = parseStopDelayMs(process.env[STOP_DELAY_VARIABLE]);
   const podUid = process.env['POD_UID'];

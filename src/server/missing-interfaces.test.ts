@@ -84,6 +84,8 @@ test('without the private and experimental interfaces, the server names each onc
     missing.filter((name) => !/^--memory-saver-mode$|^--.*invocation/.test(name)),
     [
       '--heap-growing-percent',
+      '--memory-reducer-gc-count',
+      '--retain-maps-for-n-gc',
       '--semi-space-growth-factor',
       ...(process.platform === 'linux' ? ['malloc_trim through node:ffi'] : []),
       'the TCP socket of a TLS socket',

@@ -1,16 +1,21 @@
 import { reportMissingInterface } from './missing-interfaces.ts';
 import { changeV8Flag } from './v8-flags.ts';
 
+const { getHeapStatistics } = process.getBuiltinModule('node:v8');
+
 const INTERVAL_MS = 1000;
 
 /** An interval with more garbage collections than this belongs to a burst. */
 const CALM_COLLECTIONS_MAX = 4;
 
-/**
- * The heap shrinks only after this many calm intervals, as in V8's own memory reducer. That collection also discards optimized code, which
- * the next burst has to compile again.
- */
+/** A burst ends only below this share of its peak. Otherwise a steady load near that limit would end one every few seconds. */
+const CALM_SHARE_OF_PEAK_MAX = 1 / 3;
+
+/** The heap shrinks only after this many calm intervals, as in V8's own memory reducer. */
 const CALM_INTERVALS_BEFORE_SHRINKING = 8;
+
+/** Every load leaves some empty room in the heap. Only more than this is worth compiling the code again. */
+const EMPTY_BYTES_MAX = 24 * 1024 * 1024;
 
 /** More than the 64 MiB of new buffers at which V8 starts a full collection. */
 const PRESSURE_BYTES = 80 * 1024 * 1024;
@@ -34,7 +39,12 @@ export class MemoryRelease {
   readonly #trim = loadMallocTrim();
   readonly #setsSaverMode: boolean;
   #isScheduled = false;
+  /** A server that has just started has no optimized code to lose. */
+  #isFirstInterval = true;
   #collectionsInInterval = 0;
+  #peakCollections = 0;
+  /** Since the last collection that saved memory. The current size omits the empty pages that V8 keeps in a pool. */
+  #peakHeapBytes = 0;
   #busyIntervals = 0;
   /** Since the last burst, or the start of the server. */
   #calmIntervals = 0;
@@ -67,22 +77,36 @@ export class MemoryRelease {
   }
 
   #onInterval(): void {
-    const isCalm = this.#collectionsInInterval <= CALM_COLLECTIONS_MAX;
+    this.#peakCollections = peakOfBurst(this.#peakCollections, this.#collectionsInInterval);
+    const isCalm = this.#peakCollections === 0;
     this.#isScheduled = false;
     this.#collectionsInInterval = 0;
     this.#busyIntervals = isCalm ? 0 : this.#busyIntervals + 1;
     this.#calmIntervals = isCalm ? this.#calmIntervals + 1 : 0;
+    const heap = getHeapStatistics();
+    this.#peakHeapBytes = Math.max(this.#peakHeapBytes, heap.total_heap_size);
     if (isTrimDue(this.#busyIntervals)) this.#trim?.();
-    if (this.#calmIntervals === 1) startFullCollection();
-    if (this.#calmIntervals === CALM_INTERVALS_BEFORE_SHRINKING) this.#shrinkHeap();
+    if (this.#calmIntervals === 1) this.#collect(this.#isFirstInterval);
+    if (this.#calmIntervals === CALM_INTERVALS_BEFORE_SHRINKING)
+      this.#collect(this.#peakHeapBytes - heap.used_heap_size > EMPTY_BYTES_MAX);
     if (this.#calmIntervals <= CALM_INTERVALS_BEFORE_SHRINKING) this.#schedule();
+    this.#isFirstInterval = false;
   }
 
-  #shrinkHeap(): void {
-    if (this.#setsSaverMode) changeV8Flag('memory-saver-mode', true);
+  /** @param savesMemory Also returns the empty pages of the old generation, but discards the optimized code of the requests. */
+  #collect(savesMemory: boolean): void {
+    if (savesMemory) this.#peakHeapBytes = 0;
+    const setsSaverMode = savesMemory && this.#setsSaverMode;
+    if (setsSaverMode) changeV8Flag('memory-saver-mode', true);
     startFullCollection();
-    if (this.#setsSaverMode) changeV8Flag('memory-saver-mode', false);
+    if (setsSaverMode) changeV8Flag('memory-saver-mode', false);
   }
+}
+
+/** The most collections in an interval of the current burst, after one more interval. Zero outside a burst. */
+export function peakOfBurst(peak: number, collections: number): number {
+  if (collections > CALM_COLLECTIONS_MAX) return Math.max(peak, collections);
+  return collections <= peak * CALM_SHARE_OF_PEAK_MAX ? 0 : peak;
 }
 
 function isTrimDue(busyIntervals: number): boolean {

@@ -3,6 +3,7 @@ import { execFile } from 'node:child_process';
 import { describe, it } from 'node:test';
 import { promisify } from 'node:util';
 import { nextDoublings, SEMI_SPACE_BYTES_MAX } from './heap-limits.ts';
+import { peakOfBurst } from './memory-release.ts';
 
 const PRELUDE = `
   import { constants } from 'node:perf_hooks';
@@ -10,6 +11,7 @@ const PRELUDE = `
   import { semiSpaceBytes } from '${import.meta.resolve('./heap-limits.ts')}';
   import { tuneMemory } from '${import.meta.resolve('./memory-tuning.ts')}';
   import { logMissingInterfacesTo } from '${import.meta.resolve('./missing-interfaces.ts')}';
+  import { keepOptimizedCode } from '${import.meta.resolve('./optimized-code.ts')}';
   logMissingInterfacesTo({ warn: (_, fields) => fields.interface.startsWith('--') && console.error(fields) });
   // Objects that survive a collection or two, as the requests in progress do.
   async function burst() {
@@ -38,6 +40,15 @@ it('the old generation gets more room while full collections follow each other c
     gapsMs.map((gapMs) => (doublings = nextDoublings(doublings, gapMs))),
     [0, 1, 2, 2, 3, 3, 2, 2, 3, 0],
   );
+});
+
+it('a burst ends when the load drops, and not when a steady load varies', () => {
+  const peaksOf = (counts: readonly number[]) => {
+    let peak = 0;
+    return counts.map((count) => (peak = peakOfBurst(peak, count)));
+  };
+  assert.deepEqual(peaksOf([4, 5, 4, 6, 3, 1, 4]), [0, 5, 5, 6, 6, 0, 0]);
+  assert.deepEqual(peaksOf([30, 5, 4, 4]), [30, 30, 0, 0]);
 });
 
 describe('the memory of the process', { concurrency: true }, () => {
@@ -92,6 +103,42 @@ describe('the memory of the process', { concurrency: true }, () => {
       ['--no-memory-reducer', '--memory-pool-timeout=1000'],
     );
     assert.ok(atomicCollections <= 1, `${atomicCollections} collections without incremental marking`);
+  });
+
+  describe('keeps optimized code', () => {
+    const optimize = `
+      class Request { id = 0; path = '/'; }
+      const idOf = (request) => request.id;
+      (() => {
+        %PrepareFunctionForOptimization(idOf);
+        idOf(new Request());
+        %OptimizeFunctionOnNextCall(idOf);
+        idOf(new Request());
+      })();`;
+    const survives = async (setUp: string, collect: string) => {
+      const script = `${setUp} ${optimize} ${collect} console.log(Number(%ActiveTierIsTurbofan(idOf)));`;
+      return (await run(script, ['--allow-natives-syntax', '--expose-gc'])) === 1;
+    };
+
+    it('through many full collections, which it would lose without tuning', async () => {
+      const collect = 'for (let count = 0; count < 10; count++) gc();';
+      assert.equal(await survives('keepOptimizedCode();', collect), true);
+      assert.equal(await survives('', collect), false);
+    });
+
+    it('through both collections of a rest, if the heap has little to return', async () => {
+      const setUp = `
+        keepOptimizedCode();
+        tuneMemory();
+        let fullCollections = 0;
+        new PerformanceObserver((list) => {
+          for (const { detail } of list.getEntries()) if (detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR) fullCollections++;
+        }).observe({ type: 'gc' });`;
+      const burstAndRest = `
+        for (let count = 0; count < 20; count++) await setImmediate(gc({ type: 'minor' }));
+        for (fullCollections = 0; fullCollections < 2; ) await setTimeout(100);`;
+      assert.equal(await survives(setUp, burstAndRest), true);
+    });
   });
 
   it('is tuned without node:ffi too', async () => {
