@@ -11,6 +11,7 @@ import {
   startCpuClock,
   startMachineClock,
   untilIdle,
+  V8_THREAD,
   type MachineWaits,
 } from './process-usage.ts';
 
@@ -78,7 +79,7 @@ export interface LoadWindow extends LoadReport, MachineWaits {
   /** CPU time of all servers for one operation, without that of Java's compilers. */
   readonly serverCpuUs: number;
   readonly clientCpuUs: number;
-  /** The share of a core that Java's compilers have used. */
+  /** The share of a core that Java's compilers, or V8's threads, have used. */
   readonly compilerShare: number;
 }
 
@@ -140,7 +141,7 @@ export class Load {
       operationsPerSecond: report.operations / report.seconds,
       serverCpuUs: (1000 * (allMs - compilerMs)) / report.operations,
       clientCpuUs: (1000 * clientMs) / report.operations,
-      compilerShare: compilerMs / 1000 / report.seconds,
+      compilerShare: (compilerMs + serverCpuMs(V8_THREAD)) / 1000 / report.seconds,
     };
   }
 

@@ -2,6 +2,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 
 export const JAVA_COMPILER_THREAD = /^C[12] Compiler/;
+/** These compile, but they also collect garbage. */
+export const V8_THREAD = /V8Worker/;
 
 /** Returns a function for the CPU time of the processes from now on, in milliseconds. A thread that ends meanwhile is not counted. */
 export function startCpuClock(pids: readonly number[]): (threadName?: RegExp) => number {
