@@ -15,7 +15,7 @@ const CALM_SHARE_OF_PEAK_MAX = 1 / 3;
 const CALM_INTERVALS_BEFORE_SHRINKING = 8;
 
 /** Every load leaves some empty room in the heap. Only more than this is worth compiling the code again. */
-const EMPTY_BYTES_MAX = 24 * 1024 * 1024;
+const EMPTY_BYTES_MAX = 32 * 1024 * 1024;
 
 /** More than the 64 MiB of new buffers at which V8 starts a full collection. */
 const PRESSURE_BYTES = 80 * 1024 * 1024;
