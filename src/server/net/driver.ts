@@ -12,6 +12,9 @@ import type { LeaderLink } from './peer-ports/leader-link.ts';
 import type { LearnerListener } from './peer-ports/learner-listener.ts';
 import type { MemberMeter } from './monitoring/member-meter.ts';
 
+// The global is a getter, which costs more than the clock.
+const { performance } = globalThis;
+
 /** The network connections through which the driver carries out the member's outputs. */
 export interface Transports {
   readonly clients: Pick<ClientListener, 'send' | 'close' | 'setClientPaused' | 'flush'>;

@@ -9,6 +9,9 @@ import { ConnectionLatency, RequestLatencies } from '../monitoring/request-laten
 import type { ConnectionCounts, ConnectionInfo, ConnectionsView } from '../server-view.ts';
 import { remoteAddressOf } from '../tcp/sockets.ts';
 
+// The global is a getter, which costs more than the clock.
+const { performance } = globalThis;
+
 /** Istio's sidecar connects from these addresses for all clients together, so the limit for one client is wrong there. */
 const SIDECAR_ADDRESSES: ReadonlySet<string> = new Set(['127.0.0.6', '::6']);
 

@@ -13,6 +13,9 @@ import type { LogWorkerMessage, LogWorkerStart } from './worker-messages.ts';
 
 // The thread that writes the log and the epochs. It runs as long as the server, and blocks while it waits for requests or the disk.
 
+// The global is a getter, which costs more than the clock.
+const { performance } = globalThis;
+
 assert(parentPort !== null, 'log-worker.ts must run in a worker thread');
 const port = parentPort;
 const { snapshotDirectory, logDirectory, ring, counters, settings } = workerData as LogWorkerStart;
