@@ -36,7 +36,11 @@ export interface TransactionLogOptions {
  */
 const PADDED_BATCH_BYTES_MAX = 16 * 1024;
 
-const ZEROS = new Uint8Array(256 * 1024);
+/**
+ * Linux can cache a write in one folio of its size. Each later write into that folio, and each sync, then visits all of its blocks. So the
+ * zeros are written in small parts.
+ */
+const ZEROS = new Uint8Array(64 * 1024);
 
 /** Appends entries to the newest log file. {@link append} collects a batch, and {@link commit} makes it durable with one sync. */
 export class TransactionLog {
@@ -149,7 +153,8 @@ export class TransactionLog {
     this.#allocated = Math.ceil((end + 1) / step) * step;
     const parts: Uint8Array[] = [];
     for (let bytes = this.#allocated - end; bytes > 0; bytes -= ZEROS.length) {
-      parts.push(bytes < ZEROS.length ? ZEROS.subarray(0, bytes) : ZEROS);
+      // The short part comes first, so that the others begin at a page.
+      parts.unshift(bytes < ZEROS.length ? ZEROS.subarray(0, bytes) : ZEROS);
     }
     return parts;
   }

@@ -13,7 +13,6 @@ import {
   statSync,
   rmSync,
   writeSync,
-  writevSync,
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { CodedError } from '../../../common/errors.ts';
@@ -118,12 +117,16 @@ class NodeFile implements DiskFile {
     this.#cache = new PageCacheWindow(file);
   }
 
+  /** Each part is a system call of its own, so that the caller decides the size of the folios in the page cache. */
   write(offset: number, parts: readonly Uint8Array[]): void {
     this.#lastWriteOffset = offset;
     guard('write', this.#path, () => {
-      const total = parts.reduce((sum, part) => sum + part.length, 0);
-      const written = writevSync(this.#file, parts, offset);
-      if (written < total) this.#writeRest(offset, parts, written);
+      let position = offset;
+      for (const part of parts) {
+        // If the cause of a partial write persists, such as a full disk, the next write fails with the reason.
+        for (let at = 0; at < part.length;) at += writeSync(this.#file, part, at, part.length - at, position + at);
+        position += part.length;
+      }
     });
   }
 
@@ -138,14 +141,6 @@ class NodeFile implements DiskFile {
 
   close(): void {
     guard('close', this.#path, () => closeSync(this.#file));
-  }
-
-  /** Continues after a partial write. If the cause persists, such as a full disk, the next write fails with the reason. */
-  #writeRest(offset: number, parts: readonly Uint8Array[], alreadyWritten: number): void {
-    const rest = Buffer.concat(parts).subarray(alreadyWritten);
-    for (let at = 0; at < rest.length;) {
-      at += writeSync(this.#file, rest, at, rest.length - at, offset + alreadyWritten + at);
-    }
   }
 }
 
