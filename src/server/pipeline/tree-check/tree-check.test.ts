@@ -14,6 +14,7 @@ import { send } from '../testing/requests.ts';
 import { errorOf } from '../testing/single-member.ts';
 import type { TestClient } from '../testing/test-client.ts';
 import { Round } from './round.ts';
+import { slicesAfter } from './tree-check.ts';
 
 const INTERVAL_MS = 1_000;
 
@@ -292,4 +293,15 @@ test('a large tree is hashed less often', () => {
   const before = counts.treesConfirmed;
   ensemble.advance(400);
   assert.equal(counts.treesConfirmed - before, 10);
+});
+
+test('a member catches up after a long step, and then returns to single slices although they are slow', () => {
+  const sliceMs = 3;
+  let delayMs = 500;
+  const steps = Array.from({ length: 5 }, () => {
+    const slices = slicesAfter(delayMs);
+    delayMs = slices * sliceMs;
+    return slices;
+  });
+  assert.deepEqual(steps, [16, 7, 3, 2, 1]);
 });

@@ -9,14 +9,18 @@ import type { MemberConfig, TreeCheckSettings } from '../member-config.ts';
 import type { Step } from '../step.ts';
 import { Round, type IsQuorum } from './round.ts';
 
-/** The pause between two slices, in which the member serves its clients. */
-const SLICE_INTERVAL_MS = 2;
+/** From the start of one slice to that of the next. In between, the member serves its clients. */
+const SLICE_INTERVAL_MS = 1;
 
-/** About a millisecond of work. With less, the timers between the slices are a noticeable part of the cost. */
-const SLICE_BYTES = 2 * 1024 * 1024;
+/** About half a millisecond of work. With less, the timers between the slices are a noticeable part of the cost. */
+const SLICE_BYTES = 512 * 1024;
 
-/** After a long step, a member hashes up to this many slices at once. Otherwise a busy one would not finish before the next round. */
-const SLICES_PER_STEP_MAX = 4;
+/**
+ * After a long step, a member hashes one more slice for each such delay. Otherwise a busy one would not finish before the next round.
+ * The delay is much longer than a slice, so that slow hashing does not cause more hashing: a write waits for several steps.
+ */
+const DELAY_PER_EXTRA_SLICE_MS = 8;
+const SLICES_PER_STEP_MAX = 16;
 
 /**
  * The least interval between two rounds grows with the tree, so that hashing takes less than 2 % of a core (`make bench-tree-check`).
@@ -33,6 +37,11 @@ const LEAVE_SHARE = 0.1;
 
 /** A difference that no round has shown for this many intervals is no longer reported: the other member has left, or was repaired. */
 const UNDECIDED_INTERVALS = 3;
+
+/** How many slices a step hashes if it begins this long after the next one was due. */
+export function slicesAfter(delayMs: number): number {
+  return Math.min(1 + Math.floor(delayMs / DELAY_PER_EXTRA_SLICE_MS), SLICES_PER_STEP_MAX);
+}
 
 /** What the check needs to know from the ZAB peer. */
 export interface TreeCheckPeer {
@@ -147,8 +156,7 @@ export class TreeCheck {
 
   #hashSlice(round: Round): void {
     const { nowMs } = this.#step;
-    const slices = Math.min(1 + Math.floor((nowMs - this.#nextSliceMs) / SLICE_INTERVAL_MS), SLICES_PER_STEP_MAX);
-    round.advance(slices * (this.#settings?.sliceBytes ?? SLICE_BYTES));
+    round.advance(slicesAfter(nowMs - this.#nextSliceMs) * (this.#settings?.sliceBytes ?? SLICE_BYTES));
     this.#nextSliceMs = round.ownHash === undefined ? nowMs + SLICE_INTERVAL_MS : Infinity;
     if (round.ownHash === undefined) return;
     if (this.#isLeading) return this.#publish(round);
