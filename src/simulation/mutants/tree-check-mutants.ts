@@ -121,7 +121,7 @@ export const TREE_CHECK_MUTANTS: readonly Mutant[] = [
   {
     name: 'tree check: a busy member hashes one slice in each step, and never finishes',
     killedBy: checkTest('members whose steps are long finish their hashes before the next round'),
-    replacements: [replace(CHECK, 'round.advance(slices * ', 'round.advance(')],
+    replacements: [replace(CHECK, 'round.advance(slicesAfter(nowMs - this.#nextSliceMs) * ', 'round.advance(')],
   },
   {
     name: 'tree check: the leader counts on an outvoted voter again in the next round',
