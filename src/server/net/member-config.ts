@@ -44,6 +44,7 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
       syncLimitTicks: config.syncLimitTicks,
       // Only learners need them, and large transactions would keep many MiB.
       committedLogEntries: standalone ? 1 : config.committedLogEntries,
+      requestBytesMax: config.frameBytesMax,
       hasObserverMasters: config.observerMasterPort !== undefined,
       offersCumulativePackets: true,
       detectsSickMembers: !standalone,

@@ -67,6 +67,10 @@ export interface ZabConfig {
    * 500).
    */
   readonly committedLogEntries: number;
+  /** The approximate size of the state, and so of a snapshot. It limits the bytes of those entries. */
+  readonly stateBytes?: () => number;
+  /** `jute.maxbuffer`. Large requests delay the heartbeats. */
+  readonly requestBytesMax?: number;
   /**
    * Whether observers replicate from followers instead of the leader (observerMasterPort). In the inputs and outputs for the
    * connection between the two, the follower takes the place of the leader.

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { PeerState } from '../../../protocol/quorum/messages.ts';
 import { fiveVoters, threeVotersAndAnObserver } from '../testing/memberships.ts';
 import { hasLine, packets, PeerHarness } from '../testing/peer-harness.ts';
-import { ELECTION } from '../testing/serving-peers.ts';
+import { ELECTION, reply, servingLeader } from '../testing/serving-peers.ts';
 import type { Membership } from '../types.ts';
 
 test('an elected server whose disk hangs yields once, and then gets the time that it needs', () => {
@@ -21,6 +21,13 @@ test('an elected server whose disk hangs yields once, and then gets the time tha
   assert.ok(hasLine(peer.trace, 'is healthy'));
   const second = win(2);
   assert.ok(hasLine(second, 'persists') && !hasLine(second, ELECTION));
+});
+
+test('a leader that allows large requests sends its heartbeats as often as any other', () => {
+  const [usual, large] = [servingLeader(), servingLeader(false, 100 * 1024 * 1024)];
+  for (const peer of [usual, large]) reply(peer, [1, 2], 2_000);
+  assert.ok(hasLine(usual.trace, 'PING'));
+  assert.deepEqual(large.trace, usual.trace);
 });
 
 test('only a stranded voter with its data follows a leader on its word', () => {

@@ -6,6 +6,12 @@ import { DiskWatch } from './disk-watch.ts';
 /** A short `syncLimit` makes no network and no garbage collector faster. */
 const HEARTBEAT_MIN_MS = 200;
 
+/**
+ * Heartbeats wait while a request is processed and sent, and nothing announces a large one. So each limit allows for the largest request,
+ * at about 1 Gbit/s. That changes nothing up to 20 MiB.
+ */
+const REQUEST_BYTES_PER_SECOND = 100 * 1024 * 1024;
+
 /** A server waits this many times as long as the longest recent delay before it gives up on another one. */
 const PATIENCE_FACTOR = 4;
 const PATIENCE_HALF_LIFE_MS = 30_000;
@@ -40,19 +46,22 @@ export interface HealthLimits {
   readonly diskLagMs: number;
 }
 
-function limitsOf({ tickTimeMs, syncLimitTicks }: ZabConfig): HealthLimits {
+function limitsOf({ tickTimeMs, syncLimitTicks, requestBytesMax = 0 }: ZabConfig): HealthLimits {
   const syncLimitMs = syncLimitTicks * tickTimeMs;
   const heartbeatMs = Math.max(HEARTBEAT_MIN_MS, syncLimitMs / 50);
-  const sickMs = 10 * heartbeatMs;
+  const requestMs = Math.min((1000 * requestBytesMax) / REQUEST_BYTES_PER_SECOND, syncLimitMs / 10);
+  // The heartbeats keep their pace, because other members may still have a lower limit for requests.
+  const usualGapMs = Math.max(heartbeatMs, requestMs);
+  const sickMs = 10 * usualGapMs;
   return {
     heartbeatMs,
-    stallMs: 1.75 * heartbeatMs,
-    silenceMinMs: 3 * heartbeatMs,
+    stallMs: 1.75 * usualGapMs,
+    silenceMinMs: 3 * usualGapMs,
     reactionMs: 5 * heartbeatMs,
-    suspectMs: 2.5 * heartbeatMs,
+    suspectMs: 2.5 * usualGapMs,
     sickMs,
-    patternMs: 30 * heartbeatMs,
-    scoreMaxMs: 15 * heartbeatMs,
+    patternMs: 30 * usualGapMs,
+    scoreMaxMs: 15 * usualGapMs,
     diskLagMs: Math.max(sickMs, syncLimitMs / 2),
   };
 }

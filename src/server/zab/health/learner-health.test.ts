@@ -38,6 +38,21 @@ test('a follower leaves a silent leader after 600 ms, but only while that leader
   }
 });
 
+test('a follower gives its leader time for the largest request that is allowed, up to 3 s', () => {
+  for (const [requestMib, limitMs] of [
+    [20, 600],
+    [50, 1_500],
+    [1024, 3_000],
+  ] as const) {
+    const peer = servingFollower(requestMib * 1024 * 1024);
+    peer.receiveFromLeader(heartbeat(Verdict.healthy));
+    shareDoubt(peer, limitMs - 1);
+    assert.ok(!hasLine(peer.trace, ELECTION));
+    peer.advance(1);
+    assert.ok(hasLine(peer.trace, ELECTION));
+  }
+});
+
 test('a follower that was paused does not blame its leader, and syncLimit stays the upper bound', () => {
   const peer = servingFollower();
   peer.receiveFromLeader(heartbeat(Verdict.healthy));

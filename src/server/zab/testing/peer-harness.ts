@@ -29,6 +29,7 @@ export interface PeerHarnessOptions extends Partial<RecoveredState> {
   readonly hasObserverMasters?: boolean;
   readonly offersCumulativePackets?: boolean;
   readonly detectsSickMembers?: boolean;
+  readonly requestBytesMax?: number;
 }
 
 /** A log entry with this text in place of a transaction. */
@@ -63,6 +64,7 @@ export class PeerHarness {
       initLimitTicks: 10,
       syncLimitTicks: 5,
       committedLogEntries: 500,
+      requestBytesMax: options.requestBytesMax ?? 0,
       readMembership: membership.text === '' ? undefined : readMembership,
     };
     const recovered = { acceptedEpoch, currentEpoch, lastZxid, recentEntries, snapshotZxid, configuration, timeline };

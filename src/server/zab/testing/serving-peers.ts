@@ -21,8 +21,13 @@ export function join(peer: PeerHarness, serverId: number, epoch = 1, isOld = fal
 }
 
 /** Server 3 as the leader of servers 1 and 2. The trace starts after the election. */
-export function servingLeader(isServer1Old = false): PeerHarness {
-  const peer = new PeerHarness({ membership: threeVotersAndAnObserver, serverId: 3, detectsSickMembers: true });
+export function servingLeader(isServer1Old = false, requestBytesMax = 0): PeerHarness {
+  const peer = new PeerHarness({
+    membership: threeVotersAndAnObserver,
+    serverId: 3,
+    detectsSickMembers: true,
+    requestBytesMax,
+  });
   peer.receiveVote(2, PeerState.looking, 3, 0, 0, 1);
   peer.advance(200);
   join(peer, 2);
@@ -33,8 +38,13 @@ export function servingLeader(isServer1Old = false): PeerHarness {
 }
 
 /** Server 1 as a follower of server 3. The trace starts after the election. */
-export function servingFollower(): PeerHarness {
-  const peer = new PeerHarness({ membership: threeVotersAndAnObserver, serverId: 1, detectsSickMembers: true });
+export function servingFollower(requestBytesMax = 0): PeerHarness {
+  const peer = new PeerHarness({
+    membership: threeVotersAndAnObserver,
+    serverId: 1,
+    detectsSickMembers: true,
+    requestBytesMax,
+  });
   peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
   peer.receiveVote(3, PeerState.leading, 3, 0, 1, 4);
   peer.step('connected', { type: 'leaderConnected' });
