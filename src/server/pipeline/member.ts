@@ -197,7 +197,8 @@ class ZabMember implements Member {
     this.#parts.readOnlyMode.recover(currentEpoch);
     const comparesTrees = this.#parts.config.treeCheck !== undefined;
     const tenants = enforcesTenants(this.#parts.config) ? { exist: () => this.#database.tenants.exist } : undefined;
-    this.#zab = createZabPeer({ ...this.#parts.config.zab, mayVote, comparesTrees, tenants }, recovered);
+    const stateBytes = (): number => this.#database.sizeBytes;
+    this.#zab = createZabPeer({ ...this.#parts.config.zab, mayVote, comparesTrees, tenants, stateBytes }, recovered);
     this.#clients.stopServing();
     this.#stepZab({ type: 'start' });
   }

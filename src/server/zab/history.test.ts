@@ -48,6 +48,28 @@ test('fewer entries stay in memory if they are large, also after a restart', () 
   );
 });
 
+test('large entries take as much memory as the state, but 16 to 64 MiB, and the most after a stalled leader', () => {
+  const bytes = new Uint8Array(1024 * 1024);
+  let stateMib = 0;
+  const history = new History(500, z(1, 0), [], () => stateMib * bytes.length);
+  const write = (): number => {
+    history.append({ zxid: history.lastLoggedZxid + 1, bytes });
+    history.deliverNext(history.lastLoggedZxid);
+    return history.lastLoggedZxid - history.baseZxid;
+  };
+  const keptMib = (mib: number): number[] => {
+    stateMib = mib;
+    const counts = Array.from({ length: 200 }, write).slice(100);
+    return [Math.min(...counts), Math.max(...counts)];
+  };
+  assert.deepEqual(keptMib(40), [40, 45]);
+  assert.deepEqual(keptMib(1000), [64, 72]);
+  assert.deepEqual(keptMib(1), [16, 18]);
+  history.postponeTrim();
+  assert.equal(Math.max(...Array.from({ length: 100 }, write)), 72);
+  assert.deepEqual(keptMib(1), [16, 18]);
+});
+
 test('the history keeps at least the configured number of entries and drops older ones', () => {
   fc.assert(
     fc.property(logZxids, fc.integer({ min: 1, max: 4 }), fc.nat(40), (zxids, keep, delivered) => {

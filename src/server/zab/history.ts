@@ -15,13 +15,14 @@ export function isContiguous(previous: Zxid, next: Zxid): boolean {
 }
 
 /**
- * The limit for the delivered entries in memory. A learner that is further behind gets a snapshot, which is hardly
- * larger than the missing entries.
+ * Between these bounds, the delivered entries in memory may take as many bytes as the state. A learner that is further behind gets a
+ * snapshot, which is then smaller than the missing entries. It also loses its clients, so a short lag must never be enough for that.
  */
 export const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
+const HISTORY_BYTES_MIN = 16 * 1024 * 1024;
 
 /** Entries are dropped in groups, so a little more stays. */
-const TRIM_ABOVE_BYTES = HISTORY_BYTES_MAX * 1.125;
+const TRIM_BYTES_FACTOR = 1.125;
 
 /** See {@link History.postponeTrim}. By default, these are the writes of a few seconds on a busy ensemble. */
 const POSTPONED_TRIM_FACTOR = 64;
@@ -47,6 +48,7 @@ type Segment = LogEntry | ProposalBatch;
  */
 export class History {
   readonly #entriesMin: number;
+  readonly #stateBytes: () => number;
   #segments: Segment[] = [];
   /** The segment with the next entry to deliver, and in a batch the offset of its packet. */
   #nextSegment = 0;
@@ -54,7 +56,7 @@ export class History {
   /** Of the entries in the segments before that one. */
   #deliveredCount = 0;
   #deliveredBytes = 0;
-  #trimFactor = 2;
+  #isTrimPostponed = false;
   #baseZxid: Zxid = 0;
   #lastLoggedZxid: Zxid = 0;
   #lastDeliveredZxid: Zxid = 0;
@@ -63,7 +65,13 @@ export class History {
    * @param entriesMin How many delivered entries to keep at least. About twice as many stay, because they are dropped
    *   in groups. If they are large, fewer stay (see {@link HISTORY_BYTES_MAX}).
    */
-  constructor(entriesMin: number, lastZxid: Zxid, recentEntries: readonly LogEntry[]) {
+  constructor(
+    entriesMin: number,
+    lastZxid: Zxid,
+    recentEntries: readonly LogEntry[],
+    stateBytes = (): number => Infinity,
+  ) {
+    this.#stateBytes = stateBytes;
     this.#entriesMin = entriesMin;
     this.reset(lastZxid, recentEntries);
   }
@@ -131,9 +139,9 @@ export class History {
     return true;
   }
 
-  /** Keeps many more entries, once. The limit in bytes stays. */
+  /** Keeps many more entries, once, up to {@link HISTORY_BYTES_MAX}. */
   postponeTrim(): void {
-    this.#trimFactor = POSTPONED_TRIM_FACTOR;
+    this.#isTrimPostponed = true;
   }
 
   /** Marks the next entry as delivered and returns it; undefined if it is beyond `through` or not logged yet. */
@@ -186,16 +194,22 @@ export class History {
     this.#nextOffset = 0;
     this.#deliveredCount += countOf(segment);
     this.#deliveredBytes += bytesOf(segment);
-    if (this.#deliveredCount > this.#entriesMin * this.#trimFactor || this.#deliveredBytes > TRIM_ABOVE_BYTES)
-      this.#trim();
+    const countMax = this.#entriesMin * (this.#isTrimPostponed ? POSTPONED_TRIM_FACTOR : 2);
+    const bytesMax = this.#bytesMax();
+    if (this.#deliveredCount > countMax || this.#deliveredBytes > bytesMax * TRIM_BYTES_FACTOR) this.#trim(bytesMax);
   }
 
-  #trim(): void {
-    this.#trimFactor = 2;
+  #bytesMax(): number {
+    if (this.#isTrimPostponed) return HISTORY_BYTES_MAX;
+    return Math.min(Math.max(this.#stateBytes(), HISTORY_BYTES_MIN), HISTORY_BYTES_MAX);
+  }
+
+  #trim(bytesMax: number): void {
+    this.#isTrimPostponed = false;
     let dropped = 0;
     for (const segment of this.#segments) {
       const count = this.#deliveredCount - countOf(segment);
-      const isNeeded = count < this.#entriesMin && this.#deliveredBytes <= HISTORY_BYTES_MAX;
+      const isNeeded = count < this.#entriesMin && this.#deliveredBytes <= bytesMax;
       if (isNeeded || dropped === this.#nextSegment) break;
       dropped++;
       this.#deliveredCount = count;
