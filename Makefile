@@ -21,7 +21,7 @@ file_timeout = --import='$(CURDIR)/src/common/testing/file-timeout.ts'
 
 system := $(shell uname -s)
 # These tests need /dev/full, the metrics from /proc, MIT Kerberos, or loopback addresses besides 127.0.0.1.
-linux_tests := $(patsubst %,src/%.test.ts,cli/zabctl/main state/storage/node/worker-storage monitoring tools/interface/interface \
+linux_tests := $(patsubst %,src/%.test.ts,cli/zabctl/main state/storage/node/open monitoring tools/interface/interface \
   operator/controllers/observe/source-kerberos security/kerberos/keytab-client-main server/net/tls/acceptor \
   server/net/peer-ports/attacks server/net/peer-ports/peer-security)
 left_out := $(if $(TESTS)$(filter Linux,$(system)),,$(linux_tests))
@@ -173,7 +173,8 @@ bench-faults: install build ## measure what clients experience while a member is
 	  $(addprefix --peer-rounds=,$(PEER_ROUNDS)) $(bench_options)
 
 bench-floods: export NODE_COMPILE_CACHE =
-bench-floods: install build ## measure reads beside a client that floods a member; needs strace [ONLY=text|text]
+bench-floods: install build ## measure reads beside a client that floods a member [ONLY=text|text]
+	@e2e/bench/install.sh
 	@BUNDLE=1 node e2e/bench/floods.ts $(bench_options)
 
 bench-tenants: export NODE_COMPILE_CACHE =

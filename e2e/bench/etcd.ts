@@ -7,7 +7,7 @@ import { benchPrograms } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import type { LoadTarget } from './load.ts';
 import type { ScenarioRun } from './scenario.ts';
-import { SLOW_SYNCS, slowHopTo } from './zones/delays.ts';
+import { slowHopTo, slowSyncs } from './zones/delays.ts';
 
 const MEMBERS = 3;
 /** The guide on maintenance advises a periodic compaction. With the default quota of 2 GiB, a long run would end in an alarm. */
@@ -50,7 +50,7 @@ export async function startEtcdMembers(
     const clientUrl = `http://${addressOf(index)}:${port}`;
     const [program, ...args] = [
       ...(machine?.host.launcher ?? []),
-      ...(hasZones ? SLOW_SYNCS : []),
+      ...(hasZones ? slowSyncs('etcd') : []),
       join(benchPrograms, 'etcd'),
       `--name=member-${index}`,
       `--data-dir=${join(machine?.disk.mountPoint ?? options.directory, `member-${index}`)}`,

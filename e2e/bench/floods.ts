@@ -9,6 +9,7 @@ import { count, machineName, median, percent, FEATURE_COSTS_PAGE, round, table }
 import { Load, type LoadShape } from './load.ts';
 import { log } from './scenario.ts';
 import { serverSettings, targetOf } from './servers.ts';
+import { slowSyncs } from './zones/delays.ts';
 
 // `node e2e/bench/floods.ts` measures reads beside a client that floods their member, and that client alone. See README.md.
 
@@ -32,11 +33,8 @@ const ALONE_WINDOW_MS = 600;
 const READ_EVERY_MS = 2;
 const P99_MS_MAX = 20;
 
-/** Delays each sync by 20 ms. The filter keeps all other system calls fast, and `-D` keeps the process id. */
-const SLOW_DISK =
-  'strace -D -f --seccomp-bpf -o /dev/null -e trace=fsync,fdatasync -e inject=fsync,fdatasync:delay_exit=20ms'.split(
-    ' ',
-  );
+const SLOW_SYNC_US = 20_000;
+const SLOW_DISK = slowSyncs('zabkeeper', SLOW_SYNC_US);
 
 interface Flood extends Omit<LoadShape, 'sessions'> {
   readonly name: string;

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { filesBelow } from '../../src/history/testing/data-directories.ts';
 import { decodeLogEntry } from '../../src/protocol/transaction-codec.ts';
+import { runBlocking } from '../../src/state/storage/disk-work.ts';
 import { logFiles } from '../../src/state/storage/formats/file-names.ts';
 import { scanLog, type ScannedEntry } from '../../src/state/storage/log-scan.ts';
 import { NodeDisk } from '../../src/state/storage/node/node-disk.ts';
@@ -36,7 +37,7 @@ function entriesOf(member: Member): (ScannedEntry & { readonly file: string })[]
   const disk = new NodeDisk(directory);
   const entries: (ScannedEntry & { readonly file: string })[] = [];
   for (const { name } of logFiles(disk.list())) {
-    scanLog(disk, name, (entry) => void entries.push({ ...entry, file: join(directory, name) }));
+    runBlocking(scanLog(disk, name, (entry) => void entries.push({ ...entry, file: join(directory, name) })));
   }
   return entries;
 }

@@ -39,6 +39,7 @@ import { commandLine } from './runtime/command-line.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
 import { logMissingInterfacesTo } from './runtime/missing-interfaces.ts';
 import { keepOptimizedCode } from './runtime/optimized-code.ts';
+import { sizeThreadPool } from './runtime/thread-pool.ts';
 import { USAGE } from './usage.ts';
 
 const EXIT_CODES: Readonly<Partial<Record<ErrorCode, number>>> = {
@@ -127,6 +128,7 @@ function parseArguments() {
 
 async function main(): Promise<void> {
   keepOptimizedCode();
+  sizeThreadPool();
   const { file: argument, initialize, ...flags } = parseArguments();
   const stopDelayMs = parseStopDelayMs(process.env[STOP_DELAY_VARIABLE]);
   const podUid = process.env['POD_UID'];

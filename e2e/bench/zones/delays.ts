@@ -11,7 +11,10 @@ export const SYNC_DELAY_US = 1000;
 export const HOP_DELAY_US = 500;
 
 /** The start of a command line whose program gets slow syncs. The program keeps the process id. */
-export const SLOW_SYNCS: readonly string[] = [join(benchPrograms, 'slow-syncs'), String(SYNC_DELAY_US)];
+export function slowSyncs(program: string, delayUs = SYNC_DELAY_US): string[] {
+  // Only zabkeeper also syncs with O_DSYNC.
+  return [join(benchPrograms, 'slow-syncs'), String(delayUs), program === 'zabkeeper' ? 'writes' : 'syncs'];
+}
 
 /** Returns a port that leads to this one, with the delay of a hop in each direction. */
 export async function slowHopTo(port: number, cleanUp: AsyncDisposableStack): Promise<number> {
@@ -35,6 +38,6 @@ export async function spreadOverZones(ensemble: Ensemble, cleanUp: AsyncDisposab
     );
     // With reconfiguration, all members would adopt the addresses that one of them has.
     const settings = { ...own.settings, reconfigEnabled: false };
-    ensemble.redefine(own.id, { launcher: SLOW_SYNCS, serverLines, settings });
+    ensemble.redefine(own.id, { launcher: slowSyncs(own.kind), serverLines, settings });
   }
 }

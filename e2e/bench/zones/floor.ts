@@ -5,7 +5,7 @@ import { freePorts } from '../../../src/common/testing/free-ports.ts';
 import { benchPrograms } from '../../support/server-programs.ts';
 import type { LoadShape } from '../load.ts';
 import type { ScenarioOptions } from '../scenario.ts';
-import { SLOW_SYNCS, slowHopTo } from './delays.ts';
+import { slowHopTo, slowSyncs } from './delays.ts';
 
 /** The argument of `go/floor`. */
 interface FloorSpec {
@@ -41,7 +41,7 @@ export async function measureFloor(
     windows,
     windowMs: measureMs,
   };
-  const [program, ...args] = [...SLOW_SYNCS, join(benchPrograms, 'floor'), JSON.stringify(spec)];
+  const [program, ...args] = [...slowSyncs('floor'), join(benchPrograms, 'floor'), JSON.stringify(spec)];
   try {
     const { stdout } = await promisify(execFile)(program, args);
     return stdout.trim().split('\n').map(Number);

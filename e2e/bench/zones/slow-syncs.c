@@ -1,12 +1,16 @@
-// `slow-syncs DELAY_US PROGRAM [ARGUMENT...]` becomes the program, whose every fsync and fdatasync first waits for that time.
+// `slow-syncs DELAY_US syncs|writes PROGRAM [ARGUMENT...]` becomes the program, whose every fsync and fdatasync first waits for that time.
+// With `writes`, so does each pwrite with O_DSYNC. The check slows all other pwrites, so it is only for programs that use this flag.
 // The kernel holds the call (seccomp_unotify(2)), so this also works for a static program such as etcd, and needs no root.
 #define _GNU_SOURCE
 #include <err.h>
+#include <fcntl.h>
 #include <linux/filter.h>
 #include <linux/seccomp.h>
 #include <poll.h>
 #include <stddef.h>
+#include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/ioctl.h>
 #include <sys/prctl.h>
 #include <sys/syscall.h>
@@ -17,9 +21,10 @@
 // Each thread of the program can wait in one sync.
 #define HELD_MAX 1024
 
-static int install_filter(void) {
+static int install_filter(int checks_writes) {
   struct sock_filter rules[] = {
       BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, nr)),
+      BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_pwrite64, checks_writes ? 3 : 0, 0),
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fsync, 2, 0),
       BPF_JUMP(BPF_JMP | BPF_JEQ | BPF_K, SYS_fdatasync, 1, 0),
       BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW),
@@ -34,6 +39,24 @@ static int install_filter(void) {
   return listener;
 }
 
+static int is_sync(const struct seccomp_notif *call) {
+  if (call->data.nr != SYS_pwrite64) return 1;
+  char path[64];
+  snprintf(path, sizeof path, "/proc/%u/fdinfo/%d", call->pid, (int)call->data.args[0]);
+  FILE *info = fopen(path, "r");
+  // In doubt, the call waits: a sync without its delay would flatter the program.
+  if (info == NULL) return 1;
+  unsigned flags;
+  int is_known = fscanf(info, "pos: %*s flags: %o", &flags) == 1;
+  fclose(info);
+  return !is_known || (flags & O_DSYNC) != 0;
+}
+
+static void release(int listener, __u64 id) {
+  struct seccomp_notif_resp answer = {.id = id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
+  ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer); // fails if the program has been killed
+}
+
 static void hold_syncs(int listener, int64_t delay_ns, pid_t program) {
   struct { __u64 id; int64_t due_ns; } held[HELD_MAX];
   unsigned first = 0, end = 0;
@@ -45,24 +68,23 @@ static void hold_syncs(int listener, int64_t delay_ns, pid_t program) {
     struct seccomp_notif call = {0};
     if ((events[0].revents & POLLIN) && ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
       held[end % HELD_MAX].id = call.id;
-      held[end++ % HELD_MAX].due_ns = now_ns() + delay_ns;
+      held[end % HELD_MAX].due_ns = now_ns() + delay_ns;
+      if (is_sync(&call)) end++;
+      else release(listener, call.id);
     }
-    for (; first != end && held[first % HELD_MAX].due_ns <= now_ns(); first++) {
-      struct seccomp_notif_resp answer = {.id = held[first % HELD_MAX].id, .flags = SECCOMP_USER_NOTIF_FLAG_CONTINUE};
-      ioctl(listener, SECCOMP_IOCTL_NOTIF_SEND, &answer); // fails if the program has been killed
-    }
+    for (; first != end && held[first % HELD_MAX].due_ns <= now_ns(); first++) release(listener, held[first % HELD_MAX].id);
   }
 }
 
 int main(int count, char **arguments) {
-  if (count < 3) errx(2, "usage: slow-syncs DELAY_US PROGRAM [ARGUMENT...]");
-  int listener = install_filter();
+  if (count < 4) errx(2, "usage: slow-syncs DELAY_US syncs|writes PROGRAM [ARGUMENT...]");
+  int listener = install_filter(strcmp(arguments[2], "writes") == 0);
   pid_t program = getpid(), child = fork();
   if (child < 0) err(1, "fork");
   if (child == 0) {
     hold_syncs(listener, 1000 * atol(arguments[1]), program);
     return 0;
   }
-  execvp(arguments[2], arguments + 2);
-  err(1, "%s", arguments[2]);
+  execvp(arguments[3], arguments + 3);
+  err(1, "%s", arguments[3]);
 }

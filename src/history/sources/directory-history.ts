@@ -15,6 +15,7 @@ import {
 import { formatTarget, type Target } from '../timeline/target.ts';
 import { timeOfEntry } from '../../protocol/transaction-codec.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
+import { runBlocking } from '../../state/storage/disk-work.ts';
 import { readEpoch } from '../../state/storage/epoch-files.ts';
 import {
   installingFiles,
@@ -85,7 +86,7 @@ export class DirectoryHistory implements HistorySource {
     const { logDirectory } = options;
     const logDisks = logDirectory === undefined ? [disk] : [new NodeDisk(versionDirectory(logDirectory)), disk];
     // A leader's snapshot that was received completely replaces everything else, also if a crash interrupted that.
-    const installed = installingFiles(disk.list()).filter((file) => isValidSnapshot(disk, file));
+    const installed = installingFiles(disk.list()).filter((file) => runBlocking(isValidSnapshot(disk, file)));
     this.#files = installed.length > 0 ? installed.toReversed() : snapshotFiles(disk.list());
     const zxids = this.#files.map(({ zxid }) => zxid);
     this.#log = new LogHistory(installed.length > 0 ? [] : logDisks, zxids);

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import type { ChangeCursor } from '../../common/change-stream.ts';
 import { epochOf, type Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
+import { runBlocking } from '../../state/storage/disk-work.ts';
 import { CommittedLogReader } from '../../state/storage/committed-log.ts';
 import { logName, snapshotName } from '../../state/storage/formats/file-names.ts';
 import { entriesOf } from '../../state/storage/formats/log-records.ts';
@@ -69,7 +70,7 @@ for (const [name, files] of Object.entries(LOGS)) {
     it('is replayed from every snapshot, also after a purge, and continued', () => {
       for (const after of points) {
         const disk = diskWith(files, after);
-        purge(singleDisk(disk), 1);
+        runBlocking(purge(singleDisk(disk), 1));
         const test = new TestStorage(singleDisk(disk));
         assert.deepEqual(test.recover().receiver.entries, entriesAfter(after));
         persistEach(test, [z(2, 2)]);

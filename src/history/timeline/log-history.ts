@@ -1,6 +1,7 @@
 import { CodedError } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
+import { runBlocking } from '../../state/storage/disk-work.ts';
 import { followsInLog } from '../../state/storage/formats/log-format.ts';
 import { filesAfter, listLogs, RepeatCheck, type LogFile } from '../../state/storage/log-repeats.ts';
 import { LogReader } from '../../state/storage/log-scan.ts';
@@ -26,7 +27,7 @@ export class LogHistory {
 
   /** Listed for each use: a snapshot that a running server has finished meanwhile can need a new file. */
   #listFiles(): LogFile[] {
-    const files = this.#disks.toReversed().flatMap(listLogs);
+    const files = this.#disks.toReversed().flatMap((disk) => runBlocking(listLogs(disk)));
     return [...new Map(files.map((file) => [file.zxid, file])).values()].sort((a, b) => a.zxid - b.zxid);
   }
 
@@ -41,16 +42,16 @@ export class LogHistory {
    */
   *entries(after: Zxid, through: Zxid = Infinity): Generator<readonly LogEntry[]> {
     const snapshots = this.#snapshotZxids.filter((zxid) => zxid > after);
-    const { overlapping, following } = filesAfter(this.#listFiles(), after);
+    const { overlapping, following } = runBlocking(filesAfter(this.#listFiles(), after));
     const files = overlapping === undefined ? following : [overlapping, ...following];
     const repeats = new RepeatCheck(files);
     let last = after;
     for (const [index, file] of files.entries()) {
       if (last >= through) return;
-      const reader = new LogReader(file.disk, file.name);
+      const reader = runBlocking(LogReader.open(file.disk, file.name));
       let batch: LogEntry[] = [];
       let batchStart = reader.end;
-      for (let entry = reader.next(); entry !== undefined; entry = reader.next()) {
+      for (let entry = runBlocking(reader.next()); entry !== undefined; entry = runBlocking(reader.next())) {
         if (entry.zxid <= after) continue;
         if (entry.zxid <= last && reader.writer === 'apache') {
           if (repeats.isHarmless(entry)) continue;
@@ -79,10 +80,10 @@ export class LogHistory {
 }
 
 function checkEnd({ name }: LogFile, reader: LogReader, isLast: boolean): void {
-  const tail = reader.tail();
+  const tail = runBlocking(reader.tail());
   // Apache ZooKeeper leaves a torn end behind when it begins the next file. This server truncates it.
   const isDamaged = tail === 'corrupt' || (tail === 'torn' && !isLast && reader.writer === 'zabkeeper');
-  if (!isDamaged || (isLast && reader.hasGrown())) return;
+  if (!isDamaged || (isLast && runBlocking(reader.hasGrown()))) return;
   throw new CodedError('ZK_LOG_CORRUPT', `${name} is corrupt at byte ${reader.end}, and durable entries follow`);
 }
 

@@ -17,7 +17,7 @@ export type LogEntries = readonly LogEntry[] | ProposalBatch;
 
 /**
  * Log entries with consecutive zxids, encoded as the PROPOSAL packets that ZooKeeper sends for them. The leader encodes them once. Sockets,
- * histories and log threads then take the same piece of bytes, and an entry becomes an object only while it is applied or written.
+ * histories and logs then take the same piece of bytes, and an entry becomes an object only while it is applied or written.
  */
 export class ProposalBatch implements Iterable<LogEntry> {
   readonly packets: Uint8Array;

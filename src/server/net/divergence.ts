@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import { describeHashes, type Divergence } from '../../common/tree-comparison.ts';
 import type { Unchecked } from '../../common/types.ts';
+import { runBlocking } from '../../state/storage/disk-work.ts';
 import {
   DIVERGED_DIRECTORY,
   DIVERGENCE_FILE,
@@ -102,7 +103,7 @@ function moveFiles(files: string): void {
  */
 function purgeDiverged({ dataDir, dataLogDir }: DataDirectories): void {
   const diskOf = (directory: string): NodeDisk => NodeDisk.create(join(keptDirectoryOf(directory), VERSION_DIRECTORY));
-  purge({ snapshots: diskOf(dataDir), logs: diskOf(dataLogDir) }, 1);
+  runBlocking(purge({ snapshots: diskOf(dataDir), logs: diskOf(dataLogDir) }, 1));
 }
 
 /** Deletes the files of a divergence after a week. Call it only after the member was rebuilt. @returns the deleted directories. */

@@ -13,7 +13,7 @@ import type { LogEntry } from '../../protocol/transactions.ts';
  *
  * Safety depends on three rules that every driver must keep:
  * 1. `persist` outputs run first in, first out, and the operations within one output run in their order. The driver
- *    reports `persisted` with a ticket only when that output and all earlier ones are durable (fdatasync has returned).
+ *    reports `persisted` with a ticket only when that output and all earlier ones are durable.
  * 2. Packets for one peer arrive in order, or the connection is reported as closed. Nothing is delivered after that
  *    report.
  * 3. A crash may lose anything that was not yet reported as persisted. A prefix of the pending operations may survive,

@@ -1,15 +1,14 @@
 import { CodedError } from '../../common/errors.ts';
 import type { SeededRandom } from '../../common/testing/seeded-random.ts';
 import { createDatabase } from '../../state/database/database.ts';
+import { runBlocking } from '../../state/storage/disk-work.ts';
 import { DEFAULT_SETTINGS } from '../../state/storage/engine.ts';
 import { snapshotName } from '../../state/storage/formats/file-names.ts';
 import { NO_GUNZIP, SnapshotWriter } from '../../state/storage/snapshot-files.ts';
 import { FaultDisk, SimulatedCrash } from '../../state/storage/testing/fault-disk.ts';
-import { SingleThreadStorage } from '../../state/storage/testing/single-thread-storage.ts';
+import { QueuedStorage } from '../../state/storage/queued-storage.ts';
 import type { Recovery, RecoveryReceiver, SnapshotSource, StorageOperation } from '../../state/storage/types.ts';
 import type { Scheduler } from './scheduler.ts';
-
-const CHUNK_BYTES = 4096;
 
 /** The disk of a machine. It keeps its files when the server process ends. */
 export class SimulatedDisk {
@@ -22,9 +21,7 @@ export class SimulatedDisk {
 
   /** Writes a snapshot file, as restoring a backup does before the first start of a server. */
   restore(state: SnapshotSource): void {
-    const writer = new SnapshotWriter(this.files, snapshotName(state.zxid), state.zxid);
-    for (let chunk = state.next(CHUNK_BYTES); chunk !== undefined; chunk = state.next(CHUNK_BYTES)) writer.push(chunk);
-    writer.finish(state.digest());
+    runBlocking(new SnapshotWriter(this.files, snapshotName(state.zxid), state).writeAll());
     this.files.syncDirectory();
   }
 
@@ -71,7 +68,7 @@ export class SimulatedStorage {
   private readonly disk: SimulatedDisk;
   private readonly scheduler: Scheduler;
   private readonly random: SeededRandom;
-  private readonly storage: SingleThreadStorage;
+  private readonly storage: QueuedStorage;
   /** The callbacks of durable operations, in order. */
   private readonly unreported: (() => void)[] = [];
   private isAbandoned = false;
@@ -83,7 +80,7 @@ export class SimulatedStorage {
     this.scheduler = scheduler;
     this.random = random;
     this.latencyMs = latencyMs;
-    this.storage = new SingleThreadStorage({
+    this.storage = new QueuedStorage({
       disks: { snapshots: disk.files, logs: disk.files },
       settings: { ...DEFAULT_SETTINGS, preallocateBytes: 2_048, snapshotsRetained: 2 },
       nowMs: () => scheduler.nowMs,

@@ -28,13 +28,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
   {
     name: 'the log is not synced to disk',
     killedBy: 'power failures',
-    replacements: [
-      replace(
-        'state/storage/transaction-log.ts',
-        'const startMs = this.#options.nowMs();\n    file.sync();',
-        'const startMs = this.#options.nowMs();',
-      ),
-    ],
+    replacements: [replace('state/storage/transaction-log.ts', 'if (!this.#options.forceSync) {', 'if (true) {')],
   },
   {
     name: 'a learner acknowledges NEWLEADER before its history is durable',
@@ -64,7 +58,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'state/storage/epoch-files.ts',
-        'disk.rename(temporary, name);\n  disk.syncDirectory();',
+        'disk.rename(temporary, name);\n  yield disk.syncDirectory();',
         'disk.rename(temporary, name);',
       ),
     ],
@@ -75,7 +69,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'state/storage/engine.ts',
-        "dropEntriesBeyond(this.#disks.logs, zxid, 'throw');\n      this.#log.continueAfter(zxid);",
+        "yield* dropEntriesBeyond(logs, zxid, 'throw');\n    this.#log.continueAfter(zxid);",
         'this.#log.continueAfter(zxid);',
       ),
     ],

@@ -7,6 +7,7 @@ import { Replay } from '../../state/replay/replay.ts';
 import { RestoredSnapshotWriter } from '../../state/snapshots/restored-snapshot-writer.ts';
 import { streamSnapshotFile } from '../../state/snapshots/snapshot-stream.ts';
 import { SnapshotVerifier } from '../../state/snapshots/snapshot-verifier.ts';
+import { runBlocking } from '../../state/storage/disk-work.ts';
 import { writeEpoch } from '../../state/storage/epoch-files.ts';
 import { snapshotFiles, snapshotName, type SnapshotFileName } from '../../state/storage/formats/file-names.ts';
 import { NO_GUNZIP, readSnapshot } from '../../state/storage/snapshot-files.ts';
@@ -64,8 +65,8 @@ export function emptiedDisk(random: SeededRandom): SimulatedDisk {
 
 function diskWithEpoch(epoch: number, random: SeededRandom): SimulatedDisk {
   const disk = new SimulatedDisk(random);
-  writeEpoch(disk.files, 'acceptedEpoch', epoch);
-  writeEpoch(disk.files, 'currentEpoch', epoch);
+  runBlocking(writeEpoch(disk.files, 'acceptedEpoch', epoch));
+  runBlocking(writeEpoch(disk.files, 'currentEpoch', epoch));
   return disk;
 }
 

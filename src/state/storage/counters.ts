@@ -1,14 +1,6 @@
-/**
- * The metrics of the storage. All numbers are in one Float64Array, which can be in shared memory: the log worker then counts, and the main
- * thread reads without a message.
- */
+/** The metrics of the storage. */
 export class StorageCounters {
-  readonly #values: Float64Array;
-
-  /** @param values Memory of {@link COUNTERS_BYTES}, if it is shared. */
-  constructor(values: Float64Array = new Float64Array(VALUES)) {
-    this.#values = values;
-  }
+  readonly #values = new Float64Array(VALUES);
 
   add(name: CounterName, amount: number): void {
     const at = COUNTER_NAMES.indexOf(name);
@@ -104,11 +96,8 @@ export interface StorageDurations {
   readonly recent: Float64Array;
 }
 
-/** The counters since the start of the server. `syncMs` are the durations of fdatasync on the log, mostly with the write before it. */
+/** The counters since the start of the server. `syncMs` are the times from a write to the log until the event loop learns of its sync. */
 export type StorageMetrics = Readonly<Record<CounterName, number>> & {
   readonly syncMs: StorageDurations;
   readonly snapshotMs: StorageDurations;
 };
-
-/** The size of the memory that the counters need. */
-export const COUNTERS_BYTES = VALUES * Float64Array.BYTES_PER_ELEMENT;

@@ -1,25 +1,25 @@
-import { assert } from '../../common/errors.ts';
+import { unreachable } from '../../common/errors.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import type { LogEntry } from '../../protocol/transactions.ts';
 import type { StorageCounters } from './counters.ts';
+import { resultOf, type DiskWork } from './disk-work.ts';
 import { writeEpoch } from './epoch-files.ts';
 import type { Checksum } from './formats/adler32.ts';
-import type { EpochFile } from './formats/epoch-format.ts';
 import {
   installingName,
   savingName,
   snapshotFiles,
   snapshotName,
   type SnapshotCompression,
+  type SnapshotFileName,
 } from './formats/file-names.ts';
 import { finishInstall } from './recovery.ts';
 import { truncateTargetMissingError } from './recovery-errors.ts';
 import { applyRetention, PREALLOCATION_BYTES_MAX, UNLIMITED_VOLUMES, type Retention } from './retention.ts';
 import { SnapshotWriter, isValidSnapshot } from './snapshot-files.ts';
 import { TransactionLog, dropEntriesBeyond, logContains } from './transaction-log.ts';
-import type { StorageDisks } from './types.ts';
+import type { AnyDisks, SnapshotSource, StorageOperation } from './types.ts';
 
-/** The storage settings of zoo.cfg. They are sent to the worker thread, so they must be plain data. */
+/** The storage settings of zoo.cfg. */
 export interface StorageSettings extends Retention {
   /** Whether to sync the log (`forceSync`). Without syncs, a crash of the machine loses acknowledged writes. */
   readonly forceSync: boolean;
@@ -48,23 +48,27 @@ export interface EngineEnvironment {
   readonly counters: StorageCounters;
   readonly nowMs: () => number;
   readonly warn: (message: string) => void;
-  /** A faster one than the default, which is pure JavaScript. */
-  readonly checksum?: Checksum;
+  readonly checksum: Checksum | undefined;
 }
 
+export type EngineOperation =
+  | StorageOperation
+  /** Ends the log file. When a snapshot begins, that lets a later purge remove the whole file. */
+  | { readonly type: 'roll' }
+  /** Gives a complete snapshot that was written as {@link savingName} its final name, and purges old files. */
+  | { readonly type: 'publishSnapshot'; readonly zxid: Zxid };
+
 /**
- * Executes storage operations synchronously, on files that {@link recoverFromDisk} has repaired. Except for {@link append}, the effect of a
- * call is durable when it returns. After an error the state of the disk is unknown, so every later call throws the same error.
+ * Executes one operation at a time, on files that {@link recoverFromDisk} has repaired. After an error the state of the disk is unknown, so
+ * the engine must not be used again.
  */
 export class StorageEngine {
-  readonly #disks: StorageDisks;
+  readonly #disks: AnyDisks;
   readonly #environment: EngineEnvironment;
   readonly #log: TransactionLog;
-  #installing: { readonly writer: SnapshotWriter; readonly zxid: Zxid } | undefined;
-  #failure: Error | undefined;
   #hasWarnedOfRetention = false;
 
-  constructor(disks: StorageDisks, lastZxid: Zxid, environment: EngineEnvironment) {
+  constructor(disks: AnyDisks, lastZxid: Zxid, environment: EngineEnvironment) {
     const { settings, counters, nowMs, warn, checksum } = environment;
     this.#disks = disks;
     this.#environment = environment;
@@ -78,116 +82,86 @@ export class StorageEngine {
     this.#log = new TransactionLog(disks.logs, lastZxid, { ...settings, onSync, nowMs, checksum }, counters);
   }
 
-  /** Adds an entry to the current batch. */
-  append(entry: LogEntry): void {
-    this.#run(() => this.#log.append(entry));
+  get appendedBytes(): number {
+    return this.#log.appendedBytes;
   }
 
-  /** Makes the batch durable. */
-  commit(): void {
-    this.#run(() => this.#log.commit());
+  /** An append is durable after the next {@link commit}. Any other operation is durable at its end, together with all earlier ones. */
+  execute(operation: EngineOperation): DiskWork {
+    switch (operation.type) {
+      case 'append':
+        return this.#log.append(operation.entries);
+      case 'acceptedEpoch':
+      case 'currentEpoch':
+        return this.#afterCommit(writeEpoch(this.#disks.snapshots, operation.type, operation.epoch));
+      case 'roll':
+        return this.#log.roll();
+      case 'truncate':
+        return this.#truncate(operation.zxid);
+      case 'installSnapshot':
+        return this.#afterCommit(this.#install(operation.source));
+      case 'publishSnapshot':
+        return this.#afterCommit(this.#publish(operation.zxid));
+      default:
+        return unreachable(operation, 'storage operation');
+    }
   }
 
-  /** Commits, and then replaces an epoch file. */
-  writeEpoch(file: EpochFile, epoch: number): void {
-    this.#run(() => {
-      this.#log.commit();
-      writeEpoch(this.#disks.snapshots, file, epoch);
-    });
+  commit(): DiskWork {
+    return this.#log.commit();
   }
 
-  /** Ends the log file. Called when a snapshot begins, so that a purge can later remove the whole file. */
-  roll(): void {
-    this.#run(() => this.#log.roll());
+  *#afterCommit(work: DiskWork): DiskWork {
+    yield* this.#log.commit();
+    yield* work;
   }
 
-  /**
-   * Removes every entry after `zxid`, and the snapshots that contain such an entry.
-   * @throws CodedError ZK_STORAGE_MISSING if the remaining snapshots and log do not contain `zxid`. Nothing is removed then.
-   */
-  truncate(zxid: Zxid): void {
-    this.#run(() => {
-      this.#log.roll();
-      if (zxid >= this.#log.lastZxid) return;
-      const { snapshots } = this.#disks;
-      const all = snapshotFiles(snapshots.list());
-      // Compressed snapshots are not checked here: that would need `Gunzip`.
-      const base = all.find(
-        (file) => file.zxid <= zxid && (file.compression !== 'plain' || isValidSnapshot(snapshots, file)),
-      );
-      if (base === undefined || (base.zxid !== zxid && !logContains(this.#disks.logs, zxid))) {
-        throw truncateTargetMissingError(zxid);
-      }
-      for (const file of all) if (file.zxid > zxid) snapshots.remove(file.name);
-      snapshots.syncDirectory();
-      dropEntriesBeyond(this.#disks.logs, zxid, 'throw');
-      this.#log.continueAfter(zxid);
-    });
+  /** @throws CodedError ZK_STORAGE_MISSING if the remaining snapshots and log do not contain `zxid`. Nothing is removed then. */
+  *#truncate(zxid: Zxid): DiskWork {
+    yield* this.#log.roll();
+    if (zxid >= this.#log.lastZxid) return;
+    const { snapshots, logs } = this.#disks;
+    const all = snapshotFiles(yield* resultOf(snapshots.list()));
+    const base = yield* this.#firstValid(all.filter((file) => file.zxid <= zxid));
+    if (base === undefined || (base.zxid !== zxid && !(yield* logContains(logs, zxid)))) {
+      throw truncateTargetMissingError(zxid);
+    }
+    for (const file of all) if (file.zxid > zxid) yield snapshots.remove(file.name);
+    yield snapshots.syncDirectory();
+    yield* dropEntriesBeyond(logs, zxid, 'throw');
+    this.#log.continueAfter(zxid);
   }
 
-  /** Begins to write a leader's snapshot that will replace all snapshots and the log. */
-  beginInstall(zxid: Zxid): void {
-    this.#run(() => {
-      this.#log.commit();
-      const writer = new SnapshotWriter(this.#disks.snapshots, installingName(zxid), zxid);
-      this.#installing = { writer, zxid };
-    });
+  /** Compressed snapshots are not checked here: that would need `Gunzip`. */
+  *#firstValid(files: readonly SnapshotFileName[]): DiskWork<SnapshotFileName | undefined> {
+    for (const file of files) {
+      if (file.compression !== 'plain' || (yield* isValidSnapshot(this.#disks.snapshots, file))) return file;
+    }
+    return undefined;
   }
 
-  /** Appends a chunk to the leader's snapshot. */
-  installChunk(chunk: Uint8Array): void {
-    this.#run(() => this.#installation().writer.push(chunk));
+  /** Writes a leader's snapshot, and replaces everything else by it. */
+  *#install(source: SnapshotSource): DiskWork {
+    const { zxid } = source;
+    const name = installingName(zxid);
+    yield* new SnapshotWriter(this.#disks.snapshots, name, source).writeAll();
+    yield* this.#log.roll();
+    yield* finishInstall(this.#disks, { name, zxid });
+    this.#log.continueAfter(zxid);
+    yield* this.#purge();
   }
 
-  /** Completes the leader's snapshot and replaces everything else by it. */
-  endInstall(digest: bigint | undefined): void {
-    this.#run(() => {
-      const { writer, zxid } = this.#installation();
-      writer.finish(digest);
-      this.#log.roll();
-      finishInstall(this.#disks, { name: installingName(zxid), zxid });
-      this.#log.continueAfter(zxid);
-      this.#installing = undefined;
-      this.#purge();
-    });
+  *#publish(zxid: Zxid): DiskWork {
+    const { snapshots } = this.#disks;
+    yield snapshots.rename(savingName(zxid), snapshotName(zxid, this.#environment.settings.snapshotCompression));
+    yield snapshots.syncDirectory();
+    yield* this.#purge();
   }
 
-  /** Gives a complete snapshot that was written as {@link savingName} its final name, and purges old files. */
-  publishSnapshot(zxid: Zxid): void {
-    this.#run(() => {
-      this.#log.commit();
-      const { settings } = this.#environment;
-      this.#disks.snapshots.rename(savingName(zxid), snapshotName(zxid, settings.snapshotCompression));
-      this.#disks.snapshots.syncDirectory();
-      this.#purge();
-    });
-  }
-
-  /** Commits and closes the log. */
-  close(): void {
-    if (this.#failure === undefined) this.#run(() => this.#log.close());
-  }
-
-  #purge(): void {
-    const warning = applyRetention(this.#disks, this.#environment.settings);
+  *#purge(): DiskWork {
+    const warning = yield* applyRetention(this.#disks, this.#environment.settings);
     if (warning === undefined || this.#hasWarnedOfRetention) return;
     this.#hasWarnedOfRetention = true;
     this.#environment.warn(warning);
-  }
-
-  #installation(): { readonly writer: SnapshotWriter; readonly zxid: Zxid } {
-    assert(this.#installing !== undefined, 'a chunk of a snapshot arrived before its beginning');
-    return this.#installing;
-  }
-
-  /** Runs an action unless an earlier one failed. */
-  #run(action: () => void): void {
-    if (this.#failure !== undefined) throw this.#failure;
-    try {
-      action();
-    } catch (error) {
-      this.#failure = error instanceof Error ? error : new Error(String(error));
-      throw error;
-    }
   }
 }

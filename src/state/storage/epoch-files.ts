@@ -1,16 +1,17 @@
+import { resultOf, type DiskWork } from './disk-work.ts';
 import { decodeEpoch, encodeEpoch, type EpochFile } from './formats/epoch-format.ts';
-import type { Disk } from './types.ts';
+import type { AnyDisk, Disk } from './types.ts';
 
 /** Replaces an epoch file atomically. The new epoch is durable when this returns. After a crash, the file has the old or the new epoch. */
-export function writeEpoch(disk: Disk, name: EpochFile, epoch: number): void {
+export function* writeEpoch(disk: AnyDisk, name: EpochFile, epoch: number): DiskWork {
   const temporary = temporaryName(name);
-  const file = disk.open(temporary);
-  file.truncate(0);
-  file.write(0, [encodeEpoch(epoch)]);
-  file.sync();
-  file.close();
-  disk.rename(temporary, name);
-  disk.syncDirectory();
+  const file = yield* resultOf(disk.open(temporary));
+  yield file.truncate(0);
+  yield file.write(0, [encodeEpoch(epoch)]);
+  yield file.sync();
+  yield file.close();
+  yield disk.rename(temporary, name);
+  yield disk.syncDirectory();
 }
 
 /**

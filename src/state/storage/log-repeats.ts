@@ -1,9 +1,10 @@
 import type { Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
+import { resultOf, runBlocking, type DiskWork } from './disk-work.ts';
 import { logFiles, type ZxidFileName } from './formats/file-names.ts';
 import { LOG_HEADER_BYTES, decodeLogHeader, isErrorEntry } from './formats/log-format.ts';
 import { LogReader } from './log-scan.ts';
-import type { ReadableDisk } from './types.ts';
+import type { AnyReadableDisk } from './types.ts';
 
 /*
  * The zxids in a log of Apache ZooKeeper can go back. FileTxnLog.append only warns about it, and the start applies such entries again
@@ -18,19 +19,19 @@ import type { ReadableDisk } from './types.ts';
 
 /** A log file and its directory. */
 export interface LogFile extends ZxidFileName {
-  readonly disk: ReadableDisk;
+  readonly disk: AnyReadableDisk;
 }
 
 /** The digest of the tree, which follows a transaction only if the leader that sent it computes digests. */
 const DIGEST_BYTES = 12;
 
 /** Oldest first. */
-export function listLogs(disk: ReadableDisk): LogFile[] {
-  return logFiles(disk.list()).map(({ name, zxid }) => ({ name, zxid, disk }));
+export function* listLogs(disk: AnyReadableDisk): DiskWork<LogFile[]> {
+  return logFiles(yield* resultOf(disk.list())).map(({ name, zxid }) => ({ name, zxid, disk }));
 }
 
-export function isApacheLog({ disk, name }: LogFile): boolean {
-  return decodeLogHeader(disk.read(name, 0, LOG_HEADER_BYTES)) === 'apache';
+export function* isApacheLog({ disk, name }: LogFile): DiskWork<boolean> {
+  return decodeLogHeader(yield* resultOf(disk.read(name, 0, LOG_HEADER_BYTES))) === 'apache';
 }
 
 /**
@@ -38,13 +39,13 @@ export function isApacheLog({ disk, name }: LogFile): boolean {
  * @param files Oldest first.
  * @returns `overlapping` is the file before the first of `following`, if that one may begin with a repeat.
  */
-export function filesAfter(
+export function* filesAfter(
   files: readonly LogFile[],
   zxid: Zxid,
-): { readonly overlapping: LogFile | undefined; readonly following: readonly LogFile[] } {
+): DiskWork<{ readonly overlapping: LogFile | undefined; readonly following: readonly LogFile[] }> {
   const first = files.findLastIndex((file) => file.zxid <= zxid + 1);
   const following = files.slice(Math.max(0, first));
-  const mayOverlap = following[0] !== undefined && first > 0 && isApacheLog(following[0]);
+  const mayOverlap = following[0] !== undefined && first > 0 && (yield* isApacheLog(following[0]));
   return { overlapping: mayOverlap ? files[first - 1] : undefined, following };
 }
 
@@ -79,8 +80,8 @@ export class RepeatCheck {
 
 function* entriesOfFiles(files: readonly LogFile[]): Generator<LogEntry, undefined> {
   for (const { disk, name } of files) {
-    const reader = new LogReader(disk, name);
-    for (let entry = reader.next(); entry !== undefined; entry = reader.next()) yield entry;
+    const reader = runBlocking(LogReader.open(disk, name));
+    for (let entry = runBlocking(reader.next()); entry !== undefined; entry = runBlocking(reader.next())) yield entry;
   }
 }
 

@@ -1,4 +1,5 @@
 import type { Zxid } from '../../common/zxid.ts';
+import { resultOf, type DiskWork } from './disk-work.ts';
 import {
   LOG_HEADER_BYTES,
   MARK_BODY_BYTES,
@@ -17,7 +18,7 @@ import {
 } from './formats/log-format.ts';
 import { WindowedFile } from './windowed-file.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
-import type { Disk, ReadableDisk } from './types.ts';
+import type { AnyReadableDisk } from './types.ts';
 
 /**
  * The maximum size of a batch: the records that one write appends before the next sync. A longer entry is a batch of its own. The limit
@@ -59,17 +60,21 @@ export interface ScannedEntry extends LogEntry {
  * @param onEntry Receives each entry, and may keep its bytes. If it returns false, the scan ends before this entry and reports a clean
  *   tail.
  */
-export function scanLog(disk: Disk, name: string, onEntry: (entry: ScannedEntry) => boolean | void): LogScan {
-  const reader = new LogReader(disk, name);
+export function* scanLog(
+  disk: AnyReadableDisk,
+  name: string,
+  onEntry: (entry: ScannedEntry) => boolean | void,
+): DiskWork<LogScan> {
+  const reader = yield* LogReader.open(disk, name);
   const { writer, size } = reader;
   let entries = 0;
   let lastZxid: Zxid | undefined;
-  for (let entry = reader.next(); entry !== undefined; entry = reader.next()) {
+  for (let entry = yield* reader.next(); entry !== undefined; entry = yield* reader.next()) {
     if (onEntry(entry) === false) return { writer, entries, lastZxid, end: entry.start, size, tail: 'clean' };
     entries++;
     lastZxid = entry.zxid;
   }
-  return { writer, entries, lastZxid, end: reader.end, size, tail: reader.tail() };
+  return { writer, entries, lastZxid, end: reader.end, size, tail: yield* reader.tail() };
 }
 
 /** Reads the records of a log file one at a time. See {@link LogScan} for its properties. */
@@ -77,53 +82,58 @@ export class LogReader {
   readonly writer: LogWriter | undefined;
   readonly size: number;
   end: number;
-  readonly #disk: ReadableDisk;
+  readonly #disk: AnyReadableDisk;
   readonly #name: string;
   readonly #file: WindowedFile;
 
-  constructor(disk: ReadableDisk, name: string) {
+  static *open(disk: AnyReadableDisk, name: string): DiskWork<LogReader> {
+    const file = new WindowedFile(disk, name, yield* resultOf(disk.size(name)));
+    return new LogReader(disk, name, file, decodeLogHeader(yield* file.read(0, LOG_HEADER_BYTES)));
+  }
+
+  private constructor(disk: AnyReadableDisk, name: string, file: WindowedFile, writer: LogWriter | undefined) {
     this.#disk = disk;
     this.#name = name;
-    this.#file = new WindowedFile(disk, name);
-    this.size = this.#file.size;
-    this.writer = decodeLogHeader(this.#file.read(0, LOG_HEADER_BYTES));
+    this.#file = file;
+    this.size = file.size;
+    this.writer = writer;
     this.end = this.writer === undefined ? 0 : LOG_HEADER_BYTES;
   }
 
   /** Undefined after the last valid record. The caller may keep the bytes. */
-  next(): ScannedEntry | undefined {
-    const entry = this.writer === undefined ? undefined : readRecord(this.#file, this.end);
+  *next(): DiskWork<ScannedEntry | undefined> {
+    const entry = this.writer === undefined ? undefined : yield* readRecord(this.#file, this.end);
     if (entry !== undefined) this.end = entry.end;
     return entry;
   }
 
   /** Call it after the last record. */
-  tail(): LogScan['tail'] {
+  *tail(): DiskWork<LogScan['tail']> {
     const file = this.#file;
-    if (this.writer !== undefined) return classifyTail(file, this.end, this.writer);
-    const isHeaderTorn = isTornLogHeader(file.read(0, LOG_HEADER_BYTES));
-    const { mark, hasOtherData } = scanTail(file, LOG_HEADER_BYTES);
+    if (this.writer !== undefined) return yield* classifyTail(file, this.end, this.writer);
+    const isHeaderTorn = isTornLogHeader(yield* file.read(0, LOG_HEADER_BYTES));
+    const { mark, hasOtherData } = yield* scanTail(file, LOG_HEADER_BYTES);
     return isHeaderTorn && mark === undefined && !hasOtherData ? 'clean' : 'corrupt';
   }
 
   /** Whether a running server has appended a record since {@link next} found none. The tail then looks corrupt, but is not. */
-  hasGrown(): boolean {
-    const again = new LogReader(this.#disk, this.#name);
+  *hasGrown(): DiskWork<boolean> {
+    const again = yield* LogReader.open(this.#disk, this.#name);
     again.end = Math.max(again.end, this.end);
-    return again.next() !== undefined;
+    return (yield* again.next()) !== undefined;
   }
 }
 
 /** Reads the record at an offset. Returns undefined if there is no valid one. */
-function readRecord(file: WindowedFile, start: number): ScannedEntry | undefined {
-  const prefix = file.read(start, RECORD_PREFIX_BYTES);
+function* readRecord(file: WindowedFile, start: number): DiskWork<ScannedEntry | undefined> {
+  const prefix = yield* file.read(start, RECORD_PREFIX_BYTES);
   if (prefix.length < RECORD_PREFIX_BYTES) return undefined;
   const head = decodeRecordPrefix(viewOf(prefix), 0);
   if (head === undefined) return undefined;
   const bodyBytes = head.length + 1;
   const end = start + RECORD_PREFIX_BYTES + bodyBytes;
   if (end > file.size) return undefined;
-  const body = file.read(start + RECORD_PREFIX_BYTES, bodyBytes);
+  const body = yield* file.read(start + RECORD_PREFIX_BYTES, bodyBytes);
   if (body.length < bodyBytes || !isValidRecord(body, head.checksum)) return undefined;
   const zxid = zxidOfEntry(viewOf(body), 0);
   return zxid === undefined ? undefined : { zxid, bytes: body.slice(0, -1), start, end };
@@ -138,8 +148,8 @@ function readRecord(file: WindowedFile, start: number): ScannedEntry | undefined
  * The mark itself is missing if its sector was torn or is corrupt. Then a valid record further away than one batch proves that durable
  * records are corrupt. Logs of Apache ZooKeeper have no marks: there, any valid record after an invalid one proves it.
  */
-function classifyTail(file: WindowedFile, end: number, writer: LogWriter): LogScan['tail'] {
-  const { mark, hasOtherData, lastRecordStart } = scanTail(file, end);
+function* classifyTail(file: WindowedFile, end: number, writer: LogWriter): DiskWork<LogScan['tail']> {
+  const { mark, hasOtherData, lastRecordStart } = yield* scanTail(file, end);
   if (mark !== undefined) {
     if (mark.start > end) return 'corrupt';
     return mark.end > end || hasOtherData ? 'torn' : 'clean';
@@ -159,12 +169,12 @@ interface TailScan {
 }
 
 /** Searches the file from `start` to its end for commit marks, records and other data. */
-function scanTail(file: WindowedFile, start: number): TailScan {
+function* scanTail(file: WindowedFile, start: number): DiskWork<TailScan> {
   const found: TailScan = { mark: undefined, lastRecordStart: undefined, hasOtherData: false };
   const overlap = Math.max(MARK_BODY_BYTES, RECORD_PREFIX_BYTES);
   for (let base = start; base < file.size; base += TAIL_SCAN_STEP_BYTES) {
     // The overlap completes a mark or record prefix that crosses the end of the step.
-    const bytes = file.read(base, TAIL_SCAN_STEP_BYTES + overlap);
+    const bytes = yield* file.read(base, TAIL_SCAN_STEP_BYTES + overlap);
     const view = viewOf(bytes);
     const stop = Math.min(TAIL_SCAN_STEP_BYTES, bytes.length);
     for (let at = 0; at < stop; at++) {
@@ -177,7 +187,8 @@ function scanTail(file: WindowedFile, start: number): TailScan {
         continue;
       }
       if (bytes[at] !== 0) found.hasOtherData = true;
-      if (couldBeRecord(view, at)) found.lastRecordStart = readRecord(file, base + at)?.start ?? found.lastRecordStart;
+      if (couldBeRecord(view, at))
+        found.lastRecordStart = (yield* readRecord(file, base + at))?.start ?? found.lastRecordStart;
     }
   }
   return found;

@@ -1,6 +1,7 @@
 import { CodedError } from '../../common/errors.ts';
 import { epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
+import { resultOf, runBlocking, type DiskWork } from './disk-work.ts';
 import { readEpoch, readUnfinishedEpoch, writeEpoch } from './epoch-files.ts';
 import type { EpochFile } from './formats/epoch-format.ts';
 import {
@@ -31,7 +32,7 @@ import {
 import { applyRetention, type Retention } from './retention.ts';
 import { isValidSnapshot, readSnapshot, SnapshotWriter, type Gunzip } from './snapshot-files.ts';
 import { dropEntriesBeyond, freePreallocation, syncFile, truncateLogFile } from './transaction-log.ts';
-import type { Disk, Recovery, RecoveryReceiver, SnapshotSource, StorageDisks } from './types.ts';
+import type { AnyDisks, Disk, Recovery, RecoveryReceiver, SnapshotSource, StorageDisks } from './types.ts';
 
 /** Options of {@link recoverFromDisk}. */
 export interface RecoveryOptions {
@@ -71,11 +72,11 @@ export function recoverFromDisk(disks: StorageDisks, receiver: RecoveryReceiver,
 
   for (const { name } of corrupt) disks.snapshots.rename(name, corruptSnapshotName(name));
   if (base !== undefined) {
-    syncFile(disks.snapshots, base.name);
+    runBlocking(syncFile(disks.snapshots, base.name));
     // Its name must be durable too, before older snapshots go.
     disks.snapshots.syncDirectory();
   }
-  const shortage = applyRetention(disks, options.settings);
+  const shortage = runBlocking(applyRetention(disks, options.settings));
   if (shortage !== undefined) warnings.push(shortage);
   const epochs = recoverEpochs(disks.snapshots, replay.lastZxid, options.isStandalone, warnings);
   for (const name of disks.snapshots.list()) if (isLeftover(name)) disks.snapshots.remove(name);
@@ -102,10 +103,10 @@ function rejectMisplacedFiles({ snapshots, logs }: StorageDisks): void {
 /** Completes the installation of a leader's snapshot that was received completely. Removes an incomplete one. */
 function resumeInstalls(disks: StorageDisks, warnings: string[]): void {
   for (const file of installingFiles(disks.snapshots.list())) {
-    if (isValidSnapshot(disks.snapshots, file)) {
+    if (runBlocking(isValidSnapshot(disks.snapshots, file))) {
       warnings.push(`completing the interrupted installation of the leader's snapshot ${formatZxid(file.zxid)}`);
-      syncFile(disks.snapshots, file.name);
-      finishInstall(disks, file);
+      runBlocking(syncFile(disks.snapshots, file.name));
+      runBlocking(finishInstall(disks, file));
     } else {
       disks.snapshots.remove(file.name);
     }
@@ -116,16 +117,16 @@ function resumeInstalls(disks: StorageDisks, warnings: string[]): void {
  * Replaces newer snapshots and the log by a leader's snapshot. Its file must be complete and synced. If a crash
  * interrupts this, {@link recoverFromDisk} completes it.
  */
-export function finishInstall(disks: StorageDisks, file: ZxidFileName): void {
-  disks.snapshots.syncDirectory();
-  disks.logs.syncDirectory();
-  for (const { name, zxid } of snapshotFiles(disks.snapshots.list())) {
-    if (zxid > file.zxid) disks.snapshots.remove(name);
+export function* finishInstall(disks: AnyDisks, file: ZxidFileName): DiskWork {
+  yield disks.snapshots.syncDirectory();
+  yield disks.logs.syncDirectory();
+  for (const { name, zxid } of snapshotFiles(yield* resultOf(disks.snapshots.list()))) {
+    if (zxid > file.zxid) yield disks.snapshots.remove(name);
   }
-  disks.snapshots.syncDirectory();
-  dropEntriesBeyond(disks.logs, file.zxid, 'truncate');
-  disks.snapshots.rename(file.name, snapshotName(file.zxid));
-  disks.snapshots.syncDirectory();
+  yield disks.snapshots.syncDirectory();
+  yield* dropEntriesBeyond(disks.logs, file.zxid, 'truncate');
+  yield disks.snapshots.rename(file.name, snapshotName(file.zxid));
+  yield disks.snapshots.syncDirectory();
 }
 
 /** Loads the newest valid snapshot into the receiver. `corrupt` are the newer snapshots, which are not valid. */
@@ -176,16 +177,12 @@ function loadSnapshot(
  * crash can tear it.
  */
 function rewriteInitialSnapshot(disk: Disk, { name }: SnapshotFileName, source: SnapshotSource): SnapshotFileName {
-  const writer = new SnapshotWriter(disk, savingName(0), 0);
-  for (let chunk = source.next(CHUNK_BYTES); chunk !== undefined; chunk = source.next(CHUNK_BYTES)) writer.push(chunk);
-  writer.finish(source.digest());
+  runBlocking(new SnapshotWriter(disk, savingName(0), source).writeAll());
   disk.rename(savingName(0), snapshotName(0));
   if (name !== snapshotName(0)) disk.remove(name);
   disk.syncDirectory();
   return { name: snapshotName(0), zxid: 0, compression: 'plain' };
 }
-
-const CHUNK_BYTES = 64 * 1024;
 
 /** The codes with which a receiver rejects the bytes of a corrupt snapshot. */
 const CORRUPT_SNAPSHOT_CODES: ReadonlySet<string> = new Set([
@@ -217,7 +214,7 @@ class LogReplay {
     this.lastZxid = snapshotZxid;
     this.#receiver = receiver;
     this.#warnings = warnings;
-    const { overlapping, following } = filesAfter(listLogs(disk), snapshotZxid);
+    const { overlapping, following } = runBlocking(filesAfter(runBlocking(listLogs(disk)), snapshotZxid));
     this.#overlapping = overlapping;
     this.#files = following;
     this.#repeats = new RepeatCheck(overlapping === undefined ? following : [overlapping, ...following]);
@@ -226,10 +223,12 @@ class LogReplay {
   hasEntries(): boolean {
     return this.#files.some(({ name }) => {
       let found = false;
-      scanLog(this.#disk, name, () => {
-        found = true;
-        return false;
-      });
+      runBlocking(
+        scanLog(this.#disk, name, () => {
+          found = true;
+          return false;
+        }),
+      );
       return found;
     });
   }
@@ -261,14 +260,16 @@ class LogReplay {
 
   /** Returns the scan, and the zxid of the file's first entry. */
   #replayFile(file: LogFile): { readonly scan: LogScan; readonly first: Zxid | undefined } {
-    const mayRepeat = isApacheLog(file);
+    const mayRepeat = runBlocking(isApacheLog(file));
     let first: Zxid | undefined;
-    const scan = scanLog(this.#disk, file.name, (entry) => {
-      first ??= entry.zxid;
-      if (entry.zxid <= this.#snapshotZxid) return;
-      if (mayRepeat && entry.zxid <= this.lastZxid) this.#skip(entry, file.name);
-      else this.#replay(entry, file.name);
-    });
+    const scan = runBlocking(
+      scanLog(this.#disk, file.name, (entry) => {
+        first ??= entry.zxid;
+        if (entry.zxid <= this.#snapshotZxid) return;
+        if (mayRepeat && entry.zxid <= this.lastZxid) this.#skip(entry, file.name);
+        else this.#replay(entry, file.name);
+      }),
+    );
     return { scan, first };
   }
 
@@ -300,10 +301,10 @@ class LogReplay {
         `${name} has no entries, because a crash interrupted its creation; no acknowledged write is lost`,
       );
     }
-    if (tail !== 'torn' && writer === 'zabkeeper') freePreallocation(this.#disk, name, end);
+    if (tail !== 'torn' && writer === 'zabkeeper') runBlocking(freePreallocation(this.#disk, name, end));
     if (!isLast) return;
-    if (tail === 'torn' || entries === 0) truncateLogFile(this.#disk, name, entries === 0 ? 0 : end);
-    else syncFile(this.#disk, name);
+    if (tail === 'torn' || entries === 0) runBlocking(truncateLogFile(this.#disk, name, entries === 0 ? 0 : end));
+    else runBlocking(syncFile(this.#disk, name));
   }
 }
 
@@ -333,14 +334,14 @@ function recoverEpochs(
       `currentEpoch is ${currentEpoch}, but the log is at epoch ${lastEpoch}; using ${unfinished} from currentEpoch.tmp`,
     );
     currentEpoch = unfinished;
-    writeEpoch(disk, 'currentEpoch', currentEpoch);
+    runBlocking(writeEpoch(disk, 'currentEpoch', currentEpoch));
   }
   let acceptedEpoch = read('acceptedEpoch') ?? Math.max(lastEpoch, currentEpoch);
   if (acceptedEpoch < currentEpoch) {
     // Raising the accepted epoch is always safe: it only makes the server reject more of the older leaders.
     warnings.push(`acceptedEpoch ${acceptedEpoch} is less than currentEpoch ${currentEpoch}; raising it`);
     acceptedEpoch = currentEpoch;
-    writeEpoch(disk, 'acceptedEpoch', acceptedEpoch);
+    runBlocking(writeEpoch(disk, 'acceptedEpoch', acceptedEpoch));
   }
   return { acceptedEpoch, currentEpoch };
 }

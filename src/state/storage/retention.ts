@@ -1,6 +1,7 @@
+import { resultOf, resultsOf, type DiskWork } from './disk-work.ts';
 import { corruptSnapshotFiles, snapshotFiles, type ZxidFileName } from './formats/file-names.ts';
 import { filesAfter, listLogs } from './log-repeats.ts';
-import type { Disk, StorageDisks } from './types.ts';
+import type { AnyDisk, AnyDisks, StorageDisks } from './types.ts';
 
 // The bounds of a member's disk use, which docs/guide/sizing.md states. They depend on the files alone, and not on what
 // this process has written: a purge follows the start and every new snapshot, be it the member's own or a leader's.
@@ -50,17 +51,19 @@ export function retainedLog({ snapshotsRetained, volumeBytes }: Retention, snaps
  * Purges what the settings and the volumes do not retain. The newest snapshot must be valid and durable.
  * @returns A warning if the volumes retain less than the settings ask for.
  */
-export function applyRetention(disks: StorageDisks, retention: Retention): string | undefined {
+export function* applyRetention(disks: AnyDisks, retention: Retention): DiskWork<string | undefined> {
   if (!retention.purge) return undefined;
   const { snapshotsRetained, volumeBytes } = retention;
-  const wanted = snapshotFiles(disks.snapshots.list()).slice(0, snapshotsRetained);
-  const logs = listLogs(disks.logs);
+  const wanted = snapshotFiles(yield* resultOf(disks.snapshots.list())).slice(0, snapshotsRetained);
+  const logs = yield* listLogs(disks.logs);
+  const snapshotBytes = yield* usedBytes(disks.snapshots, wanted);
+  const logBytes = yield* usedBytes(disks.logs, logs);
   const used = { snapshots: 0, logs: 0 };
   let countedFrom = Infinity;
   const fitting = wanted.findIndex((snapshot, index) => {
-    used.snapshots += usedBytes(disks.snapshots, snapshot);
+    used.snapshots += snapshotBytes[index] ?? 0;
     for (let log = logs.at(-1); log !== undefined && countedFrom > snapshot.zxid + 1; log = logs.at(-1)) {
-      used.logs += usedBytes(disks.logs, log);
+      used.logs += logBytes[logs.length - 1] ?? 0;
       countedFrom = log.zxid;
       logs.pop();
     }
@@ -68,7 +71,7 @@ export function applyRetention(disks: StorageDisks, retention: Retention): strin
     const exceeds = (kind: keyof VolumeBytes): boolean => used[kind] > shares[kind] * volumeBytes[kind];
     return index > 0 && (exceeds('snapshots') || exceeds('logs'));
   });
-  purge(disks, fitting < 0 ? snapshotsRetained : fitting);
+  yield* purge(disks, fitting < 0 ? snapshotsRetained : fitting);
   if (fitting < 0) return undefined;
   return (
     `the volume has room for only ${fitting} snapshots with their log, and autopurge.snapRetainCount is ` +
@@ -82,21 +85,21 @@ export function applyRetention(disks: StorageDisks, retention: Retention): strin
  *
  * @returns The names of the removed files.
  */
-export function purge(disks: StorageDisks, retained: number): string[] {
-  const names = disks.snapshots.list();
+export function* purge(disks: AnyDisks, retained: number): DiskWork<string[]> {
+  const names = yield* resultOf(disks.snapshots.list());
   const snapshots = snapshotFiles(names);
   const oldest = snapshots.slice(0, retained).at(-1);
   if (oldest === undefined) return [];
-  const logs = listLogs(disks.logs);
-  const { overlapping, following } = filesAfter(logs, oldest.zxid);
+  const logs = yield* listLogs(disks.logs);
+  const { overlapping, following } = yield* filesAfter(logs, oldest.zxid);
   const needed = new Set([overlapping, ...following]);
   const oldLogs = logs.filter((log) => !needed.has(log));
   const oldSnapshots = [...snapshots.slice(retained), ...corruptSnapshotFiles(names).slice(1)].reverse();
-  for (const { name } of oldSnapshots) disks.snapshots.remove(name);
-  for (const { name } of oldLogs) disks.logs.remove(name);
+  for (const { name } of oldSnapshots) yield disks.snapshots.remove(name);
+  for (const { name } of oldLogs) yield disks.logs.remove(name);
   return [...oldSnapshots, ...oldLogs].map(({ name }) => name);
 }
 
-function usedBytes(disk: Disk, { name }: ZxidFileName): number {
-  return disk.allocatedBytes?.(name) ?? disk.size(name);
+function usedBytes(disk: AnyDisk, files: readonly ZxidFileName[]): DiskWork<readonly number[]> {
+  return resultsOf(files.map(({ name }) => disk.allocatedBytes?.(name) ?? disk.size(name)));
 }

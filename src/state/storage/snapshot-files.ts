@@ -1,20 +1,24 @@
-import { CodedError, assert } from '../../common/errors.ts';
-import { formatZxid, type Zxid } from '../../common/zxid.ts';
+import { CodedError } from '../../common/errors.ts';
+import type { Zxid } from '../../common/zxid.ts';
+import { resultOf, type DiskWork, type Eventually } from './disk-work.ts';
 import type { SnapshotFileName } from './formats/file-names.ts';
 import { SnappyDecompressor } from './formats/snappy.ts';
 import { SnapshotDecoder, SnapshotEncoder, digestAt } from './formats/snapshot-format.ts';
-import type { Disk, DiskFile } from './types.ts';
+import type { AnyDisk, AnyFile, Disk, SnapshotSource } from './types.ts';
 
 /** A snapshot is synced after this many bytes, so that the last sync is short. */
-export const SYNC_EVERY_BYTES = 8 * 1024 * 1024;
+const SYNC_EVERY_BYTES = 8 * 1024 * 1024;
 const READ_BYTES = 1024 * 1024;
 
-/** The reason why a snapshot is aborted although the disk works. */
-export const SNAPSHOT_OBSOLETE = "meanwhile the log was truncated, or a leader's snapshot was installed";
+/** Producing a chunk of this size takes less than a millisecond of the event loop. */
+const CHUNK_BYTES = 64 * 1024;
 
-/** The warning about an aborted snapshot. The next start removes its incomplete file. */
-export function snapshotAbortedMessage(zxid: Zxid, reason: string): string {
-  return `snapshot ${formatZxid(zxid)} was aborted: ${reason}; no data is lost, because the log contains everything`;
+/** Compresses one file in pieces. Only Node has implementations, see `node/compression.ts`. */
+export interface Compressor {
+  /** Returns the next bytes of the compressed file. */
+  push(bytes: Uint8Array): Eventually<Uint8Array>;
+  /** Returns the last bytes. */
+  end(): Uint8Array;
 }
 
 /**
@@ -28,58 +32,82 @@ export const NO_GUNZIP: Gunzip = () => {
   throw new Error('a snapshot with gzip is not expected here');
 };
 
-/** Writes an uncompressed snapshot file under a temporary name. The caller renames it after {@link finish}. */
+/** Writes and syncs a snapshot file under a temporary name. The caller then renames it, and syncs the directory. */
 export class SnapshotWriter {
   readonly #encoder = new SnapshotEncoder();
-  readonly #disk: Disk;
+  /** With room for the record that reaches the size of a chunk. */
+  readonly #buffer = new Uint8Array(2 * CHUNK_BYTES);
+  readonly #disk: AnyDisk;
   readonly #name: string;
-  readonly #zxid: Zxid;
-  #file: DiskFile | undefined;
+  readonly #source: SnapshotSource;
+  readonly #compressor: Compressor | undefined;
+  #file: AnyFile | undefined;
   #size = 0;
   #synced = 0;
 
-  constructor(disk: Disk, name: string, zxid: Zxid) {
+  constructor(disk: AnyDisk, name: string, source: SnapshotSource, compressor?: Compressor) {
     this.#disk = disk;
     this.#name = name;
-    this.#zxid = zxid;
-    if (disk.exists(name)) disk.remove(name);
-    this.#file = disk.open(name);
-    this.#write(this.#encoder.header());
+    this.#source = source;
+    this.#compressor = compressor;
   }
 
-  /** Appends a chunk of the body. */
-  push(chunk: Uint8Array): void {
-    this.#write(this.#encoder.body(chunk));
-    if (this.#size - this.#synced < SYNC_EVERY_BYTES) return;
-    this.#file?.sync();
-    this.#synced = this.#size;
+  get zxid(): Zxid {
+    return this.#source.zxid;
   }
 
-  /**
-   * Writes the trailer and syncs the file. Its directory entry is not durable yet.
-   * @returns the size of the file in bytes.
-   */
-  finish(digest: bigint | undefined): number {
-    this.#write(this.#encoder.trailer(this.#zxid, digest));
-    this.#file?.sync();
-    this.#close();
+  get writtenBytes(): number {
     return this.#size;
   }
 
-  /** Removes the file. May also be called after {@link finish}. */
-  abort(): void {
-    this.#close();
-    if (this.#disk.exists(this.#name)) this.#disk.remove(this.#name);
+  *writeAll(): DiskWork {
+    while (yield* this.writeChunk());
   }
 
-  #close(): void {
-    this.#file?.close();
+  /** Returns false when the file is complete. */
+  *writeChunk(): DiskWork<boolean> {
+    const file = this.#file ?? (yield* this.#create());
+    const chunk = this.#source.next(CHUNK_BYTES, this.#buffer);
+    if (chunk !== undefined) {
+      yield* this.#write(file, this.#encoder.body(chunk));
+      return true;
+    }
+    yield* this.#write(file, this.#encoder.trailer(this.zxid, this.#source.digest()));
+    if (this.#compressor !== undefined) yield* this.#append(file, this.#compressor.end());
+    yield file.sync();
+    yield* this.#close();
+    return false;
+  }
+
+  /** Removes the file, complete or not. */
+  *abort(): DiskWork {
+    yield* this.#close();
+    if (yield* resultOf(this.#disk.exists(this.#name))) yield this.#disk.remove(this.#name);
+  }
+
+  *#create(): DiskWork<AnyFile> {
+    // An earlier attempt may have left a longer file.
+    yield* this.abort();
+    this.#file = yield* resultOf(this.#disk.open(this.#name));
+    yield* this.#write(this.#file, this.#encoder.header());
+    return this.#file;
+  }
+
+  *#close(): DiskWork {
+    const file = this.#file;
     this.#file = undefined;
+    yield file?.close();
   }
 
-  #write(bytes: Uint8Array): void {
-    assert(this.#file !== undefined, `${this.#name} is already complete`);
-    this.#file.write(this.#size, [bytes]);
+  *#write(file: AnyFile, bytes: Uint8Array): DiskWork {
+    yield* this.#append(file, yield* resultOf(this.#compressor?.push(bytes) ?? bytes));
+    if (this.#size - this.#synced < SYNC_EVERY_BYTES) return;
+    yield file.sync();
+    this.#synced = this.#size;
+  }
+
+  *#append(file: AnyFile, bytes: Uint8Array): DiskWork {
+    yield file.write(this.#size, [bytes]);
     this.#size += bytes.length;
   }
 }
@@ -109,9 +137,12 @@ export function readSnapshot(
 }
 
 /** Checks the header and all checksums of an uncompressed snapshot file. */
-export function isValidSnapshot(disk: Disk, file: { name: string; zxid: Zxid }): boolean {
+export function* isValidSnapshot(disk: AnyDisk, { name }: { readonly name: string }): DiskWork<boolean> {
+  const decoder = new SnapshotDecoder(name, () => undefined);
+  const size = yield* resultOf(disk.size(name));
   try {
-    readSnapshot(disk, { ...file, compression: 'plain' }, NO_GUNZIP, () => undefined);
+    for (let at = 0; at < size; at += READ_BYTES) decoder.push(yield* resultOf(disk.read(name, at, READ_BYTES)));
+    decoder.end();
     return true;
   } catch (error) {
     if (error instanceof CodedError && error.code === 'ZK_SNAPSHOT_CORRUPT') return false;

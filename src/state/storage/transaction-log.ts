@@ -1,7 +1,9 @@
 import { assert } from '../../common/errors.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
+import type { LogEntries } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 import type { StorageCounters } from './counters.ts';
+import { resultOf, type DiskWork } from './disk-work.ts';
 import type { Checksum } from './formats/adler32.ts';
 import { logFiles, logName } from './formats/file-names.ts';
 import {
@@ -18,7 +20,7 @@ import { filesAfter, listLogs } from './log-repeats.ts';
 import { BATCH_BYTES_MAX, scanLog } from './log-scan.ts';
 import { corruptLogError } from './recovery-errors.ts';
 import { PREALLOCATION_BYTES_MAX } from './retention.ts';
-import type { Disk, DiskFile } from './types.ts';
+import type { AnyDisk, AnyFile } from './types.ts';
 
 /** The settings of a {@link TransactionLog}; see `StorageSettings`. */
 export interface TransactionLogOptions {
@@ -44,21 +46,22 @@ const ZEROS = new Uint8Array(64 * 1024);
 
 /** Appends entries to the newest log file. {@link append} collects a batch, and {@link commit} makes it durable with one sync. */
 export class TransactionLog {
-  readonly #disk: Disk;
+  readonly #disk: AnyDisk;
   readonly #options: TransactionLogOptions;
   readonly #counters: StorageCounters;
   #lastZxid: Zxid;
-  #file: DiskFile | undefined;
+  #file: AnyFile | undefined;
   /** The file offset after the last durable record. */
   #position = 0;
   #allocated = 0;
+  #committedBytes = 0;
   #batch = new Uint8Array(64 * 1024);
   #batchView = viewOf(this.#batch);
   #batchBytes = 0;
   #batchFirstZxid: Zxid = 0;
 
   /** @param lastZxid The zxid of the last entry on the disk. The next entry must follow it. */
-  constructor(disk: Disk, lastZxid: Zxid, options: TransactionLogOptions, counters: StorageCounters) {
+  constructor(disk: AnyDisk, lastZxid: Zxid, options: TransactionLogOptions, counters: StorageCounters) {
     this.#disk = disk;
     this.#lastZxid = lastZxid;
     this.#options = options;
@@ -69,15 +72,26 @@ export class TransactionLog {
     return this.#lastZxid;
   }
 
-  /** Adds a copy of the entry to the batch. Commits first if the batch would exceed {@link BATCH_BYTES_MAX}. */
-  append(entry: LogEntry): void {
+  /** Includes the current batch. */
+  get appendedBytes(): number {
+    return this.#committedBytes + this.#batchBytes;
+  }
+
+  /** Adds copies of the entries to the batch. Commits whenever the batch would exceed {@link BATCH_BYTES_MAX}. */
+  *append(entries: LogEntries): DiskWork {
+    for (const entry of entries) {
+      const bytes = entry.bytes.length + RECORD_OVERHEAD_BYTES;
+      if (this.#batchBytes + bytes > BATCH_BYTES_MAX) yield* this.commit();
+      this.#reserve(this.#batchBytes + bytes + MARK_BYTES);
+      this.#add(entry);
+    }
+  }
+
+  #add(entry: LogEntry): void {
     // Hot path: format the message only if the check fails.
     if (!followsInLog(this.#lastZxid, entry.zxid)) {
       assert(false, `log entry ${formatZxid(entry.zxid)} cannot follow ${formatZxid(this.#lastZxid)}`);
     }
-    const bytes = entry.bytes.length + RECORD_OVERHEAD_BYTES;
-    if (this.#batchBytes > 0 && this.#batchBytes + bytes > BATCH_BYTES_MAX) this.commit();
-    this.#reserve(this.#batchBytes + bytes + MARK_BYTES);
     if (this.#batchBytes === 0) this.#batchFirstZxid = entry.zxid;
     this.#batchBytes = encodeRecord(
       this.#batch,
@@ -91,32 +105,31 @@ export class TransactionLog {
   }
 
   /** Writes and syncs the batch. Its entries are durable when this returns. */
-  commit(): void {
+  *commit(): DiskWork {
     const bytes = this.#batchBytes;
     if (bytes === 0) return;
-    const file = this.#file ?? this.#create(this.#batchFirstZxid);
+    const file = this.#file ?? (yield* this.#create(this.#batchFirstZxid));
     const end = this.#position + bytes;
     encodeMark(this.#batch, this.#batchView, bytes, { start: this.#position, end });
     const written = this.#batch.subarray(0, bytes + MARK_BYTES);
     const padding = bytes < PADDED_BATCH_BYTES_MAX ? this.#padding(this.#position + written.length) : [];
-    file.write(this.#position, [written, ...padding]);
-    this.#sync(file);
+    yield* this.#writeAtEnd(file, [written, ...padding]);
     this.#position = end;
+    this.#committedBytes += bytes;
     this.#batchBytes = 0;
     this.#counters.add('bytesAppended', bytes);
   }
 
   /** Commits and closes the file. The next entry begins a new one. */
-  roll(): void {
-    this.commit();
+  *roll(): DiskWork {
+    yield* this.commit();
     if (this.#file !== undefined) {
       // The seal overwrites the mark of the last batch. It must be durable before the next file exists, because a crash can tear the seal
       // itself, and only the last file may have a torn end.
-      this.#file.write(this.#position, [sealAt(this.#position)]);
-      this.#sync(this.#file);
+      yield* this.#writeAtEnd(this.#file, [sealAt(this.#position)]);
       // Frees the preallocated space. No sync is needed, because zeros after the end are valid.
-      this.#file.truncate(this.#position + MARK_BYTES);
-      this.#file.close();
+      yield this.#file.truncate(this.#position + MARK_BYTES);
+      yield this.#file.close();
     }
     this.#file = undefined;
   }
@@ -127,20 +140,16 @@ export class TransactionLog {
     this.#lastZxid = zxid;
   }
 
-  close(): void {
-    this.roll();
-  }
-
-  #create(firstZxid: Zxid): DiskFile {
+  *#create(firstZxid: Zxid): DiskWork<AnyFile> {
     const name = logName(firstZxid);
-    assert(!this.#disk.exists(name), `${name} exists, although the log ends before its first entry`);
-    const file = this.#disk.open(name);
+    assert(!(yield* resultOf(this.#disk.exists(name))), `${name} exists, although the log ends before its first entry`);
+    const file = yield* resultOf(this.#disk.open(name));
     const header = encodeLogHeader();
     this.#allocated = 0;
-    file.write(0, [header, ...this.#padding(header.length)]);
+    yield file.write(0, [header, ...this.#padding(header.length)]);
     // The header must be durable before the first record. A torn record after it is then known to be from this server.
-    file.sync();
-    this.#disk.syncDirectory();
+    yield file.sync();
+    yield this.#disk.syncDirectory();
     this.#file = file;
     this.#position = LOG_HEADER_BYTES;
     return file;
@@ -159,10 +168,16 @@ export class TransactionLog {
     return parts;
   }
 
-  #sync(file: DiskFile): void {
-    if (!this.#options.forceSync) return;
+  *#writeAtEnd(file: AnyFile, parts: readonly Uint8Array[]): DiskWork {
+    if (!this.#options.forceSync) {
+      yield file.write(this.#position, parts);
+      return;
+    }
     const startMs = this.#options.nowMs();
-    file.sync();
+    if (file.writeAndSync === undefined) {
+      yield file.write(this.#position, parts);
+      yield file.sync();
+    } else yield file.writeAndSync(this.#position, parts);
     const durationMs = this.#options.nowMs() - startMs;
     this.#counters.recordDuration('sync', durationMs);
     this.#options.onSync(durationMs);
@@ -184,40 +199,43 @@ export class TransactionLog {
  *   entries that are lost.
  * @throws CodedError ZK_LOG_CORRUPT for corrupt entries, if `onCorruption` is `throw`.
  */
-export function dropEntriesBeyond(disk: Disk, zxid: Zxid, onCorruption: 'throw' | 'truncate'): void {
-  for (const { name, zxid: first } of logFiles(disk.list()).reverse()) {
+export function* dropEntriesBeyond(disk: AnyDisk, zxid: Zxid, onCorruption: 'throw' | 'truncate'): DiskWork {
+  for (const { name, zxid: first } of logFiles(yield* resultOf(disk.list())).reverse()) {
     if (first > zxid) {
-      disk.remove(name);
-      disk.syncDirectory();
+      yield disk.remove(name);
+      yield disk.syncDirectory();
       continue;
     }
-    const { end, size, tail } = scanLog(disk, name, (entry) => entry.zxid <= zxid);
+    const { end, size, tail } = yield* scanLog(disk, name, (entry) => entry.zxid <= zxid);
     if (tail === 'corrupt' && onCorruption === 'throw') throw corruptLogError(name, end);
-    if (end < size) truncateLogFile(disk, name, end);
+    if (end < size) yield* truncateLogFile(disk, name, end);
     // A killed process may have truncated the file without a sync.
-    else syncFile(disk, name);
+    else yield* syncFile(disk, name);
     break;
   }
-  const overlapping = overlappingFile(disk, zxid);
+  const overlapping = yield* overlappingFile(disk, zxid);
   if (overlapping === undefined) return;
-  const { end, lastZxid } = scanLog(disk, overlapping, (entry) => entry.zxid <= zxid);
-  if (lastZxid === zxid) truncateLogFile(disk, overlapping, end);
+  const { end, lastZxid } = yield* scanLog(disk, overlapping, (entry) => entry.zxid <= zxid);
+  if (lastZxid === zxid) yield* truncateLogFile(disk, overlapping, end);
 }
 
 /** The file that can have the originals of the repeats in the file with this entry. */
-function overlappingFile(disk: Disk, zxid: Zxid): string | undefined {
-  return filesAfter(listLogs(disk), zxid - 1).overlapping?.name;
+function* overlappingFile(disk: AnyDisk, zxid: Zxid): DiskWork<string | undefined> {
+  return (yield* filesAfter(yield* listLogs(disk), zxid - 1)).overlapping?.name;
 }
 
 /** True if the log contains the entry with this zxid. */
-export function logContains(disk: Disk, zxid: Zxid): boolean {
-  const file = logFiles(disk.list()).findLast((file) => file.zxid <= zxid);
-  return [file?.name, overlappingFile(disk, zxid)].some((name) => name !== undefined && fileContains(disk, name, zxid));
+export function* logContains(disk: AnyDisk, zxid: Zxid): DiskWork<boolean> {
+  const file = logFiles(yield* resultOf(disk.list())).findLast((file) => file.zxid <= zxid);
+  for (const name of [file?.name, yield* overlappingFile(disk, zxid)]) {
+    if (name !== undefined && (yield* fileContains(disk, name, zxid))) return true;
+  }
+  return false;
 }
 
-function fileContains(disk: Disk, name: string, zxid: Zxid): boolean {
+function* fileContains(disk: AnyDisk, name: string, zxid: Zxid): DiskWork<boolean> {
   let found = false;
-  scanLog(disk, name, (entry) => {
+  yield* scanLog(disk, name, (entry) => {
     found = entry.zxid === zxid;
     return entry.zxid < zxid;
   });
@@ -232,32 +250,32 @@ function sealAt(end: number): Uint8Array {
 }
 
 /** Durably truncates a log file at `end`, and seals it. Removes the file if no record would be left. */
-export function truncateLogFile(disk: Disk, name: string, end: number): void {
+export function* truncateLogFile(disk: AnyDisk, name: string, end: number): DiskWork {
   if (end <= LOG_HEADER_BYTES) {
-    disk.remove(name);
-    disk.syncDirectory();
+    yield disk.remove(name);
+    yield disk.syncDirectory();
     return;
   }
-  const file = disk.open(name);
-  file.truncate(end);
+  const file = yield* resultOf(disk.open(name));
+  yield file.truncate(end);
   // The data before `end` may still be in the page cache, if a killed process wrote it. It must be durable before the seal.
-  file.sync();
-  file.write(end, [sealAt(end)]);
-  file.sync();
-  file.close();
+  yield file.sync();
+  yield file.write(end, [sealAt(end)]);
+  yield file.sync();
+  yield file.close();
 }
 
 /** Frees the zeros after the last commit mark, which a crash has left. No sync is needed, because they are valid. */
-export function freePreallocation(disk: Disk, name: string, end: number): void {
-  if (disk.size(name) <= end + MARK_BYTES) return;
-  const file = disk.open(name);
-  file.truncate(end + MARK_BYTES);
-  file.close();
+export function* freePreallocation(disk: AnyDisk, name: string, end: number): DiskWork {
+  if ((yield* resultOf(disk.size(name))) <= end + MARK_BYTES) return;
+  const file = yield* resultOf(disk.open(name));
+  yield file.truncate(end + MARK_BYTES);
+  yield file.close();
 }
 
 /** Makes a file durable that an earlier process wrote and may not have synced. */
-export function syncFile(disk: Disk, name: string): void {
-  const file = disk.open(name);
-  file.sync();
-  file.close();
+export function* syncFile(disk: AnyDisk, name: string): DiskWork {
+  const file = yield* resultOf(disk.open(name));
+  yield file.sync();
+  yield file.close();
 }

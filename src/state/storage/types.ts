@@ -3,10 +3,11 @@ import type { Zxid } from '../../common/zxid.ts';
 import type { LogEntries } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 import type { StorageMetrics } from './counters.ts';
+import type { Eventually } from './disk-work.ts';
 
 /**
  * A directory of files. `NodeDisk` is a real directory, and `FaultDisk` simulates one that tears writes and loses data without a sync. All
- * methods are synchronous: a real server calls them in a worker thread, so that a sync does not block the event loop that serves clients.
+ * methods block, so a serving member uses `PoolDisk` instead; see {@link AnyDisk}.
  *
  * Every method throws CodedError ZK_STORAGE_FAILED if the operation fails. The storage must then stop, because the contents of the disk
  * are unknown after a failed fsync.
@@ -43,13 +44,32 @@ export interface StorageDisks {
 
 /** A file that is open for writing. */
 export interface DiskFile {
-  /** Writes the parts one after the other, starting at `offset`. */
+  /** Writes the parts next to each other, starting at `offset`. */
   write(offset: number, parts: readonly Uint8Array[]): void;
   /** Makes the written data and the size durable. */
   sync(): void;
   truncate(size: number): void;
   close(): void;
 }
+
+type MaybeAsync<Methods> = {
+  [Name in keyof Methods]: NonNullable<Methods[Name]> extends (...args: infer Args) => infer Result
+    ? (...args: Args) => Eventually<Result>
+    : never;
+};
+
+/** A {@link Disk}, or one that returns promises. Use it in `DiskWork`. */
+export interface AnyDisk extends MaybeAsync<Omit<Disk, 'open'>> {
+  open(name: string): Eventually<AnyFile>;
+}
+
+export interface AnyFile extends MaybeAsync<DiskFile> {
+  /** Has the effect of `write` and then `sync`, but is faster. */
+  writeAndSync?(offset: number, parts: readonly Uint8Array[]): Promise<void>;
+}
+
+export type AnyReadableDisk = MaybeAsync<ReadableDisk>;
+export type AnyDisks = Readonly<Record<keyof StorageDisks, AnyDisk>>;
 
 /** Produces the body of a consistent snapshot in chunks. */
 export interface SnapshotSource {

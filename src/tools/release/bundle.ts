@@ -59,9 +59,7 @@ export const IMAGE_PROGRAMS = {
   server: 'server/main.ts',
   operator: 'operator/main.ts',
   zabctl: 'cli/zabctl/main.ts',
-  // A worker thread. The server expects its file next to its own.
-  'log-worker': 'state/storage/node/log-worker.ts',
-  // A child process for Kerberos between members, also next to the server's file.
+  // A child process for Kerberos between members. The server expects its file next to its own.
   'initiator-main': 'security/kerberos/initiator-main.ts',
   // A child process for the Kerberos logins of the operator, next to its file.
   'keytab-client-main': 'security/kerberos/keytab-client-main.ts',

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import type { Command } from 'commander';
 import { CodedError } from '../../../common/errors.ts';
 import { checkSnapshot } from '../../../history/sources/directory-snapshots.ts';
+import { runBlocking } from '../../../state/storage/disk-work.ts';
 import { logFiles, snapshotFiles, VERSION_DIRECTORY } from '../../../state/storage/formats/file-names.ts';
 import { NodeDisk } from '../../../state/storage/node/node-disk.ts';
 import { purge } from '../../../state/storage/retention.ts';
@@ -37,7 +38,7 @@ export function addPurgeCommand(program: Command): void {
       const oldestZxid = await findOldestKept(directory, count);
       // Counted only now, because the server may have added a snapshot.
       const retained = snapshotFiles(disks.snapshots.list()).filter(({ zxid }) => zxid >= oldestZxid).length;
-      const deleted = oldestZxid < 0 ? [] : purge(disks, retained);
+      const deleted = oldestZxid < 0 ? [] : runBlocking(purge(disks, retained));
       const lines = deleted.length === 0 ? ['Nothing to delete'] : deleted.map((name) => `Deleted ${name}`);
       await print(output === 'json' ? jsonLine({ dataDir, deleted }) : asLines(lines));
     });

@@ -21,9 +21,12 @@ import { formatZxid } from '../../../common/zxid.ts';
 import { CommittedLogReader, type Reading } from '../../../state/storage/committed-log.ts';
 import { VERSION_DIRECTORY } from '../../../state/storage/formats/file-names.ts';
 import type { ZabRole } from '../../zab/types.ts';
+import { createLane } from '../../runtime/thread-pool.ts';
 import { isServing, timelineOf, type ServerView } from '../server-view.ts';
 import type { AdminAuth } from './admin-auth.ts';
 import { NOT_SERVING, sendError, streamJson, type AdminError } from './admin-response.ts';
+
+const inLane = createLane();
 
 /** Each request holds one batch in memory until its client has received it. */
 const CONCURRENT_REQUESTS_MAX = 16;
@@ -96,7 +99,7 @@ export class ChangesCommand {
       join(view.config.dataLogDir, VERSION_DIRECTORY),
       join(view.config.dataDir, VERSION_DIRECTORY),
     ];
-    const fileNames = [...new Set([...(await readdir(logs)), ...(await readdir(snapshots))])];
+    const fileNames = await inLane(async () => [...new Set([...(await readdir(logs)), ...(await readdir(snapshots))])]);
     const reader = this.#readers.get(role) ?? new CommittedLogReader();
     this.#readers.set(role, reader);
     const answer = await run(reader.answer(request, { timeline, epoch, committedZxid, syncedAtMs, fileNames }), logs);
@@ -142,9 +145,10 @@ async function run<Result>(reading: Reading<Result>, directory: string): Promise
       const { name, offset, length } = step.value;
       if (file?.name !== name) {
         await file?.handle.close();
-        file = { name, handle: await open(join(directory, name)) };
+        file = { name, handle: await inLane(() => open(join(directory, name))) };
       }
-      const { buffer, bytesRead } = await file.handle.read(Buffer.allocUnsafeSlow(length), 0, length, offset);
+      const { handle } = file;
+      const { buffer, bytesRead } = await inLane(() => handle.read(Buffer.allocUnsafeSlow(length), 0, length, offset));
       step = reading.next(buffer.subarray(0, bytesRead));
     }
     return step.value;

@@ -1,6 +1,9 @@
 import { statfs } from 'node:fs/promises';
 import type { VolumeSpace } from '../../../common/admin-api.ts';
 import type { ZooConfig } from '../../config/zoo-cfg.ts';
+import { createLane } from '../../runtime/thread-pool.ts';
+
+const inLane = createLane();
 
 /** How long a measurement is used before the next one is started. */
 const MAX_AGE_MS = 5_000;
@@ -34,7 +37,7 @@ export class DiskSpace {
   }
 }
 
-async function spaceOf(directory: string): Promise<VolumeSpace> {
-  const { bsize, blocks, bavail } = await statfs(directory);
+export async function spaceOf(directory: string): Promise<VolumeSpace> {
+  const { bsize, blocks, bavail } = await inLane(() => statfs(directory));
   return { bytes: blocks * bsize, freeBytes: bavail * bsize };
 }

@@ -1,7 +1,7 @@
-import { statfs } from 'node:fs/promises';
 import type { Server } from 'node:http';
 import { collectDefaultMetrics, Registry } from 'prom-client';
 import type { ServerView } from '../server-view.ts';
+import { spaceOf } from './disk-space.ts';
 import { MetricList, type Metric } from './metric.ts';
 import { prometheusText } from './prometheus-text.ts';
 import { zabkeeperMetrics, serverMetrics } from './server-metrics.ts';
@@ -40,9 +40,9 @@ async function volumeMetrics({ config }: ServerView): Promise<readonly Metric[]>
   const directories = { data_dir: 'dataDir', data_log_dir: 'dataLogDir' } as const;
   for (const [name, key] of Object.entries(directories)) {
     if (key === 'dataLogDir' && config.dataLogDir === config.dataDir) continue;
-    const { bsize, blocks, bavail } = await statfs(config[key]);
-    list.gauge(`zabkeeper_${name}_volume_bytes`, blocks * bsize, `Size of the volume of ${key}, in bytes`);
-    list.gauge(`zabkeeper_${name}_free_bytes`, bavail * bsize, `Free space on the volume of ${key}, in bytes`);
+    const { bytes, freeBytes } = await spaceOf(config[key]);
+    list.gauge(`zabkeeper_${name}_volume_bytes`, bytes, `Size of the volume of ${key}, in bytes`);
+    list.gauge(`zabkeeper_${name}_free_bytes`, freeBytes, `Free space on the volume of ${key}, in bytes`);
   }
   return list.metrics;
 }

@@ -6,11 +6,14 @@ import type { SecureContext, SecureContextOptions } from 'node:tls';
 import { readingsOfSecret } from '../../../common/one-line-secret.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { StoreConfig, TlsConfig } from '../../config/tls-settings.ts';
+import { createLane } from '../../runtime/thread-pool.ts';
 import { certificateLabel } from './certificates.ts';
 import { nodeTls } from './node-tls.ts';
 import { decryptNow, type LegacyDecryption } from '../../../security/key-stores/legacy-pkcs12.ts';
 import { normalizePem } from '../../../security/key-stores/pem.ts';
 import { formatOf, parseStore, type StoreContent } from '../../../security/key-stores/store-formats.ts';
+
+const inLane = createLane();
 
 /** The content of a key store and its trust store. */
 export interface Stores {
@@ -55,7 +58,7 @@ export async function storesVersion({ keyStore, trustStore, extraTrustLocation }
   const versions = [...locations, keyStore.keyLocation, extraTrustLocation]
     .filter((location) => location !== undefined)
     .map((location) =>
-      stat(pathOf(location)).then(
+      inLane(() => stat(pathOf(location))).then(
         ({ ino, size, ctimeMs }) => `${ino} ${size} ${ctimeMs}`,
         () => 'missing',
       ),

@@ -1,14 +1,7 @@
 import { promisify } from 'node:util';
 import type { SnapshotCompression } from '../formats/file-names.ts';
 import { SnappyCompressor } from '../formats/snappy.ts';
-
-/** Compresses a file that is written in pieces. */
-export interface Compressor {
-  /** Returns the next bytes of the compressed file. */
-  push(bytes: Uint8Array): Uint8Array | Promise<Uint8Array>;
-  /** Returns the last bytes. */
-  end(): Uint8Array;
-}
+import type { Compressor } from '../snapshot-files.ts';
 
 /** Creates the compressor of one file; undefined if the file is not to be compressed. */
 export function createCompressor(compression: SnapshotCompression): Compressor | undefined {

@@ -17,11 +17,11 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { CodedError } from '../../../common/errors.ts';
 import type { Disk, DiskFile } from '../types.ts';
-import { PageCacheWindow } from './page-cache.ts';
 
-const STAT_BLOCK_BYTES = 512;
+export const STAT_BLOCK_BYTES = 512;
+export const FILE_MODE = 0o640;
 
-/** A real directory. Every call blocks, so use it in a worker thread, or before the server begins to serve clients. */
+/** A real directory. Every call blocks, so a server uses it only while it serves no clients. */
 export class NodeDisk implements Disk {
   readonly #directory: string;
 
@@ -83,7 +83,7 @@ export class NodeDisk implements Disk {
     const path = this.#path(name);
     return new NodeFile(
       path,
-      guard('open', path, () => openSync(path, constants.O_RDWR | constants.O_CREAT, 0o640)),
+      guard('open', path, () => openSync(path, constants.O_RDWR | constants.O_CREAT, FILE_MODE)),
     );
   }
 
@@ -92,7 +92,7 @@ export class NodeDisk implements Disk {
   }
 
   remove(name: string): void {
-    // The worker and a recovery may both remove the file of an aborted snapshot.
+    // The storage and a recovery may both remove the file of an aborted snapshot.
     guard('remove', this.#path(name), () => rmSync(this.#path(name), { force: true }));
   }
 
@@ -108,18 +108,13 @@ export class NodeDisk implements Disk {
 class NodeFile implements DiskFile {
   readonly #path: string;
   readonly #file: number;
-  readonly #cache: PageCacheWindow;
-  #lastWriteOffset = 0;
 
   constructor(path: string, file: number) {
     this.#path = path;
     this.#file = file;
-    this.#cache = new PageCacheWindow(file);
   }
 
-  /** Each part is a system call of its own, so that the caller decides the size of the folios in the page cache. */
   write(offset: number, parts: readonly Uint8Array[]): void {
-    this.#lastWriteOffset = offset;
     guard('write', this.#path, () => {
       let position = offset;
       for (const part of parts) {
@@ -132,7 +127,6 @@ class NodeFile implements DiskFile {
 
   sync(): void {
     guard('sync', this.#path, () => fdatasyncSync(this.#file));
-    this.#cache.advanceTo(this.#lastWriteOffset);
   }
 
   truncate(size: number): void {

@@ -1,7 +1,17 @@
 import { join } from 'node:path';
 import { DEFAULT_SETTINGS, type StorageSettings } from '../engine.ts';
-import { WorkerStorage } from './worker-storage.ts';
+import { QueuedStorage } from '../queued-storage.ts';
 import type { Storage, StorageEvents } from '../types.ts';
+import { createCompressor } from './compression.ts';
+import { gunzip } from './gunzip.ts';
+import { fastAdler32At } from './native-adler32.ts';
+import { NodeDisk } from './node-disk.ts';
+import { PoolDisk } from './pool-disk.ts';
+
+// The global is a getter, which costs more than the clock.
+const { performance } = globalThis;
+
+const RESOLVED = Promise.resolve();
 
 /** Options of {@link openStorage}. */
 export interface OpenStorageOptions extends StorageEvents {
@@ -17,7 +27,7 @@ export interface OpenStorageOptions extends StorageEvents {
   readonly isStandalone?: boolean;
 }
 
-/** Creates the storage of a server. Call {@link Storage.recover} next, which also creates missing directories. */
+/** Creates the storage of a server, and its directories if they are missing. Call {@link Storage.recover} next. */
 export function openStorage(options: OpenStorageOptions): Storage {
   const {
     dataDir,
@@ -31,10 +41,18 @@ export function openStorage(options: OpenStorageOptions): Storage {
   if (!merged.forceSync) {
     events.onWarning('forceSync=no: the log is not synced, so a crash of the machine loses acknowledged writes');
   }
-  return new WorkerStorage({
+  const [snapshotDirectory, logDirectory] = [join(dataDir, 'version-2'), join(dataLogDir, 'version-2')];
+  const snapshots = NodeDisk.create(snapshotDirectory);
+  return new QueuedStorage({
     ...events,
-    snapshotDirectory: join(dataDir, 'version-2'),
-    logDirectory: join(dataLogDir, 'version-2'),
+    disks: { snapshots, logs: logDirectory === snapshotDirectory ? snapshots : NodeDisk.create(logDirectory) },
+    nonBlockingDisks: { snapshots: new PoolDisk(snapshotDirectory), logs: new PoolDisk(logDirectory) },
+    nowMs: () => performance.now(),
+    // After the caller's turn has sent its packets. A thread of the pool often wakes on the same core, and would delay them.
+    schedule: (task) => void RESOLVED.then(task),
+    checksum: fastAdler32At,
+    createCompressor: () => createCompressor(merged.snapshotCompression),
+    gunzip,
     settings: merged,
     trustEmptySnapshot,
     isStandalone,

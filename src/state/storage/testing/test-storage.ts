@@ -3,7 +3,7 @@ import type { LogEntry } from '../../../protocol/transactions.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { DEFAULT_SETTINGS, type StorageSettings } from '../engine.ts';
 import { NO_GUNZIP } from '../snapshot-files.ts';
-import { SingleThreadStorage, type SingleThreadStorageOptions } from './single-thread-storage.ts';
+import { QueuedStorage, type QueuedStorageOptions } from '../queued-storage.ts';
 import type { Recovery, RecoveryReceiver, SnapshotSource, StorageDisks } from '../types.ts';
 
 // The state of the server in these tests is its history: the list of the zxids that were applied.
@@ -68,7 +68,7 @@ export const TEST_SETTINGS: StorageSettings = { ...DEFAULT_SETTINGS, preallocate
 
 /** A storage that runs its tasks when the test calls {@link step} or {@link settle}. */
 export class TestStorage {
-  readonly storage: SingleThreadStorage;
+  readonly storage: QueuedStorage;
   readonly warnings: string[] = [];
   failure: Error | undefined;
   readonly #tasks: (() => void)[] = [];
@@ -76,9 +76,9 @@ export class TestStorage {
   constructor(
     disks: StorageDisks,
     settings: Partial<StorageSettings> = {},
-    recovery: Partial<Pick<SingleThreadStorageOptions, 'trustEmptySnapshot' | 'isStandalone' | 'initialState'>> = {},
+    recovery: Partial<Pick<QueuedStorageOptions, 'trustEmptySnapshot' | 'isStandalone' | 'initialState'>> = {},
   ) {
-    this.storage = new SingleThreadStorage({
+    this.storage = new QueuedStorage({
       disks,
       settings: { ...TEST_SETTINGS, ...settings },
       nowMs: () => 0,

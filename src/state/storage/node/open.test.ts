@@ -119,7 +119,7 @@ describe('the storage of a real server', () => {
     assert.throws(() => recover(misplaced.storage), { code: 'ZK_STORAGE_MISSING' });
   });
 
-  it('completes requests in order, more of them than the ring holds, and entries larger than the ring', async () => {
+  it('completes requests in order, also many at once, and entries larger than a batch', async () => {
     const { storage } = open(newDirectory());
     recover(storage);
     const order: number[] = [];
@@ -134,6 +134,29 @@ describe('the storage of a real server', () => {
       Array.from({ length: 300 }, (_value, at) => at + 1),
     );
     assert.deepEqual(recover(storage).history, zxids(1, 300));
+    await storage.close();
+  });
+
+  it('reports the first requests of a backlog before it writes the rest', async () => {
+    const { storage } = open(newDirectory());
+    recover(storage);
+    const appended = await new Promise<number>((resolve) => {
+      for (let i = 1; i <= 100; i++)
+        storage.persist([append(i, i, 100_000)], () => resolve(storage.metrics().entriesAppended));
+    });
+    assert.equal(appended, 11);
+    await storage.close();
+  });
+
+  it('never publishes a snapshot whose transactions are truncated during its last sync', async () => {
+    const { storage } = open(newDirectory());
+    recover(storage);
+    await persist(storage, append(1, 10));
+    let truncated: Promise<void> | undefined;
+    const digest = (): undefined => void (truncated = persist(storage, { type: 'truncate', zxid: makeZxid(1, 7) }));
+    assert.equal(await save(storage, { ...snapshotOf(zxids(1, 10)), digest }), false);
+    await truncated;
+    assert.deepEqual(recover(storage).history, zxids(1, 7));
     await storage.close();
   });
 
@@ -224,7 +247,7 @@ describe('the storage of a real server', () => {
     await persist(storage, append(1, 10));
     mkdirSync(join(dataDir, 'version-2', savingName(makeZxid(1, 10))));
     assert.equal(await save(storage, snapshotOf(zxids(1, 10))), false);
-    assert.match(warnings.join(), /was aborted: cannot write .*EISDIR/);
+    assert.match(warnings.join(), /was aborted: cannot remove .*EISDIR/);
     await persist(storage, append(11, 11));
     assert.equal(await save(storage, snapshotOf(zxids(1, 11))), true);
     await storage.close();
