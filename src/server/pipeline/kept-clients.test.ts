@@ -275,6 +275,21 @@ test('a leader that drops writes for its transfer answers no sync', () => {
   assert.deepEqual([moved.replies, created(ensemble)], [[], ['late']]);
 });
 
+test('the requests that a leader drops for its transfer are answered under its successor', () => {
+  const ensemble = start();
+  const client = ensemble.connectClient(LEADER);
+  ensemble.pause(SUCCESSOR);
+  const xids = [send.setData(client, '/', '')];
+  ensemble.run();
+  ensemble.input(LEADER, { type: 'transferLeadership', to: SUCCESSOR });
+  xids.push(send.create(client, '/dropped'), send.path(client, OpCode.sync, '/'));
+  ensemble.run();
+  assert.equal(client.replies.length, 1);
+  ensemble.resume(SUCCESSOR);
+  ensemble.untilServing();
+  assert.deepEqual([ensemble.leader, outcomes(client), created(ensemble)], [SUCCESSOR, allOk(xids), ['dropped']]);
+});
+
 test('a sync fails if the new leader has given the session to an abandoned connection', () => {
   const ensemble = start(5);
   const abandoned = ensemble.connectClient(1);

@@ -31,6 +31,22 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     replacements: [replace('state/storage/transaction-log.ts', 'if (!this.#options.forceSync) {', 'if (true) {')],
   },
   {
+    name: 'the log of a real server is opened without O_DSYNC',
+    killedBy: {
+      file: 'state/storage/node/page-cache.test.ts',
+      name: 'no byte of a durable entry is only in the page cache',
+    },
+    replacements: [replace('state/storage/node/pool-disk.ts', ' | constants.O_DSYNC', '')],
+  },
+  {
+    name: 'an epoch file is renamed before its sync has ended',
+    killedBy: {
+      file: 'state/storage/queued-storage.test.ts',
+      name: 'on a disk that does not block, each change waits for the previous one',
+    },
+    replacements: [replace('state/storage/epoch-files.ts', 'yield file.sync();', 'void file.sync();')],
+  },
+  {
     name: 'a learner acknowledges NEWLEADER before its history is durable',
     killedBy: 'crashes during elections',
     replacements: [

@@ -103,7 +103,10 @@ export const KEPT_CLIENT_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'kept clients: a leader forgets the requests that it drops for a transfer',
-    killedBy: 'graceful shutdowns',
+    killedBy: {
+      file: 'server/pipeline/kept-clients.test.ts',
+      name: 'the requests that a leader drops for its transfer are answered under its successor',
+    },
     replacements: [replace('server/pipeline/services/leader-service.ts', ', ...this.#dropped]', ']')],
   },
 ];

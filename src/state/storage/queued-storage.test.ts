@@ -1,0 +1,80 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { setImmediate } from 'node:timers/promises';
+import { makeZxid } from '../../common/zxid.ts';
+import { DEFAULT_SETTINGS } from './engine.ts';
+import { QueuedStorage } from './queued-storage.ts';
+import { NO_GUNZIP } from './snapshot-files.ts';
+import { FaultDisk } from './testing/fault-disk.ts';
+import { entry, HistoryReceiver, snapshotOf } from './testing/test-storage.ts';
+import type { AnyDisk, StorageOperation } from './types.ts';
+
+const zxids = (from: number, to: number): number[] =>
+  Array.from({ length: to - from + 1 }, (_value, at) => makeZxid(1, from + at));
+const append = (from: number, to: number): StorageOperation => ({
+  type: 'append',
+  entries: zxids(from, to).map((zxid) => entry(zxid)),
+});
+
+/** Runs each call in a later turn, and fails if another one is in progress. Only sizes are read at the same time. */
+function withPromises<Target extends object>(target: Target, running = new Set<string | symbol>()): Target {
+  return new Proxy(target, {
+    get(_, name) {
+      const method: unknown = Reflect.get(target, name);
+      if (typeof method !== 'function') return undefined;
+      return async (...args: unknown[]) => {
+        assert.deepEqual([...running], [], `${String(name)} has not waited`);
+        if (name !== 'size') running.add(name);
+        await setImmediate();
+        running.delete(name);
+        const result = Reflect.apply(method, target, args) as object;
+        return name === 'open' ? withPromises(result, running) : result;
+      };
+    },
+  });
+}
+
+/** Runs each kind of operation. Returns the changes of the disk and the reports between them. */
+async function traceOn(wrap: (disk: FaultDisk) => AnyDisk): Promise<string[]> {
+  const disk = new FaultDisk();
+  const trace: string[] = [];
+  disk.plan = (_number, what) => {
+    trace.push(what);
+    return 'go';
+  };
+  const wrapped = wrap(disk);
+  const storage = new QueuedStorage({
+    disks: { snapshots: disk, logs: disk },
+    nonBlockingDisks: { snapshots: wrapped, logs: wrapped },
+    settings: { ...DEFAULT_SETTINGS, preallocateBytes: 2_048, snapshotsRetained: 2 },
+    nowMs: () => 0,
+    schedule: (task) => queueMicrotask(task),
+    initialState: () => snapshotOf([]),
+    onFailure: assert.ifError,
+    onWarning: assert.ifError,
+    trustEmptySnapshot: false,
+    isStandalone: false,
+    gunzip: NO_GUNZIP,
+  });
+  const persist = (...operations: StorageOperation[]): Promise<number> =>
+    new Promise((resolve) => storage.persist(operations, () => resolve(trace.push('done'))));
+  const save = (last: number): Promise<number> =>
+    new Promise((resolve) => storage.saveSnapshot(snapshotOf(zxids(1, last)), () => resolve(trace.push('saved'))));
+  storage.recover(new HistoryReceiver());
+  await persist({ type: 'acceptedEpoch', epoch: 1 }, append(1, 10), { type: 'currentEpoch', epoch: 1 });
+  await persist({ type: 'truncate', zxid: makeZxid(1, 9) });
+  await save(9);
+  await persist(append(10, 20), { type: 'truncate', zxid: makeZxid(1, 7) });
+  await persist(append(8, 20), { type: 'installSnapshot', source: snapshotOf(zxids(1, 15)) });
+  await persist({ type: 'installSnapshot', source: snapshotOf(zxids(1, 30)) }, append(31, 32));
+  await storage.close();
+  const receiver = new HistoryReceiver();
+  storage.recover(receiver);
+  assert.deepEqual(receiver.history, zxids(1, 32));
+  return trace;
+}
+
+// The tests of crashes and the simulator use a disk that blocks. Their results hold for a real server only if this one passes.
+test('on a disk that does not block, each change waits for the previous one', async () => {
+  assert.deepEqual(await traceOn(withPromises), await traceOn((disk) => disk));
+});
