@@ -7,7 +7,7 @@ import { DiskWatch } from './disk-watch.ts';
 const HEARTBEAT_MIN_MS = 200;
 
 /**
- * Heartbeats wait while a request is processed and sent, and nothing announces a large one. So each limit allows for the largest request,
+ * Heartbeats wait while a request is processed and sent, and nothing announces a large one. So the limits allow for the largest request,
  * at about 1 Gbit/s. That changes nothing up to 20 MiB.
  */
 const REQUEST_BYTES_PER_SECOND = 100 * 1024 * 1024;
@@ -25,7 +25,7 @@ const STARVATION_LASTS_MS = 15_000;
 const RESIGNATION_PAUSE_MIN_MS = 30_000;
 const RESIGNATION_PAUSE_MAX_MS = 16 * 60_000;
 
-/** All times are fractions of `syncLimit`, so an administrator who raises it raises them all. The comments give the defaults. */
+/** All times grow with `syncLimit`, and most of them with a large `jute.maxbuffer`. The comments give the defaults. */
 export interface HealthLimits {
   /** 200 ms. */
   readonly heartbeatMs: number;
