@@ -10,13 +10,14 @@ import { freePorts } from '../common/testing/free-ports.ts';
 
 const SCRAPES = 30;
 
-/** Opening a pipe without a writer holds a thread of the pool. Each statfs does that, and eight more stand for a DNS server that is down. */
+/** Opening a pipe without a writer holds a thread of the pool. Each statfs and unlink does that, and eight more stand for a DNS server that is down. */
 const HANGING_CALLS = `
   import { subscribe } from 'node:diagnostics_channel';
   import fs from 'node:fs/promises';
   import { syncBuiltinESMExports } from 'node:module';
   const hang = () => fs.open(process.env.PIPE);
   fs.statfs = hang;
+  fs.unlink = (path) => (console.log('unlink hangs for', path), hang());
   syncBuiltinESMExports();
   let scrapes = 0;
   subscribe('http.server.request.start', () => {
@@ -33,6 +34,7 @@ test('a server logs writes while its other calls in the thread pool hang and are
     `dataDir=${directory}/data`,
     `clientPort=${clientPort}`,
     'clientPortAddress=127.0.0.1',
+    'snapCount=10',
     'admin.enableServer=false',
     'metricsProvider.className=org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
     'metricsProvider.httpHost=127.0.0.1',
@@ -60,6 +62,7 @@ test('a server logs writes while its other calls in the thread pool hang and are
   }
   await once(child, 'message');
   const client = new ZooKeeper(`127.0.0.1:${clientPort}`, { signal: t.signal });
+  for (let count = 0; !/unlink hangs for .*snapshot/.test(output); count++) await client.create(`/${count}`);
   await client.create('/written');
   assert.ok(await client.exists('/written'));
   await client.close();

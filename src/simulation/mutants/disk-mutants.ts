@@ -39,6 +39,16 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     replacements: [replace('state/storage/node/pool-disk.ts', ' | constants.O_DSYNC', '')],
   },
   {
+    name: 'the log is truncated or replaced while a snapshot is being published',
+    killedBy: {
+      file: 'state/storage/crash.test.ts',
+      name: 'loses no operation that was reported done, with overlapping calls',
+    },
+    replacements: [
+      replace('state/storage/queued-storage.ts', 'if (isExclusive === true) yield* resultOf(this.#published);', ''),
+    ],
+  },
+  {
     name: 'an epoch file is renamed before its sync has ended',
     killedBy: {
       file: 'state/storage/queued-storage.test.ts',

@@ -4,6 +4,7 @@ import { SeededRandom } from '../../common/testing/seeded-random.ts';
 import type { Random } from '../../common/types.ts';
 import { epochOf, makeZxid, type Zxid } from '../../common/zxid.ts';
 import { FaultDisk, SimulatedCrash } from './testing/fault-disk.ts';
+import { HeldCalls } from './testing/held-calls.ts';
 import { TestStorage, entry, snapshotOf } from './testing/test-storage.ts';
 import type { StorageDisks, StorageOperation } from './types.ts';
 
@@ -86,9 +87,29 @@ class Oracle {
   }
 }
 
+interface Machine {
+  readonly disks: StorageDisks;
+  readonly oracle: Oracle;
+  /** The calls for the log and for a snapshot end in a random order. */
+  readonly hasPool: boolean;
+}
+
 /** Runs a server: recovers, checks the state, and executes random operations. Returns false if the disk simulated a crash. */
-function runUntilCrash(disks: StorageDisks, oracle: Oracle, random: Random, steps: number, context: string): boolean {
-  const test = new TestStorage(disks, { snapshotsRetained: oracle.snapshotsRetained });
+async function runUntilCrash(
+  { disks, oracle, hasPool }: Machine,
+  random: Random,
+  steps: number,
+  context: string,
+): Promise<boolean> {
+  const pool = new HeldCalls(disks);
+  const { snapshotsRetained } = oracle;
+  const test = new TestStorage(disks, { snapshotsRetained }, hasPool ? { nonBlockingDisks: pool.disks } : {});
+  const advance = async (): Promise<boolean> => {
+    if (test.step()) return true;
+    if (pool.methods.length === 0) return false;
+    await pool.end(Math.floor(random.next() * pool.methods.length));
+    return true;
+  };
   let saving = false;
   try {
     const { receiver, currentEpoch } = test.recover();
@@ -105,9 +126,9 @@ function runUntilCrash(disks: StorageDisks, oracle: Oracle, random: Random, step
         oracle.saving();
         test.storage.saveSnapshot(snapshotOf(oracle.newest.history), () => (saving = false));
       }
-      for (let tasks = Math.floor(random.next() * 6); tasks > 0; tasks--) test.step();
+      for (let tasks = Math.floor(random.next() * (hasPool ? 40 : 6)); tasks > 0; tasks--) await advance();
     }
-    test.settle();
+    while (await advance());
     assert.equal(test.failure, undefined, context);
     return true;
   } catch (error) {
@@ -161,34 +182,36 @@ function appendTo(history: readonly Zxid[], random: Random): StorageOperation {
  * Runs a server that crashes at the given operation of the disk, and then three more that crash soon after their start, except the last.
  * Returns false if the first server ended before the crash.
  */
-function crashAndRecover(seed: number, crashAt: number): boolean {
+async function crashAndRecover(seed: number, crashAt: number, hasPool: boolean): Promise<boolean> {
   const random = new SeededRandom(seed);
   const crashRandom = new SeededRandom(seed * 10_007 + crashAt);
   const snapshots = new FaultDisk();
   const logs = seed % 3 === 0 ? new FaultDisk() : snapshots;
-  const disks = { snapshots, logs };
-  const oracle = new Oracle(1 + (seed % 2));
+  const machine = { disks: { snapshots, logs }, oracle: new Oracle(1 + (seed % 2)), hasPool };
   let diskOperations = 0;
   let end = crashAt;
   snapshots.plan = () => (++diskOperations === end ? 'crash' : 'go');
   logs.plan = snapshots.plan;
-  if (runUntilCrash(disks, oracle, random, 14, `seed ${seed}, crash at ${crashAt}`)) return false;
+  if (await runUntilCrash(machine, random, 14, `seed ${seed}, crash at ${crashAt}`)) return false;
   for (let run = 2; run <= 4; run++) {
     // After a kill, changes without a sync stay in the page cache. A later power failure can still lose them.
     if (crashRandom.next() < 0.6) for (const disk of new Set([snapshots, logs])) disk.crash(crashRandom);
     end = run < 4 ? diskOperations + 1 + Math.floor(crashRandom.next() * 40) : Infinity;
-    runUntilCrash(disks, oracle, crashRandom, 3, `seed ${seed}, crash at ${crashAt}, run ${run}`);
+    await runUntilCrash(machine, crashRandom, 3, `seed ${seed}, crash at ${crashAt}, run ${run}`);
   }
   return true;
 }
 
+async function crashAtEachOperation(hasPool: boolean): Promise<void> {
+  const seeds = Number(process.env['STORAGE_CRASH_SEEDS'] ?? 15);
+  let crashes = 0;
+  for (let seed = 1; seed <= seeds; seed++) {
+    for (let crashAt = 1; await crashAndRecover(seed, crashAt, hasPool); crashAt++) crashes++;
+  }
+  assert.ok(crashes > seeds * 50, `only ${crashes} crashes`);
+}
+
 describe('a crash at any operation of the disk', () => {
-  it('loses no operation that was reported done', () => {
-    const seeds = Number(process.env['STORAGE_CRASH_SEEDS'] ?? 15);
-    let crashes = 0;
-    for (let seed = 1; seed <= seeds; seed++) {
-      for (let crashAt = 1; crashAndRecover(seed, crashAt); crashAt++) crashes++;
-    }
-    assert.ok(crashes > seeds * 50, `only ${crashes} crashes`);
-  });
+  it('loses no operation that was reported done', () => crashAtEachOperation(false));
+  it('loses no operation that was reported done, with overlapping calls', () => crashAtEachOperation(true));
 });

@@ -54,9 +54,7 @@ export interface EngineEnvironment {
 export type EngineOperation =
   | StorageOperation
   /** Ends the log file. When a snapshot begins, that lets a later purge remove the whole file. */
-  | { readonly type: 'roll' }
-  /** Gives a complete snapshot that was written as {@link savingName} its final name, and purges old files. */
-  | { readonly type: 'publishSnapshot'; readonly zxid: Zxid };
+  | { readonly type: 'roll' };
 
 /**
  * Executes one operation at a time, on files that {@link recoverFromDisk} has repaired. After an error the state of the disk is unknown, so
@@ -100,8 +98,6 @@ export class StorageEngine {
         return this.#truncate(operation.zxid);
       case 'installSnapshot':
         return this.#afterCommit(this.#install(operation.source));
-      case 'publishSnapshot':
-        return this.#afterCommit(this.#publish(operation.zxid));
       default:
         return unreachable(operation, 'storage operation');
     }
@@ -109,6 +105,17 @@ export class StorageEngine {
 
   commit(): DiskWork {
     return this.#log.commit();
+  }
+
+  /**
+   * Gives a complete snapshot that was written as {@link savingName} its final name, and purges old files. Its entries must be durable.
+   * Removing a large file can take seconds, so this may run beside any operation but `truncate` and `installSnapshot`.
+   */
+  *publishSnapshot(zxid: Zxid): DiskWork {
+    const { snapshots } = this.#disks;
+    yield snapshots.rename(savingName(zxid), snapshotName(zxid, this.#environment.settings.snapshotCompression));
+    yield snapshots.syncDirectory();
+    yield* this.#purge();
   }
 
   *#afterCommit(work: DiskWork): DiskWork {
@@ -148,13 +155,6 @@ export class StorageEngine {
     yield* this.#log.roll();
     yield* finishInstall(this.#disks, { name, zxid });
     this.#log.continueAfter(zxid);
-    yield* this.#purge();
-  }
-
-  *#publish(zxid: Zxid): DiskWork {
-    const { snapshots } = this.#disks;
-    yield snapshots.rename(savingName(zxid), snapshotName(zxid, this.#environment.settings.snapshotCompression));
-    yield snapshots.syncDirectory();
     yield* this.#purge();
   }
 

@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
+import { CodedError } from '../../common/errors.ts';
 import { makeZxid } from '../../common/zxid.ts';
 import { DEFAULT_SETTINGS } from './engine.ts';
 import { QueuedStorage } from './queued-storage.ts';
 import { NO_GUNZIP } from './snapshot-files.ts';
 import { FaultDisk } from './testing/fault-disk.ts';
-import { entry, HistoryReceiver, snapshotOf } from './testing/test-storage.ts';
+import { HeldCalls } from './testing/held-calls.ts';
+import { entry, HistoryReceiver, snapshotOf, TestStorage } from './testing/test-storage.ts';
 import type { AnyDisk, StorageOperation } from './types.ts';
 
 const zxids = (from: number, to: number): number[] =>
@@ -74,7 +76,67 @@ async function traceOn(wrap: (disk: FaultDisk) => AnyDisk): Promise<string[]> {
   return trace;
 }
 
-// The tests of crashes and the simulator use a disk that blocks. Their results hold for a real server only if this one passes.
+// The simulator uses a disk that blocks. Its results hold for a real server only if this one passes.
 test('on a disk that does not block, each change waits for the previous one', async () => {
   assert.deepEqual(await traceOn(withPromises), await traceOn((disk) => disk));
+});
+
+/** Saves a snapshot of ten entries, up to the first call of this method. */
+async function snapshotThatHangsIn(hanging: string) {
+  const disk = new FaultDisk();
+  const disks = { snapshots: disk, logs: disk };
+  const pool = new HeldCalls(disks);
+  const server = new TestStorage(disks, { snapshotsRetained: 1 }, { nonBlockingDisks: pool.disks });
+  const reports: string[] = [];
+  const persist = (operation: StorageOperation) =>
+    server.storage.persist([operation], () => reports.push(operation.type));
+  const runAllBut = async (held?: string): Promise<void> => {
+    server.settle();
+    const next = pool.methods.findIndex((method) => method !== held);
+    if (next >= 0) await pool.end(next).then(() => runAllBut(held));
+  };
+  server.recover();
+  server.storage.persist([append(1, 10)], () => undefined);
+  await runAllBut();
+  server.storage.saveSnapshot(snapshotOf(zxids(1, 10)), (saved) => reports.push(saved ? 'saved' : 'aborted'));
+  await runAllBut(hanging);
+  assert.deepEqual(pool.methods, [hanging]);
+  return { server, pool, reports, persist, runAllBut };
+}
+
+for (const method of ['rename', 'list', 'remove']) {
+  test(`the log does not wait for a snapshot that hangs in ${method}`, async () => {
+    const { server, reports, persist, runAllBut } = await snapshotThatHangsIn(method);
+    persist(append(11, 20));
+    await runAllBut(method);
+    assert.deepEqual(reports, ['append']);
+    await runAllBut();
+    assert.deepEqual(reports, ['append', 'saved']);
+    assert.deepEqual(server.recover().receiver.history, zxids(1, 20));
+  });
+}
+
+test("a truncation, a leader's snapshot and the close wait for a purge", async () => {
+  for (const type of ['truncate', 'installSnapshot', 'close'] as const) {
+    const { server, pool, reports, persist, runAllBut } = await snapshotThatHangsIn('remove');
+    if (type === 'close') void server.storage.close().then(() => reports.push(type));
+    else persist(type === 'truncate' ? { type, zxid: makeZxid(1, 10) } : { type, source: snapshotOf(zxids(1, 30)) });
+    server.settle();
+    assert.deepEqual(pool.methods, ['remove'], type);
+    await runAllBut();
+    assert.deepEqual(reports, ['saved', type]);
+  }
+});
+
+test('after a purge has failed, a write that was in progress is not reported', async () => {
+  const { server, pool, reports, persist, runAllBut } = await snapshotThatHangsIn('remove');
+  persist(append(11, 20));
+  server.settle();
+  const closed = server.storage.close();
+  const error = new CodedError('ZK_STORAGE_FAILED', 'cannot remove');
+  await pool.end(0, error);
+  await runAllBut();
+  await closed;
+  assert.equal(server.failure, error);
+  assert.deepEqual(reports, []);
 });

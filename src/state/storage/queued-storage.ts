@@ -1,7 +1,7 @@
 import { CodedError, assert } from '../../common/errors.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import { StorageCounters, type StorageMetrics } from './counters.ts';
-import { startWork, type DiskWork } from './disk-work.ts';
+import { resultOf, startWork, type DiskWork } from './disk-work.ts';
 import { StorageEngine, type EngineOperation, type StorageSettings } from './engine.ts';
 import type { Checksum } from './formats/adler32.ts';
 import { savingName } from './formats/file-names.ts';
@@ -41,6 +41,8 @@ export interface QueuedStorageOptions extends StorageEvents, RecoveryOptions {
 
 interface Request {
   readonly operations: readonly EngineOperation[];
+  /** It must not run while a snapshot is being published. */
+  readonly isExclusive?: boolean;
   readonly done?: () => void;
 }
 
@@ -65,6 +67,8 @@ export class QueuedStorage implements Storage {
   readonly #queue: Request[] = [];
   #state: 'open' | 'closing' | 'failed' = 'open';
   #saving: Saving | undefined;
+  /** Set while a snapshot is being published. It never resolves if that fails. */
+  #published: Promise<void> | undefined;
 
   constructor(options: QueuedStorageOptions) {
     this.#options = options;
@@ -83,8 +87,8 @@ export class QueuedStorage implements Storage {
   }
 
   persist(operations: readonly StorageOperation[], done: () => void): void {
-    if (operations.some(({ type }) => type === 'truncate' || type === 'installSnapshot')) this.#cancelSaving();
-    this.#enqueue({ operations: this.#initialSnapshot.prependTo(operations), done });
+    const isExclusive = operations.some(({ type }) => type === 'truncate' || type === 'installSnapshot');
+    this.#enqueue({ operations: this.#initialSnapshot.prependTo(operations), isExclusive, done });
   }
 
   saveSnapshot(source: SnapshotSource, done: (saved: boolean) => void): void {
@@ -102,17 +106,19 @@ export class QueuedStorage implements Storage {
 
   close(): Promise<void> {
     if (this.#engine === undefined) return Promise.resolve();
-    this.#cancelSaving();
-    this.#enqueue({ operations: [{ type: 'roll' }], done: this.#ended.resolve });
+    this.#enqueue({ operations: [{ type: 'roll' }], isExclusive: true, done: this.#ended.resolve });
     if (this.#state === 'open') this.#state = 'closing';
     return this.#ended.promise;
   }
 
   #schedule(work: DiskWork): void {
-    this.#options.schedule(() => startWork(work));
+    this.#options.schedule(() => {
+      if (this.#state !== 'failed') startWork(work);
+    });
   }
 
   #enqueue(request: Request): void {
+    if (request.isExclusive === true && this.#saving !== undefined) this.#saving.isCancelled = true;
     if (this.#state === 'open' && this.#queue.push(request) === 1) this.#schedule(this.#runGroup());
   }
 
@@ -123,28 +129,30 @@ export class QueuedStorage implements Storage {
     const countMax = this.#queue.length;
     let count = 0;
     try {
-      for (const { operations } of this.#queue) {
+      for (const { operations, isExclusive } of this.#queue) {
+        if (isExclusive === true) yield* resultOf(this.#published);
         for (const operation of operations) yield* engine.execute(operation);
         if (++count === countMax || engine.appendedBytes >= endBytes) break;
       }
       yield* engine.commit();
     } catch (error) {
-      this.#state = 'failed';
-      this.#ended.resolve();
-      if (!(error instanceof CodedError)) throw error;
-      return this.#options.onFailure(error);
+      return this.#fail(error);
     }
+    if (this.#state === 'failed') return;
     const group = this.#queue.splice(0, count);
     if (this.#queue.length > 0) this.#schedule(this.#runGroup());
     for (const { done } of group) done?.();
   }
 
-  #cancelSaving(): void {
-    if (this.#saving !== undefined) this.#saving.isCancelled = true;
+  #fail(error: unknown): void {
+    const isFirst = this.#state !== 'failed';
+    this.#state = 'failed';
+    this.#ended.resolve();
+    if (!(error instanceof CodedError)) throw error;
+    if (isFirst) this.#options.onFailure(error);
   }
 
   *#saveChunk(saving: Saving): DiskWork {
-    if (this.#state === 'failed') return;
     const { writer } = saving;
     try {
       if (!saving.isCancelled && (yield* writer.writeChunk())) return this.#schedule(this.#saveChunk(saving));
@@ -153,13 +161,25 @@ export class QueuedStorage implements Storage {
       return yield* this.#abortSaving(saving, error.message);
     }
     if (saving.isCancelled) return yield* this.#abortSaving(saving, SNAPSHOT_OBSOLETE);
-    this.#counters.set('snapshotLastBytes', writer.writtenBytes);
-    const done = (): void => {
-      this.#counters.recordDuration('snapshot', this.#options.nowMs() - saving.startMs);
-      this.#saving = undefined;
-      saving.done(true);
-    };
-    this.#enqueue({ operations: [{ type: 'publishSnapshot', zxid: writer.zxid }], done });
+    // A member can apply an entry before its own log has it, so the snapshot waits for the queue.
+    this.#enqueue({ operations: [], done: () => this.#schedule(this.#publish(saving)) });
+  }
+
+  *#publish(saving: Saving): DiskWork {
+    if (saving.isCancelled) return yield* this.#abortSaving(saving, SNAPSHOT_OBSOLETE);
+    assert(this.#engine !== undefined, 'the storage was not recovered');
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.#published = promise;
+    try {
+      yield* this.#engine.publishSnapshot(saving.writer.zxid);
+    } catch (error) {
+      return this.#fail(error);
+    }
+    this.#counters.set('snapshotLastBytes', saving.writer.writtenBytes);
+    this.#counters.recordDuration('snapshot', this.#options.nowMs() - saving.startMs);
+    this.#published = this.#saving = undefined;
+    resolve();
+    saving.done(true);
   }
 
   *#abortSaving({ writer, done }: Saving, reason: string): DiskWork {

@@ -6,8 +6,10 @@ import { SnappyDecompressor } from './formats/snappy.ts';
 import { SnapshotDecoder, SnapshotEncoder, digestAt } from './formats/snapshot-format.ts';
 import type { AnyDisk, AnyFile, Disk, SnapshotSource } from './types.ts';
 
-/** A snapshot is synced after this many bytes, so that the last sync is short. */
-const SYNC_EVERY_BYTES = 8 * 1024 * 1024;
+/** A sync of the log can wait for one of the snapshot. This much takes 8 ms on a disk with 125 MiB/s. */
+const SYNC_BESIDE_LOG_BYTES = 1024 * 1024;
+/** While nothing else is written, fewer syncs finish sooner. */
+const SYNC_ALONE_BYTES = 8 * 1024 * 1024;
 const READ_BYTES = 1024 * 1024;
 
 /** Producing a chunk of this size takes less than a millisecond of the event loop. */
@@ -61,15 +63,19 @@ export class SnapshotWriter {
   }
 
   *writeAll(): DiskWork {
-    while (yield* this.writeChunk());
+    while (yield* this.writeChunk(SYNC_ALONE_BYTES));
   }
 
   /** Returns false when the file is complete. */
-  *writeChunk(): DiskWork<boolean> {
+  *writeChunk(syncEveryBytes = SYNC_BESIDE_LOG_BYTES): DiskWork<boolean> {
     const file = this.#file ?? (yield* this.#create());
     const chunk = this.#source.next(CHUNK_BYTES, this.#buffer);
     if (chunk !== undefined) {
       yield* this.#write(file, this.#encoder.body(chunk));
+      if (this.#size - this.#synced >= syncEveryBytes) {
+        yield file.sync();
+        this.#synced = this.#size;
+      }
       return true;
     }
     yield* this.#write(file, this.#encoder.trailer(this.zxid, this.#source.digest()));
@@ -101,9 +107,6 @@ export class SnapshotWriter {
 
   *#write(file: AnyFile, bytes: Uint8Array): DiskWork {
     yield* this.#append(file, yield* resultOf(this.#compressor?.push(bytes) ?? bytes));
-    if (this.#size - this.#synced < SYNC_EVERY_BYTES) return;
-    yield file.sync();
-    this.#synced = this.#size;
   }
 
   *#append(file: AnyFile, bytes: Uint8Array): DiskWork {

@@ -132,7 +132,7 @@ export interface Storage {
    */
   persist(operations: readonly StorageOperation[], done: () => void): void;
   /**
-   * Writes a snapshot without blocking {@link persist}, and then purges old files. Only one snapshot at a time is allowed.
+   * Writes a snapshot and then purges old files, while appends go on. Only one snapshot at a time is allowed.
    * @param done Called with false if the snapshot was aborted, because the log was truncated, a leader's snapshot was installed, or the disk
    *   was full. No data is lost then, because the log contains everything.
    */

@@ -76,7 +76,9 @@ export class TestStorage {
   constructor(
     disks: StorageDisks,
     settings: Partial<StorageSettings> = {},
-    recovery: Partial<Pick<QueuedStorageOptions, 'trustEmptySnapshot' | 'isStandalone' | 'initialState'>> = {},
+    options: Partial<
+      Pick<QueuedStorageOptions, 'trustEmptySnapshot' | 'isStandalone' | 'initialState' | 'nonBlockingDisks'>
+    > = {},
   ) {
     this.storage = new QueuedStorage({
       disks,
@@ -87,7 +89,7 @@ export class TestStorage {
       trustEmptySnapshot: false,
       isStandalone: false,
       initialState: () => snapshotOf([]),
-      ...recovery,
+      ...options,
       onFailure: (error) => (this.failure = error),
       onWarning: (message) => this.warnings.push(message),
     });
