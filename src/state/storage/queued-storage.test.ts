@@ -9,7 +9,7 @@ import { NO_GUNZIP } from './snapshot-files.ts';
 import { FaultDisk } from './testing/fault-disk.ts';
 import { HeldCalls } from './testing/held-calls.ts';
 import { entry, HistoryReceiver, snapshotOf, TestStorage } from './testing/test-storage.ts';
-import type { AnyDisk, StorageOperation } from './types.ts';
+import type { StorageOperation } from './types.ts';
 
 const zxids = (from: number, to: number): number[] =>
   Array.from({ length: to - from + 1 }, (_value, at) => makeZxid(1, from + at));
@@ -18,36 +18,16 @@ const append = (from: number, to: number): StorageOperation => ({
   entries: zxids(from, to).map((zxid) => entry(zxid)),
 });
 
-/** Runs each call in a later turn, and fails if another one is in progress. Only sizes are read at the same time. */
-function withPromises<Target extends object>(target: Target, running = new Set<string | symbol>()): Target {
-  return new Proxy(target, {
-    get(_, name) {
-      const method: unknown = Reflect.get(target, name);
-      if (typeof method !== 'function') return undefined;
-      return async (...args: unknown[]) => {
-        assert.deepEqual([...running], [], `${String(name)} has not waited`);
-        if (name !== 'size') running.add(name);
-        await setImmediate();
-        running.delete(name);
-        const result = Reflect.apply(method, target, args) as object;
-        return name === 'open' ? withPromises(result, running) : result;
-      };
-    },
-  });
-}
-
 /** Runs each kind of operation. Returns the changes of the disk and the reports between them. */
-async function traceOn(wrap: (disk: FaultDisk) => AnyDisk): Promise<string[]> {
-  const disk = new FaultDisk();
+async function traceOn(disk: FaultDisk, pool?: HeldCalls): Promise<string[]> {
   const trace: string[] = [];
   disk.plan = (_number, what) => {
     trace.push(what);
     return 'go';
   };
-  const wrapped = wrap(disk);
   const storage = new QueuedStorage({
     disks: { snapshots: disk, logs: disk },
-    nonBlockingDisks: { snapshots: wrapped, logs: wrapped },
+    ...(pool && { nonBlockingDisks: pool.disks }),
     settings: { ...DEFAULT_SETTINGS, preallocateBytes: 2_048, snapshotsRetained: 2 },
     nowMs: () => 0,
     schedule: (task) => queueMicrotask(task),
@@ -78,7 +58,16 @@ async function traceOn(wrap: (disk: FaultDisk) => AnyDisk): Promise<string[]> {
 
 // The simulator uses a disk that blocks. Its results hold for a real server only if this one passes.
 test('on a disk that does not block, each change waits for the previous one', async () => {
-  assert.deepEqual(await traceOn(withPromises), await traceOn((disk) => disk));
+  const disk = new FaultDisk();
+  const pool = new HeldCalls({ snapshots: disk, logs: disk });
+  const trace = traceOn(disk, pool);
+  await setImmediate();
+  while (pool.methods.length > 0) {
+    const { methods } = pool;
+    assert.ok(methods.length === 1 || methods.every((method) => method === 'size'), `${methods.join(', ')} overlap`);
+    await pool.end(0);
+  }
+  assert.deepEqual(await trace, await traceOn(new FaultDisk()));
 });
 
 /** Saves a snapshot of ten entries, up to the first call of this method. */

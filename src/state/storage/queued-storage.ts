@@ -41,7 +41,7 @@ export interface QueuedStorageOptions extends StorageEvents, RecoveryOptions {
 
 interface Request {
   readonly operations: readonly EngineOperation[];
-  /** It must not run while a snapshot is being published. */
+  /** It cancels a snapshot that is being written, and waits for one that is being published. */
   readonly isExclusive?: boolean;
   readonly done?: () => void;
 }
