@@ -1,10 +1,14 @@
 import assert from 'node:assert/strict';
+import { execFileSync } from 'node:child_process';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import { describe, it } from 'node:test';
 import { Ensemble } from '../support/ensemble.ts';
-import { serverMode } from '../support/four-letter.ts';
+import { fourLetterWord, serverMode } from '../support/four-letter.ts';
 import { LoopDisk, mountError } from '../support/lab/loop-disk.ts';
 import type { Member } from '../support/member.ts';
 import { serverUnderTest } from '../support/server-programs.ts';
+import { waitFor } from '../support/wait-for.ts';
 import { withBackgroundClients } from './support/background-clients.ts';
 import { ConnectionClosed, RawConnection } from './raw/connection.ts';
 import { worldAll } from './raw/records.ts';
@@ -88,6 +92,52 @@ it(
     }
   },
 );
+
+it('commands that list a hanging disk fail, and do not stop the member', { skip, timeout: 60_000 }, async (t) => {
+  const cleanUp = new AsyncDisposableStack();
+  t.after(() => cleanUp.disposeAsync());
+  const device = cleanUp.adopt(await LoopDisk.create(200 * megabyte), (each) => each.remove());
+  const disk = cleanUp.adopt(await LoopDisk.create(100 * megabyte, undefined, device.mountPoint), (each) =>
+    each.remove(),
+  );
+  const ensemble = cleanUp.adopt(
+    await Ensemble.prepare({ kind: 'zabkeeper', size: 1, settings: { 'admin.enableServer': true } }),
+    (each) => each.stop(),
+  );
+  const member = ensemble.member(1);
+  await disk.hold(member);
+  await ensemble.startAll();
+  const word = (name: string) => fourLetterWord(member.clientPort, name, 10_000);
+  const command = (name: string) => fetch(`http://127.0.0.1:${member.spec.ports.admin}/commands/${name}`);
+  const connection = cleanUp.adopt(await RawConnection.open({ port: member.clientPort, timeoutMs: 40_000 }), (each) =>
+    each.drop(),
+  );
+  const sizes = await word('dirs');
+  assert.match(sizes, /^datadir_size: [1-9]\d*\nlogdir_size: [1-9]\d*\n$/);
+
+  // Usually, a listing waits only if it sets the access time. With this flag, a new file locks the directory until the device answers.
+  const directory = join(member.dataDir, 'version-2');
+  execFileSync('chattr', ['+D', directory]);
+  const thaw = await device.freeze();
+  const created = writeFile(join(directory, 'empty'), '');
+  try {
+    const failure = /ZK_STORAGE_FAILED: cannot list/;
+    await waitFor('dirs fails', async () => failure.test(await word('dirs')));
+    // More requests than the pool has threads, and than could each wait for the timeout.
+    for (let count = 0; count < 20; count++) assert.match(await word('conf'), failure);
+    for (const name of ['dirs', 'last_snapshot', 'server_stats']) {
+      const response = await command(name);
+      assert.equal(response.status, 500);
+      assert.match(await response.text(), failure);
+    }
+    assert.match(await (await command('configuration')).text(), /"tick_time"/);
+    await connection.do({ op: 'getData', path: '/', watch: false });
+  } finally {
+    await thaw();
+    await created;
+  }
+  await waitFor('dirs answers again', async () => (await word('dirs')) === sizes);
+});
 
 describe(`the disk of one member fails (${subject})`, { skip }, () => {
   for (const [name, { makeDisk, error }] of Object.entries(faults)) {

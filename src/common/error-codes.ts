@@ -108,7 +108,7 @@ export const ERROR_CODES = {
   },
   ZK_STORAGE_FAILED: {
     meaning:
-      'A file could not be read, written or synced. A server stops, so that it does not acknowledge writes that are not durable.',
+      'A file could not be read, written or synced. Unless only an admin command needed it, a server stops, so that it does not acknowledge writes that are not durable.',
     remedy: 'Correct the permissions of the volume or replace the disk, as the message says. Then start again.',
   },
   ZK_STORAGE_MISSING: {

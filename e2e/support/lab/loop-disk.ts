@@ -26,9 +26,12 @@ export class LoopDisk {
     this.#image = join(this.#backing, 'image');
   }
 
-  /** With `backingBytes`, the image is a sparse file on a tmpfs of that size: when the tmpfs is full, a sync fails with an I/O error. */
-  static async create(sizeBytes: number, backingBytes?: number): Promise<LoopDisk> {
-    const disk = new LoopDisk(await mkdtemp(join(tmpdir(), 'zabkeeper-disk-')));
+  /**
+   * @param backingBytes The image is a sparse file on a tmpfs of this size: when the tmpfs is full, a sync fails with an I/O error.
+   * @param parent Where the image is. If that is on a frozen disk, the device hangs, which also blocks some reads.
+   */
+  static async create(sizeBytes: number, backingBytes?: number, parent = tmpdir()): Promise<LoopDisk> {
+    const disk = new LoopDisk(await mkdtemp(join(parent, 'zabkeeper-disk-')));
     try {
       await Promise.all([mkdir(disk.mountPoint), mkdir(disk.#backing)]);
       if (backingBytes !== undefined)

@@ -1,13 +1,12 @@
-import { accessSync, constants, existsSync, mkdirSync, readFileSync, readdirSync, statSync, statfsSync } from 'node:fs';
+import { accessSync, constants, existsSync, mkdirSync, readFileSync, readdirSync, statfsSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import type { ServerId } from '../../common/types.ts';
-import type { Zxid } from '../../common/zxid.ts';
 import type { Retention } from '../../state/storage/retention.ts';
 import { idFromHostName, parseMyId } from '../config/own-server.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
-import { MEMBER_FILE, snapshotFiles, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
+import { MEMBER_FILE, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
 
 /**
  * Creates the data directories if they are missing and zoo.cfg allows it, and checks that they are usable.
@@ -85,29 +84,6 @@ export function readRetention({ dataDir, dataLogDir, purge, snapshotsRetained }:
     return blocks * bsize || Infinity;
   };
   return { purge, snapshotsRetained, volumeBytes: { snapshots: sizeOf(dataDir), logs: sizeOf(dataLogDir) } };
-}
-
-/** The newest snapshot on disk; undefined if there is none. */
-export function newestSnapshot(dataDir: string): { readonly zxid: Zxid; readonly savedAtSeconds: number } | undefined {
-  const directory = join(dataDir, VERSION_DIRECTORY);
-  for (const { name, zxid } of snapshotFiles(readdirSync(directory))) {
-    const status = statSync(join(directory, name), { throwIfNoEntry: false });
-    // The file may have been purged since the directory was read.
-    if (status !== undefined) return { zxid, savedAtSeconds: Math.floor(status.mtimeMs / 1000) };
-  }
-  return undefined;
-}
-
-/** The total size of the files below a data directory, in bytes. */
-export function directoryBytes(dataDir: string): number {
-  const directory = join(dataDir, VERSION_DIRECTORY);
-  // A file may have been purged since the directory was read.
-  const sizeOf = (name: string): number => statSync(join(directory, name), { throwIfNoEntry: false })?.size ?? 0;
-  try {
-    return readdirSync(directory).reduce((sum, name) => sum + sizeOf(name), 0);
-  } catch {
-    return 0;
-  }
 }
 
 /** Returns undefined if there is no such file. @throws CodedError ZK_STORAGE_FAILED if it cannot be read. */

@@ -21,3 +21,6 @@ export function createLane(): <Result>(call: () => Promise<Result>) => Promise<R
     return result;
   };
 }
+
+/** For the short calls of admin commands in the data directories. */
+export const inDataLane = createLane();

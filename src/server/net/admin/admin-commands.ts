@@ -1,7 +1,7 @@
 import { SESSIONS, SUBTREE, type CommandResponse, type DumpResponse } from '../../../common/admin-api.ts';
 import { RECORDER } from '../../../common/recorder.ts';
 import { FULL_VERSION } from '../../version.ts';
-import { directoryBytes, newestSnapshot } from '../data-directory.ts';
+import { dataSizes, newestSnapshot } from '../monitoring/data-files.ts';
 import { monitorValues } from '../monitoring/monitor-values.ts';
 import { serverMetrics } from '../monitoring/server-metrics.ts';
 import type { Summary } from '../monitoring/summary.ts';
@@ -28,7 +28,7 @@ interface AdminCommand {
   readonly names: readonly [string, ...string[]];
   /** False for commands that a server also answers without a quorum. */
   readonly needsServing: boolean;
-  run(view: ServerView, query: URLSearchParams): Fields;
+  run(view: ServerView, query: URLSearchParams): Fields | Promise<Fields>;
 }
 
 const COMMANDS: readonly AdminCommand[] = [
@@ -38,10 +38,10 @@ const COMMANDS: readonly AdminCommand[] = [
   {
     names: ['dirs'],
     needsServing: true,
-    run: ({ config }) => ({
-      datadir_size: directoryBytes(config.dataDir),
-      logdir_size: directoryBytes(config.dataLogDir),
-    }),
+    run: async ({ config }) => {
+      const { dataDirBytes, dataLogDirBytes } = await dataSizes(config);
+      return { datadir_size: dataDirBytes, logdir_size: dataLogDirBytes };
+    },
   },
   { names: ['dump'], needsServing: true, run: dump },
   { names: ['environment', 'env', 'envi'], needsServing: false, run: environment },
@@ -128,17 +128,17 @@ export function needsAdministrator(name: string): boolean {
 export const ADMIN_COMMANDS: readonly string[] = COMMANDS.map(({ names: [name] }) => name);
 
 /** The JSON of `/commands/<name>` in the format of ZooKeeper's AdminServer; undefined for an unknown command. */
-export function runAdminCommand(
+export async function runAdminCommand(
   name: string,
   query: URLSearchParams,
   view: ServerView,
-): (Record<string, unknown> & CommandResponse) | undefined {
+): Promise<(Record<string, unknown> & CommandResponse) | undefined> {
   const command = BY_NAME.get(name);
   if (command === undefined) return undefined;
   if (command.needsServing && !command.names.every((each) => answersCommand(each, view))) {
     return { command: command.names[0], error: NOT_SERVING };
   }
-  const fields = command.run(view, query);
+  const fields = await command.run(view, query);
   return { ...fields, command: command.names[0], error: fields.error ?? null };
 }
 
@@ -173,8 +173,8 @@ function initialConfiguration({ config }: ServerView): Fields {
 }
 
 /** The zxid in hexadecimal and the time in seconds, both -1 if there is no snapshot. */
-function lastSnapshot({ config }: ServerView): Fields {
-  const last = newestSnapshot(config.dataDir);
+async function lastSnapshot({ config }: ServerView): Promise<Fields> {
+  const last = await newestSnapshot(config.dataDir);
   return { zxid: last === undefined ? '-1' : last.zxid.toString(16), timestamp: last?.savedAtSeconds ?? -1 };
 }
 
@@ -207,7 +207,10 @@ function dump(view: ServerView): Fields & Record<Exclude<keyof DumpResponse, 'co
   };
 }
 
-function serverStats(view: ServerView): Fields {
+async function serverStats(view: ServerView): Promise<Fields> {
+  const { dataDirBytes, dataLogDirBytes } = await dataSizes(view.config);
+  // Health checks use this command, and the server may have lost its quorum meanwhile.
+  if (!answersCommand('srvr', view)) return { error: NOT_SERVING };
   const status = view.status();
   const { count } = view.connections;
   const { all: latency } = view.connections.latencies;
@@ -226,8 +229,8 @@ function serverStats(view: ServerView): Fields {
       num_alive_client_connections: count,
       last_processed_zxid: status.lastZxid,
       fsync_threshold_exceed_count: view.storage().slowSyncs,
-      data_dir_size: directoryBytes(view.config.dataDir),
-      log_dir_size: directoryBytes(view.config.dataLogDir),
+      data_dir_size: dataDirBytes,
+      log_dir_size: dataLogDirBytes,
       provider_null: false,
       uptime: Date.now() - view.startedAtMs,
       auth_failed_count: status.counts.authFailures,
@@ -239,8 +242,8 @@ function serverStats(view: ServerView): Fields {
   };
 }
 
-function statsWithConnections(view: ServerView): Fields {
-  return { ...serverStats(view), ...connectionFields(view, true) };
+async function statsWithConnections(view: ServerView): Promise<Fields> {
+  return { ...(await serverStats(view)), ...connectionFields(view, true) };
 }
 
 function sizesOf({ last, min, max }: Summary): Fields {

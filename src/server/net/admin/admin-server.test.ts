@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { connect } from 'node:net';
+import { text } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { parseZooCfg } from '../../config/zoo-cfg.ts';
 import { NOT_SERVING } from './admin-response.ts';
@@ -26,6 +28,18 @@ test('a command that fails is answered with status 500 and logged, and the serve
   assert.match(((await response.json()) as { error: string }).error, /ENOENT/);
   assert.equal(warnings.length, 1);
   assert.equal((await get('/livez')).status, 200);
+});
+
+test('a client that closes its side after the request gets an answer that needs the disk', async (t) => {
+  const view: Partial<ServerView> = {
+    config: parseZooCfg('dataDir=/nowhere\ndataLogDir=/nowhere/log', 'zoo.cfg', () => '').config,
+    status: () => ({ role: { state: 'leading', serving: true } }) as ReturnType<ServerView['status']>,
+  };
+  const server = createAdminServer(view as ServerView);
+  await listen(server, { host: '127.0.0.1', port: 0 }, 'tests');
+  t.after(() => stopListening(server));
+  const socket = connect(portOf(server), '127.0.0.1').end('GET /commands/dirs HTTP/1.0\r\n\r\n');
+  assert.match(await text(socket), /"datadir_size": ?0/);
 });
 
 test('a sick member is alive but not ready, although it is part of a quorum', async (t) => {

@@ -94,7 +94,8 @@ export function createAdminServer(view: ServerView): Server {
   });
   server.headersTimeout = REQUEST_TIMEOUT_MS;
   server.requestTimeout = REQUEST_TIMEOUT_MS;
-  return server;
+  // Tools such as nc close their side right after the request, and Node would then drop an answer that waits for the disk.
+  return Object.assign(server, { httpAllowHalfOpen: true });
 }
 
 /** Answers a GET request. An exception must not end the server: directories cannot be read while clients use all file descriptors. */
@@ -114,7 +115,7 @@ async function answerRead(
       sendError(response, command, denial);
       return;
     }
-    const fields = runAdminCommand(command, searchParams, view);
+    const fields = await runAdminCommand(command, searchParams, view);
     if (fields === undefined) {
       const { status, body } = answerGet(path, view, space);
       sendJson(response, status, body);

@@ -1,7 +1,7 @@
 import { formatZxid } from '../../../common/zxid.ts';
 import { formatEnsemble } from '../../config/membership.ts';
 import { FULL_VERSION } from '../../version.ts';
-import { directoryBytes } from '../data-directory.ts';
+import { dataSizes } from '../monitoring/data-files.ts';
 import { monitorText } from '../monitoring/monitor-values.ts';
 import { serverMetrics } from '../monitoring/server-metrics.ts';
 import { answersCommand, isServing, serverState } from '../server-view.ts';
@@ -12,8 +12,8 @@ import { configuration, DIGESTS_DISABLED, environment } from './server-info.ts';
 import { dumpLines, watchesByPathLines, watchesBySessionLines } from './session-report.ts';
 import { setTraceMaskFromBytes } from './trace-mask.ts';
 
-/** An answer that grows with the number of clients, watches or znodes comes in pieces. */
-type Answer = string | Generator<string>;
+/** An answer that grows with the number of clients, watches or znodes comes in pieces. One that needs the disk comes later. */
+type Answer = string | Generator<string> | Promise<string>;
 type Command = (view: ServerView, argument: Uint8Array) => Answer;
 
 /** Commands that a server also answers without a quorum. */
@@ -39,8 +39,10 @@ const WHILE_SERVING: Readonly<Record<string, Command>> = {
   wchc: watchesBySessionLines,
   wchp: watchesByPathLines,
   dump: dumpLines,
-  dirs: ({ config }) =>
-    `datadir_size: ${directoryBytes(config.dataDir)}\nlogdir_size: ${directoryBytes(config.dataLogDir)}\n`,
+  dirs: async ({ config }) => {
+    const { dataDirBytes, dataLogDirBytes } = await dataSizes(config);
+    return `datadir_size: ${dataDirBytes}\nlogdir_size: ${dataLogDirBytes}\n`;
+  },
   srst: (view) => {
     view.resetStats('server');
     return 'Server stats reset.\n';
@@ -81,12 +83,13 @@ export function isWhitelisted(word: string, { config }: Pick<ServerView, 'config
   return word === 'srvr' || fourLetterWords === 'all' || fourLetterWords.has(word);
 }
 
-function configurationLines(view: ServerView): string {
+async function configurationLines(view: ServerView): Promise<string> {
+  const values = configuration(view, await dataSizes(view.config));
   const { config, own } = view;
-  if (config.standalone) return propertyLines(configuration(view));
+  if (config.standalone) return propertyLines(values);
   const [address] = own.entry?.addresses ?? [];
   const properties = propertyLines({
-    ...configuration(view),
+    ...values,
     initLimit: config.initLimitTicks,
     syncLimit: config.syncLimitTicks,
     electionAlg: 3,

@@ -18,7 +18,7 @@ export function answerOrReject(
   { address, security }: ConnectionInfo,
   view: ServerView,
   rejections: RejectionLog,
-): Iterable<string> | undefined {
+): Iterable<string> | Promise<string[]> | undefined {
   if (word === HTTP_GET_WORD) return [misdirectedResponse(view)];
   if (security.requiredLogins.length > 0 && !WORDS_WITHOUT_LOGIN.has(word)) {
     const detail = `${word} is not executed because this port requires a login.`;
@@ -31,6 +31,11 @@ export function answerOrReject(
       answer === undefined ? `'${word}' is not a command` : `'${word}' is not in 4lw.commands.whitelist of zoo.cfg`;
     rejections.add({ of: 'four-letter word', address, reason: 'commandNotAllowed', detail });
   }
+  if (answer instanceof Promise)
+    return answer.then(
+      (text) => [text],
+      (error: unknown) => [`${String(error)}\n`],
+    );
   return typeof answer === 'string' ? [answer] : answer;
 }
 

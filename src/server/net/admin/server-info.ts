@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { VERSION } from '../../../common/version.ts';
 import { VERSION_DIRECTORY } from '../../../state/storage/formats/file-names.ts';
 import { FULL_VERSION } from '../../version.ts';
-import { directoryBytes } from '../data-directory.ts';
+import type { DataSizes } from '../monitoring/data-files.ts';
 import type { ServerView } from '../server-view.ts';
 import { userName } from '../user-name.ts';
 
@@ -32,14 +32,14 @@ export function environment(): Record<string, string> {
 }
 
 /** The answer to `conf` and `/commands/configuration`, by the keys of zoo.cfg. */
-export function configuration({ config, own }: ServerView): Record<string, string | number> {
+export function configuration({ config, own }: ServerView, sizes?: DataSizes): Record<string, string | number> {
   return {
     clientPort: own.client.port,
     secureClientPort: config.clientPorts.listeners.find(({ tls }) => tls !== undefined)?.port ?? -1,
     dataDir: join(config.dataDir, VERSION_DIRECTORY),
-    dataDirSize: directoryBytes(config.dataDir),
+    ...(sizes && { dataDirSize: sizes.dataDirBytes }),
     dataLogDir: join(config.dataLogDir, VERSION_DIRECTORY),
-    dataLogSize: directoryBytes(config.dataLogDir),
+    ...(sizes && { dataLogSize: sizes.dataLogDirBytes }),
     tickTime: config.tickTimeMs,
     maxClientCnxns: config.connectionsPerAddressMax,
     minSessionTimeout: config.minSessionTimeoutMs,

@@ -101,10 +101,10 @@ export class ClientConnection {
   }
 
   /** Sends the answer to a four-letter word. See {@link sendText}. */
-  async sendAnswer(pieces: Iterable<string>, onProgress: () => void): Promise<void> {
+  async sendAnswer(pieces: Iterable<string> | Promise<string[]>, onProgress: () => void): Promise<void> {
     // Tools such as nc close their side of the connection right after the word.
     this.#socket.allowHalfOpen = true;
-    await sendText(this.#socket, pieces, onProgress);
+    await sendText(this.#socket, await pieces, onProgress);
   }
 
   /** Queues complete frames for the next {@link flush}, after which their memory may be reused. */

@@ -27,7 +27,11 @@ export interface ClientEvents {
   /** The connection ended. Not called after {@link ClientListener.close}. */
   closed(client: ClientId): void;
   /** Returns the answer to a four-letter word in pieces; undefined to close the connection without an answer. */
-  fourLetterWord(word: string, connection: ConnectionInfo, argument: Uint8Array): Iterable<string> | undefined;
+  fourLetterWord(
+    word: string,
+    connection: ConnectionInfo,
+    argument: Uint8Array,
+  ): Iterable<string> | Promise<string[]> | undefined;
 }
 
 export interface ClientLimits {
