@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import dns from 'node:dns';
 import { once } from 'node:events';
 import { createServer, type RequestListener, type ServerResponse } from 'node:http';
 import { readFile, readdir, writeFile } from 'node:fs/promises';
@@ -219,6 +220,28 @@ test('with --wait, a refused connection is repeated, but not for the whole time'
   assert.equal(nowMs, 30_000);
   const { source } = await backUp(600_000, () => member.listen(port, '127.0.0.1'));
   assert.equal(source?.address, `127.0.0.1:${port}`);
+});
+
+test('with --wait, a backup outlasts a DNS cache that denies the name of a new member', async (t) => {
+  const store = new FileStore(join(await temporaryDirectory(t), 'f'));
+  const address = await startHttpServer(
+    t,
+    (_, response) => void response.writeHead(200, HEADERS).end(sampleSnapshot()),
+  );
+  const servers = address.replace('127.0.0.1', 'member.invalid');
+  let nowMs = 0;
+  let deniedUntilMs = Infinity;
+  t.mock.method(performance, 'now', () => nowMs);
+  t.mock.method(dns, 'lookup', (_name: string, _options: unknown, answer: (...result: unknown[]) => void) => {
+    if (nowMs > deniedUntilMs) setImmediate(answer, null, [{ address: '127.0.0.1', family: 4 }]);
+    else setImmediate(answer, Object.assign(new Error('getaddrinfo ENOTFOUND'), { code: 'ENOTFOUND' }));
+  });
+  const options = { ...OPTIONS, servers, waitTimeoutMs: 600_000, onWait: () => (nowMs += 30_000) };
+
+  await assert.rejects(takeBackup(store, options), /ENOTFOUND/);
+  assert.equal(nowMs, 60_000);
+  deniedUntilMs = nowMs + 30_000;
+  assert.equal((await takeBackup(store, options)).source?.address, servers);
 });
 
 test('with --resume, a complete backup is verified and kept, and incomplete files are removed', async (t) => {

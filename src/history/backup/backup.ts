@@ -38,14 +38,18 @@ export interface BackupResult {
 }
 
 /**
- * A NetworkPolicy admits a new pod only some seconds after its start. Another attempt of the Job would be a new pod again, so this process
- * has to try again.
+ * How long a connection is repeated, by its error. A NetworkPolicy admits a new pod only some seconds after its start, and another attempt of
+ * the Job would be a new pod again. A Job with a sidecar has no other attempt at all.
  */
-const ADMISSION = {
-  timeoutMs: 30_000,
-  retryMs: 2000,
-  errorCodes: ['ECONNREFUSED', 'EHOSTUNREACH', 'EAI_AGAIN'],
+const RETRY_TIMEOUTS_MS: Readonly<Record<string, number>> = {
+  ECONNREFUSED: 30_000,
+  EHOSTUNREACH: 30_000,
+  EAI_AGAIN: 30_000,
+  // New members can be ready while DNS still denies their names. CoreDNS caches that answer for 30 s, and a node may cache it again.
+  ENOTFOUND: 60_000,
 };
+
+const RETRY_DELAY_MS = 2000;
 
 /** A member returned a snapshot a short time ago, and does not return another one yet. */
 class RateLimitedError extends CodedError {
@@ -152,8 +156,7 @@ async function requestSnapshot(
 /** Infinity if waiting does not help. */
 function retryDelayMs(error: CodedError, elapsedMs: number): number {
   if (error instanceof RateLimitedError) return error.retryAfterMs;
-  const mayBeAdmitted = elapsedMs < ADMISSION.timeoutMs && ADMISSION.errorCodes.includes(errorCodeOf(error.cause));
-  return mayBeAdmitted ? ADMISSION.retryMs : Infinity;
+  return elapsedMs < (RETRY_TIMEOUTS_MS[errorCodeOf(error.cause)] ?? 0) ? RETRY_DELAY_MS : Infinity;
 }
 
 /** The response of the first member that returns a snapshot, or the errors of all members. */

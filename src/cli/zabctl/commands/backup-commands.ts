@@ -69,7 +69,7 @@ function addBackupCommand(program: Command): void {
     )
     .option(
       '--wait <seconds>',
-      'how long to wait for the rate limit: by default, a member returns one snapshot in five minutes. Refused connections are repeated for up to 30 seconds of this time',
+      'how long to wait for the rate limit: by default, a member returns one snapshot in five minutes. Refused connections are repeated for up to 30 seconds of this time, and lookups of unknown host names for up to 60',
       '0',
     )
     .option(
