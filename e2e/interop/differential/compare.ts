@@ -27,6 +27,7 @@ export async function compare(
   const root = `/run-${++runs}`;
   const oracleTarget = await Target.open(ports.oracle, root, sessions);
   oracleTarget.imitatesClaims = ports.subjectClaimsSessions === true;
+  oracleTarget.repeatsStaleSyncs = true;
   const subjectTarget = await Target.open(ports.subject, root, sessions);
   try {
     for (const [index, step] of steps.entries()) {

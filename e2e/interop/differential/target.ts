@@ -29,6 +29,8 @@ export class Target {
   #lastZxid: bigint;
   /** After a reconnect, it sends the transaction that a member of zabkeeper adds by itself; see `session-claims.ts` of the server. */
   imitatesClaims = false;
+  /** Apache's leader answers the sync of its own client like a read, possibly before it applies a write that a follower has confirmed. */
+  repeatsStaleSyncs = false;
 
   private constructor(ports: readonly number[], root: string, zxidOfRoot: bigint) {
     this.#ports = ports;
@@ -129,11 +131,16 @@ export class Target {
 
   /** Waits for all events: the reply to a sync arrives after the events of all earlier transactions. */
   async #syncAll(): Promise<Arrival[][]> {
+    const confirmedZxid = this.#lastZxid;
     const settled = this.#sessions.map(async ({ connection }, index) => {
-      const sync = connection.request({ op: 'sync', path: '/' });
-      const ownReply = await sync.catch(() => undefined);
+      const ownReplies = new Set<unknown>();
+      for (;;) {
+        const reply = await connection.request({ op: 'sync', path: '/' }).catch(() => undefined);
+        ownReplies.add(reply);
+        if (!this.repeatsStaleSyncs || reply === undefined || reply.zxid >= confirmedZxid) break;
+      }
       const arrivals = this.#sessions[index]?.arrivals ?? [];
-      return arrivals.filter((arrival) => arrival.kind === 'event' || arrival.reply !== ownReply);
+      return arrivals.filter((arrival) => arrival.kind === 'event' || !ownReplies.has(arrival.reply));
     });
     return Promise.all(settled);
   }
