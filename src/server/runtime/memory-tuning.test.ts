@@ -106,8 +106,12 @@ describe('the memory of the process', { concurrency: true }, () => {
   });
 
   describe('keeps optimized code', () => {
+    // V8 retains a map only if it has marked its class before the last pause of the collection (`MarkCompactCollector::RetainMaps`).
+    // That depends on timing, unless the class is global and one thread does the marking.
+    const flags = ['--allow-natives-syntax', '--expose-gc', '--no-concurrent-marking'];
     const optimize = `
       class Request { id = 0; path = '/'; }
+      globalThis.requestClass = Request;
       const idOf = (request) => request.id;
       (() => {
         %PrepareFunctionForOptimization(idOf);
@@ -117,7 +121,7 @@ describe('the memory of the process', { concurrency: true }, () => {
       })();`;
     const survives = async (setUp: string, collect: string) => {
       const script = `${setUp} ${optimize} ${collect} console.log(Number(%ActiveTierIsTurbofan(idOf)));`;
-      return (await run(script, ['--allow-natives-syntax', '--expose-gc'])) === 1;
+      return (await run(script, flags)) === 1;
     };
 
     it('through many full collections, which it would lose without tuning', async () => {

@@ -6,6 +6,7 @@ const COLLECTIONS_MAX = 2 ** 30 - 1;
 /**
  * Between two requests, no object of a request is alive. V8 then collects their hidden classes ("maps"), and with them all optimized code
  * that uses one. The next thousands of requests would run slowly, beside the compiler. A flag of the user for the same purpose wins.
+ * V8 still drops a map now and then, if it has not marked the class before the last pause of a collection.
  *
  * Call this before the program waits for anything: V8 aborts if its memory reducer has begun more collections than the flag allows.
  */
