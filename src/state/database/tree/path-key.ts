@@ -42,6 +42,15 @@ export class PathKey {
     this.#hashPath();
   }
 
+  /**
+   * Sets the key to the path of a watch. ZooKeeper reads the root for the empty path, but keeps a watch on it apart, and never triggers
+   * it. So that path gets the key `/`, which no znode has.
+   */
+  setWatched(path: string): void {
+    if (path === '') this.#setAscii('/');
+    else this.set(path);
+  }
+
   /** Sets the key to the path in `source[start, end)`, in UTF-8; empty or `/` for the root. */
   setBytes(source: Uint8Array, start: number, end: number): void {
     const length = end - start;
@@ -86,6 +95,12 @@ export class PathKey {
     }
     this.hash = hash;
   }
+}
+
+/** The inverse of {@link PathKey.setWatched}. */
+export function watchedPathOf(key: string): string {
+  if (key === '/') return '';
+  return key === '' ? '/' : key;
 }
 
 /** Continues a hash with one more byte, like FNV-1a with another multiplier and better mixed low bits. */

@@ -112,7 +112,7 @@ class ModelWatches {
   }
 }
 
-const path = fc.constantFrom('/', '/a', '/a/b', '/a/b/c', '/a/é', '/ab', '/b');
+const path = fc.constantFrom('', '/', '/a', '/a/b', '/a/b/c', '/a/é', '/ab', '/b');
 const WATCHERS = [1, 2, 3, 2 ** 40];
 const watcher = fc.constantFrom(...WATCHERS);
 const kind = fc.constantFrom<WatchKind>('data', 'children', 'persistent', 'persistentRecursive');
@@ -125,10 +125,17 @@ const step = fc.oneof(
     weight: 3,
     arbitrary: fc.record({
       do: fc.constantFrom('created' as const, 'deleted' as const, 'changed' as const),
-      path: path.filter((p) => p !== '/'),
+      path: path.filter((p) => p.length > 1),
     }),
   },
 );
+
+test('a watch on the empty path is listed apart from one on the root', () => {
+  const watches = new ClientWatches(() => assert.fail('no event'), 5);
+  watches.add('data', '', 1);
+  watches.add('data', '/', 2);
+  assert.deepEqual(Object.fromEntries(watches.byPath()), { '': [1], '/': [2] });
+});
 
 test('events trigger the same watches as in a model of ZooKeeper', () => {
   fc.assert(

@@ -49,22 +49,22 @@ export class ClientWatches implements Watches {
   }
 
   bytesIfAdded(path: string, watcher: Watcher): number {
-    this.#key.set(path);
+    this.#key.setWatched(path);
     return this.#table.bytesIfAdded(this.#key, watcher);
   }
 
   add(kind: WatchKind, path: string, watcher: Watcher): void {
-    this.#key.set(path);
+    this.#key.setWatched(path);
     this.#table.add(this.#key, watcher, MODES[kind]);
   }
 
   has(type: WatcherType, path: string, watcher: Watcher): boolean {
-    this.#key.set(path);
+    this.#key.setWatched(path);
     return (this.#table.modes(this.#key, watcher) & MODES[type]) !== 0;
   }
 
   remove(type: WatcherType, path: string, watcher: Watcher): boolean {
-    this.#key.set(path);
+    this.#key.setWatched(path);
     return this.#table.remove(this.#key, watcher, MODES[type]) !== 0;
   }
 

@@ -3,7 +3,7 @@ import { BlockStore } from '../memory/block-store.ts';
 import { Compaction } from '../memory/compaction.ts';
 import { HashTable } from '../memory/hash-table.ts';
 import { RecordPool } from '../memory/record-pool.ts';
-import { hashByte, type PathKey, SLASH } from '../tree/path-key.ts';
+import { hashByte, type PathKey, SLASH, watchedPathOf } from '../tree/path-key.ts';
 import type { Watcher } from '../types.ts';
 
 /** The kinds of watches that a watcher can have on one path, as a bit set. */
@@ -387,7 +387,7 @@ export class WatchTable {
     const block = this.#paths.int(path, PathField.block);
     const start = this.#blocks.offset(block);
     const length = this.#paths.int(path, PathField.length);
-    return length === 0 ? '/' : decodeUtf8(this.#blocks.memory(block), start, start + length);
+    return watchedPathOf(length === 0 ? '' : decodeUtf8(this.#blocks.memory(block), start, start + length));
   }
 
   #watcherOf(watch: number): Watcher {
