@@ -118,7 +118,7 @@ function hasSessionMoved(part: ApplyResult): boolean {
 }
 
 function multiResults(request: PendingRequest, { parts = [] }: ApplyResult): MultiResult[] {
-  const types = parts.some(({ type }) => type === OpCode.create) ? readOperationTypes(request) : [];
+  const types = parts.some(mayDifferFromRequest) ? readOperationTypes(request) : [];
   return parts.map((part, index) => multiResult(part, types[index]));
 }
 
@@ -142,10 +142,15 @@ function keeperMultiResults(request: PendingRequest, result: ApplyResult): Multi
   });
 }
 
-/** @param requestedType Distinguishes create2 from create, which are the same in the transaction of a multi. */
+/** In a multi, both create and create2 become one of these types. */
+function mayDifferFromRequest({ type }: ApplyResult): boolean {
+  return type === OpCode.create || type === OpCode.createContainer;
+}
+
+/** @param requestedType Decides whether a creation returns a Stat, which go-zookeeper cannot read there. */
 function multiResult(part: ApplyResult, requestedType?: number): MultiResult {
   const { stat } = part;
-  switch (part.type === OpCode.create && requestedType === OpCode.create2 ? requestedType : part.type) {
+  switch (mayDifferFromRequest(part) ? (requestedType ?? part.type) : part.type) {
     case OpCode.create:
       return { type: OpCode.create, path: part.path ?? '' };
     case OpCode.create2:

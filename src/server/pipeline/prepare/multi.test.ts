@@ -55,6 +55,26 @@ test('a create2 in a multi is logged as a create, which ZooKeeper 3.5 can apply,
   assert.deepEqual(txn.type === OpCode.multi && txn.parts.map(({ type }) => type), [OpCode.create, OpCode.delete]);
 });
 
+test('in a multi, the flags alone make a container, and the result has the type of the request', () => {
+  const { ensemble, client } = startSingleMember();
+  const container = { data: null, acl: OPEN_ACL, flags: CreateMode.container };
+  const xid = send.multi(client, [
+    { type: OpCode.create, path: '/a', ...container },
+    { type: OpCode.create2, path: '/b', ...container },
+  ]);
+  assert.deepEqual(
+    readMultiResponse(replyTo(ensemble, client, xid).body).map(({ type }) => type),
+    [OpCode.create, OpCode.create2],
+  );
+  const entry = ensemble.appended(1).at(-1);
+  assert.ok(entry !== undefined);
+  const { txn } = decodeLogEntry(entry.bytes);
+  assert.deepEqual(txn.type === OpCode.multi && txn.parts.map(({ type }) => type), [
+    OpCode.createContainer,
+    OpCode.createContainer,
+  ]);
+});
+
 test('a multi with reads and a multiRead with writes are malformed', () => {
   const { ensemble, client } = startSingleMember();
   const reads = [{ type: OpCode.getData, path: '/', watch: false } as const];

@@ -313,11 +313,13 @@ export class Preparer {
 
   #prepareMultiWrite(operation: MultiWrite, context: PrepareContext): Prepared {
     switch (operation.type) {
-      case OpCode.create2:
-        // Earlier versions of ZooKeeper, such as 3.5, silently stop applying a multi at a part of the type create2. The
-        // member that replies finds the type in the request.
-        return this.#create({ ...operation, type: OpCode.create }, context);
       case OpCode.create:
+      case OpCode.create2: {
+        // Only in a multi are the flags enough to make a container. Earlier versions of ZooKeeper, such as 3.5, silently stop
+        // applying a multi at a part of the type create2. The member that replies finds the type in the request.
+        const type = operation.flags === CreateMode.container ? OpCode.createContainer : OpCode.create;
+        return this.#create(type === operation.type ? operation : { ...operation, type }, context);
+      }
       case OpCode.createContainer:
       case OpCode.createTTL:
         return this.#create(operation, context);
