@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, describe, it } from 'node:test';
 import { Ensemble } from '../support/ensemble.ts';
-import { serverUnderTest } from '../support/server-programs.ts';
+import { serverUnderTest, testJvmFlags } from '../support/server-programs.ts';
 import { compare, describeDifference, shrink, type TargetPorts } from './differential/compare.ts';
 import { Generator } from './differential/generator.ts';
 
@@ -13,19 +13,25 @@ const sessions = 4;
 const firstSeed = Number(process.env['SEED'] ?? 1);
 const shrinkLimitMs = 20_000;
 
+/** The deletion of empty containers would come at a different step on each side. Apache reads the key only as a property of the JVM. */
+const containerCheckMs = 2 ** 31 - 1;
+const jvm = [...testJvmFlags, `-Dznode.container.checkIntervalMs=${containerCheckMs}`];
+
 const setups = [
-  { members: 1, seeds: 4, steps: 500 },
-  { members: 3, seeds: 3, steps: 250 },
+  { members: 1, seeds: 4, steps: 500, extendedTypesEnabled: false },
+  { members: 1, seeds: 4, steps: 500, extendedTypesEnabled: true },
+  { members: 3, seeds: 3, steps: 250, extendedTypesEnabled: true },
 ] as const;
 
-for (const { members, seeds, steps } of setups) {
-  describe(`${members} member(s) of ${serverUnderTest()} compared with Apache ZooKeeper`, () => {
+for (const { members, seeds, steps, extendedTypesEnabled } of setups) {
+  describe(`${members} member(s) of ${serverUnderTest()} compared with Apache ZooKeeper, ${extendedTypesEnabled ? 'with' : 'without'} TTLs`, () => {
     let oracle: Ensemble;
     let subject: Ensemble;
     before(async () => {
+      const settings = { extendedTypesEnabled, 'znode.container.checkIntervalMs': containerCheckMs };
       [oracle, subject] = await Promise.all([
-        Ensemble.start({ kind: 'apache', size: members }),
-        Ensemble.start({ kind: serverUnderTest(), size: members }),
+        Ensemble.start({ kind: 'apache', size: members, settings, jvm }),
+        Ensemble.start({ kind: serverUnderTest(), size: members, settings, jvm }),
       ]);
     });
     after(() => Promise.all([oracle.stop(), subject.stop()]));

@@ -64,6 +64,8 @@ const invalidAcls: readonly (readonly Acl[] | null)[] = [
   [{ perms: Permission.all, scheme: 'ip', id: '127.0.0.1/40' }],
 ];
 
+const ttlsMs = [1000n, 1000n, 1000n, 2n ** 40n - 1n, 2n ** 40n, 0n, -1n];
+
 const partKinds = {
   create: 6,
   create2: 2,
@@ -90,7 +92,10 @@ const operationKinds = {
   ping: 1,
   multi: 6,
   auth: 1,
-  addWatch: 1,
+  addWatch: 2,
+  checkWatches: 3,
+  removeWatches: 3,
+  multiRead: 2,
   getEphemerals: 1,
   getAllChildrenNumber: 1,
   whoAmI: 1,
@@ -168,16 +173,32 @@ export class Generator {
       case 'getACL':
       case 'sync':
       case 'getEphemerals':
-      case 'getAllChildrenNumber':
         return { op, path: this.#path() };
+      case 'getAllChildrenNumber': {
+        // For the empty path, Apache ZooKeeper counts the root as its own descendant.
+        const path = this.#path();
+        return { op, path: path === literalPath ? `${literalPath}/` : path };
+      }
       case 'setACL':
         // Only znodes below the root of this run, because an ACL on another znode could break later runs.
         return { op, path: this.#random.pick(paths), acl: this.#acl(), version: this.#version() };
       case 'multi':
         return {
           op,
-          parts: Array.from({ length: random.below(5) }, () => withAcl(this.#part(random.weighted(partKinds)))),
+          parts: Array.from({ length: random.below(5) }, () => comparable(this.#part(random.weighted(partKinds)))),
         };
+      case 'multiRead':
+        return {
+          op,
+          parts: Array.from({ length: random.below(4) }, () => ({
+            op: random.pick(['getData', 'getChildren'] as const),
+            path: this.#path(),
+            watch: false,
+          })),
+        };
+      case 'checkWatches':
+      case 'removeWatches':
+        return { op, path: this.#path(), mode: random.below(6) };
       case 'auth':
         return { op, scheme: random.pick(['digest', 'digest', 'digest', 'ip']), auth: this.#credentials() };
       case 'addWatch':
@@ -199,9 +220,10 @@ export class Generator {
       case 'create2':
         return { op, ...this.#creation(this.#createFlags()) };
       case 'createContainer':
-        return { op, ...this.#creation(4) };
+        return { op, ...this.#creation(this.#random.chance(0.8) ? 4 : this.#createFlags()) };
       case 'createTTL':
-        return { op, ...this.#creation(5), ttlMs: 1000n };
+        // Zabkeeper rejects other flags. Apache ZooKeeper ignores the TTL then, or exits.
+        return { op, ...this.#creation(this.#random.pick([5, 6])), ttlMs: this.#random.pick(ttlsMs) };
       case 'delete':
       case 'check':
         return { op, path: this.#path(), version: this.#version() };
@@ -218,7 +240,7 @@ export class Generator {
 
   #createFlags(): number {
     const random = this.#random;
-    if (random.chance(0.03)) return random.pick([5, 6, 7, -1, 99]); // TTLs are invalid too, because extendedTypesEnabled is not set
+    if (random.chance(0.03)) return random.pick([5, 6, 7, -1, 99]);
     return Number(random.weighted({ 0: 8, 1: 4, 2: 3, 3: 3, 4: 1 }));
   }
 
@@ -253,10 +275,11 @@ export class Generator {
   }
 }
 
-/**
- * Replaces a null ACL by an empty one. With a null ACL in a multi, Apache ZooKeeper 3.9 proposes the same zxid twice, and its followers
- * exit.
- */
-function withAcl(part: MultiPart): MultiPart {
-  return 'acl' in part && part.acl === null ? { ...part, acl: [] } : part;
+/** Avoids the parts of a multi that zabkeeper treats differently on purpose. */
+function comparable(part: MultiPart): MultiPart {
+  if (!('acl' in part)) return part;
+  // With a null ACL, Apache ZooKeeper 3.9 proposes the same zxid twice, and its followers exit.
+  const acl = part.acl ?? [];
+  // It answers the `create` of a container as a `create2`, which go-zookeeper cannot read.
+  return part.op === 'create' && part.flags === 4 ? { ...part, acl, op: 'create2' } : { ...part, acl };
 }

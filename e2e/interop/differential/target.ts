@@ -166,7 +166,7 @@ export class Target {
   }
 
   #absolute<O extends Operation | MultiPart>(operation: O): O {
-    if (operation.op === 'multi') return { ...operation, parts: operation.parts.map((part) => this.#absolute(part)) };
+    if ('parts' in operation) return { ...operation, parts: operation.parts.map((part) => this.#absolute(part)) };
     if ('path' in operation) return { ...operation, path: this.#absolutePath(operation.path) };
     return operation;
   }

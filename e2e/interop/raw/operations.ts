@@ -18,8 +18,11 @@ export const OpCode = {
   multi: 14,
   reconfig: 16,
   create2: 15,
+  checkWatches: 17,
+  removeWatches: 18,
   createContainer: 19,
   createTTL: 21,
+  multiRead: 22,
   auth: 100,
   sasl: 102,
   setWatches: 101,
@@ -54,9 +57,10 @@ export type Operation =
   | { op: 'filteredList'; path: string; watch: boolean; filter: number }
   | { op: 'getACL' | 'sync' | 'getEphemerals' | 'getAllChildrenNumber'; path: string }
   | { op: 'setACL'; path: string; acl: readonly Acl[] | null; version: number }
-  | { op: 'addWatch'; path: string; mode: number }
+  | { op: 'addWatch' | 'checkWatches' | 'removeWatches'; path: string; mode: number }
   | { op: 'reconfig'; joining: string | null; leaving: string | null; newMembers: string | null; configVersion: bigint }
   | { op: 'multi'; parts: readonly MultiPart[] }
+  | { op: 'multiRead'; parts: readonly { op: 'getData' | 'getChildren'; path: string; watch: false }[] }
   | { op: 'sasl'; token: Uint8Array }
   | { op: 'auth'; scheme: string; auth: Uint8Array }
   | {
@@ -133,6 +137,8 @@ export function writeOperation(writer: JuteWriter, operation: Operation): void {
       writer.string(operation.path).vector(operation.acl, writeAcl).int(operation.version);
       return;
     case 'addWatch':
+    case 'checkWatches':
+    case 'removeWatches':
       writer.string(operation.path).int(operation.mode);
       return;
     case 'reconfig':
@@ -143,6 +149,7 @@ export function writeOperation(writer: JuteWriter, operation: Operation): void {
         .long(operation.configVersion);
       return;
     case 'multi':
+    case 'multiRead':
       for (const part of operation.parts) {
         writer.int(OpCode[part.op]).bool(false).int(-1);
         writeOperation(writer, part);
@@ -199,6 +206,7 @@ export function readResult(reader: JuteReader, op: Operation['op']): Result {
     case 'whoAmI':
       return { ids: reader.vector((r) => ({ scheme: r.string(), user: r.string() })) };
     case 'multi':
+    case 'multiRead':
       return { parts: readMultiParts(reader) };
     case 'delete':
     case 'check':
@@ -206,6 +214,8 @@ export function readResult(reader: JuteReader, op: Operation['op']): Result {
     case 'removeRecursive':
     case 'auth':
     case 'setWatches':
+    case 'checkWatches':
+    case 'removeWatches':
     case 'ping':
     case 'closeSession':
       return {};
@@ -221,6 +231,8 @@ const resultOfType: ReadonlyMap<number, Operation['op']> = new Map(
       'createTTL',
       'delete',
       'setData',
+      'getData',
+      'getChildren',
       'check',
       'checkNotExists',
       'createIfNotExists',
