@@ -5,6 +5,9 @@ import { suites } from '../interop/full/suites.ts';
 /** About a quarter of an hour on two cores. */
 const SIMULATION_RUNS = 5_000;
 
+/** About five minutes. */
+const DIFFERENTIAL_SEEDS = 100;
+
 /** A piece of the long tier that passes or fails as a whole. */
 export interface Part {
   /** `group` or `group/name`. */
@@ -40,6 +43,10 @@ export function longParts(coreFiles: readonly string[], firstSeed: number): Part
     { name: 'docs', make: ['docs'] },
     ...partPerFile('package', 'e2e/package/*.test.ts', 'package-test'),
     ...partPerFile('interop', 'e2e/interop/*.test.ts', 'interop'),
+    {
+      name: 'interop/seeds',
+      make: ['interop', 'TESTS=e2e/interop/differential.test.ts', `SEED=${firstSeed}`, `SEEDS=${DIFFERENTIAL_SEEDS}`],
+    },
     ...suites.map(({ name }) => ({ name: `full/${name}`, make: ['interop-full', `ONLY=${name}`] })),
     ...onKubernetes.filter(({ sharesCluster }) => sharesCluster),
     ...onKubernetes.filter(({ sharesCluster }) => !sharesCluster),
