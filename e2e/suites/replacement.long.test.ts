@@ -1,12 +1,14 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { runProgram } from '../support/run-program.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { assignZones, moveSystemPodsFrom, removeZones, startNode, stopNode } from './support/alone/nodes.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest, type ClusterStatus } from './support/cluster.ts';
 import { eventMessages } from './support/events.ts';
 import { docker, mountFreezableDisk } from './support/faults.ts';
-import { get, kubectl, type KubernetesObject } from './support/kubectl.ts';
+import { PLUGIN } from './support/guide.ts';
+import { get, kubectl, kubectlCommand, type KubernetesObject } from './support/kubectl.ts';
 import { Writer } from './support/writer.ts';
 
 // With spec.replacement, the operator repairs the ensemble when a node or a volume fails.
@@ -54,6 +56,17 @@ async function chooseVictim(role: 'leader' | 'follower' = 'follower'): Promise<V
   assert.ok(pod, `a ${role} has a node of its own`);
   return { name: pod.metadata.name, node: pod.spec.nodeName ?? '' };
 }
+
+const WORKERS = '!node-role.kubernetes.io/control-plane';
+
+/** Leaves the scheduler no choice between equal zones. Without a selector, all workers accept pods again. */
+async function cordonOnly(selector?: string): Promise<void> {
+  await kubectl(['uncordon', '--selector', WORKERS]);
+  if (selector !== undefined) await kubectl(['cordon', '--selector', `${WORKERS},${selector}`]);
+}
+
+const scheduleOn = (node: string): Promise<void> => cordonOnly(`kubernetes.io/hostname!=${node}`);
+const scheduleAwayFrom = (node: string): Promise<void> => cordonOnly(`kubernetes.io/hostname=${node}`);
 
 /** Whether the cluster is ready, and exactly these members vote. */
 function isReadyWith({ phase, members = [] }: ClusterStatus, voters: readonly string[]): boolean {
@@ -132,8 +145,13 @@ test('a node freezes, and returns with the old pod still running', async () => {
   assert.equal((await cluster.pod(victim.name)).metadata.uid, uid, 'no second pod had its server id');
 });
 
-test('a volume freezes: a stand-in votes, and the member returns with a new volume', async () => {
-  const victim = await chooseVictim();
+/** Freezes the volume of the victim, and checks that it returns with a new one. Its pod cannot end before `thaw`. */
+async function verifyNewVolume(
+  what: string,
+  victim: Victim,
+  placeStandIn: (node: string) => Promise<void>,
+  repair: (thaw: () => Promise<void>) => Promise<void>,
+): Promise<void> {
   const claimUid = async (): Promise<string | undefined> => (await cluster.claims()).get(`data-${victim.name}`);
   const uidBefore = await claimUid();
   const disk = await mountFreezableDisk(namespace, victim.name);
@@ -145,14 +163,40 @@ test('a volume freezes: a stand-in votes, and the member returns with a new volu
       { timeoutMs: 90_000, intervalMs: 300, explain: () => cluster.describe() },
     );
     await cluster.waitUntilReady();
-    await verifyReplacement('volume-frozen', victim, {
+    await verifyReplacement(what, victim, {
       cause: 'VolumeHangs',
-      inject: disk.freeze,
-      repair: disk.remove,
+      inject: () => placeStandIn(victim.node).then(disk.freeze),
+      repair: () => repair(disk.remove),
     });
   } finally {
     await disk.remove();
+    await cordonOnly();
   }
   assert.notEqual(await claimUid(), uidBefore);
   assert.match(await eventMessages(namespace, 'RebuildingMember'), new RegExp(`${victim.name} .*its volume hangs`));
+}
+
+test('a volume freezes: a stand-in votes in another zone, and the member returns with a new volume', async () => {
+  await verifyNewVolume('volume-frozen', await chooseVictim(), scheduleAwayFrom, (thaw) => cordonOnly().then(thaw));
+});
+
+test('a member whose new volume shares a zone with another voter stays set aside, until it is replaced again', async () => {
+  const victim = await chooseVictim();
+  await verifyNewVolume('volume-misplaced', victim, scheduleOn, async (thaw) => {
+    await scheduleAwayFrom(victim.node);
+    await thaw();
+    const message = new RegExp(`stays set aside.* run kubectl zab replace ${victim.name}`);
+    await cluster.waitForCondition('MembersHealthy', { message }, 120_000);
+    await cluster.waitForStatus(
+      `${victim.name} is still set aside after twice its probation`,
+      ({ replacements }) =>
+        Date.now() - Date.parse(replacements?.at(-1)?.servingSince ?? '') > 2 * AFTER_SECONDS * 1000,
+      120_000,
+    );
+    await scheduleOn(victim.node);
+    const { args } = kubectlCommand(['-n', namespace, 'replace', victim.name]);
+    const { exitCode, output } = await runProgram({ program: process.execPath, args: [PLUGIN, ...args] });
+    assert.equal(exitCode, 0, output);
+  });
+  assert.equal((await cluster.pod(victim.name)).spec.nodeName, victim.node);
 });

@@ -25,7 +25,12 @@ export interface ClusterStatus {
   readonly membership?: { readonly voters: readonly number[]; readonly observers: readonly number[] };
   readonly tls?: { readonly expiresAt?: string; readonly authorities?: readonly { readonly fingerprint: string }[] };
   readonly members?: readonly MemberStatus[];
-  readonly replacements?: readonly { readonly member: string; readonly cause: string; readonly phase: string }[];
+  readonly replacements?: readonly {
+    readonly member: string;
+    readonly cause: string;
+    readonly phase: string;
+    readonly servingSince?: string;
+  }[];
   readonly conditions?: readonly Condition[];
 }
 
