@@ -106,6 +106,17 @@ test('all inputs of one event loop turn are one step, whose outputs are carried 
   assert.deepEqual(turns[1], ['persisted']);
 });
 
+test('learners get the commit of a configuration before it is saved, and clients their replies after that', async () => {
+  const { driver, calls, turns } = createDriver(() => [
+    { type: 'sendToLearners', connections: [1], packet: { type: 9, zxid: 1, data: null, authinfo: null } },
+    { type: 'toClient', client: 3, bytes: NO_BYTES },
+    { type: 'configuration', text: 'servers', version: 1 },
+  ]);
+  driver.push(TICK);
+  await until('the turn', () => turns.length === 1);
+  assert.deepEqual(calls.slice(0, 4), ['learner.send', 'client.send 3', 'learner.flush', 'configuration servers 1']);
+});
+
 test('inputs are queued while the state is recovered again, and follow the reloaded input', async () => {
   const { driver, calls, turns, persists } = createDriver((inputs) =>
     inputs[0]?.type === 'tick' ? [{ type: 'truncateAndReload', zxid: 7 }] : [],

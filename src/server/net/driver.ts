@@ -191,6 +191,8 @@ export class Driver {
         this.#syncs.get(output.token)?.(true);
         return void this.#syncs.delete(output.token);
       case 'configuration':
+        // Saving it blocks. With the commit sent, the followers save at the same time, and do not take slow disks for a silent leader.
+        learners.flush();
         return this.#events.configuration(output.text, output.version);
       case 'nextConfiguration':
         return this.#events.nextConfiguration(output.text);
