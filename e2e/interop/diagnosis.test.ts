@@ -1,5 +1,4 @@
 import assert from 'node:assert/strict';
-import { execFileSync } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { after, it, type TestContext } from 'node:test';
@@ -8,6 +7,7 @@ import { ZooKeeper } from '../../src/client/zookeeper.ts';
 import type { Sample } from '../../src/common/recorder.ts';
 import { archivedSettings } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
+import { buildSlowSync } from '../support/lab/slow-sync.ts';
 import type { Member } from '../support/member.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { zabctl as runZabctl } from '../support/zabctl.ts';
@@ -17,11 +17,8 @@ import { zabctl as runZabctl } from '../support/zabctl.ts';
 const settings = { ...archivedSettings, 'sessionPassword.secretFile': '../secret' };
 const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', settings });
 after(() => ensemble.stop());
-const inEnsemble = (name: string): string => join(ensemble.directory, name);
-const variables = { LD_PRELOAD: inEnsemble('slow-sync.so'), SLOW_SYNC_FILE: inEnsemble('slow') };
-const source = join(import.meta.dirname, '../support/lab/slow-sync.c');
-execFileSync('gcc', ['-shared', '-fPIC', '-o', variables.LD_PRELOAD, source]);
-writeFileSync(inEnsemble('secret'), 'the secret of the sessions');
+const variables = buildSlowSync(ensemble.directory);
+writeFileSync(join(ensemble.directory, 'secret'), 'the secret of the sessions');
 await Promise.all(ensemble.members.map((member) => member.start(variables)));
 await ensemble.untilServing();
 

@@ -1,4 +1,5 @@
 // Preloaded into a member: each sync takes 400 ms longer while the file that SLOW_SYNC_FILE names exists.
+// That file gets one byte for each sync that blocks the event loop.
 #define _GNU_SOURCE
 #include <fcntl.h>
 #include <stdlib.h>
@@ -6,7 +7,11 @@
 #include <unistd.h>
 
 static void delay(void) {
-  if (access(getenv("SLOW_SYNC_FILE"), F_OK) == 0) usleep(400000);
+  int file = open(getenv("SLOW_SYNC_FILE"), O_WRONLY | O_APPEND);
+  if (file < 0) return;
+  if (gettid() == getpid() && write(file, ".", 1) != 1) abort();
+  close(file);
+  usleep(400000);
 }
 
 ssize_t pwrite64(int descriptor, const void *bytes, size_t length, off64_t offset) {
@@ -17,4 +22,9 @@ ssize_t pwrite64(int descriptor, const void *bytes, size_t length, off64_t offse
 int fdatasync(int descriptor) {
   delay();
   return syscall(SYS_fdatasync, descriptor);
+}
+
+int fsync(int descriptor) {
+  delay();
+  return syscall(SYS_fsync, descriptor);
 }

@@ -62,5 +62,7 @@ export function permitBootstrap({ dataDir, dataLogDir }: ZooConfig, isBootstrapp
  * @throws CodedError ZK_STORAGE_FAILED
  */
 export function recordBootstrapped({ dataDir, mayVoteWithoutData }: ZooConfig): void {
+  // Opening the storage has synced what an earlier process left here. Another sync would block the member after every election.
+  if (existsSync(join(dataDir, MEMBER_FILE)) && !existsSync(join(dataDir, INITIALIZE_FILE))) return;
   bootstrapFiles.recordBootstrapped(new NodeDisk(dataDir), !mayVoteWithoutData);
 }
