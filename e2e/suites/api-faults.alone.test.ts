@@ -96,7 +96,7 @@ test('an operator with stale reads does not delete a pod that was created since'
   const { length } = (await operator.faultReport()).rejectedDeletions;
   await apply(cluster.manifest({ config: { ...config, snapCount: 60_000 } }));
   const rejected = async (): Promise<readonly string[]> =>
-    (await operator.faultReport()).rejectedDeletions.slice(length);
+    (await operator.faultReport()).rejectedDeletions.slice(length).filter((path) => path.includes('/pods/'));
   await waitFor('the operator tries to restart a member', async () => (await rejected()).length >= 3, SLOW);
   const name = (await rejected())[0]?.split('/').at(-1) ?? '';
 
