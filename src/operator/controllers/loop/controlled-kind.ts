@@ -21,7 +21,7 @@ export interface ExecutablePlan<Status> extends Partial<Pick<StepWriters, 'recon
   readonly steps: readonly Step[];
   /** The observed objects. One that is up to date is not applied again. */
   readonly existing: readonly KubeObject[];
-  /** Writes to the tree of an ensemble, or others that only this kind has. It runs if no step was rejected. */
+  /** Writes to the tree of an ensemble, or others that only this kind has. It runs unless a rejection has stopped the plan. */
   readonly afterSteps?: () => Promise<void>;
   /** @param failures The steps that were rejected for good. */
   readonly conclude: (failures: readonly ExecutionFailure[]) => ReconcileConclusion<Status>;

@@ -84,7 +84,7 @@ export class Controller<Resource extends KubeObject & { readonly status?: Status
       askMember: plan.askMember ?? (async () => `a ${type.kind} has no members`),
       issue: plan.issue ?? (() => Promise.reject(new Error(`a ${type.kind} has no certificates`))),
     });
-    if (failures.length === 0) await plan.afterSteps?.();
+    if (!failures.some(({ stopsPlan }) => stopsPlan)) await plan.afterSteps?.();
     const conclusion = plan.conclude(failures);
     // Before the status: after a crash in between, the same Events are recorded again for the same version, and Kubernetes merges them.
     for (const event of conclusion.events) await announce(event);

@@ -1,12 +1,13 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { CodedError } from '../../../common/errors.ts';
 import type { Logger } from '../../../common/types.ts';
-import { isConflict, isNotFound, isPermanent, type ApiError } from '../../kube/client/errors.ts';
+import { isConflict, isLastingOutage, isNotFound, isPermanent, type ApiError } from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Pki } from '../../pki/pki.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import {
   announcementsOf,
+  type Branch,
   type MemberRequest,
   type PlannedEvent,
   type Reconfiguration,
@@ -68,7 +69,7 @@ export function isDestructive(step: Step, existing: readonly KubeObject[]): bool
 }
 
 /**
- * Carries out the steps in order, until one is rejected for good.
+ * Carries out the steps in order, until one that the others depend on is rejected for good.
  *
  * @param owner The resource that the steps were planned for; all of them are in its namespace.
  * @returns The rejected steps. A person has to change something before they can succeed.
@@ -82,7 +83,10 @@ export async function executeSteps(
 ): Promise<ExecutionFailure[]> {
   const failures: ExecutionFailure[] = [];
   let isConfirmed = false;
+  const rejectedBranches = new Set<Branch>();
   for (const step of steps) {
+    const { branch } = step;
+    if (branch !== undefined && rejectedBranches.has(branch)) continue;
     try {
       if (!isConfirmed && isDestructive(step, observed.existing)) {
         await writers.confirm();
@@ -97,11 +101,12 @@ export async function executeSteps(
         failures.push(certManagerFailure(step.object, error));
         continue;
       }
-      if (!isPermanent(error)) throw error;
+      if (!isPermanent(error) && !isLastingOutage(error)) throw error;
       writers.logger.warn('step rejected', { step: describe(step), error: error.message });
       const message = `The API server rejected ${describe(step)}: ${error.serverMessage}`;
       const reason = step.do === 'expandClaim' ? 'VolumeExpansionRejected' : 'StepRejected';
-      const stopsPlan = !isOptional(step);
+      if (branch !== undefined) rejectedBranches.add(branch);
+      const stopsPlan = branch === undefined && !isOptional(step);
       failures.push({ reason, message, stopsPlan, error });
       if (stopsPlan) break;
     }

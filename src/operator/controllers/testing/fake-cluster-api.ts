@@ -34,6 +34,8 @@ export interface ApiFaults {
   readonly listed?: readonly KubeObject[];
   /** Its answer to every server-side apply. */
   readonly applyError?: ApiError;
+  /** The applies and deletions that it rejects for good. They are named like `delete Pod test-0`. */
+  readonly forbidden?: RegExp | undefined;
   /** Its answer to every expansion of a claim. */
   readonly expansionError?: ApiError;
 }
@@ -51,6 +53,8 @@ export class FakeClusterApi {
   readonly applied: KubeObject[] = [];
   readonly deleted: (DeletePreconditions & { readonly name: string })[] = [];
   readonly statuses: CoordinationClusterStatus[] = [];
+  /** How often the controller has done the work that follows the steps. */
+  afterStepsRuns = 0;
   readonly #cluster: FakeCluster;
   readonly #faults: ApiFaults;
   readonly #caches = new Map<CachedKind, ReadonlyMap<string, KubeObject>>();
@@ -128,6 +132,10 @@ export class FakeClusterApi {
     return stored() !== before;
   }
 
+  #admit(write: string): void {
+    if (this.#faults.forbidden?.test(write) === true) throw new ApiError(write, 403, { message: 'denied by a policy' });
+  }
+
   async #attempt(outcomes: readonly WriteOutcome[], reconcile: () => Promise<unknown>): Promise<void> {
     this.#outcomes = [...outcomes];
     if (this.#hasCrashed) this.#controller = this.#startController();
@@ -188,7 +196,8 @@ export class FakeClusterApi {
       settings: { ...SETTINGS, restrictions: this.#cluster.restrictions },
       logger: SILENT,
     };
-    return new Controller({ ...clusterKind(context), parse: parseOnce }, context);
+    const kind = clusterKind(context, async () => void this.afterStepsRuns++);
+    return new Controller({ ...kind, parse: parseOnce }, context);
   }
 
   #client(): KubeClient {
@@ -208,6 +217,7 @@ export class FakeClusterApi {
           this.#objects(kind).find(({ metadata }) => metadata.name === object.metadata.name) as T | undefined;
         return await this.#write(() => {
           if (this.#faults.applyError !== undefined) throw this.#faults.applyError;
+          this.#admit(`apply ${kind} ${object.metadata.name}`);
           this.applied.push(object);
           const condition = object.metadata.resourceVersion;
           if (condition !== undefined) requireThat(condition === found()?.metadata.resourceVersion);
@@ -240,6 +250,7 @@ export class FakeClusterApi {
         const { uid, resourceVersion } = preconditions;
         const kind = kindOf(type) as Kind;
         await this.#write(() => {
+          this.#admit(`delete ${kind} ${name}`);
           this.deleted.push({ name, ...preconditions });
           const found = this.#objects(kind).find(({ metadata }) => metadata.name === name);
           if (found === undefined) return;

@@ -61,6 +61,12 @@ export function isPermanent(error: unknown): error is ApiError {
   return error instanceof ApiError && [400, 403, 405, 413, 415, 422].includes(error.status);
 }
 
+/** Whether an admission webhook is down, or no node port or address is free. Unlike other internal errors, that can last for days. */
+export function isLastingOutage(error: unknown): error is ApiError {
+  if (!(error instanceof ApiError) || error.status !== 500) return false;
+  return /failed calling webhook|failed to allocate/.test(error.serverMessage);
+}
+
 /** The namespace is being deleted, so nothing can be created in it any more. */
 export function isNamespaceTerminating(error: unknown): boolean {
   return error instanceof ApiError && error.causes.includes('NamespaceTerminating');

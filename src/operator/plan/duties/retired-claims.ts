@@ -2,7 +2,7 @@ import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import { allMemberSlots, logClaimName, type MemberSlot, type SetSizes } from '../../resources/names.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Step } from '../model/result.ts';
-import { deleteIfUnchanged } from '../shared/objects.ts';
+import { deleteIfUnchanged, inBranch } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { isListed } from '../state/membership.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
@@ -14,7 +14,7 @@ import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 export function deleteRetiredClaims(state: ClusterState, sizes: SetSizes): readonly Step[] {
   const { cluster, membership, observed } = state;
   if (cluster.spec.storage.whenScaled !== 'Delete' || cluster.spec.hibernated || !membership.isCurrent) return [];
-  return allMemberSlots(cluster).flatMap((slot): readonly Step[] => {
+  const steps = allMemberSlots(cluster).flatMap((slot): readonly Step[] => {
     const isFormer = slot.index >= sizes[slot.role] && !isListed(membership, slot);
     if (!isFormer || !hasNoPod(observed, slot)) return [];
     return observed.claims
@@ -23,6 +23,7 @@ export function deleteRetiredClaims(state: ClusterState, sizes: SetSizes): reado
         deleteVolume(claim, `spec.storage.whenScaled is Delete, and ${slot.podName} has left the ensemble`),
       );
   });
+  return inBranch('retiredClaims', steps);
 }
 
 /** Deletes a volume if it is unchanged, with an Event that says why. */

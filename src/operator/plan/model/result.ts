@@ -40,7 +40,15 @@ export interface PlannedEvent {
 }
 
 /** One write. It is safe for it to be the last one before a crash. */
-export type Step =
+export type Step = Write & {
+  /** If the step is rejected for good, only the rest of its branch is left out. All else goes on, and decisions are recorded. */
+  readonly branch?: Branch;
+};
+
+/** Work that the members do not need, so that its failure must not prevent their repair. */
+export type Branch = 'listeners' | 'archiver' | 'unusedConfigMaps' | 'retiredClaims';
+
+type Write =
   /** Server-side apply of the whole object. With a resource version, only over that version. */
   | { readonly do: 'apply'; readonly kind: Kind; readonly object: KubeObject }
   /** Fails where the object exists: for objects that are written once. */

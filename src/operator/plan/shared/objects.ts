@@ -1,6 +1,6 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import type { Kind } from '../../resources/kubernetes.ts';
-import type { PlannedEvent, Step } from '../model/result.ts';
+import type { Branch, PlannedEvent, Step } from '../model/result.ts';
 
 /** Whether the deletion of the object has been requested. */
 export function isTerminating({ metadata }: KubeObject): boolean {
@@ -52,6 +52,10 @@ export function patchMetadata(
 /** A server-side apply of an object that the operator has generated. */
 export function apply(object: KubeObject): Step {
   return { do: 'apply', kind: object.kind as Kind, object };
+}
+
+export function inBranch(branch: Branch, steps: readonly Step[]): readonly Step[] {
+  return steps.map((step) => ({ ...step, branch }));
 }
 
 export function hasFinalizer({ metadata }: KubeObject, finalizer: string): boolean {

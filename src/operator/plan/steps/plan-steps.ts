@@ -1,8 +1,10 @@
+import type { Ensemble } from '../../resources/ensemble.ts';
 import { isSameJson } from '../../resources/fingerprint.ts';
-import { CLUSTER_FINALIZER } from '../../resources/names.ts';
-import type { Outcome } from '../duties/run-duties.ts';
+import { archiverName, CLUSTER_FINALIZER } from '../../resources/names.ts';
+import type { StatusFields } from '../duties/duty.ts';
+import { recordedFields, type Outcome } from '../duties/run-duties.ts';
 import type { Step } from '../model/result.ts';
-import { addFinalizer } from '../shared/objects.ts';
+import { addFinalizer, findObject, inBranch } from '../shared/objects.ts';
 import { createSecret } from '../shared/prerequisites.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { ARCHIVED_STAGES, SERVING_STAGES } from '../state/stage.ts';
@@ -38,11 +40,22 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
     ...firstSteps,
     ...createSecret(cluster, observed),
     ...clusterObjects(state, ensemble),
-    ...deleteUnusedConfigMaps(state, ensemble),
     ...untilStaleDeletion(others.flatMap(stepsOf).filter(isCurrent), firstSteps),
-    // Last, so that a node port that is taken does not prevent the repair of a member.
-    ...(isIn(state, SERVING_STAGES) ? listenerSteps(state, ensemble) : []),
-    ...(isIn(state, ARCHIVED_STAGES) ? archiverSteps(state, ensemble) : []),
+    ...sideSteps(state, ensemble, recordedFields(outcomes)),
+  ];
+}
+
+/** What the members do not need. Its rejection holds up only a decision that relies on it. */
+function sideSteps(state: ClusterState, ensemble: Ensemble, { takeOver, recovery }: StatusFields): readonly Step[] {
+  const listeners = isIn(state, SERVING_STAGES) ? listenerSteps(state, ensemble) : [];
+  const archiver = isIn(state, ARCHIVED_STAGES) ? archiverSteps(state, ensemble) : [];
+  const hasArchiver = findObject(state.observed.existing, 'Deployment', archiverName(state.cluster)) !== undefined;
+  return [
+    // The old servers must stay until all clients can reach the members.
+    ...(takeOver === undefined ? inBranch('listeners', listeners) : listeners),
+    // A recovery must stop the archiver, which would store a timeline that can still be cancelled.
+    ...(recovery !== undefined && hasArchiver ? archiver : inBranch('archiver', archiver)),
+    ...inBranch('unusedConfigMaps', deleteUnusedConfigMaps(state, ensemble)),
   ];
 }
 

@@ -1,7 +1,7 @@
 import type { Replacement } from '../../../../api/replacement.ts';
 import { allMemberSlots, logClaimName, type MemberSlot } from '../../../resources/names.ts';
 import type { Step } from '../../model/result.ts';
-import { deleteIfUnchanged, isCreatedSince } from '../../shared/objects.ts';
+import { deleteIfUnchanged, inBranch, isCreatedSince } from '../../shared/objects.ts';
 import { elapsedMs } from '../../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { isAbsentForLong, type Member } from '../../state/members.ts';
@@ -84,9 +84,10 @@ export function deleteStandInVolumes({ record, slot }: Subject, state: ClusterSt
       .slice(0, returning)
       .flatMap((one) => (hasNoPod(observed, one) ? [one.claimName, logClaimName(one)] : [])),
   );
-  return observed.claims
+  const steps = observed.claims
     .filter((claim) => names.has(claim.metadata.name) && isCreatedSince(claim, record.startedAt))
     .flatMap((claim) => deleteVolume(claim, `the stand-in for ${slot.podName} has left the ensemble`));
+  return inBranch('retiredClaims', steps);
 }
 
 /** Why the member does not return with its present volume. */
