@@ -28,6 +28,14 @@ test('the end of the bootstrap is not recorded if a step before it was rejected'
   assert.equal(afterFailures([expansion]).status?.bootstrap?.phase, 'Completed');
 });
 
+test('a deleted cluster says why it stays if its last steps are rejected', () => {
+  const cluster = readyCluster();
+  cluster.delete();
+  const { status, afterFailures } = cluster.plan();
+  assert.deepEqual([status, afterFailures([{ ...rejection, stopsPlan: false }]).status], [undefined, undefined]);
+  assert.ok(afterFailures([rejection]).status?.message?.startsWith(rejection.message));
+});
+
 test('the next reconcile comes soon while members start, and late while nothing happens', () => {
   const cluster = readyCluster();
   assert.equal(cluster.plan().requeueAfterMs, REQUEUE.idleMs);

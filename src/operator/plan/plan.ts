@@ -26,7 +26,12 @@ export function planCluster(cluster: CoordinationCluster, observed: Observed, se
   const outcomes = runDuties(state);
   const steps = planSteps(state, outcomes);
   const isReleased = outcomes.some(({ result }) => result.releasesResource === true);
-  if (isReleased) return { steps, events: [], afterFailures: () => ({ events: [] }) };
+  if (isReleased) {
+    // The resource is gone, unless a rejection has kept its finalizer.
+    const afterFailures = (failures: readonly StepFailure[]): Conclusion =>
+      failures.some(({ stopsPlan }) => stopsPlan) ? conclude(state, outcomes, failures) : { events: [] };
+    return { steps, events: [], afterFailures };
+  }
   const { status, events } = conclude(state, outcomes, []);
   const isNewManifest = cluster.status?.observedGeneration !== cluster.metadata.generation;
   const afterMs = requeueAfterMs(state, outcomes);

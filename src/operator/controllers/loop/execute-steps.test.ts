@@ -28,12 +28,12 @@ const expand: Step = { do: 'expandClaim', name: 'data-test-0', uid: '1', size: '
 class StepExecutor {
   readonly writes: string[] = [];
   readonly #applied = new AppliedObjects();
-  readonly #rejections: Readonly<Record<string, number>>;
+  readonly #rejections: Readonly<Record<string, number | ApiError>>;
   readonly #reconfigured: ReconfigureOutcome;
 
-  /** @param rejections The HTTP statuses with which the API server rejects writes. */
+  /** @param rejections The errors or HTTP statuses with which the API server rejects writes. */
   constructor(
-    rejections: Readonly<Record<string, number>> = {},
+    rejections: Readonly<Record<string, number | ApiError>> = {},
     reconfigured: ReconfigureOutcome = { result: 'done' },
   ) {
     this.#rejections = rejections;
@@ -70,6 +70,7 @@ class StepExecutor {
 
   async #write(what: string): Promise<void> {
     const status = this.#rejections[what];
+    if (status instanceof ApiError) throw status;
     if (status !== undefined) throw new ApiError(what, status, { message: `${what} is not allowed` });
     this.writes.push(what);
   }
@@ -79,6 +80,15 @@ test('steps are executed in order', async () => {
   const executor = new StepExecutor();
   assert.deepEqual(await executor.execute([{ do: 'setFinalizers', finalizers: [] }, ...applyAandB, expand]), []);
   assert.deepEqual(executor.writes, ['finalizers', 'apply a', 'apply b', 'patch data-test-0']);
+});
+
+test('a webhook that is down stops the plan even at an optional step', async () => {
+  const error = new ApiError('patch', 500, { message: 'Internal error occurred: failed calling webhook "policy"' });
+  const executor = new StepExecutor({ 'patch test-0': error, 'patch data-test-0': error });
+  for (const step of [label, expand]) {
+    const [failure] = await executor.execute([step, { do: 'setFinalizers', finalizers: [] }]);
+    assert.deepEqual([failure?.reason, executor.writes], ['StepRejected', []]);
+  }
 });
 
 describe('a step that is rejected for good', () => {

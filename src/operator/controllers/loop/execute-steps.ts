@@ -104,9 +104,11 @@ export async function executeSteps(
       if (!isPermanent(error) && !isLastingOutage(error)) throw error;
       writers.logger.warn('step rejected', { step: describe(step), error: error.message });
       const message = `The API server rejected ${describe(step)}: ${error.serverMessage}`;
-      const reason = step.do === 'expandClaim' ? 'VolumeExpansionRejected' : 'StepRejected';
+      // An outage ends, so even an optional step is not given up. It may be the one that keeps the CA of a deleted cluster.
+      const isGivenUp = isPermanent(error) && isOptional(step);
+      const reason = isGivenUp && step.do === 'expandClaim' ? 'VolumeExpansionRejected' : 'StepRejected';
       if (branch !== undefined) rejectedBranches.add(branch);
-      const stopsPlan = branch === undefined && !isOptional(step);
+      const stopsPlan = branch === undefined && !isGivenUp;
       failures.push({ reason, message, stopsPlan, error });
       if (stopsPlan) break;
     }
