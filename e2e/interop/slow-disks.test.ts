@@ -41,7 +41,11 @@ async function statusOf({ spec }: Member) {
 
 async function writeAt({ clientPort }: Member) {
   const zk = new ZooKeeper(`127.0.0.1:${clientPort}`);
-  await zk.set('/', null).finally(() => zk.close());
+  try {
+    await zk.set('/', null);
+  } finally {
+    await zk.close();
+  }
 }
 
 it('no sync blocks a member during a failover', { timeout: 120_000 }, async (t) => {

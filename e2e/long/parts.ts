@@ -7,6 +7,8 @@ const SIMULATION_RUNS = 5_000;
 
 /** About five minutes. */
 const DIFFERENTIAL_SEEDS = 100;
+/** The operator goes on with its plan after most of these. */
+const FORBIDDEN_WRITES = 'delete ConfigMap|delete PersistentVolumeClaim|apply ConfigMap test-client';
 
 /** A piece of the long tier that passes or fails as a whole. */
 export interface Part {
@@ -40,6 +42,7 @@ export function longParts(coreFiles: readonly string[], firstSeed: number): Part
     { name: 'models', make: ['models'] },
     { name: 'coverage', make: ['sim-coverage'] },
     { name: 'operator-seeds', make: ['sim-operator', `FIRST=${firstSeed}`, `RUNS=${SIMULATION_RUNS}`] },
+    { name: 'operator-seeds/policy', make: ['sim-operator', `FIRST=${firstSeed}`, `FORBID=${FORBIDDEN_WRITES}`] },
     { name: 'docs', make: ['docs'] },
     ...partPerFile('package', 'e2e/package/*.test.ts', 'package-test'),
     ...partPerFile('interop', 'e2e/interop/*.test.ts', 'interop'),

@@ -9,6 +9,7 @@ const { values } = parseArgs({
   options: {
     seed: { type: 'string' },
     until: { type: 'string' },
+    forbid: { type: 'string' },
     first: { type: 'string', default: '1' },
     runs: { type: 'string', default: '300' },
   },
@@ -19,10 +20,11 @@ const [first, runs] = [Number(values.seed ?? values.first), isTraced ? 1 : Numbe
 if (!Number.isSafeInteger(first) || !Number.isSafeInteger(runs) || runs < 1)
   throw new RangeError('SEED, FIRST and RUNS must be whole numbers, and RUNS at least 1');
 
+const forbidden = values.forbid === undefined ? undefined : new RegExp(values.forbid);
 const failed: number[] = [];
 for (let seed = first; seed < first + runs; seed++) {
   try {
-    await new Run(seed, isTraced ? print : undefined).play();
+    await new Run(seed, isTraced ? print : undefined, forbidden).play();
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     const violation = isTraced && error.name !== 'AssertionError' ? String(error.stack) : error.message;
@@ -34,7 +36,8 @@ for (let seed = first; seed < first + runs; seed++) {
     failed.push(seed);
   }
 }
-if (failed.length > 0 && !isTraced) print(`Repeat a run with: make sim-operator SEED=${failed[0]}`);
+const policy = forbidden === undefined ? '' : ` FORBID='${forbidden.source}'`;
+if (failed.length > 0 && !isTraced) print(`Repeat a run with: make sim-operator SEED=${failed[0]}${policy}`);
 print(`${runs - failed.length} passed, ${failed.length} failed`);
 // `make test` adds up the results of all parts from their TAP files.
 const tap = process.env['TAP'] ?? '';

@@ -50,6 +50,7 @@ const DISPLACED_ROUNDS_MAX = 10;
 export class Run {
   readonly #world: World;
   readonly #api: FakeClusterApi;
+  readonly #policy: { forbidden: RegExp | undefined };
   readonly #trace: Trace | undefined;
   readonly #usedTokens = new Set<string>();
   #writes = 0;
@@ -57,11 +58,15 @@ export class Run {
   #quietMs = 0;
   #displacedRounds = 0;
 
-  /** @param print Receives the lines of the trace. */
-  constructor(seed: number, print?: (line: string) => void) {
+  /**
+   * @param print Receives the lines of the trace.
+   * @param forbidden The writes that an admission policy rejects during the random events.
+   */
+  constructor(seed: number, print?: (line: string) => void, forbidden?: RegExp) {
     const world = new World(new SeededRandom(seed));
     this.#world = world;
-    this.#api = new FakeClusterApi(world);
+    this.#policy = { forbidden };
+    this.#api = new FakeClusterApi(world, this.#policy);
     this.#trace = print && new Trace(world, print);
     world.witness = {
       step: (step, execute) => {
@@ -102,6 +107,7 @@ export class Run {
     const world = this.#world;
     this.#trace?.note('nothing changes any more');
     world.kubernetes.podsMax = Infinity;
+    this.#policy.forbidden = undefined;
     world.deleteNamesake();
     this.#act(reconnectOperator);
     if (!world.isGone && isTerminating(world.resource)) {
