@@ -1,5 +1,5 @@
 import type { CoordinationTenant } from '../../../api/coordination-tenant.ts';
-import { ApiError, isForbidden, isNotFound, isPermanent } from '../../kube/client/errors.ts';
+import { ApiError, isForbidden, isLastingOutage, isNotFound, isPermanent } from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { WriteFailure } from '../../plan/tenant/model.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';
@@ -39,7 +39,7 @@ export async function writeBinding(
     if (result === 'missing') await client.create(KINDS.Secret, secret);
     return typeof result === 'string' ? undefined : result;
   } catch (error) {
-    if (!isPermanent(error)) throw error;
+    if (!isPermanent(error) && !isLastingOutage(error)) throw error;
     return { cause: 'rejected', detail: error.serverMessage };
   }
 }
