@@ -40,10 +40,11 @@ export function planReplacement(state: ClusterState): DutyResult {
   const start = startReplacement(state);
   if (start.records !== undefined) return start;
   const [replacing] = inPhase('Replacing').toSorted((a, b) => a.slot.serverId - b.slot.serverId);
-  if (replacing !== undefined) return { report: progress(replacing, state) };
   const repair = inPhase('SetAside')
     .map((subject) => repairSetAside(subject, state))
     .find(({ steps = [] }) => steps.length > 0);
+  // The stand-in may find no node until a member that is set aside has returned. Only the replacement of a failed voter is more urgent.
+  if (replacing !== undefined) return { report: progress(replacing, state), ...(isFullyReplicated(state) && repair) };
   const [returning] = isFullyReplicated(state) ? inPhase('Returning') : [];
   return repair ?? { ...start, steps: returning === undefined ? [] : deleteStandInVolumes(returning, state) };
 }
