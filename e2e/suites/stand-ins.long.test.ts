@@ -104,3 +104,30 @@ test('a restore keeps the stand-in as a voter, and the member that was set aside
     await cluster.waitForStatus('example-0 has its place back', isAsBefore);
   });
 });
+
+test('with one spare node, a voter and a member that is set aside both get the new volumes that were requested', async () => {
+  const [node, claims] = [await nodeOf('example-1'), await cluster.claims()];
+  const request = (name: string) =>
+    kubectl([
+      '-n',
+      namespace,
+      'annotate',
+      'cc',
+      cluster.name,
+      `replace.zabkeeper.dev/${name}=${claims.get(`data-${name}`)}`,
+    ]);
+  await uncordon([cluster.controlPlane]);
+  await cluster.whileWriting('/two-requests', async () => {
+    await drain(node, MEMBERS, 90);
+    await cluster.waitForStatus('the stand-in votes', isReadyWith([1, 3, 4]));
+    await request('example-2');
+    await cluster.waitForCondition('MembersHealthy', { message: /example-4 \(no node/ });
+    await request('example-1');
+    const isNew = async (name: string) => (await cluster.claims()).get(name) !== claims.get(name);
+    const slowly = { timeoutMs: 300_000, intervalMs: 1000, explain: () => cluster.describe() };
+    await waitFor('example-1 has given up its volume', () => isNew('data-example-1'), slowly);
+    await uncordon([node]);
+    await waitFor('example-2 has given up its volume', () => isNew('data-example-2'), slowly);
+    await cluster.waitUntilReady(300_000);
+  });
+});
