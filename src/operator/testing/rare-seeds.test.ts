@@ -120,6 +120,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'the pod on the node of a voter ends before others in its zone',
     /Ending test-0(?:(?!deletes)[^])*deletes Pod test-0/,
   ],
+  [7300983, 'a stand-in on a dead node is passed over although observers are absent', /test-3 SetAside/],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

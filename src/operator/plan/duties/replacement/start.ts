@@ -98,7 +98,7 @@ function obstacleTo({ member, cause }: Candidate, state: ClusterState): string |
     return 'no server id is left for a stand-in. Repair this member, or a member that is set aside';
   }
   // An observer that has failed with the same node must not delay the repair of the quorum.
-  const others = members.filter((one) => one !== member && one.isListed && (one.isVoter || !member.isVoter));
+  const others = members.filter((one) => one !== member && one.isListed && (one.isVoter || slot.role === 'observer'));
   const absent = others.filter((one) => isAmong(wanted, one.slot) && !one.isInSync);
   if (absent.length > 0) {
     const outlook = member.isInSync && absent.length === 1 && absent[0] ? replacementOutlook(absent[0], state) : '';
