@@ -117,7 +117,7 @@ test('a volume that may have the only right data is kept', () => {
 
 test('a member that is set aside gets its new volume while another one waits for a stand-in', () => {
   const cluster = withStandIn();
-  const before = ['test-1', 'test-2'].map((name) => claimUid(cluster, name));
+  const before = new Set(['test-1', 'test-2'].map((name) => claimUid(cluster, name)));
   cluster.kubernetes.podsMax = 4;
   request(cluster, 'test-2');
   cluster.runUnderWrites(5);
@@ -126,7 +126,7 @@ test('a member that is set aside gets its new volume while another one waits for
   cluster.unfreezeNode(1);
   cluster.runUnderWrites(90);
   assertReady(cluster, [1, 2, 3]);
-  assert.ok(['test-1', 'test-2'].every((name) => !before.includes(claimUid(cluster, name))));
+  assert.ok(['test-1', 'test-2'].every((name) => !before.has(claimUid(cluster, name))));
 });
 
 test('the volume in a lost zone is set aside, until a person gives it up', () => {
