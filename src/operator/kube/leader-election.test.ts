@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { KubeObject } from '../../api/objects.ts';
-import { WRITE_TIMEOUT_MS, type KubeClient } from './client/kube-client.ts';
+import { WRITE_CHECK_INTERVAL_MS, type KubeClient } from './client/kube-client.ts';
 import { ApiError } from './client/errors.ts';
 import { DEFAULT_LEASE_TIMING, LeaderElection, type LeaseTiming } from './leader-election.ts';
 import { SILENT } from '../../common/testing/silent-logger.ts';
@@ -94,7 +94,7 @@ function replica(store: FakeLeaseApi, identity: string, leading: Set<string>) {
 
 test('a write that starts just before the renew deadline ends before another replica can take the lease', () => {
   const { leaseDurationMs, renewDeadlineMs } = DEFAULT_LEASE_TIMING;
-  assert.ok(renewDeadlineMs + WRITE_TIMEOUT_MS < leaseDurationMs);
+  assert.ok(renewDeadlineMs + WRITE_CHECK_INTERVAL_MS < leaseDurationMs);
 });
 
 test('a replica that stops releases the lease, so that the other one takes over before it expires', async () => {

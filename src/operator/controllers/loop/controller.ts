@@ -9,7 +9,7 @@ import type { PlannedEvent } from '../../plan/model/result.ts';
 import { isSameJson } from '../../resources/fingerprint.ts';
 import { AppliedObjects } from './applied-objects.ts';
 import { REJECTED_RETRY_MS, type ControlledKind, type ExecutablePlan } from './controlled-kind.ts';
-import { executeSteps } from './execute-steps.ts';
+import { executeSteps, OutdatedPlanError } from './execute-steps.ts';
 import { parseOrReport } from './parse-resource.ts';
 import { writeStatus } from './write-status.ts';
 
@@ -57,8 +57,8 @@ export class Controller<Resource extends KubeObject & { readonly status?: Status
     try {
       return await this.#execute(resource, plan);
     } catch (error) {
-      if (!isConflict(error)) throw error;
-      // An object changed since it was read. That is no failure: read and plan again.
+      if (!isConflict(error) && !(error instanceof OutdatedPlanError)) throw error;
+      // An object has changed since it was read, or may have. That is no failure: read and plan again.
       logger.debug('conflict, reconciling again', { kind: type.kind, key, error: String(error) });
       return { requeue: true };
     }

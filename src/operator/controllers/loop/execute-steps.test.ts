@@ -7,7 +7,7 @@ import { ApiError } from '../../kube/client/errors.ts';
 import { SILENT } from '../../../common/testing/silent-logger.ts';
 import type { PlannedEvent, Step } from '../../plan/model/result.ts';
 import { AppliedObjects } from './applied-objects.ts';
-import { executeSteps, type ExecutionFailure, type StepWriters } from './execute-steps.ts';
+import { executeSteps, OutdatedPlanError, type ExecutionFailure, type StepWriters } from './execute-steps.ts';
 import type { ReconfigureOutcome } from '../cluster/reconfigure.ts';
 
 const cluster = parseCoordinationCluster({
@@ -160,6 +160,15 @@ describe('a destructive step', () => {
     assert.deepEqual(outdated.writes, []);
   });
 
+  test('is not put off by a slow step that every plan would repeat, nor by an earlier deletion', async (context) => {
+    let nowMs = 0;
+    context.mock.method(performance, 'now', () => (nowMs += 10_000));
+    await assert.rejects(new StepExecutor().execute([label, ...deletions]), OutdatedPlanError);
+    const executor = new StepExecutor({ 'patch test-0': 403 });
+    await executor.execute([label, { do: 'askMember', podName: 'a' } as Step, ...deletions]);
+    assert.deepEqual(executor.writes.slice(-2), ['delete a', 'delete b']);
+  });
+
   test('is also the apply of a StatefulSet with fewer replicas, which ends pods', async () => {
     const set = (replicas: number): KubeObject =>
       Object.assign(service('test'), { kind: 'StatefulSet', spec: { replicas, template: { metadata: {} } } });
@@ -261,7 +270,8 @@ for (const [status, cause] of [
   test(`a Certificate that fails with ${status} is reported, and does not stop the plan`, async () => {
     const executor = new StepExecutor({ 'apply c': status });
     const [failure] = await executor.execute([
-      { do: 'apply', kind: 'Certificate', object: service('c') },
+      { do: 'apply', kind: 'Certificate', object: service('c'), branch: 'certManager' },
+      { do: 'apply', kind: 'Certificate', object: service('d'), branch: 'certManager' },
       ...applyAandB,
     ]);
     assert.equal(failure?.reason, 'CertManagerUnavailable');

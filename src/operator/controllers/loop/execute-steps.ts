@@ -20,6 +20,12 @@ import { tlsModeOf } from '../../resources/tls/mode.ts';
 import type { ReconfigureOutcome } from '../cluster/reconfigure.ts';
 import type { AppliedObjects } from './applied-objects.ts';
 
+/** After a step that takes longer, the observation is too old to begin with the destructive steps. */
+const SLOW_STEP_MS = 4_000;
+
+/** The remaining steps have to be planned again. That is no failure, and no user sees it. */
+export class OutdatedPlanError extends Error {}
+
 /** What {@link executeSteps} writes with. */
 export interface StepWriters {
   readonly client: Pick<KubeClient, 'apply' | 'create' | 'delete' | 'mergePatch'>;
@@ -74,6 +80,7 @@ export function isDestructive(step: Step, existing: readonly KubeObject[]): bool
  * @param owner The resource that the steps were planned for; all of them are in its namespace.
  * @returns The rejected steps. A person has to change something before they can succeed.
  * @throws CodedError where the same step may succeed if it is planned again
+ * @throws OutdatedPlanError if a slow step has delayed the first destructive one
  */
 export async function executeSteps(
   owner: KubeObject,
@@ -83,20 +90,26 @@ export async function executeSteps(
 ): Promise<ExecutionFailure[]> {
   const failures: ExecutionFailure[] = [];
   let isConfirmed = false;
+  let isOutdated = false;
   const rejectedBranches = new Set<Branch>();
   for (const step of steps) {
     const { branch } = step;
     if (branch !== undefined && rejectedBranches.has(branch)) continue;
     try {
       if (!isConfirmed && isDestructive(step, observed.existing)) {
+        if (isOutdated) throw new OutdatedPlanError(`a slow write has delayed ${describe(step)}`);
         await writers.confirm();
         isConfirmed = true;
       }
+      const startedAtMs = performance.now();
       const failure = await executeStep(owner, step, observed, writers);
+      // Only a step that is done counts. Each plan would repeat a rejected one, or a request to a silent member.
+      isOutdated ||= step.do !== 'askMember' && performance.now() - startedAtMs > SLOW_STEP_MS;
       if (failure === undefined) continue;
       failures.push(failure);
       break;
     } catch (error) {
+      if (branch !== undefined) rejectedBranches.add(branch);
       if (step.do === 'apply' && step.kind === 'Certificate' && error instanceof CodedError) {
         failures.push(certManagerFailure(step.object, error));
         continue;
@@ -107,7 +120,6 @@ export async function executeSteps(
       // An outage ends, so even an optional step is not given up. It may be the one that keeps the CA of a deleted cluster.
       const isGivenUp = isPermanent(error) && isOptional(step);
       const reason = isGivenUp && step.do === 'expandClaim' ? 'VolumeExpansionRejected' : 'StepRejected';
-      if (branch !== undefined) rejectedBranches.add(branch);
       const stopsPlan = branch === undefined && !isGivenUp;
       failures.push({ reason, message, stopsPlan, error });
       if (stopsPlan) break;

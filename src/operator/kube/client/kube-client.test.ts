@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import type { ServerResponse } from 'node:http';
 import { afterEach, beforeEach, test } from 'node:test';
-import { WATCH_IDLE_TIMEOUT_MS, type KubeClient } from './kube-client.ts';
+import { WATCH_IDLE_TIMEOUT_MS, WRITE_CHECK_INTERVAL_MS, type KubeClient } from './kube-client.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { ApiError } from './errors.ts';
 import { FakeApiServer, jsonResponse, watchResponse } from './fake-api-server.ts';
@@ -144,6 +144,30 @@ test('no write is sent if beforeWrite throws', async () => {
   await assert.rejects(hooked.mergePatch(services, 'default', 'a', {}), notLeading);
   await assert.rejects(hooked.delete(services, 'default', 'a', { uid: '1' }), notLeading);
   assert.deepEqual(api.requests, []);
+});
+
+test('an unanswered write goes on while it is permitted, and is cancelled once it is not', async (context) => {
+  context.mock.timers.enable({ apis: ['setInterval'] });
+  const beforeWrite = context.mock.fn();
+  const hooked = client.withWriteHooks({ beforeWrite, afterWrite: () => undefined });
+  api.respondWith((request, response) => {
+    context.mock.timers.tick(3 * WRITE_CHECK_INTERVAL_MS);
+    jsonResponse(service)(request, response);
+  });
+  assert.deepEqual(await hooked.apply(services, service), service);
+  context.mock.timers.tick(WRITE_CHECK_INTERVAL_MS);
+  assert.equal(beforeWrite.mock.callCount(), 4, 'the checks end with the answer');
+
+  const closed = Promise.withResolvers<void>();
+  api.respondWith((_, response) => {
+    response.on('close', closed.resolve);
+    beforeWrite.mock.mockImplementation(() => {
+      throw new CodedError('ZK_NOT_LEADING', 'another replica holds the lease');
+    });
+    context.mock.timers.tick(WRITE_CHECK_INTERVAL_MS);
+  });
+  await assert.rejects(hooked.apply(services, service), { code: 'ZK_NOT_LEADING' });
+  await closed.promise;
 });
 
 test('the API server ends a watch without bookmarks before it counts as broken', async () => {

@@ -46,7 +46,7 @@ export interface ConfirmedWrite {
 
 /** Functions that run around every write. */
 export interface WriteHooks {
-  /** Throws if this process must not write. Runs immediately before the request is sent. */
+  /** Throws if this process must not write. Runs immediately before the request is sent, and again while it is unanswered. */
   readonly beforeWrite: () => void;
   /** Receives every write that succeeded. */
   readonly afterWrite: (write: ConfirmedWrite) => void;
@@ -55,8 +55,14 @@ export interface WriteHooks {
 /** Limit for a read other than a watch, in milliseconds. */
 const READ_TIMEOUT_MS = 8_000;
 
-/** Limit for a write, in milliseconds. Short enough that no write outlives the lease that permitted it. */
-export const WRITE_TIMEOUT_MS = 4_000;
+/**
+ * Limit for a write, in milliseconds. The API server gives up after 34 s. An admission webhook that does not answer can take 30 s of
+ * them, and only then is the write accepted, or rejected with the webhook's name.
+ */
+const WRITE_TIMEOUT_MS = 35_000;
+
+/** How often an unanswered write checks that it is still permitted. Short enough that it is cancelled before the lease expires. */
+export const WRITE_CHECK_INTERVAL_MS = 4_000;
 
 /** The API server ends a watch after this many seconds; the next watch continues from the last resource version. */
 const WATCH_TIMEOUT_SECONDS = 120;
@@ -300,8 +306,18 @@ export class KubeClient {
 
   async #write<T>(request: ApiRequest): Promise<T> {
     const { hooks, transport } = this.#options;
-    const signal = this.#timeout(WRITE_TIMEOUT_MS);
-    const response = await transport.json<T>({ ...request, signal, beforeSend: hooks.beforeWrite });
+    const forbidden = new AbortController();
+    const checks = setInterval(() => {
+      try {
+        hooks.beforeWrite();
+      } catch (error) {
+        forbidden.abort(error);
+      }
+    }, WRITE_CHECK_INTERVAL_MS);
+    const signal = AbortSignal.any([forbidden.signal, this.#timeout(WRITE_TIMEOUT_MS)]);
+    const response = await transport
+      .json<T>({ ...request, signal, beforeSend: hooks.beforeWrite })
+      .finally(() => clearInterval(checks));
     hooks.afterWrite({ request, response });
     return response;
   }

@@ -216,6 +216,13 @@ test('TLS is not turned on before cert-manager has issued the certificates', () 
   assert.deepEqual(cluster.restarted, []);
 });
 
+test('Certificates are requested after the steps for the members, which a hanging webhook would delay', () => {
+  const cluster = readyCluster();
+  editTls(cluster, { issuerRef });
+  const branches = cluster.plan().steps.map(({ branch }) => branch);
+  assert.ok(branches.indexOf('certManager') > branches.lastIndexOf(undefined));
+});
+
 const BAD_CERTIFICATES: readonly (readonly [Deviation, RegExp])[] = [
   [{ lifetimeMs: -1 }, /expired at/],
   [{ notBeforeMs: Date.parse('2027-01-01') }, /is not valid before 2027/],

@@ -29,7 +29,10 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   const sizes = outcomes.findLast(({ result }) => result.sizes !== undefined)?.result.sizes ?? state.currentSizes;
   const ensemble = { ...state.ensemble, sizes };
   const { cluster, observed } = state;
-  const firstSteps = first.flatMap(stepsOf);
+  // The webhook of cert-manager can hang, and the members must not be judged by an observation from before that.
+  const { firstSteps = [], certificateRequests = [] } = Object.groupBy(first.flatMap(stepsOf), ({ branch }) =>
+    branch === 'certManager' ? 'certificateRequests' : 'firstSteps',
+  );
   // A duty creates the pods and claims of the StatefulSet that it has observed, which may be about to shrink.
   const isCurrent = (step: Step): boolean =>
     step.do !== 'create' ||
@@ -41,6 +44,7 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
     ...createSecret(cluster, observed),
     ...clusterObjects(state, ensemble),
     ...untilStaleDeletion(others.flatMap(stepsOf).filter(isCurrent), firstSteps),
+    ...certificateRequests,
     ...sideSteps(state, ensemble, recordedFields(outcomes)),
   ];
 }

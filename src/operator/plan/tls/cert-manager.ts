@@ -4,7 +4,7 @@ import { certificate, type Certificate } from '../../resources/tls/cert-manager.
 import { DEFAULT_FILE, identities, PURPOSES } from '../../resources/tls/identities.ts';
 import type { IssuedCertificate } from '../model/observed.ts';
 import type { Report, Step } from '../model/result.ts';
-import { apply, deleteByUid } from '../shared/objects.ts';
+import { apply, deleteByUid, inBranch } from '../shared/objects.ts';
 import { isOwnedBy } from '../shared/ownership.ts';
 import type { CertificateContext, CertificateSource } from './source.ts';
 import { defectOf } from './validity.ts';
@@ -19,8 +19,8 @@ export function fromCertManager(
     wanted: certificate(cluster, issuerRef, purpose),
     found: issued[purpose] ?? {},
   }));
-  const steps = requests.flatMap(({ wanted, found }): Step[] =>
-    hasSpec(found.certificate, wanted) ? [] : [apply(wanted)],
+  const steps = requests.flatMap(({ wanted, found }) =>
+    hasSpec(found.certificate, wanted) ? [] : inBranch('certManager', [apply(wanted)]),
   );
   const [report] = requests.flatMap(({ wanted, found }) => whyUnusable(wanted, found, Date.parse(now)) ?? []);
   if (report !== undefined) return { steps, report };
