@@ -9,6 +9,7 @@ import { pauseProcess, resumeProcess } from './support/faults.ts';
 import { apply, kubectl } from './support/kubectl.ts';
 import { verifyRollingUpdate } from './support/rolling-update.ts';
 import { S3Server } from './support/s3-server.ts';
+import { rulesFor, withSilentWebhook } from './support/webhooks.ts';
 
 // The deployed operator, which all clusters share, is killed and hangs.
 
@@ -23,6 +24,22 @@ before(async () => {
 after(async () => {
   await kubectl(['-n', namespace, 'delete', 'cb', '--all', '--timeout=120s'], { timeoutMs: 130_000 });
   await cluster.remove();
+});
+
+test('the operator keeps its lease while a webhook delays each renewal by 4 s', async () => {
+  const operator = await activeOperator();
+  const webhook = { rules: rulesFor('UPDATE', 'leases'), failurePolicy: 'Ignore', timeoutSeconds: 4 };
+  const renewals = new Set<string>();
+  let wasAlwaysActive = true;
+  const hasRenewed = async () => {
+    wasAlwaysActive &&= (await operatorMetrics(operator)).isActive;
+    renewals.add(await kubectl(['-n', 'zabkeeper-system', 'get', 'leases', '-o=jsonpath={..renewTime}']));
+    return renewals.size > 6;
+  };
+  await withSilentWebhook(client, 'zabkeeper-system', webhook, () =>
+    waitFor('the lease is renewed six times', hasRenewed, { timeoutMs: 90_000, intervalMs: 500 }),
+  );
+  assert.ok(wasAlwaysActive);
 });
 
 test('a backup completes although all operators are killed while it runs', async () => {

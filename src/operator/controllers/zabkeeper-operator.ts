@@ -76,8 +76,8 @@ export interface ZabkeeperOperatorOptions {
   readonly onWrite?: ((write: ConfirmedWrite) => void) | undefined;
 }
 
-/** Timeout of requests for the Lease, in milliseconds: short enough to try again before it expires. */
-const LEASE_REQUEST_TIMEOUT_MS = 3_000;
+/** Two requests for the Lease must fit into the deadline. Less would not do where a slow admission webhook covers Leases. */
+const LEASE_REQUEST_TIMEOUT_MS = DEFAULT_LEASE_TIMING.renewDeadlineMs / 2;
 
 /** The operator: watches, a queue of resources of each kind, and workers while this replica holds the lease. */
 export class ZabkeeperOperator extends ResilientOperator {

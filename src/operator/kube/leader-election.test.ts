@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { once } from 'node:events';
 import { test } from 'node:test';
 import type { KubeObject } from '../../api/objects.ts';
 import { WRITE_CHECK_INTERVAL_MS, type KubeClient } from './client/kube-client.ts';
@@ -95,6 +96,30 @@ function replica(store: FakeLeaseApi, identity: string, leading: Set<string>) {
 test('a write that starts just before the renew deadline ends before another replica can take the lease', () => {
   const { leaseDurationMs, renewDeadlineMs } = DEFAULT_LEASE_TIMING;
   assert.ok(renewDeadlineMs + WRITE_CHECK_INTERVAL_MS < leaseDurationMs);
+});
+
+test('no pause follows a renewal that has taken a whole period', { timeout: 30_000 }, async (context) => {
+  let nowMs = 0;
+  context.mock.method(performance, 'now', () => nowMs);
+  const client = new FakeLeaseApi().clientOf('a');
+  const stop = new AbortController();
+  const hourMs = 3_600_000;
+  const get: LeaseClient['get'] = (...request) => {
+    nowMs += hourMs;
+    if (nowMs > 5 * hourMs) stop.abort();
+    return client.get(...request);
+  };
+  const lead = context.mock.fn(async (lost: AbortSignal) => void (await once(lost, 'abort')));
+  await new LeaderElection({
+    client: { ...client, get },
+    namespace: 'default',
+    name: 'lease',
+    identity: 'a',
+    timing: { leaseDurationMs: 4 * hourMs, renewDeadlineMs: 3 * hourMs, retryPeriodMs: hourMs },
+    logger: SILENT,
+    lead,
+  }).run(AbortSignal.any([stop.signal, context.signal]));
+  assert.equal(lead.mock.callCount(), 1);
 });
 
 test('a replica that stops releases the lease, so that the other one takes over before it expires', async () => {

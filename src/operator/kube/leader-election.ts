@@ -111,9 +111,12 @@ export class LeaderElection {
 
   /** Renews the lease periodically. Resolves when it was not renewed in time, or when the signal aborts. */
   async #renewUntilLost(stop: AbortSignal): Promise<void> {
+    let attemptedAtMs = this.#renewedAtMs;
     for (;;) {
-      await delay(this.#options.timing.retryPeriodMs, stop);
+      // The deadline counts from the start of a renewal, so a slow one leaves no time for a pause.
+      await delay(Math.max(0, attemptedAtMs + this.#options.timing.retryPeriodMs - performance.now()), stop);
       if (stop.aborted) return;
+      attemptedAtMs = performance.now();
       await this.#tryAcquireOrRenew();
       if (!this.isLeading) return;
     }
