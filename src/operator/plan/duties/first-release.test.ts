@@ -110,3 +110,15 @@ test('a downgrade to a server without tenants stops at the first member while th
   cluster.run(10);
   assert.equal(cluster.status.phase, 'Ready');
 });
+
+test('that downgrade also stops where a webhook pins the images of pods to digests', () => {
+  const cluster = readyCluster();
+  for (const name of ['test-0', 'test-1']) cluster.reportChanges.set(name, { hasTenants: true, enforcesTenants: true });
+  cluster.overrideObserved((observed) => {
+    const pinned = JSON.stringify(observed.pods).replaceAll(/"image":"[^"]+/g, '$&@sha256:1234');
+    return { ...observed, pods: JSON.parse(pinned) as typeof observed.pods };
+  });
+  cluster.edit({ image: 'zabkeeper:0.3' });
+  cluster.run(15);
+  assert.deepEqual([cluster.condition('Accepted').reason, cluster.restarted], ['ImageUnsupported', ['test-2']]);
+});

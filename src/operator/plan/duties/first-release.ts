@@ -15,9 +15,9 @@ export function checkImage(state: ClusterState): DutyResult {
 
 /** The leader rejects a member that does not enforce the boundary of tenants. A majority of such members would serve without it. */
 function checkTenants({ members }: ClusterState, image: string): DutyResult {
-  const isTooOld = members.some(
-    ({ pod, report }) => imageOf(pod) === image && report !== undefined && report.enforcesTenants === undefined,
-  );
+  // A webhook may have given the image of an updated pod a digest, or another registry.
+  const withImage = members.filter(({ pod, isOutdated }) => !isOutdated || imageOf(pod) === image);
+  const isTooOld = withImage.some(({ report }) => report !== undefined && report.enforcesTenants === undefined);
   if (!isTooOld || !members.some(({ report }) => report?.hasTenants === true)) return NOTHING_TO_DO;
   const message = `spec.image is ${image}, whose server does not enforce the boundary of this ensemble's tenants. Set the former image again at once, because a pod that restarts gets this one. To go back to this version, remove the tenants first`;
   return hold('ImageUnsupported', message);
