@@ -3,5 +3,5 @@ import socket
 import sys
 
 with socket.create_server((socket.gethostbyname(socket.gethostname()), 0)) as server:
-    print("%s:%d" % server.getsockname())
+    print(*server.getsockname(), sep=":")
     sys.stdin.read()
