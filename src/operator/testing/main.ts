@@ -10,6 +10,7 @@ const { values } = parseArgs({
     seed: { type: 'string' },
     until: { type: 'string' },
     forbid: { type: 'string' },
+    slow: { type: 'boolean', default: false },
     first: { type: 'string', default: '1' },
     runs: { type: 'string', default: '300' },
   },
@@ -21,10 +22,12 @@ if (!Number.isSafeInteger(first) || !Number.isSafeInteger(runs) || runs < 1)
   throw new RangeError('SEED, FIRST and RUNS must be whole numbers, and RUNS at least 1');
 
 const forbidden = values.forbid === undefined ? undefined : new RegExp(values.forbid);
+// The default timeout of a webhook.
+const writeMs = values.slow ? 10_000 : 0;
 const failed: number[] = [];
 for (let seed = first; seed < first + runs; seed++) {
   try {
-    await new Run(seed, isTraced ? print : undefined, forbidden).play();
+    await new Run(seed, isTraced ? print : undefined, { forbidden, writeMs }).play();
   } catch (error) {
     if (!(error instanceof Error)) throw error;
     const violation = isTraced && error.name !== 'AssertionError' ? String(error.stack) : error.message;
@@ -37,7 +40,8 @@ for (let seed = first; seed < first + runs; seed++) {
   }
 }
 const policy = forbidden === undefined ? '' : ` FORBID='${forbidden.source}'`;
-if (failed.length > 0 && !isTraced) print(`Repeat a run with: make sim-operator SEED=${failed[0]}${policy}`);
+if (failed.length > 0 && !isTraced)
+  print(`Repeat a run with: make sim-operator SEED=${failed[0]}${policy}${values.slow ? ' SLOW=1' : ''}`);
 print(`${runs - failed.length} passed, ${failed.length} failed`);
 // `make test` adds up the results of all parts from their TAP files.
 const tap = process.env['TAP'] ?? '';

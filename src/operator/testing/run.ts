@@ -46,11 +46,19 @@ const SETTLING_ROUNDS_MAX = 500;
 /** In so many reconciles in a row, a pod without a vote may keep a voter from its node. */
 const DISPLACED_ROUNDS_MAX = 10;
 
+/** What policies and webhooks do to the operator's writes. */
+interface Admission {
+  /** These are rejected during the random events. */
+  forbidden?: RegExp | undefined;
+  /** Each takes so long, during the whole run. */
+  readonly writeMs?: number;
+}
+
 /** One simulation run: the real controller of clusters in a world that the seed draws. */
 export class Run {
   readonly #world: World;
   readonly #api: FakeClusterApi;
-  readonly #policy: { forbidden: RegExp | undefined };
+  readonly #admission: Admission;
   readonly #trace: Trace | undefined;
   readonly #usedTokens = new Set<string>();
   #writes = 0;
@@ -58,15 +66,12 @@ export class Run {
   #quietMs = 0;
   #displacedRounds = 0;
 
-  /**
-   * @param print Receives the lines of the trace.
-   * @param forbidden The writes that an admission policy rejects during the random events.
-   */
-  constructor(seed: number, print?: (line: string) => void, forbidden?: RegExp) {
+  /** @param print Receives the lines of the trace. */
+  constructor(seed: number, print?: (line: string) => void, admission: Readonly<Admission> = {}) {
     const world = new World(new SeededRandom(seed));
     this.#world = world;
-    this.#policy = { forbidden };
-    this.#api = new FakeClusterApi(world, this.#policy);
+    this.#admission = { ...admission };
+    this.#api = new FakeClusterApi(world, this.#admission);
     this.#trace = print && new Trace(world, print);
     world.witness = {
       step: (step, execute) => {
@@ -107,7 +112,7 @@ export class Run {
     const world = this.#world;
     this.#trace?.note('nothing changes any more');
     world.kubernetes.podsMax = Infinity;
-    this.#policy.forbidden = undefined;
+    this.#admission.forbidden = undefined;
     world.deleteNamesake();
     this.#act(reconnectOperator);
     if (!world.isGone && isTerminating(world.resource)) {

@@ -9,7 +9,7 @@ import type { PlannedEvent } from '../../plan/model/result.ts';
 import { isSameJson } from '../../resources/fingerprint.ts';
 import { AppliedObjects } from './applied-objects.ts';
 import { REJECTED_RETRY_MS, type ControlledKind, type ExecutablePlan } from './controlled-kind.ts';
-import { executeSteps, OutdatedPlanError } from './execute-steps.ts';
+import { executeSteps, OutdatedPlanError, type StepWriters } from './execute-steps.ts';
 import { parseOrReport } from './parse-resource.ts';
 import { writeStatus } from './write-status.ts';
 
@@ -28,6 +28,8 @@ export interface ControllerOptions<Resource extends KubeObject = KubeObject, Sta
   readonly resource: ResourceWriter<Resource, Status>;
   readonly events: EventRecorder;
   readonly logger: Logger;
+  /** Measures how long a step takes. Default: `performance`. */
+  readonly clock?: StepWriters['clock'];
 }
 
 /** The fields of a status that the log shows, where a kind has them. */
@@ -66,7 +68,7 @@ export class Controller<Resource extends KubeObject & { readonly status?: Status
 
   async #execute(resource: Resource, plan: ExecutablePlan<Status>): Promise<WorkResult> {
     const { type } = this.#kind;
-    const { client, logger, events, resource: writer } = this.#options;
+    const { client, logger, events, resource: writer, clock = performance } = this.#options;
     let current = resource;
     const setFinalizers = async (finalizers: readonly string[]): Promise<void> => {
       const resourceVersion = await writer.setFinalizers(current, finalizers);
@@ -77,6 +79,7 @@ export class Controller<Resource extends KubeObject & { readonly status?: Status
       client,
       applied: this.#applied,
       logger,
+      clock,
       setFinalizers,
       announce,
       confirm: async () => void (await writer.confirm(current)),

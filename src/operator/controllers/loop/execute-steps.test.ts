@@ -64,6 +64,7 @@ class StepExecutor {
         askMember: async () => 'it does not answer',
         issue: async () => ({}),
         logger: SILENT,
+        clock: performance,
       },
     );
   }

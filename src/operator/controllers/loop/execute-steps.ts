@@ -39,6 +39,7 @@ export interface StepWriters {
   readonly askMember: (step: MemberRequest) => Promise<string | undefined>;
   readonly issue: Pki['issue'];
   readonly logger: Logger;
+  readonly clock: Pick<typeof performance, 'now'>;
 }
 
 /** A failure with the answer of the API server, where it was the API server that rejected the step. */
@@ -101,10 +102,10 @@ export async function executeSteps(
         await writers.confirm();
         isConfirmed = true;
       }
-      const startedAtMs = performance.now();
+      const startedAtMs = writers.clock.now();
       const failure = await executeStep(owner, step, observed, writers);
       // Only a step that is done counts. Each plan would repeat a rejected one, or a request to a silent member.
-      isOutdated ||= step.do !== 'askMember' && performance.now() - startedAtMs > SLOW_STEP_MS;
+      isOutdated ||= step.do !== 'askMember' && writers.clock.now() - startedAtMs > SLOW_STEP_MS;
       if (failure === undefined) continue;
       failures.push(failure);
       break;

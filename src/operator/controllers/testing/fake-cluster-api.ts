@@ -36,6 +36,8 @@ export interface ApiFaults {
   readonly applyError?: ApiError;
   /** The applies and deletions that it rejects for good. They are named like `delete Pod test-0`. */
   readonly forbidden?: RegExp | undefined;
+  /** How long each write takes by the controller's clock. The cluster does not change meanwhile. */
+  readonly writeMs?: number | undefined;
   /** Its answer to every expansion of a claim. */
   readonly expansionError?: ApiError;
 }
@@ -60,6 +62,8 @@ export class FakeClusterApi {
   readonly #caches = new Map<CachedKind, ReadonlyMap<string, KubeObject>>();
   readonly #events = new Map<string, string>();
   readonly #versioned = new WeakMap<CoordinationCluster, CoordinationCluster>();
+  readonly #clock = { now: (): number => this.#elapsedMs };
+  #elapsedMs = 0;
   #version = 0;
   #outcomes: WriteOutcome[] = [];
   #controller: Controller<CoordinationCluster, CoordinationClusterStatus>;
@@ -127,6 +131,7 @@ export class FakeClusterApi {
       },
       events: new EventRecorder(client, 'operator', 'operator-0', SILENT),
       logger: SILENT,
+      clock: this.#clock,
     });
     await this.#attempt(outcomes, async () => await controller.reconcile(`default/${name}`));
     return stored() !== before;
@@ -195,6 +200,7 @@ export class FakeClusterApi {
       },
       settings: { ...SETTINGS, restrictions: this.#cluster.restrictions },
       logger: SILENT,
+      clock: this.#clock,
     };
     const kind = clusterKind(context, async () => void this.afterStepsRuns++);
     return new Controller({ ...kind, parse: parseOnce }, context);
@@ -308,6 +314,7 @@ export class FakeClusterApi {
 
   async #write<T>(effect: () => T): Promise<T> {
     if (this.#hasCrashed) throw new OperatorCrash();
+    this.#elapsedMs += this.#faults.writeMs ?? 0;
     const outcome = this.#outcomes.shift() ?? 'done';
     const status = HTTP_STATUS[outcome];
     if (status !== undefined) throw new ApiError('write', status, { message: outcome });
