@@ -2,12 +2,18 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import type { ConfigMap } from '../../resources/kubernetes.ts';
 import { passwordModeOf } from '../../resources/session-passwords.ts';
+import type { Observed } from '../model/observed.ts';
 import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
 
 const OLD_IMAGE = 'zabkeeper:first';
 
+function pinImages(observed: Observed): Observed {
+  const pinned = JSON.stringify(observed.pods).replaceAll(/"image":"[^"]+/g, '$&@sha256:1234');
+  return { ...observed, pods: JSON.parse(pinned) as typeof observed.pods };
+}
+
 /** A cluster as version 0.1 left it, just after the upgrade of the operator and its CRDs. */
-function upgradedCluster(image?: string): FakeCluster {
+function upgradedCluster(image?: string, admit = (observed: Observed) => observed): FakeCluster {
   const cluster = readyCluster({ image: OLD_IMAGE, tls: { enabled: false } });
   const { statefulSet: set, kubernetes, objects, pods } = cluster;
   assert.ok(set !== undefined && kubernetes.secret !== undefined);
@@ -26,7 +32,7 @@ function upgradedCluster(image?: string): FakeCluster {
       const isOld = pods.get(name)?.containers.containers[0]?.image === OLD_IMAGE;
       return [name, isOld ? { ...report, dataSize: undefined } : report] as const;
     });
-    return { ...observed, reports: new Map(reports) };
+    return admit({ ...observed, reports: new Map(reports) });
   });
   cluster.edit({ image, tls: { ...cluster.resource.spec.tls, enabled: true } });
   return cluster;
@@ -91,6 +97,14 @@ describe('a cluster of version 0.1', () => {
     assert.match(cluster.status.message ?? '', /^spec\.image is zabkeeper:first, .* Remove spec\.image/);
   });
 
+  test('is recognized before and after its upgrade where a webhook pins the images of pods to digests', () => {
+    const cluster = upgradedCluster(OLD_IMAGE, pinImages);
+    assert.deepEqual(cluster.plan().steps, []);
+    cluster.edit({ image: undefined });
+    cluster.run(200);
+    assert.deepEqual([cluster.status.phase, cluster.status.unsupportedImage], ['Ready', OLD_IMAGE]);
+  });
+
   test('accepts the old tag again once a newer server has run under it', () => {
     const cluster = upgradedCluster(OLD_IMAGE);
     cluster.run(2);
@@ -114,10 +128,7 @@ test('a downgrade to a server without tenants stops at the first member while th
 test('that downgrade also stops where a webhook pins the images of pods to digests', () => {
   const cluster = readyCluster();
   for (const name of ['test-0', 'test-1']) cluster.reportChanges.set(name, { hasTenants: true, enforcesTenants: true });
-  cluster.overrideObserved((observed) => {
-    const pinned = JSON.stringify(observed.pods).replaceAll(/"image":"[^"]+/g, '$&@sha256:1234');
-    return { ...observed, pods: JSON.parse(pinned) as typeof observed.pods };
-  });
+  cluster.overrideObserved(pinImages);
   cluster.edit({ image: 'zabkeeper:0.3' });
   cluster.run(15);
   assert.deepEqual([cluster.condition('Accepted').reason, cluster.restarted], ['ImageUnsupported', ['test-2']]);

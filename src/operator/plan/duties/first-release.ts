@@ -1,5 +1,9 @@
+import { TEMPLATE_HASH_ANNOTATION } from '../../resources/names.ts';
+import type { Observed } from '../model/observed.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import type { Member } from '../state/members.ts';
 import { imageOf } from '../state/observed-member.ts';
+import { observedSet } from '../state/stateful-sets.ts';
 import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 
 /** Stops everything while the manifest asks for a server that rejects the zoo.cfg of this operator, or would expose tenants. */
@@ -29,13 +33,20 @@ export function imageStatus(state: ClusterState): StatusFields {
 }
 
 /** Only a running server tells what an image is: that of version 0.1 reports no size of its data. A tag may get a newer server. */
-function unsupportedImage({ cluster, members }: ClusterState): string | undefined {
+function unsupportedImage({ cluster, members, observed }: ClusterState): string | undefined {
   const running = members.filter(({ report }) => report !== undefined);
   const recorded = cluster.status?.unsupportedImage;
-  const isReplaced = running.some(({ pod }) => imageOf(pod) === recorded);
-  return (
-    imageOf(running.find(({ report }) => report?.dataSize === undefined)?.pod) ?? (isReplaced ? undefined : recorded)
-  );
+  const old = running.find(({ report }) => report?.dataSize === undefined);
+  if (old !== undefined) return templateImageOf(old, observed) ?? recorded ?? imageOf(old.pod);
+  const isReplaced = running.some((one) => (templateImageOf(one, observed) ?? imageOf(one.pod)) === recorded);
+  return isReplaced ? undefined : recorded;
+}
+
+/** The image before a webhook has rewritten it in the pod. Undefined once the StatefulSet has another template. */
+function templateImageOf({ pod, slot }: Member, observed: Observed): string | undefined {
+  const template = observedSet(observed, slot.role)?.spec.template;
+  const hash = pod?.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION];
+  return hash === template?.metadata.annotations?.[TEMPLATE_HASH_ANNOTATION] ? imageOf(template) : undefined;
 }
 
 /** Reports the time between the passes that introduce the session secret, see `state/session-passwords.ts`. */

@@ -213,7 +213,7 @@ function holdsTerminatingClaim(pod: Pod | undefined, claim: PersistentVolumeClai
 }
 
 /** The image of the server. */
-export function imageOf(pod: Pod | undefined): string | undefined {
+export function imageOf(pod: Pick<Pod, 'spec'> | undefined): string | undefined {
   return pod?.spec?.containers?.find(({ name }) => name === SERVER_CONTAINER)?.image;
 }
 
