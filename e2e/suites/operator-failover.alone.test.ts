@@ -7,9 +7,10 @@ import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { pauseProcess, resumeProcess } from './support/faults.ts';
 import { apply, kubectl } from './support/kubectl.ts';
+import { MemberWatch } from './support/member-watch.ts';
 import { verifyRollingUpdate } from './support/rolling-update.ts';
 import { S3Server } from './support/s3-server.ts';
-import { rulesFor, withSilentWebhook } from './support/webhooks.ts';
+import { applyWebhook, removeWebhook, rulesFor, withSilentWebhook } from './support/webhooks.ts';
 
 // The deployed operator, which all clusters share, is killed and hangs.
 
@@ -18,10 +19,12 @@ const { namespace } = cluster;
 let client: ClientPod;
 
 before(async () => {
+  await removeWebhook(namespace);
   await cluster.createReady({ config: { 'admin.rateLimiterIntervalInMS': 100 } });
   client = await ClientPod.start(namespace);
 });
 after(async () => {
+  await removeWebhook(namespace);
   await kubectl(['-n', namespace, 'delete', 'cb', '--all', '--timeout=120s'], { timeoutMs: 130_000 });
   await cluster.remove();
 });
@@ -67,4 +70,26 @@ test('the standby operator replaces one that hangs, which writes nothing when it
   });
   assert.deepEqual(await operatorMetrics(operator), { isActive: false, writes: before.writes });
   assert.notEqual((await activeOperator()).metadata.name, operator.metadata.name);
+});
+
+test('a new operator updates the members while a webhook rejects the objects that do not change', async () => {
+  await applyWebhook(namespace, {
+    rules: ['services', 'networkpolicies', 'poddisruptionbudgets'].flatMap((plural) => rulesFor('UPDATE', plural)),
+    clientConfig: { service: { namespace, name: 'missing' } },
+  });
+  await killOperators();
+  await cluster.waitForCondition('Accepted', { reason: 'StepRejected', message: /failed calling webhook/ });
+
+  const members = new MemberWatch(namespace, cluster.name);
+  try {
+    await apply(cluster.manifest({ config: { snapCount: 80_000 } }));
+    const isUpdated = () => Object.values(members.podCounts).filter((count) => count === 2).length === 3;
+    await waitFor('every member has restarted', isUpdated, { timeoutMs: 300_000, explain: () => cluster.describe() });
+    assert.equal((await cluster.condition('Accepted'))?.reason, 'StepRejected');
+    await removeWebhook(namespace);
+    await cluster.waitUntilReady();
+  } finally {
+    members.stop();
+  }
+  assert.equal(members.maxDown, 1);
 });

@@ -141,7 +141,7 @@ export const CLUSTER_REASONS = {
   ),
   StepRejected: blocked(
     'Blocked',
-    'The Kubernetes API server rejected a write of the operator. The message has its answer: often a quota, an admission policy, a webhook that is down or missing permissions. Correct that; the operator tries again. If the write concerns only an external Service, the archiver or a clean-up, the operator still repairs, updates and scales the members. However, a take-over waits for its external Services, and a restore or recovery waits until an existing archiver can be changed.',
+    'The Kubernetes API server rejected a write of the operator. The message has its answer: often a quota, an admission policy, a webhook that is down or missing permissions. Correct that; the operator tries again. If the write concerns only an external Service, the archiver or a clean-up, the operator still repairs, updates and scales the members. It also does so if the write would leave a Service, NetworkPolicy, ServiceAccount or disruption budget as it is. However, a take-over waits for its external Services, and a restore or recovery waits until an existing archiver can be changed.',
   ),
   RestoreSourceUnavailable: blocked(
     'Blocked',

@@ -81,7 +81,7 @@ describe('a step that the API server rejects for good', () => {
       assert.deepEqual([condition.status, condition.reason], ['False', 'StepRejected'], type);
       assert.match(
         condition.message,
-        /rejected applying Service test-peers: StatefulSet "test" is invalid: affinity\. /,
+        /rejected applying ConfigMap test-config-\w+: StatefulSet "test" is invalid: affinity\. /,
       );
     }
     const second = await reconciled(cluster, { applyError });

@@ -33,6 +33,9 @@ function loseQuorum(cluster: FakeCluster) {
 
 const REJECTIONS: readonly { forbidden: RegExp; change: Parameters<FakeCluster['edit']>[0]; spec?: object }[] = [
   { forbidden: /apply Service test-(?!peers$|client$)/, change: { listeners: exposed } },
+  { forbidden: /apply Service/, change: {} },
+  { forbidden: /apply NetworkPolicy/, change: {} },
+  { forbidden: /apply ServiceAccount/, change: {}, spec: { serviceAccount: {} } },
   { forbidden: /apply Deployment/, change: { archive } },
   { forbidden: /delete ConfigMap/, change: { config: { snapCount: 5000 } } },
   {
@@ -84,6 +87,27 @@ test('an update goes on while the volume of a stand-in cannot be deleted', async
   await run(cluster, /delete PersistentVolumeClaim/);
   assert.deepEqual(cluster.restarted.slice(length).toSorted(), ['test-0', 'test-1', 'test-2']);
 });
+
+test('an update goes on while the unchanged disruption budget is rejected', async () => {
+  const cluster = readyCluster();
+  cluster.edit({ image: 'good:2' });
+  await run(cluster, /apply PodDisruptionBudget/);
+  assert.deepEqual([cluster.restarted.length, cluster.condition('Accepted').reason], [3, 'StepRejected']);
+});
+
+const client = { name: 'client', port: 2181 };
+for (const [forbidden, before, after] of [
+  [/apply Service/, [client], [{ ...client, port: 2182 }]],
+  [/apply Service/, [client, { name: 'other', port: 2182 }], [client]],
+  [/apply NetworkPolicy/, [{ ...client, allowFrom: [{ podSelector: {} }] }], [client]],
+] as const) {
+  test(`no member restarts while ${forbidden.source} cannot change the listeners ${JSON.stringify(before)}`, async () => {
+    const cluster = readyCluster({ listeners: listeners.parse(before) });
+    cluster.edit({ image: 'good:2', listeners: listeners.parse(after) });
+    await run(cluster, forbidden, 20);
+    assert.deepEqual([cluster.restarted, cluster.condition('Accepted').reason], [[], 'StepRejected']);
+  });
+}
 
 test('the status names a webhook that is down, but no other internal error', async () => {
   const cluster = readyCluster();

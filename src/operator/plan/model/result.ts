@@ -46,7 +46,8 @@ export type Step = Write & {
 };
 
 /** Work that the members do not need, so that its failure must not prevent their repair. */
-export type Branch = 'certManager' | 'listeners' | 'archiver' | 'unusedConfigMaps' | 'retiredClaims';
+export type Branch =
+  'certManager' | 'listeners' | 'archiver' | 'unusedConfigMaps' | 'retiredClaims' | 'repeatedApplies';
 
 type Write =
   /** Server-side apply of the whole object. With a resource version, only over that version. */

@@ -28,11 +28,15 @@ test('during the bootstrap, the client Service comes only after the objects that
   assert.deepEqual(summarize(cluster.plan()), ['create', 'create', 'create', ...common, 'StatefulSet test']);
   while (cluster.status.bootstrap?.phase !== 'Completed') cluster.run(1);
   assert.deepEqual(summarize(cluster.plan()), [
-    ...common,
+    'ConfigMap test-config',
     'ConfigMap test-bootstrapped',
     'StatefulSet test',
     'Service test-client',
     'ConfigMap test-client',
+    // These exist, and do not change.
+    'Service test-peers',
+    'NetworkPolicy test-members',
+    'PodDisruptionBudget test',
   ]);
 });
 
@@ -43,7 +47,7 @@ test('volumes are expanded before anything else, since a full disk may be what m
     'expandClaim',
     'expandClaim',
     'expandClaim',
-    'Service test-peers',
+    'ConfigMap test-config',
   ]);
 });
 

@@ -11,6 +11,7 @@ import { ARCHIVED_STAGES, SERVING_STAGES } from '../state/stage.ts';
 import { archiverSteps } from './archiver-objects.ts';
 import { clusterObjects, deleteUnusedConfigMaps } from './cluster-objects.ts';
 import { listenerSteps } from './network-objects.ts';
+import { isRepeatedApply } from './repeated-applies.ts';
 
 /**
  * The last part of the plan: all steps in the order in which they are safe. Each may be the last one before a crash.
@@ -33,6 +34,9 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   const { firstSteps = [], certificateRequests = [] } = Object.groupBy(first.flatMap(stepsOf), ({ branch }) =>
     branch === 'certManager' ? 'certificateRequests' : 'firstSteps',
   );
+  const { changes = [], repeated = [] } = Object.groupBy(clusterObjects(state, ensemble), (step) =>
+    isRepeatedApply(step, observed.existing) ? 'repeated' : 'changes',
+  );
   // A duty creates the pods and claims of the StatefulSet that it has observed, which may be about to shrink.
   const isCurrent = (step: Step): boolean =>
     step.do !== 'create' ||
@@ -42,10 +46,11 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
     ...addFinalizer(cluster, CLUSTER_FINALIZER),
     ...firstSteps,
     ...createSecret(cluster, observed),
-    ...clusterObjects(state, ensemble),
+    ...changes,
     ...untilStaleDeletion(others.flatMap(stepsOf).filter(isCurrent), firstSteps),
     ...certificateRequests,
     ...sideSteps(state, ensemble, recordedFields(outcomes)),
+    ...inBranch('repeatedApplies', repeated),
   ];
 }
 
