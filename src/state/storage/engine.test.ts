@@ -33,13 +33,13 @@ describe('appending', () => {
     const test = new TestStorage(singleDisk(new FaultDisk()));
     test.recover();
     persistEach(test, range(1, 1));
-    const before = test.storage.metrics().syncs;
+    const before = test.storage.metrics().syncMs.count;
     const done: number[] = [];
     for (let counter = 2; counter <= 20; counter++) {
       test.storage.persist([append([z(counter)])], () => done.push(counter));
     }
     test.settle();
-    assert.equal(test.storage.metrics().syncs - before, 1);
+    assert.equal(test.storage.metrics().syncMs.count - before, 1);
     assert.equal(done.length, 19);
   });
 });

@@ -72,7 +72,7 @@ export class StorageEngine {
     this.#environment = environment;
     const onSync = (durationMs: number): void => {
       if (durationMs <= settings.slowSyncMs) return;
-      counters.add('slowSyncs', 1);
+      counters.slowSyncs++;
       warn(
         `syncing the log took ${Math.round(durationMs)} ms, and every write waits for it; is the disk busy or throttled?`,
       );

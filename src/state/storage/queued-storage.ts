@@ -101,7 +101,7 @@ export class QueuedStorage implements Storage {
   }
 
   metrics(): StorageMetrics {
-    return this.#counters.read();
+    return this.#counters;
   }
 
   close(): Promise<void> {
@@ -175,8 +175,8 @@ export class QueuedStorage implements Storage {
     } catch (error) {
       return this.#fail(error);
     }
-    this.#counters.set('snapshotLastBytes', saving.writer.writtenBytes);
-    this.#counters.recordDuration('snapshot', this.#options.nowMs() - saving.startMs);
+    this.#counters.snapshotLastBytes = saving.writer.writtenBytes;
+    this.#counters.snapshotMs.record(this.#options.nowMs() - saving.startMs);
     this.#published = this.#saving = undefined;
     resolve();
     saving.done(true);
@@ -192,7 +192,7 @@ export class QueuedStorage implements Storage {
     this.#options.onWarning(
       `snapshot ${formatZxid(writer.zxid)} was aborted: ${reason}; no data is lost, because the log contains everything`,
     );
-    this.#counters.add('snapshotsAborted', 1);
+    this.#counters.snapshotsAborted++;
     this.#saving = undefined;
     done(false);
   }

@@ -101,7 +101,7 @@ export class TransactionLog {
       this.#options.checksum,
     );
     this.#lastZxid = entry.zxid;
-    this.#counters.add('entriesAppended', 1);
+    this.#counters.entriesAppended++;
   }
 
   /** Writes and syncs the batch. Its entries are durable when this returns. */
@@ -117,7 +117,7 @@ export class TransactionLog {
     this.#position = end;
     this.#committedBytes += bytes;
     this.#batchBytes = 0;
-    this.#counters.add('bytesAppended', bytes);
+    this.#counters.bytesAppended += bytes;
   }
 
   /** Commits and closes the file. The next entry begins a new one. */
@@ -179,7 +179,7 @@ export class TransactionLog {
       yield file.sync();
     } else yield file.writeAndSync(this.#position, parts);
     const durationMs = this.#options.nowMs() - startMs;
-    this.#counters.recordDuration('sync', durationMs);
+    this.#counters.syncMs.record(durationMs);
     this.#options.onSync(durationMs);
   }
 

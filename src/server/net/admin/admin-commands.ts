@@ -4,7 +4,7 @@ import { FULL_VERSION } from '../../version.ts';
 import { dataSizes, newestSnapshot } from '../monitoring/data-files.ts';
 import { monitorValues } from '../monitoring/monitor-values.ts';
 import { serverMetrics } from '../monitoring/server-metrics.ts';
-import type { Summary } from '../monitoring/summary.ts';
+import type { Summary } from '../../../common/summary.ts';
 import { answersCommand, serverState } from '../server-view.ts';
 import type { ServerView, StatsKind } from '../server-view.ts';
 import { jsonInteger, NOT_SERVING } from './admin-response.ts';

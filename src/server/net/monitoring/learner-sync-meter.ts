@@ -1,5 +1,5 @@
 import type { LearnerConnection } from '../../zab/types.ts';
-import { Summary } from './summary.ts';
+import { Summary } from '../../../common/summary.ts';
 
 type SyncMethod = 'diff' | 'snapshot';
 

@@ -7,7 +7,7 @@ import { PacketType, type QuorumPacket } from '../../../protocol/quorum/messages
 import { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import type { LearnerConnection, Ticket, ZabRole } from '../../zab/types.ts';
 import { LearnerSyncMeter } from './learner-sync-meter.ts';
-import { Summary } from './summary.ts';
+import { Summary } from '../../../common/summary.ts';
 
 /** How many batches are remembered for a learner. If it is further behind, its ACKs of older ones are not measured. */
 const BATCHES_MAX = 1024;

@@ -1,4 +1,4 @@
-import type { SummaryReading } from './summary.ts';
+import type { SummaryReading } from '../../../common/summary.ts';
 
 export type Metric = NumberMetric | SummaryMetric | TextMetric;
 

@@ -1,6 +1,6 @@
 import { inMonitorOrder } from './monitor-order.ts';
 import type { Metric } from './metric.ts';
-import { averageOf, quantilesOf, type SummaryReading } from './summary.ts';
+import { averageOf, quantilesOf, type SummaryReading } from '../../../common/summary.ts';
 
 const PERCENTILES = { p50: 0.5, p95: 0.95, p99: 0.99, p999: 0.999 };
 

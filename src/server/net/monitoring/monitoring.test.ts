@@ -8,7 +8,7 @@ import { MemberMeter } from './member-meter.ts';
 import { MetricList } from './metric.ts';
 import { monitorText } from './monitor-values.ts';
 import { prometheusText } from './prometheus-text.ts';
-import { quantilesOf, Summary } from './summary.ts';
+import { quantilesOf, Summary } from '../../../common/summary.ts';
 
 test('a summary has statistics of all values, and quantiles of the latest ones', () => {
   const summary = new Summary();

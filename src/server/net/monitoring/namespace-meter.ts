@@ -1,6 +1,6 @@
 import { STAT_BYTES } from '../../../protocol/record-codecs.ts';
 import { NamespaceMap, namespaceOf } from '../../pipeline/namespaces.ts';
-import { Summary } from './summary.ts';
+import { Summary } from '../../../common/summary.ts';
 
 /** Further namespaces are not measured: clients can create any number, and each needs memory and a line for each quantile. */
 const NAMESPACES_MAX = 100;

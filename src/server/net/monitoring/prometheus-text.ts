@@ -1,5 +1,5 @@
 import type { Metric, SummaryMetric } from './metric.ts';
-import { quantilesOf } from './summary.ts';
+import { quantilesOf } from '../../../common/summary.ts';
 
 /** The quantiles of ZooKeeper's Prometheus exporter. */
 const QUANTILES = [0.5, 0.9, 0.99];

@@ -1,5 +1,5 @@
 import type { StateReceiver } from '../../pipeline/types.ts';
-import { Summary } from './summary.ts';
+import { Summary } from '../../../common/summary.ts';
 
 /** Measures how long the recovery of the state from disk takes. */
 export class RecoveryMeter {

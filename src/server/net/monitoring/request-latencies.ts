@@ -1,7 +1,7 @@
 import { requestKind } from '../../pipeline/request-types.ts';
 import { int32At } from '../../../protocol/jute-reader.ts';
 import { OpCode, SpecialXid } from '../../../protocol/opcodes.ts';
-import { Summary } from './summary.ts';
+import { Summary } from '../../../common/summary.ts';
 
 /** The offset of the request type in a frame, after the xid. */
 const TYPE_OFFSET = 4;

@@ -1,7 +1,7 @@
 import type { MemberObserver } from '../../pipeline/member-observer.ts';
 import { EventType } from '../../../protocol/opcodes.ts';
 import { NamespaceMeter } from './namespace-meter.ts';
-import { Summary } from './summary.ts';
+import { Summary } from '../../../common/summary.ts';
 
 /**
  * Measures how committed transactions spread, to this server and as watch events to its clients, and how throttles delay

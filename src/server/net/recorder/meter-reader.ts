@@ -9,7 +9,7 @@ import { TENANT_LIMITS, type TenantLimit } from '../../../common/tenants.ts';
 import type { MemberCounts, MemberStatus, TenantCounts, TenantStatus } from '../../pipeline/member-status.ts';
 import type { Now } from '../../pipeline/types.ts';
 import type { MemberMeter } from '../monitoring/member-meter.ts';
-import type { Summary } from '../monitoring/summary.ts';
+import type { Summary } from '../../../common/summary.ts';
 import { memoryUsage } from '../process-limits.ts';
 
 const REJECTIONS: Readonly<Record<ThrottleLimit, (counts: MemberCounts) => number>> = {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { temporaryDirectory } from '../../../common/testing/temporary-directory.ts';
 import type { MemberStatus } from '../../pipeline/member-status.ts';
-import { Summary } from '../monitoring/summary.ts';
+import { Summary } from '../../../common/summary.ts';
 import { Recorder } from './recorder.ts';
 
 for (const [cause, outageMs] of [

@@ -71,7 +71,7 @@ describe('the storage of a real server', () => {
     assert.equal(first.recover(new HistoryReceiver()).isEmpty, true);
     await persist(first, append(1, 3));
     await persist(first, { type: 'acceptedEpoch', epoch: 2 }, { type: 'currentEpoch', epoch: 1 }, append(4, 5));
-    assert.ok(first.metrics().syncs >= 2);
+    assert.ok(first.metrics().syncMs.count >= 2);
     assert.equal(first.metrics().entriesAppended, 5);
     await first.close();
 
@@ -273,14 +273,14 @@ describe('the storage of a real server', () => {
     await persist(storage, append(1, 1));
     await storage.close();
     assert.match(warnings.join(), /syncing the log took/);
-    assert.equal(storage.metrics().slowSyncs, storage.metrics().syncs);
+    assert.equal(storage.metrics().slowSyncs, storage.metrics().syncMs.count);
   });
 
   it('does not sync with forceSync=no', async () => {
     const { storage, warnings } = open(newDirectory(), { settings: { forceSync: false } });
     recover(storage);
     await persist(storage, append(1, 1));
-    assert.equal(storage.metrics().syncs, 0);
+    assert.equal(storage.metrics().syncMs.count, 0);
     assert.match(warnings.join(), /forceSync=no/);
     await storage.close();
   });
