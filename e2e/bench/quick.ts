@@ -8,6 +8,7 @@ import { bundleOf } from './commit-bundle.ts';
 import { Load, type LoadWindow } from './load.ts';
 import { residentMib } from './process-usage.ts';
 import { median, percent, round } from './figures.ts';
+import { pairedChange } from './paired-change.ts';
 import { pidsOf, serverSettings, targetOf } from './servers.ts';
 import { operatorSetup } from './setups.ts';
 import {
@@ -28,8 +29,8 @@ const { values: options } = parseArgs({
     base: { type: 'string', default: 'HEAD' },
     /** Runs the rows with one of these texts in their names, separated by `|`. Default: the first seven rows. */
     only: { type: 'string', default: '' },
-    rounds: { type: 'string', default: '10' },
-    'measure-ms': { type: 'string', default: '1000' },
+    rounds: { type: 'string', default: '40' },
+    'measure-ms': { type: 'string', default: '200' },
     'warm-up-ms': { type: 'string', default: '2500' },
     /** Measures the rows of the zones, with their delays. */
     zones: { type: 'boolean', default: false },
@@ -67,15 +68,19 @@ async function alternate(ensembles: readonly Ensemble[], shape: NamedLoad): Prom
   }
 }
 
-/** The medians of both sides, and the median, lowest and highest change within a round. */
+/** The medians of both sides, and the mean change within a round. A round in which a side has stalled has no ratio. */
 function compare(
   [base = [], changed = []]: LoadWindow[][],
   figure: 'serverCpuUs' | 'clientCpuUs' | 'operationsPerSecond' | 'p99Ms',
 ): string {
   const [before, after] = [base.map((window) => window[figure]), changed.map((window) => window[figure])];
-  const changes = after.map((value, index) => value / (before[index] ?? Number.NaN) - 1);
-  const range = `[${percent(Math.min(...changes))} to ${percent(Math.max(...changes))}]`;
-  return `${round(median(before))} -> ${round(median(after))}, ${percent(median(changes))} % ${range}`;
+  const ratios = after
+    .map((value, index) => value / (before[index] ?? Number.NaN))
+    .filter((ratio) => ratio > 0 && ratio < Infinity);
+  const { mean, low, high } = pairedChange(ratios);
+  const stalls = after.length - ratios.length;
+  const change = `${percent(mean)} % [${percent(low)} to ${percent(high)}]`;
+  return `${round(median(before))} -> ${round(median(after))}, ${change}${stalls > 0 ? `, without ${stalls} stalled rounds` : ''}`;
 }
 
 const texts = options.only.split('|');
@@ -97,7 +102,7 @@ try {
     await ensemble.startAll();
   }
   print(
-    `${options.base} -> working tree: medians of ${options.rounds} rounds, and the change within a round [lowest to highest]`,
+    `${options.base} -> working tree: medians of ${options.rounds} rounds, and the change within a round [95 % confidence interval]`,
   );
   print(`MiB of a member at the start: ${memory()}`);
   for (const load of loads) {
