@@ -71,6 +71,8 @@ export interface LoadReport {
   readonly medianMs?: number;
   readonly p999Ms?: number;
   readonly staleReads?: number;
+  /** Only with one outstanding request. */
+  readonly latenciesMs?: readonly number[];
 }
 
 /** What happened in one measured window. */

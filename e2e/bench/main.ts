@@ -54,7 +54,7 @@ const SCENARIOS = [
 const [warmUpMs, measureMs] = [Number(options['warm-up-ms']), Number(options['measure-ms'])];
 const rounds = Number(options.rounds);
 /** About twice what the slowest scenario needs. */
-const runTimeoutMs = 120_000 + 400 * warmUpMs + 400 * measureMs;
+const runTimeoutMs = 120_000 + 400 * warmUpMs + 700 * measureMs;
 const isScenarioName = SCENARIOS.some(({ name }) => name === options.only);
 const isForPage = !options['print-only'] && (options.only === '' || options.render);
 const resultsName = isForPage ? 'results' : 'printed';

@@ -1,6 +1,7 @@
 import { count, round, spread, table } from './figures.ts';
 import { FRESHNESS_HEAD, FRESHNESS_ROWS, freshnessCells } from './freshness-report.ts';
 import type { MachineLimits } from './machine-limits.ts';
+import { PAIRED_HEAD, PAIRED_TEXT, pairedCells } from './paired-report.ts';
 import { COLUMNS, detailOf, findRow, known, PEERS, ratioCell, valueOf, type Results, type Row } from './results.ts';
 import { REST_FACTOR } from './scenario.ts';
 import { treeRow } from './scenarios/large-tree.ts';
@@ -55,7 +56,7 @@ export function renderResults(results: Results): string {
     .map(({ name }) => limitCells(name, rowOf(name), limits));
 
   return [
-    `Medians of the rounds [lowest - highest] on ${results.machine}, in windows of ${round(results.measureMs / 1000)} s. A figure without a range ` +
+    `Medians of the rounds [lowest - highest] on ${results.machine}, in windows of ${round(results.measureMs / 1000)} s, or in slices for one request at a time. A figure without a range ` +
       `is from one round. The first warm-up starts no new cycle after ${round((WARM_UP_FACTOR_MAX * warmUpMs) / 1000)} s, and a rest takes ` +
       `${round((REST_FACTOR * warmUpMs) / 1000)} s. Before the start, other processes used ${Math.round(limits.busyShare * 100)} % of the CPU. ` +
       `zabkeeper ran from its ${results.isBundle ? 'bundle' : 'sources'}.`,
@@ -68,6 +69,7 @@ export function renderResults(results: Results): string {
     ...section('Across zones', ['workload', 'floor', 'times the floor', ...head], zoneRows),
     ...section('Fresh reads', FRESHNESS_HEAD, freshnessCells(results)),
     ...section('On loopback', ['workload', ...head], mainRows),
+    ...section('One request at a time', PAIRED_HEAD, pairedCells(results), [PAIRED_TEXT]),
     ...section('Memory and pauses', ['figure', ...head], ceilingRows),
     ...section('Rows without a target', ['figure', subject, ...PEERS, 'times better than Apache'], otherRows),
     ...section('Slow rounds', SLOW_HEAD, slowCells(results), [SLOW_TEXT]),

@@ -6,6 +6,7 @@ import { residentMib, untilIdle } from '../process-usage.ts';
 import { REST_FACTOR, type Scenario, type ScenarioOptions, type ScenarioRun } from '../scenario.ts';
 import { JVM_FLAGS, startEnsemble, targetOf } from '../servers.ts';
 import { clientTlsSetup, loginSetup, operatorSetup, type Setup } from '../setups.ts';
+import { isSliced, joinSlices, SLICE_SHARE, SLICES_PER_ROUND } from '../slices.ts';
 import type { Turns } from '../turns.ts';
 import {
   CREATE_LOAD,
@@ -37,6 +38,8 @@ export const LARGE_WINDOWS = 15;
 
 /** After a change of turns, the queues of the next server fill. */
 const SETTLE_MS = 150;
+/** The request that was outstanding during the pause ends. */
+const SLICE_SETTLE_MS = 30;
 
 /** With the heap of `zkServer.sh`, Apache ZooKeeper runs out of memory under large writes. */
 const LARGE_JVM_FLAGS = [...JVM_FLAGS, '-Xmx4g'];
@@ -189,14 +192,22 @@ async function measureRow(run: ScenarioRun, turns: Turns, target: LoadTarget, sh
     await started.pause();
     return started;
   });
+  const measure = (settleMs: number, windowMs: number): Promise<LoadWindow> =>
+    turns.take(async () => {
+      load.resume();
+      await delay(settleMs);
+      const window = await load.window(windowMs);
+      await load.pause();
+      return window;
+    });
+  const measureInSlices = async (): Promise<LoadWindow> => {
+    const slices = [];
+    while (slices.length < SLICES_PER_ROUND) slices.push(await measure(SLICE_SETTLE_MS, SLICE_SHARE * measureMs));
+    return joinSlices(slices);
+  };
   const windows = LARGE_LOADS.includes(shape) ? LARGE_WINDOWS : WINDOWS;
   for (let count = 0; count < windows; count++) {
-    await turns.take(async () => {
-      load.resume();
-      await delay(SETTLE_MS);
-      run.recordRate(shape.name, await load.window(measureMs));
-      await load.pause();
-    });
+    run.recordRate(shape.name, await (isSliced(shape) ? measureInSlices() : measure(SETTLE_MS, measureMs)));
   }
   await load.stop();
 }

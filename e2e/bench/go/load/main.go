@@ -38,6 +38,8 @@ type loadReport struct {
 	P999Ms     float64 `json:"p999Ms"`
 	MaxMs      float64 `json:"maxMs"`
 	StaleReads int     `json:"staleReads"`
+	// Only with one outstanding operation, whose short windows are joined afterwards.
+	LatenciesMs []float64 `json:"latenciesMs,omitempty"`
 }
 
 // A step is one measured operation. A goroutine repeats it, and passes the number of its earlier calls.
@@ -80,7 +82,7 @@ func (r *recorder) recordStale() {
 	r.staleReads++
 }
 
-func (r *recorder) report() loadReport {
+func (r *recorder) report(listsLatencies bool) loadReport {
 	r.Lock()
 	latencies, staleReads, since, now := r.latencies, r.staleReads, r.since, time.Now()
 	r.latencies, r.staleReads, r.since = nil, 0, now
@@ -90,6 +92,11 @@ func (r *recorder) report() loadReport {
 		slices.Sort(latencies)
 		msAt := func(perMille int) float64 { return 1000 * latencies[last*perMille/1000].Seconds() }
 		report.MedianMs, report.P99Ms, report.P999Ms, report.MaxMs = msAt(500), msAt(990), msAt(999), msAt(1000)
+	}
+	if listsLatencies {
+		for _, latency := range latencies {
+			report.LatenciesMs = append(report.LatenciesMs, 1000*latency.Seconds())
+		}
 	}
 	return report
 }
@@ -129,6 +136,6 @@ func main() {
 	}
 	output := json.NewEncoder(os.Stdout)
 	for input := bufio.NewScanner(os.Stdin); input.Scan(); {
-		check(output.Encode(spec.results.report()))
+		check(output.Encode(spec.results.report(spec.Sessions*spec.Outstanding == 1)))
 	}
 }
