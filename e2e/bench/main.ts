@@ -21,7 +21,7 @@ import { Turns } from './turns.ts';
 
 const { values: options } = parseArgs({
   options: {
-    /** Of the scenarios that are quick to repeat. A row of the main table always has five windows. */
+    /** Of the scenarios that are quick to repeat. A row of the main table always has five rounds. */
     rounds: { type: 'string', default: '3' },
     'measure-ms': { type: 'string', default: '1000' },
     'warm-up-ms': { type: 'string', default: '1000' },

@@ -1,8 +1,19 @@
 import { count, round, spread, table } from './figures.ts';
 import { FRESHNESS_HEAD, FRESHNESS_ROWS, freshnessCells } from './freshness-report.ts';
 import type { MachineLimits } from './machine-limits.ts';
-import { PAIRED_HEAD, PAIRED_TEXT, pairedCells } from './paired-report.ts';
-import { COLUMNS, detailOf, findRow, known, PEERS, ratioCell, valueOf, type Results, type Row } from './results.ts';
+import { PAIRED_HEAD, PAIRED_TEXT, pairedCells, rateRatio } from './paired-report.ts';
+import {
+  COLUMNS,
+  detailOf,
+  findRow,
+  known,
+  PEERS,
+  ratioCell,
+  stolenPercent,
+  valueOf,
+  type Results,
+  type Row,
+} from './results.ts';
 import { REST_FACTOR } from './scenario.ts';
 import { treeRow } from './scenarios/large-tree.ts';
 import { TAIL_LATENCY } from './scenarios/snapshot-tail.ts';
@@ -59,6 +70,7 @@ export function renderResults(results: Results): string {
     `Medians of the rounds [lowest - highest] on ${results.machine}, in windows of ${round(results.measureMs / 1000)} s, or in slices for one request at a time. A figure without a range ` +
       `is from one round. The first warm-up starts no new cycle after ${round((WARM_UP_FACTOR_MAX * warmUpMs) / 1000)} s, and a rest takes ` +
       `${round((REST_FACTOR * warmUpMs) / 1000)} s. Before the start, other processes used ${Math.round(limits.busyShare * 100)} % of the CPU. ` +
+      `During the rounds, the hypervisor took ${stolenPercent(results)} %. ` +
       `zabkeeper ran from its ${results.isBundle ? 'bundle' : 'sources'}.`,
     ...runs.flatMap(({ scenario, column, failures }) =>
       failures.map(
@@ -119,9 +131,10 @@ function tailCells(row: Row): string[] {
   return [TAIL_LATENCY, '', '', ...cells(row), ...judgement];
 }
 
-function judgeLoad({ subject, apache }: Row, load: NamedLoad): string[] {
+function judgeLoad(row: Row, load: NamedLoad): string[] {
+  const { subject, apache } = row;
   const { rateRatioMin = RATE_RATIO_MIN, cpuShareMax, p99ShareMax } = load;
-  const ratio = valueOf(subject) / valueOf(apache);
+  const ratio = rateRatio(row, load);
   const [target, reached] = [`${rateRatioMin} x Apache`, ratio.toFixed(2)];
   const shareMax = cpuShareMax ?? p99ShareMax;
   if (shareMax === undefined) return [target, known(ratio, reached), verdict(ratio, ratio >= rateRatioMin)];

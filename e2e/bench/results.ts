@@ -41,6 +41,12 @@ export const valueOf = (measurements: readonly Measurement[]): number => median(
 export const detailOf = (measurements: readonly Measurement[], figure: keyof LoadWindow): number =>
   median(measurements.flatMap(({ window }) => window?.[figure] ?? []));
 
+/** The mean share of the cores' time that the hypervisor has given to other machines during the rounds, in percent. */
+export function stolenPercent({ runs }: Results): number {
+  const shares = runs.flatMap(({ measurements }) => measurements.flatMap(({ window }) => window?.stolenShare ?? []));
+  return Math.round((100 * shares.reduce((sum, share) => sum + share, 0)) / Math.max(shares.length, 1));
+}
+
 /** The text, unless the value is missing. */
 export const known = (value: number, text: string): string => (Number.isNaN(value) ? '' : text);
 

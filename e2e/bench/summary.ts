@@ -1,7 +1,8 @@
 import { drawBars } from './chart.ts';
 import { round, spread, table } from './figures.ts';
 import { FRESHNESS_HEAD, freshnessCells } from './freshness-report.ts';
-import { COLUMNS, detailOf, findRow, known, PEERS, ratioCell, valueOf, type Results } from './results.ts';
+import { PAIRED_HEAD, pairedCells, rateRatio } from './paired-report.ts';
+import { COLUMNS, detailOf, findRow, known, PEERS, stolenPercent, valueOf, type Results } from './results.ts';
 import type { Measurement } from './scenario.ts';
 import { FAILOVER_PAUSE } from './scenarios/failover.ts';
 import { treeRow } from './scenarios/large-tree.ts';
@@ -15,7 +16,7 @@ import {
   RESTED_MEMORY,
   WINDOWS,
 } from './scenarios/throughput.ts';
-import { LOOPBACK_LOADS, ZONE_LOADS, ZONE_LOCK_LOAD } from './workloads.ts';
+import { LOOPBACK_LOADS, ZONE_LOADS, ZONE_LOCK_LOAD, type NamedLoad } from './workloads.ts';
 import { floorRow } from './zones/floor.ts';
 
 // The results of `make bench` for users, without targets.
@@ -45,13 +46,14 @@ const spreadOf = (rounds: readonly Measurement[]): string =>
 export function renderSummary(results: Results): Record<string, string> {
   const { runs, subject, machine } = results;
   const head = ['workload', subject, ...PEERS, 'times Apache'];
-  const rateCells = (name: string): string[] => {
-    const row = findRow(runs, name);
+  const rateCells = (load: NamedLoad): string[] => {
+    const row = findRow(runs, load.name);
+    const ratio = rateRatio(row, load);
     const cell = (rounds: readonly Measurement[]): string =>
       known(valueOf(rounds), `${spreadOf(rounds)}, ${round(detailOf(rounds, 'p99Ms'))} ms`);
-    return [name, ...COLUMNS.map((column) => cell(row[column])), ratioCell(row)];
+    return [load.name, ...COLUMNS.map((column) => cell(row[column])), known(ratio, ratio.toFixed(2))];
   };
-  const zones = ZONE_ROWS.map(({ name }) => [...rateCells(name), spreadOf(findRow(runs, floorRow(name)).subject)]);
+  const zones = ZONE_ROWS.map((load) => [...rateCells(load), spreadOf(findRow(runs, floorRow(load.name)).subject)]);
   const shared = LOOPBACK_LOADS.filter(({ name }) => findRow(runs, name).etcd.length > 0);
   const others = OTHER_ROWS.map(([label, name]) => {
     const all = COLUMNS.map((column) => findRow(runs, name)[column]);
@@ -61,13 +63,15 @@ export function renderSummary(results: Results): Record<string, string> {
     method: [
       `![${TITLE}](${SUMMARY_PICTURE})`,
       `The rates are operations a second on ${machine}: the median of ${WINDOWS} rounds, or of ${LARGE_WINDOWS} for large values. ` +
-        'The lowest and the highest round are in brackets. The time after them is the 99th percentile of the latency.',
+        'The lowest and the highest round are in brackets. The time after them is the 99th percentile of the latency. ' +
+        `During the rounds, the hypervisor gave ${stolenPercent(results)} % of the cores' time to other machines.`,
     ].join('\n\n'),
     zones: table([...head, 'floor'], zones),
+    paired: table(PAIRED_HEAD, pairedCells(results)),
     freshness: table(FRESHNESS_HEAD, freshnessCells(results)),
     loopback: table(
       head,
-      shared.map(({ name }) => rateCells(name)),
+      shared.map((load) => rateCells(load)),
     ),
     figures: table(['figure', subject, ...PEERS], others),
   };
