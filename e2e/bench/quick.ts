@@ -8,7 +8,7 @@ import { bundleOf } from './commit-bundle.ts';
 import { Load, type LoadWindow } from './load.ts';
 import { residentMib } from './process-usage.ts';
 import { median, percent, round } from './figures.ts';
-import { pairedChange } from './paired-change.ts';
+import { medianChange } from './paired-change.ts';
 import { pidsOf, serverSettings, targetOf } from './servers.ts';
 import { operatorSetup } from './setups.ts';
 import {
@@ -68,7 +68,7 @@ async function alternate(ensembles: readonly Ensemble[], shape: NamedLoad): Prom
   }
 }
 
-/** The medians of both sides, and the mean change within a round. A round in which a side has stalled has no ratio. */
+/** The medians of both sides, and the median change within a round. A round in which a side has no operation has no ratio. */
 function compare(
   [base = [], changed = []]: LoadWindow[][],
   figure: 'serverCpuUs' | 'clientCpuUs' | 'operationsPerSecond' | 'p99Ms',
@@ -77,9 +77,9 @@ function compare(
   const ratios = after
     .map((value, index) => value / (before[index] ?? Number.NaN))
     .filter((ratio) => ratio > 0 && ratio < Infinity);
-  const { mean, low, high } = pairedChange(ratios);
+  const { median: middle, low, high } = medianChange(ratios);
   const stalls = after.length - ratios.length;
-  const change = `${percent(mean)} % [${percent(low)} to ${percent(high)}]`;
+  const change = `${percent(middle)} % [${percent(low)} to ${percent(high)}]`;
   return `${round(median(before))} -> ${round(median(after))}, ${change}${stalls > 0 ? `, without ${stalls} stalled rounds` : ''}`;
 }
 
