@@ -71,7 +71,7 @@ export interface LoadReport {
   readonly medianMs?: number;
   readonly p999Ms?: number;
   readonly staleReads?: number;
-  /** Only with one outstanding request. */
+  /** Only from the Go generator, with one outstanding request. */
   readonly latenciesMs?: readonly number[];
 }
 

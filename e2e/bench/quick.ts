@@ -68,19 +68,16 @@ async function alternate(ensembles: readonly Ensemble[], shape: NamedLoad): Prom
   }
 }
 
-/** The medians of both sides, and the median change within a round. A round in which a side has no operation has no ratio. */
+/** The medians of both sides, and the median change within a round. A round in which both sides stall has no ratio. */
 function compare(
   [base = [], changed = []]: LoadWindow[][],
   figure: 'serverCpuUs' | 'clientCpuUs' | 'operationsPerSecond' | 'p99Ms',
 ): string {
   const [before, after] = [base.map((window) => window[figure]), changed.map((window) => window[figure])];
-  const ratios = after
-    .map((value, index) => value / (before[index] ?? Number.NaN))
-    .filter((ratio) => ratio > 0 && ratio < Infinity);
-  const { median: middle, low, high } = medianChange(ratios);
-  const stalls = after.length - ratios.length;
-  const change = `${percent(middle)} % [${percent(low)} to ${percent(high)}]`;
-  return `${round(median(before))} -> ${round(median(after))}, ${change}${stalls > 0 ? `, without ${stalls} stalled rounds` : ''}`;
+  const ratios = after.map((value, index) => value / (before[index] ?? Number.NaN));
+  const change = medianChange(ratios.filter((ratio) => !Number.isNaN(ratio)));
+  const interval = `[${percent(change.low)} to ${percent(change.high)}]`;
+  return `${round(median(before))} -> ${round(median(after))}, ${percent(change.median)} % ${interval}`;
 }
 
 const texts = options.only.split('|');

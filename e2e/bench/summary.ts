@@ -1,7 +1,7 @@
 import { drawBars } from './chart.ts';
 import { round, spread, table } from './figures.ts';
 import { FRESHNESS_HEAD, freshnessCells } from './freshness-report.ts';
-import { PAIRED_HEAD, pairedCells, rateRatio } from './paired-report.ts';
+import { rateRatio } from './paired-report.ts';
 import { COLUMNS, detailOf, findRow, known, PEERS, stolenPercent, valueOf, type Results } from './results.ts';
 import type { Measurement } from './scenario.ts';
 import { FAILOVER_PAUSE } from './scenarios/failover.ts';
@@ -67,7 +67,6 @@ export function renderSummary(results: Results): Record<string, string> {
         `During the rounds, the hypervisor gave ${stolenPercent(results)} % of the cores' time to other machines.`,
     ].join('\n\n'),
     zones: table([...head, 'floor'], zones),
-    paired: table(PAIRED_HEAD, pairedCells(results)),
     freshness: table(FRESHNESS_HEAD, freshnessCells(results)),
     loopback: table(
       head,
