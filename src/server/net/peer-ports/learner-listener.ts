@@ -53,6 +53,8 @@ export class LearnerListener {
   readonly #ports: PeerListener;
   readonly #learners = new Map<LearnerConnection, Learner>();
   #nextConnection = 1;
+  /** The learner that has forwarded the latest request. */
+  #lastRequester: Learner | undefined;
 
   constructor(events: LearnerEvents, options: PeerPortOptions, logger: Logger, rejections: RejectionLog) {
     this.#events = events;
@@ -118,8 +120,9 @@ export class LearnerListener {
     }
   }
 
-  /** Sends the packets of this event loop turn. */
+  /** Sends the packets of this event loop turn. Each write delays the next, so the learner whose client waits comes first. */
   flush(): void {
+    this.#lastRequester?.sender.flush();
     for (const { sender } of this.#learners.values()) sender.flush();
   }
 
@@ -201,7 +204,10 @@ export class LearnerListener {
       this.#events.connected(connection);
     }
     learner.packetsReceived++;
-    if (packet.type === PacketType.request) learner.requestsReceived++;
+    if (packet.type === PacketType.request) {
+      learner.requestsReceived++;
+      this.#lastRequester = learner;
+    }
     this.#events.packet(connection, packet);
   }
 
@@ -224,6 +230,7 @@ export class LearnerListener {
   #forget(connection: LearnerConnection): void {
     const learner = this.#learners.get(connection);
     this.#learners.delete(connection);
+    if (learner === this.#lastRequester) this.#lastRequester = undefined;
     learner?.sender.stop();
   }
 }

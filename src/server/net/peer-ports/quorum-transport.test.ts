@@ -2,15 +2,17 @@ import assert from 'node:assert/strict';
 import { connect } from 'node:net';
 import { after, test } from 'node:test';
 import type { StateSnapshot } from '../../pipeline/types.ts';
+import { JuteReader } from '../../../protocol/jute-reader.ts';
 import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { PacketType } from '../../../protocol/quorum/messages.ts';
 import type { QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
-import { encodeQuorumPacket } from '../../../protocol/quorum/packet-codec.ts';
+import { encodeQuorumPacket, readQuorumPacket } from '../../../protocol/quorum/packet-codec.ts';
 import { packets } from '../../zab/testing/peer-harness.ts';
 import { LeaderLink } from './leader-link.ts';
 import { LearnerListener } from './learner-listener.ts';
 import { plainSecurity } from './testing/plain-security.ts';
+import { DirectWriter } from '../tcp/direct-io.ts';
 import { portOf } from '../tcp/listen.ts';
 import { RejectionLog } from '../rejection-log.ts';
 import { SILENT } from '../../../common/testing/silent-logger.ts';
@@ -221,4 +223,32 @@ test('invalid data closes only the connection that sent it', async () => {
   learners.send([1], packet(3));
   learners.flush();
   await until('the packet', () => atLearner.includes('packet 3'));
+});
+
+test('the learner that has forwarded the latest request gets its packets first', async (t) => {
+  const { learners, atLeader, addresses } = await leaderAndLearner();
+  const sockets = [];
+  for (const id of [2, 3]) {
+    const socket = connect(addresses[0]?.port ?? 0, '127.0.0.1').resume();
+    t.after(() => socket.destroy());
+    socket.write(encodeQuorumPacket(packets.info(id, 0)));
+    const count = sockets.push(socket);
+    await until('the connection', () => atLeader.length === count);
+  }
+  const written: number[] = [];
+  t.mock.method(DirectWriter.prototype, 'write', (bytes: Uint8Array) => {
+    written.push(readQuorumPacket(new JuteReader(bytes)).zxid);
+  });
+  for (const [from, type, expected] of [
+    [2, PacketType.request, [2, 1]],
+    [1, PacketType.ack, [2, 1]],
+    [1, PacketType.request, [1, 2]],
+  ] as const) {
+    const count = atLeader.length;
+    sockets[from - 1]?.write(encodeQuorumPacket(packet(0, type)));
+    await until('the packet', () => atLeader.length > count);
+    for (const connection of [1, 2]) learners.send([connection], packet(connection));
+    learners.flush();
+    assert.deepEqual(written.splice(0), expected);
+  }
 });
