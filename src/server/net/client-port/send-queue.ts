@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { BytePool } from '../../../common/byte-pool.ts';
 import { Fifo } from '../../../common/fifo.ts';
 import { int32At } from '../../../protocol/jute-reader.ts';
 import { DirectWriter } from '../tcp/direct-io.ts';
@@ -9,6 +10,9 @@ const PIECE_BYTES = 128 * 1024;
 
 /** Short frames that wait share pages of this size. An array for each watch event would take several times its bytes. */
 const PAGE_BYTES = 16 * 1024;
+
+/** With TLS, every reply is copied. Only the first unsent page of a client is in this pool, so a stalled client keeps at most one slab alive. */
+const FIRST_PAGES = new BytePool();
 
 /** Whole frames, of which the bytes from `start` to `end` are unsent. */
 interface Page {
@@ -75,16 +79,22 @@ export class SendQueue {
   }
 
   #append(bytes: Uint8Array): void {
-    let page = this.#lastPage;
+    const page = this.#lastPage;
     if (page === undefined || page.end + bytes.length > page.bytes.length) {
-      const length = this.isBlocked && bytes.length < PAGE_BYTES / 4 ? PAGE_BYTES : bytes.length;
-      page = { bytes: new Uint8Array(length), start: 0, end: 0, frameEnd: 0 };
-      this.#pages.push(page);
-      this.#lastPage = page;
+      this.#lastPage = { bytes: this.#copyToNewPage(bytes), start: 0, end: bytes.length, frameEnd: 0 };
+      this.#pages.push(this.#lastPage);
+    } else {
+      page.bytes.set(bytes, page.end);
+      page.end += bytes.length;
     }
-    page.bytes.set(bytes, page.end);
-    page.end += bytes.length;
     this.#queuedBytes += bytes.length;
+  }
+
+  #copyToNewPage(bytes: Uint8Array): Uint8Array {
+    if (this.unsentBytes === 0) return FIRST_PAGES.copy(bytes);
+    const memory = new Uint8Array(this.isBlocked && bytes.length < PAGE_BYTES / 4 ? PAGE_BYTES : bytes.length);
+    memory.set(bytes);
+    return memory;
   }
 
   /**
