@@ -18,6 +18,7 @@ import type { InstanceLock } from '../../state/storage/node/instance-lock.ts';
 import { openStorage } from '../../state/storage/node/open.ts';
 import type { Storage } from '../../state/storage/types.ts';
 import type { ZabRole } from '../zab/types.ts';
+import { createAdminServer } from './admin/admin-server.ts';
 import { acceptTls } from './admin/admin-tls.ts';
 import { answerOrReject, logRejectedRequests } from './admin/rejected-requests.ts';
 import { DEFAULT_TRACE_MASK } from './admin/trace-mask.ts';
@@ -36,6 +37,7 @@ import { ListenAddresses } from './listen-addresses.ts';
 import { jointObserver } from './joint-observer.ts';
 import { memberConfig } from './member-config.ts';
 import { MemberMeter } from './monitoring/member-meter.ts';
+import { createMetricsServer } from './monitoring/metrics-server.ts';
 import { RecoveryMeter } from './monitoring/recovery-meter.ts';
 import { StateMeter } from './monitoring/state-meter.ts';
 import { electionAddresses, PeerDirectory } from './peer-directory.ts';
@@ -313,17 +315,15 @@ export class ZooServer {
     });
     this.#driver.start(recovery, mayVoteAtStart(config), this.#options.timelineEpoch);
     this.#cpuWatch = watchCpuTimes((times) => this.#driver.push({ type: 'cpuTimes', times }));
-    // Load the HTTP modules only after the first event loop turn, so that they do not delay the election and the first clients.
+    // Load node:http and prom-client only after the first event loop turn, so that they do not delay the election and the first clients.
     await setImmediate();
     await this.#startHttp('admin', config.admin, async () => {
-      const server = (await import('./admin/admin-server.ts')).createAdminServer(this.#view);
+      const server = createAdminServer(this.#view);
       this.#adminAcceptor = config.admin.tls && (await acceptTls(server, config.admin.tls, this.#tls));
       logRejectedRequests(server, this.#rejections);
       return server;
     });
-    await this.#startHttp('metrics', config.metrics, async () =>
-      (await import('./monitoring/metrics-server.ts')).createMetricsServer(this.#view),
-    );
+    await this.#startHttp('metrics', config.metrics, () => createMetricsServer(this.#view));
   }
 
   #openStorage(): Storage {

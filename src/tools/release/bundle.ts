@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { build, type Metafile, type Plugin } from 'esbuild';
+import { build, type BuildOptions, type Metafile, type Plugin } from 'esbuild';
 import { buildPage } from '../../cli/console/build-page.ts';
 
 const SOURCES = join(import.meta.dirname, '../..');
@@ -17,6 +17,18 @@ const SOURCES = join(import.meta.dirname, '../..');
 /** Bundled CommonJS packages call require(), which ES modules do not have. */
 const REQUIRE_FOR_COMMON_JS =
   "import { createRequire as createRequireOfNode } from 'node:module'; const require = createRequireOfNode(import.meta.url);";
+
+/**
+ * Puts a program that has neither exports nor a top-level await into one function. V8 assumes that every function and `var` of a module can
+ * change, and esbuild turns classes and constants into `var`. In a function, V8 sees which never change, and compiles them as constants.
+ */
+function inOneFunction(banner: string): BuildOptions {
+  return {
+    format: 'iife',
+    define: { 'import.meta': 'importMeta' },
+    banner: { js: `${banner} const importMeta = import.meta;` },
+  };
+}
 
 /** Makes a bundle import another one that it loads on demand, instead of containing a copy of it. */
 function keepSeparate(programs: Record<string, string>): Plugin {
@@ -94,9 +106,9 @@ export async function bundleImagePrograms(folder: string): Promise<void> {
 export async function bundle(folder: string, interpreter: string, programs: Record<string, string>): Promise<void> {
   rmSync(folder, { recursive: true, force: true });
   const pages: Metafile[] = [];
-  const { metafile } = await build({
+  const banner = `#!${interpreter}\n${REQUIRE_FOR_COMMON_JS}`;
+  const options = {
     absWorkingDir: SOURCES,
-    entryPoints: programs,
     outdir: folder,
     outExtension: { '.js': '.mjs' },
     bundle: true,
@@ -109,12 +121,16 @@ export async function bundle(folder: string, interpreter: string, programs: Reco
     lineLimit: 160,
     legalComments: 'none',
     logLevel: 'warning',
-    metafile: true,
-    banner: { js: `#!${interpreter}\n${REQUIRE_FOR_COMMON_JS}` },
+    banner: { js: banner },
     plugins: [keepSeparate(programs), embedPage(pages)],
-  });
+  } satisfies BuildOptions;
+  const { server, ...others } = programs;
+  const builds: BuildOptions[] = [{ entryPoints: others }];
+  if (server !== undefined) builds.push({ entryPoints: { server }, ...inOneFunction(banner) });
+  const results = await Promise.all(builds.map((own) => build({ ...options, ...own, metafile: true })));
+  const metafiles = [...results.map(({ metafile }) => metafile), ...pages];
   copyFileSync(join(SOURCES, '../LICENSE'), join(folder, 'LICENSE'));
-  for (const source of bundledPackages([metafile, ...pages])) describePackage(source, join(folder, 'third-party'));
+  for (const source of bundledPackages(metafiles)) describePackage(source, join(folder, 'third-party'));
 }
 
 function bundledPackages(metafiles: readonly Metafile[]): Set<string> {

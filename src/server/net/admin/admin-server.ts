@@ -30,9 +30,6 @@ import { instanceOf } from './misdirected-request.ts';
 import { statusOf } from './status-report.ts';
 import { answerTransferLeadership } from './transfer-leadership-command.ts';
 
-// Importing node:http would also load its client and WebSocket modules, and delay the start of the server.
-const { createServer } = process.getBuiltinModule('node:http');
-
 /** Clients that connect and send nothing are disconnected after this time. */
 const REQUEST_TIMEOUT_MS = 5000;
 
@@ -80,6 +77,8 @@ export function createAdminServer(view: ServerView): Server {
       commands.map((command) => [`${method} ${view.config.admin.commandUrl}/${command}`, handler] as const),
     ),
   );
+  // Importing node:http would also load its client and WebSocket modules, and delay the start of the server.
+  const { createServer } = process.getBuiltinModule('node:http');
   const server = createServer((request, response) => {
     const { method = '' } = request;
     // Not every request target is a URL: `GET //` is none.

@@ -1,19 +1,20 @@
 import type { Server } from 'node:http';
-import { collectDefaultMetrics, Registry } from 'prom-client';
+import type { Registry } from 'prom-client';
 import type { ServerView } from '../server-view.ts';
 import { spaceOf } from './disk-space.ts';
 import { MetricList, type Metric } from './metric.ts';
 import { prometheusText } from './prometheus-text.ts';
 import { zabkeeperMetrics, serverMetrics } from './server-metrics.ts';
 
-// Not imported, for the reason given in admin-server.ts.
-const { createServer } = process.getBuiltinModule('node:http');
-
 /** Serves `/metrics` in Prometheus' text format: the metrics of the server and those of the Node process. */
-export function createMetricsServer(view: ServerView): Server {
-  const registry = new Registry();
+export async function createMetricsServer(view: ServerView): Promise<Server> {
+  // A server without metrics spends no memory on the library.
+  const promClient = await import('prom-client');
+  const registry = new promClient.Registry();
   // With the default of 10 ms, prom-client wakes an idle server a hundred times per second.
-  collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
+  promClient.collectDefaultMetrics({ register: registry, eventLoopMonitoringPrecision: 100 });
+  // Not imported, for the reason given in admin-server.ts.
+  const { createServer } = process.getBuiltinModule('node:http');
   const server = createServer((request, response) => {
     if (request.method !== 'GET' || request.url?.split('?')[0] !== '/metrics') {
       response.writeHead(404).end('try /metrics\n');
