@@ -1,5 +1,6 @@
 // `slow-syncs DELAY_US syncs|writes PROGRAM [ARGUMENT...]` becomes the program, whose every fsync and fdatasync first waits for that time.
-// With `writes`, so does each pwrite with O_DSYNC. The check slows all other pwrites, so it is only for programs that use this flag.
+// With `writes`, so does each pwrite with O_DSYNC. The check slows all other pwrites, so it is only for a program that uses this flag,
+// and that writes in its own process.
 // The kernel holds the call (seccomp_unotify(2)), so this also works for a static program such as etcd, and needs no root.
 #define _GNU_SOURCE
 #include <err.h>
@@ -39,17 +40,23 @@ static int install_filter(int checks_writes) {
   return listener;
 }
 
-static int is_sync(const struct seccomp_notif *call) {
-  if (call->data.nr != SYS_pwrite64) return 1;
+// To open this file for each call would take CPU time from only one of the servers. Each read shows what the descriptor refers to now.
+static int fdinfo_of(pid_t program, int descriptor) {
+  static int info = -1, described = -1;
+  if (info >= 0 && descriptor == described) return info;
   char path[64];
-  snprintf(path, sizeof path, "/proc/%u/fdinfo/%d", call->pid, (int)call->data.args[0]);
-  FILE *info = fopen(path, "r");
+  snprintf(path, sizeof path, "/proc/%d/fdinfo/%d", program, descriptor);
+  if (info >= 0) close(info);
+  described = descriptor;
+  return info = open(path, O_RDONLY);
+}
+
+static int is_sync(const struct seccomp_notif *call, pid_t program) {
+  if (call->data.nr != SYS_pwrite64) return 1;
+  char text[64] = {0};
+  const char *flags = pread(fdinfo_of(program, call->data.args[0]), text, sizeof text - 1, 0) > 0 ? strstr(text, "flags:") : NULL;
   // In doubt, the call waits: a sync without its delay would flatter the program.
-  if (info == NULL) return 1;
-  unsigned flags;
-  int is_known = fscanf(info, "pos: %*s flags: %o", &flags) == 1;
-  fclose(info);
-  return !is_known || (flags & O_DSYNC) != 0;
+  return flags == NULL || (strtoul(flags + strlen("flags:"), NULL, 8) & O_DSYNC) != 0;
 }
 
 static void release(int listener, __u64 id) {
@@ -69,7 +76,7 @@ static void hold_syncs(int listener, int64_t delay_ns, pid_t program) {
     if ((events[0].revents & POLLIN) && ioctl(listener, SECCOMP_IOCTL_NOTIF_RECV, &call) == 0) {
       held[end % HELD_MAX].id = call.id;
       held[end % HELD_MAX].due_ns = now_ns() + delay_ns;
-      if (is_sync(&call)) end++;
+      if (is_sync(&call, program)) end++;
       else release(listener, call.id);
     }
     for (; first != end && held[first % HELD_MAX].due_ns <= now_ns(); first++) release(listener, held[first % HELD_MAX].id);
