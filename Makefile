@@ -162,7 +162,8 @@ bench-curves: install build ## measure how the cost grows with voters, sessions,
 	@BUNDLE=1 node e2e/bench/curves.ts $(bench_options)
 
 bench-quick: export NODE_COMPILE_CACHE =
-bench-quick: install build ## compare the working tree with a commit [BASE=commit] [ONLY=text|text] [ROUNDS=n] [MEASURE_MS=n] [WARM_UP_MS=n] [ZONES=1]
+bench-quick: install build ## compare the working tree with a commit [BASE=commit or apache] [ONLY=text|text] [ROUNDS=n] [MEASURE_MS=n] [WARM_UP_MS=n] [ZONES=1]
+	@$(if $(filter apache,$(BASE)),e2e/interop/install.sh core)
 	@e2e/bench/install.sh
 	@node e2e/bench/quick.ts $(if $(ZONES),--zones) $(if $(BASE),--base='$(BASE)') $(bench_options)
 

@@ -26,7 +26,7 @@ export const snapshotTail: Scenario = {
     const { warmUpMs, measureMs } = run.options;
     const ensemble = await startEnsemble(run, { settings: operatorSetup(run.options).settings ?? {}, hasZones: true });
     const target = await goTargetOf(ensemble);
-    await warmUpServers(run, target);
+    await warmUpServers(run.options, target);
     await createTree((await ensemble.leader()).clientPort, ZNODES);
     const highest = await runLoad(target, SHAPE, { warmUpMs, warmUpMsMax: 4 * warmUpMs, measureMs: 3 * measureMs });
     run.recordRate(TAIL_RATE, highest);

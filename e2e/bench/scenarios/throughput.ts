@@ -42,7 +42,7 @@ const SETTLE_MS = 150;
 const SLICE_SETTLE_MS = 30;
 
 /** With the heap of `zkServer.sh`, Apache ZooKeeper runs out of memory under large writes. */
-const LARGE_JVM_FLAGS = [...JVM_FLAGS, '-Xmx4g'];
+export const LARGE_JVM_FLAGS = [...JVM_FLAGS, '-Xmx4g'];
 
 const namesOf = (loads: readonly NamedLoad[]): string[] => loads.map(({ name }) => name);
 
@@ -84,7 +84,7 @@ export const smallValues: Scenario = {
       await recordAfterRest(run, started, RESTED_MEMORY);
       return started;
     });
-    await turns.take(() => warmUpServers(run, target));
+    await turns.take(() => warmUpServers(run.options, target));
     await measureRows(run, turns, target, SMALL_LOADS, LOADED_MEMORY);
     await measureRows(run, turns, target, LOOPBACK_FRESHNESS);
     await measureRows(run, turns, target, [CREATE_LOAD, ...(run.options.kind === 'etcd' ? [] : ZOOKEEPER_LOADS)]);
@@ -99,7 +99,7 @@ export const largeValues: Scenario = {
   takesTurns: true,
   measure: async (run, turns) => {
     const target = await turns.take(() => startServers(run, operatorSetup, { jvm: LARGE_JVM_FLAGS }));
-    await turns.take(() => warmUpServers(run, target));
+    await turns.take(() => warmUpServers(run.options, target));
     await measureRows(run, turns, target, LARGE_LOADS, LARGE_MEMORY);
     if (run.options.isWanted(LARGE_MEMORY)) await recordAfterRest(run, target, RESTED_LARGE_MEMORY);
   },
@@ -112,7 +112,7 @@ export const tlsClients: Scenario = {
   takesTurns: true,
   measure: async (run, turns) => {
     const target = await turns.take(() => startServers(run, clientTlsSetup));
-    await turns.take(() => warmUpServers(run, target));
+    await turns.take(() => warmUpServers(run.options, target));
     await measureRows(run, turns, target, TLS_LOADS);
   },
 };
@@ -133,7 +133,7 @@ async function measureZones(
   others: readonly NamedLoad[] = [],
 ): Promise<void> {
   const target = await turns.take(() => startServers(run, setupOf, { hasZones: true }));
-  await turns.take(() => warmUpServers(run, target));
+  await turns.take(() => warmUpServers(run.options, target));
   await measureRows(run, turns, target, [...withFloor, ...others]);
   if (run.options.kind !== 'zabkeeper') return;
   for (const load of withFloor.filter(({ name }) => run.options.isWanted(name))) {
@@ -156,7 +156,10 @@ export async function goTargetOf(ensemble: Ensemble): Promise<LoadTarget> {
   return { ...(await targetOf(ensemble)), client: 'go-zookeeper' };
 }
 
-export async function warmUpServers({ options: { warmUpMs } }: ScenarioRun, target: LoadTarget): Promise<void> {
+export async function warmUpServers(
+  { warmUpMs }: Pick<ScenarioOptions, 'warmUpMs'>,
+  target: LoadTarget,
+): Promise<void> {
   const cycle = async (): Promise<LoadWindow[]> => {
     const windows = [];
     for (const shape of WARM_UP_LOADS) windows.push(await runLoad(target, shape, { warmUpMs: 0, measureMs: warmUpMs }));
