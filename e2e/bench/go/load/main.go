@@ -8,9 +8,11 @@ import (
 	"encoding/json"
 	"log"
 	"os"
+	"os/signal"
 	"runtime/debug"
 	"slices"
 	"sync"
+	"syscall"
 	"time"
 )
 
@@ -68,12 +70,25 @@ type recorder struct {
 	latencies  []time.Duration
 	staleReads int
 	since      time.Time
+	resumed    time.Time
+}
+
+// excludeFreezes makes a latency count from the last SIGCONT at most. The generator is frozen while another server has its turn,
+// and an operation that was outstanding then can end in the next window.
+func (r *recorder) excludeFreezes() {
+	signals := make(chan os.Signal, 1)
+	signal.Notify(signals, syscall.SIGCONT)
+	for range signals {
+		r.Lock()
+		r.resumed = time.Now()
+		r.Unlock()
+	}
 }
 
 func (r *recorder) record(latency time.Duration) {
 	r.Lock()
 	defer r.Unlock()
-	r.latencies = append(r.latencies, latency)
+	r.latencies = append(r.latencies, min(latency, time.Since(r.resumed)))
 }
 
 func (r *recorder) recordStale() {
@@ -117,7 +132,8 @@ func main() {
 	if !isKnown {
 		log.Fatalf("the Go clients have no workload %q", spec.Workload.Kind)
 	}
-	spec.results = &recorder{since: time.Now()}
+	spec.results = &recorder{since: time.Now(), resumed: time.Now()}
+	go spec.results.excludeFreezes()
 	steps := prepare(&spec)
 	start := time.Now()
 	for slot, next := range steps {
