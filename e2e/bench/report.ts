@@ -6,10 +6,10 @@ import {
   COLUMNS,
   detailOf,
   findRow,
+  hypervisorText,
   known,
   PEERS,
   ratioCell,
-  stolenPercent,
   valueOf,
   type Results,
   type Row,
@@ -70,7 +70,7 @@ export function renderResults(results: Results): string {
     `Medians of the rounds [lowest - highest] on ${results.machine}, in windows of ${round(results.measureMs / 1000)} s, or in slices for one request at a time. A figure without a range ` +
       `is from one round. The first warm-up starts no new cycle after ${round((WARM_UP_FACTOR_MAX * warmUpMs) / 1000)} s, and a rest takes ` +
       `${round((REST_FACTOR * warmUpMs) / 1000)} s. Before the start, other processes used ${Math.round(limits.busyShare * 100)} % of the CPU. ` +
-      `During the rounds, the hypervisor took ${stolenPercent(results)} %. ` +
+      `${hypervisorText(results)} ` +
       `zabkeeper ran from its ${results.isBundle ? 'bundle' : 'sources'}.`,
     ...runs.flatMap(({ scenario, column, failures }) =>
       failures.map(

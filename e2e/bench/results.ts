@@ -41,10 +41,23 @@ export const valueOf = (measurements: readonly Measurement[]): number => median(
 export const detailOf = (measurements: readonly Measurement[], figure: keyof LoadWindow): number =>
   median(measurements.flatMap(({ window }) => window?.[figure] ?? []));
 
-/** The mean share of the cores' time that the hypervisor has given to other machines during the rounds, in percent. */
-export function stolenPercent({ runs }: Results): number {
-  const shares = runs.flatMap(({ measurements }) => measurements.flatMap(({ window }) => window?.stolenShare ?? []));
+const DISTURBED_PERCENT = 10;
+
+function stolenPercent(measurements: readonly Measurement[]): number {
+  const shares = measurements.flatMap(({ window }) => window?.stolenShare ?? []);
   return Math.round((100 * shares.reduce((sum, share) => sum + share, 0)) / Math.max(shares.length, 1));
+}
+
+/** Says how much of the cores' time went to other machines, and names the disturbed rows, which the mean would hide. */
+export function hypervisorText({ runs }: Results): string {
+  const all = runs.flatMap(({ measurements }) => measurements);
+  const disturbed = [...Map.groupBy(all, ({ row }) => row)].flatMap(([row, rounds]) => {
+    const percent = stolenPercent(rounds);
+    return percent < DISTURBED_PERCENT ? [] : [`${percent} % in the row "${row}"`];
+  });
+  const rows =
+    disturbed.length > 0 ? new Intl.ListFormat('en').format(disturbed) : `below ${DISTURBED_PERCENT} % in every row`;
+  return `During the rounds, the hypervisor gave ${stolenPercent(all)} % of the cores' time to other machines. That share was ${rows}.`;
 }
 
 /** The text, unless the value is missing. */
