@@ -56,7 +56,9 @@ export function hypervisorText({ runs }: Results): string {
     return percent < DISTURBED_PERCENT ? [] : [`${percent} % in the row "${row}"`];
   });
   const rows =
-    disturbed.length > 0 ? new Intl.ListFormat('en').format(disturbed) : `below ${DISTURBED_PERCENT} % in every row`;
+    disturbed.length > 0
+      ? new Intl.ListFormat('en').format(disturbed)
+      : `below ${DISTURBED_PERCENT} % in every row that compares rates`;
   return `During the rounds, the hypervisor gave ${stolenPercent(all)} % of the cores' time to other machines. That share was ${rows}.`;
 }
 
