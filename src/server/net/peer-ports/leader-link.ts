@@ -67,8 +67,7 @@ export class LeaderLink {
   }
 
   #open(socket: Socket): void {
-    const writer = new DirectWriter(socket);
-    const packets = new PacketWriter((bytes) => writer.write(bytes));
+    const packets = new PacketWriter(new DirectWriter(socket));
     const isCurrent = (): boolean => this.#packets === packets;
     const lost = (reason: string): void => {
       if (!isCurrent()) return;

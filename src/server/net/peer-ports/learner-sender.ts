@@ -27,7 +27,7 @@ export interface LearnerSenderEvents {
 export class LearnerSender {
   readonly #socket: Socket;
   readonly #writer: DirectWriter;
-  readonly #packets = new PacketWriter((bytes, isImmutable) => this.#write(bytes, isImmutable));
+  readonly #packets = new PacketWriter({ write: (bytes) => this.#write(bytes), isIdle: () => this.unsentBytes === 0 });
   readonly #events: LearnerSenderEvents;
   readonly #unsentBytesMax: number;
   /** The snapshot that is being sent, followed by everything that waits for it. Empty if no snapshot is being sent. */
@@ -74,13 +74,12 @@ export class LearnerSender {
     this.#queue = [];
   }
 
-  #write(bytes: Uint8Array, isImmutable: boolean): void {
+  #write(bytes: Uint8Array): void {
     if (this.#stopped) return;
     if (this.#queue.length === 0) {
-      if (isImmutable) this.#writer.writeImmutable(bytes);
-      else this.#writer.write(bytes);
+      this.#writer.write(bytes);
     } else {
-      this.#queue.push(isImmutable ? bytes : bytes.slice());
+      this.#queue.push(bytes);
       this.#queuedBytes += bytes.length;
     }
     const { unsentBytes } = this;

@@ -5,16 +5,31 @@ import { writeQuorumPacket } from '../../../protocol/quorum/packet-codec.ts';
 /** The packets of a longer turn leave in several writes. The receiver can begin earlier, and the buffer stays small. */
 const WRITE_BYTES = 256 * 1024;
 
-/** Must copy the bytes that it keeps, unless they are immutable. */
-type WriteBytes = (bytes: Uint8Array, isImmutable: boolean) => void;
+/** From this length on, encoded packets get a write of their own, which costs less than copying them. */
+const UNCOPIED_BYTES_MIN = 64 * 1024;
 
-/** Joins the packets of one turn of the event loop for one connection. */
+const FIRST_BUFFER_BYTES = 4096;
+
+/** The connection of a {@link PacketWriter}. */
+export interface PacketSink {
+  /** May keep the bytes, without a copy, until {@link isIdle} is true. */
+  write(bytes: Uint8Array): void;
+  /** Whether the sink keeps no bytes of any earlier write. */
+  isIdle(): boolean;
+}
+
+/**
+ * Joins the packets of one turn of the event loop for one connection. With TLS, a socket keeps even a short write until the next turn. So two
+ * buffers alternate, and bytes are copied only for a connection that is behind.
+ */
 export class PacketWriter {
-  readonly #writer = new JuteWriter(4096);
-  readonly #write: WriteBytes;
+  #writer = new JuteWriter(FIRST_BUFFER_BYTES);
+  /** The sink may still keep its bytes. */
+  #lent = new JuteWriter(FIRST_BUFFER_BYTES);
+  readonly #sink: PacketSink;
 
-  constructor(write: WriteBytes) {
-    this.#write = write;
+  constructor(sink: PacketSink) {
+    this.#sink = sink;
   }
 
   add(packet: QuorumPacket): void {
@@ -24,15 +39,25 @@ export class PacketWriter {
 
   /** @param packets Never modified afterwards. */
   addEncoded(packets: Uint8Array): void {
-    if (this.#writer.length + packets.length < WRITE_BYTES) return this.#writer.writeRaw(packets);
-    this.flush();
-    this.#write(packets, true);
+    if (packets.length < UNCOPIED_BYTES_MIN) {
+      this.#writer.writeRaw(packets);
+      if (this.#writer.length >= WRITE_BYTES) this.flush();
+    } else {
+      this.flush();
+      this.#sink.write(packets);
+    }
   }
 
   flush(): void {
-    if (this.#writer.length === 0) return;
-    const bytes = this.#writer.view();
+    const full = this.#writer;
+    if (full.length === 0) return;
+    const mayLend = this.#sink.isIdle();
+    const bytes = mayLend ? full.view() : full.copy();
+    if (mayLend) {
+      this.#writer = this.#lent;
+      this.#lent = full;
+    }
     this.#writer.recycle();
-    this.#write(bytes, false);
+    this.#sink.write(bytes);
   }
 }

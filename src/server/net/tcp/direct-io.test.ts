@@ -3,7 +3,6 @@ import { randomBytes } from 'node:crypto';
 import { once } from 'node:events';
 import { connect, createServer, type Socket } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { setImmediate } from 'node:timers/promises';
 import { until } from '../../../common/testing/until.ts';
 import { DirectWriter, readDirectly } from './direct-io.ts';
 import { listen, portOf } from './listen.ts';
@@ -86,37 +85,15 @@ test("Node's private fields still let a write bypass the stream", async (t) => {
   assert.equal(write.mock.callCount(), 0);
 });
 
-test('long writes that wait in the stream do not overwrite each other', async (t) => {
-  const { accepted, remote } = await socketPair(t);
-  const writer = new DirectWriter(accepted);
-  // As with TLS, where everything passes through the stream.
-  t.mock.method(writer, 'tryWrite', () => 0);
-  const received = remote.toArray();
-  const sent = randomBytes(16_000_000);
-  const reused = new Uint8Array(400_000);
-  for (let at = 0, count = 1; at < sent.length; count++) {
-    const length = sent.copy(reused, 0, at, at + 100_000 * (1 + (count % 4)));
-    if (count % 5 === 0) writer.writeImmutable(sent.subarray(at, at + length));
-    else writer.write(reused.subarray(0, length));
-    at += length;
-    if (count % 3 === 0) await setImmediate();
-  }
-  accepted.end();
-  assert.ok(Buffer.concat(await received).equals(sent));
-});
-
-test('what a full socket does not take arrives later, in order, although its memory was reused', async (t) => {
+test('what a full socket does not take arrives later, in order', async (t) => {
   const { accepted, remote } = await socketPair(t);
   const writer = new DirectWriter(accepted);
   const sent = randomBytes(24_000_000);
-  const reused = new Uint8Array(12_000);
-  for (let at = 0; at < sent.length; at += reused.length) {
-    sent.copy(reused, 0, at);
-    writer.write(reused);
-  }
-  assert.ok(accepted.writableLength > 0);
+  for (let at = 0; at < sent.length; at += 12_000) writer.write(sent.subarray(at, at + 12_000));
+  assert.equal(writer.isIdle(), false);
   accepted.end();
   assert.ok(Buffer.concat(await remote.toArray()).equals(sent));
+  assert.equal(writer.isIdle(), true);
 });
 
 test('a destroyed socket does not write to the next owner of its descriptor', async (t) => {

@@ -18,10 +18,6 @@ interface Handle {
 /** All sockets read into it. Node reads a socket up to 32 times in a turn, so a larger one lets one client delay the others more. */
 const READ_BUFFER = new Uint8Array(64 * 1024);
 
-/** Copies of this size reuse their memory. A new buffer for each would cause several full collections a second. */
-const SPARE_BYTES_MIN = 64 * 1024;
-const SPARE_BYTES_MAX = 2 * 1024 * 1024;
-
 function handleOf(socket: Socket): Handle | undefined {
   return (Reflect.get(socket, '_handle') as Handle | null | undefined) ?? undefined;
 }
@@ -79,50 +75,32 @@ export class DirectWriter {
   readonly #socket: Socket;
   /** Negative with TLS, which only the stream applies, and on Windows. */
   readonly #descriptor: number;
-  /** The memory of a completed long write, until the next full collection. */
-  #spare: WeakRef<Uint8Array> | undefined;
 
   constructor(socket: Socket) {
     this.#socket = socket;
     this.#descriptor = isEncrypted(socket) || socket.destroyed ? -1 : descriptorOf(socket);
   }
 
-  /** What the kernel does not take at once is copied into the stream, so the caller may reuse the memory. */
-  write(bytes: Uint8Array): void {
-    const written = this.tryWrite(bytes);
-    if (written === bytes.length) return;
-    const rest = bytes.subarray(written);
-    if (rest.length >= SPARE_BYTES_MIN && rest.length <= SPARE_BYTES_MAX) return this.#writeThroughSpare(rest);
-    // A Buffer comes from Node's pool, and would keep its slab alive if it had to wait for a slow reader.
-    this.#socket.write(this.#socket.writableLength === 0 ? Buffer.from(rest) : new Uint8Array(rest));
+  /** Whether the stream keeps no bytes of an earlier write. */
+  isIdle(): boolean {
+    return this.#socket.writableLength === 0;
   }
 
-  /** For bytes that never change again, which need no copy. */
-  writeImmutable(bytes: Uint8Array): void {
+  /** The stream keeps what the kernel does not take at once, so the bytes must not change until {@link isIdle} is true. */
+  write(bytes: Uint8Array): void {
     const written = this.tryWrite(bytes);
     if (written < bytes.length) this.#socket.write(bytes.subarray(written));
   }
 
   /** Returns how many bytes the kernel has taken. */
   tryWrite(bytes: Uint8Array): number {
-    const socket = this.#socket;
     // Once a socket is destroyed it is not writable, and its descriptor may belong to another file.
-    if (this.#descriptor < 0 || !socket.writable || socket.writableLength > 0) return 0;
+    if (this.#descriptor < 0 || !this.#socket.writable || !this.isIdle()) return 0;
     try {
       return writeSync(this.#descriptor, bytes, 0, bytes.length);
     } catch {
       // The stream waits if the socket is full, and reports any other error.
       return 0;
     }
-  }
-
-  #writeThroughSpare(bytes: Uint8Array): void {
-    const spare = this.#spare?.deref();
-    const memory = spare !== undefined && spare.length >= bytes.length ? spare : new Uint8Array(bytes.length);
-    this.#spare = undefined;
-    memory.set(bytes);
-    this.#socket.write(memory.subarray(0, bytes.length), () => {
-      if (memory.length >= (this.#spare?.deref()?.length ?? 0)) this.#spare = new WeakRef(memory);
-    });
   }
 }
