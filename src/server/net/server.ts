@@ -21,8 +21,6 @@ import type { ZabRole } from '../zab/types.ts';
 import { createAdminServer } from './admin/admin-server.ts';
 import { acceptTls } from './admin/admin-tls.ts';
 import { answerOrReject, logRejectedRequests } from './admin/rejected-requests.ts';
-import { DEFAULT_TRACE_MASK } from './admin/trace-mask.ts';
-import { StatBaselines } from './admin/stat-baselines.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { mayVoteAtStart, recordBootstrapped } from './bootstrap.ts';
 import { ClientListener } from './client-port/client-listener.ts';
@@ -34,6 +32,7 @@ import { Driver } from './driver.ts';
 import { writeDynamicConfiguration } from './dynamic-configuration.ts';
 import { watchCpuTimes } from './cpu-times.ts';
 import { ListenAddresses } from './listen-addresses.ts';
+import { createLiveView } from './live-view.ts';
 import { jointObserver } from './joint-observer.ts';
 import { memberConfig } from './member-config.ts';
 import { MemberMeter } from './monitoring/member-meter.ts';
@@ -47,7 +46,7 @@ import { LearnerListener } from './peer-ports/learner-listener.ts';
 import { PeerSecurity } from './peer-ports/peer-security.ts';
 import { Recorder } from './recorder/recorder.ts';
 import { RejectionLog } from './rejection-log.ts';
-import type { ServerView, StatsKind } from './server-view.ts';
+import type { ServerView } from './server-view.ts';
 import { limitHttp } from './tcp/http-limits.ts';
 import { listen, portOf, stopListening } from './tcp/listen.ts';
 import { SetAsideKeeper } from './timeline.ts';
@@ -103,7 +102,6 @@ export class ZooServer {
   readonly #stateMeter = new StateMeter();
   readonly #recoveryMeter = new RecoveryMeter();
   readonly #descriptors = descriptorBudget();
-  readonly #baselines = new StatBaselines();
   readonly #recorder: Recorder;
   readonly #view: ServerView;
 
@@ -248,7 +246,29 @@ export class ZooServer {
       this.#meter,
       logger,
     );
-    this.#view = this.#createView();
+    this.#view = createLiveView(
+      {
+        config,
+        member: this.#member,
+        driver: this.#driver,
+        storage: this.#storage,
+        clients: this.#clients,
+        learners: this.#learners,
+        peers: this.#peers,
+        listenAddresses: this.#listenAddresses,
+      },
+      {
+        podUid: options.podUid,
+        adminPort: () => this.ports['adminPort'],
+        meter: this.#meter,
+        stateMeter: this.#stateMeter,
+        recoveryMeter: this.#recoveryMeter,
+        recorder: this.#recorder,
+        election: this.#election,
+        tls: this.#tls,
+        logger,
+      },
+    );
   }
 
   /** The ports at which this server listens for clients, admin commands and metrics. A port that is not open is left out. */
@@ -362,67 +382,6 @@ export class ZooServer {
         reason: error.message,
       });
     }
-  }
-
-  #createView(): ServerView {
-    const { config, podUid, logger } = this.#options;
-    const currentConfig = (): ZooConfig => ({ ...config, ensemble: this.#peers.current });
-    const currentOwn = (): OwnServer => this.#listenAddresses.own;
-    return {
-      get config() {
-        return currentConfig();
-      },
-      get own() {
-        return currentOwn();
-      },
-      startedAtMs: Date.now(),
-      retention: readRetention(config),
-      podUid,
-      adminPort: () => this.ports['adminPort'],
-      divergence: readDivergence(config.dataDir),
-      status: () => this.#baselines.status(this.#member.status()),
-      ensemble: () => this.#member.ensemble(),
-      treeComparison: () => this.#member.treeComparison(),
-      clients: () => this.#baselines.clients(this.#member.clients()),
-      inspect: () => this.#member.inspect(),
-      traceMask: DEFAULT_TRACE_MASK,
-      resetStats: (of) => this.#resetStats(of),
-      storage: () => this.#storage.metrics(),
-      learners: () => this.#member.learners(),
-      learnerConnection: (connection) => this.#learners.get(connection),
-      meter: this.#meter,
-      stateMeter: this.#stateMeter,
-      recoveryMeter: this.#recoveryMeter,
-      recorder: this.#recorder,
-      snapshotRequests: { rateLimited: 0, streaming: false },
-      connections: this.#clients,
-      election: this.#election,
-      tls: this.#tls,
-      logger,
-      snapshot: () => this.#member.snapshot(),
-      sync: () => this.#driver.sync(),
-      flushLog: () => new Promise((resolve) => this.#storage.persist([], resolve)),
-      digests: () => this.#member.digests(),
-      transferLeadership: (to) => this.#driver.push({ type: 'transferLeadership', to }),
-      disconnectClients: () => this.#driver.push({ type: 'disconnectClients' }),
-      moveClients: (count) => this.#driver.push({ type: 'moveClients', count }),
-      checkAdminAccess: (authorization, origin) => this.#member.checkAdminAccess(authorization, origin),
-    };
-  }
-
-  #resetStats(of: StatsKind): void {
-    if (of === 'learners') {
-      this.#learners.resetCounts();
-      return;
-    }
-    if (of === 'clients') {
-      this.#baselines.resetClients(this.#member.clients());
-      this.#clients.resetLatencies();
-      return;
-    }
-    this.#baselines.resetServer(this.#member.status());
-    this.#clients.latencies.reset();
-    this.#stateMeter.replyBytes.reset();
   }
 
   #onRoleChange(role: ZabRole): void {
