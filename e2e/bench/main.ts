@@ -107,7 +107,8 @@ async function obtainResults(): Promise<Results> {
   if (options.render) {
     if (options.only !== '' && !isScenarioName) throw new Error('with --render, --only must name a scenario');
     const saved = (await loadResults('results')) as Results;
-    return isScenarioName ? await measure(saved) : saved;
+    if (!isScenarioName) return saved;
+    return await measure({ ...saved, repeated: [...new Set([...(saved.repeated ?? []), options.only])] });
   }
   log('measuring the limits of this machine');
   const limits = await measureLimits(options.directory);

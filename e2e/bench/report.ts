@@ -7,6 +7,7 @@ import {
   detailOf,
   findRow,
   hypervisorText,
+  repetitionText,
   known,
   PEERS,
   ratioCell,
@@ -70,7 +71,7 @@ export function renderResults(results: Results): string {
     `Medians of the rounds [lowest - highest] on ${results.machine}, in windows of ${round(results.measureMs / 1000)} s, or in slices for one request at a time. A figure without a range ` +
       `is from one round. The first warm-up starts no new cycle after ${round((WARM_UP_FACTOR_MAX * warmUpMs) / 1000)} s, and a rest takes ` +
       `${round((REST_FACTOR * warmUpMs) / 1000)} s. Before the start, other processes used ${Math.round(limits.busyShare * 100)} % of the CPU. ` +
-      `${hypervisorText(results)} ` +
+      `${hypervisorText(results)}${repetitionText(results)} ` +
       `zabkeeper ran from its ${results.isBundle ? 'bundle' : 'sources'}.`,
     ...runs.flatMap(({ scenario, column, failures }) =>
       failures.map(

@@ -23,6 +23,8 @@ export interface Results {
   readonly measureMs: number;
   readonly limits: MachineLimits;
   readonly runs: readonly RunResult[];
+  /** The scenarios that were measured again after the run, with `--render --only`. */
+  readonly repeated?: readonly string[];
 }
 
 export type Row = Readonly<Record<Column, readonly Measurement[]>>;
@@ -46,6 +48,11 @@ const DISTURBED_PERCENT = 10;
 function stolenPercent(measurements: readonly Measurement[]): number {
   const shares = measurements.flatMap(({ window }) => window?.stolenShare ?? []);
   return Math.round((100 * shares.reduce((sum, share) => sum + share, 0)) / Math.max(shares.length, 1));
+}
+
+/** Names the scenarios whose figures are not from the same run as the others. */
+export function repetitionText({ repeated = [] }: Results): string {
+  return repeated.map((name) => ` The scenario "${name}" was measured again after the others.`).join('');
 }
 
 /** Says how much of the cores' time went to other machines, and names the disturbed rows, which the mean would hide. */

@@ -2,7 +2,17 @@ import { drawBars } from './chart.ts';
 import { round, spread, table } from './figures.ts';
 import { FRESHNESS_HEAD, freshnessCells } from './freshness-report.ts';
 import { rateRatio } from './paired-report.ts';
-import { COLUMNS, detailOf, findRow, hypervisorText, known, PEERS, valueOf, type Results } from './results.ts';
+import {
+  COLUMNS,
+  detailOf,
+  findRow,
+  hypervisorText,
+  known,
+  PEERS,
+  repetitionText,
+  valueOf,
+  type Results,
+} from './results.ts';
 import type { Measurement } from './scenario.ts';
 import { FAILOVER_PAUSE } from './scenarios/failover.ts';
 import { treeRow } from './scenarios/large-tree.ts';
@@ -64,7 +74,7 @@ export function renderSummary(results: Results): Record<string, string> {
       `![${TITLE}](${SUMMARY_PICTURE})`,
       `The rates are operations a second on ${machine}: the median of ${WINDOWS} rounds, or of ${LARGE_WINDOWS} for large values. ` +
         'The lowest and the highest round are in brackets. The time after them is the 99th percentile of the latency.',
-      hypervisorText(results),
+      hypervisorText(results) + repetitionText(results),
     ].join('\n\n'),
     zones: table([...head, 'floor'], zones),
     freshness: table(FRESHNESS_HEAD, freshnessCells(results)),
