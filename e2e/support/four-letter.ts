@@ -27,3 +27,9 @@ export async function serverMode(port: number): Promise<ServerMode | undefined> 
   const mode = /^Mode: (leader|follower|observer|standalone)$/m.exec(await fourLetterWord(port, 'srvr'))?.[1];
   return mode as ServerMode | undefined;
 }
+
+/** The last applied zxid in the reply to `srvr`. Undefined while the server does not serve. */
+export async function serverZxid(port: number): Promise<bigint | undefined> {
+  const zxid = /^Zxid: (.*)$/m.exec(await fourLetterWord(port, 'srvr'))?.[1];
+  return zxid === undefined ? undefined : BigInt(zxid);
+}

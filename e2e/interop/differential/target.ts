@@ -1,3 +1,4 @@
+import { serverZxid } from '../../support/four-letter.ts';
 import { waitFor } from '../../support/wait-for.ts';
 import { RawConnection, type Arrival } from '../raw/connection.ts';
 import type { MultiPart, Operation } from '../raw/operations.ts';
@@ -109,11 +110,13 @@ export class Target {
     await session.connection.drop();
     session.connects++;
     const identity = session.connection.session;
-    session.connection = await RawConnection.open({
-      port: portOf(this.#ports, session.number + session.connects),
-      session: identity,
-      lastZxidSeen: this.#lastZxid,
-    });
+    const port = portOf(this.#ports, session.number + session.connects);
+    // The syncs of a step miss a member without a session, and a member rejects a client that has seen a later zxid.
+    await waitFor(
+      'the member has applied the last zxid',
+      async () => ((await serverZxid(port)) ?? -1n) >= this.#lastZxid,
+    );
+    session.connection = await RawConnection.open({ port, session: identity, lastZxidSeen: this.#lastZxid });
     if (session.connection.session.id !== identity.id) throw new Error(`session ${session.number} was not renewed`);
     this.#listen(session);
     const absolute = (paths: readonly string[]): string[] => paths.map((path) => this.#absolutePath(path));
