@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { describe, it } from 'node:test';
 import { Ensemble } from '../support/ensemble.ts';
-import { fourLetterWord } from '../support/four-letter.ts';
+import { serverZxid } from '../support/four-letter.ts';
 import type { Member } from '../support/member.ts';
 import type { ServerKind } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -97,7 +97,7 @@ class Migration {
     await this.#roamingSession?.moveTo(leader.clientPort);
     const connection = await RawConnection.open({ port: leader.clientPort });
     await waitFor('all members have the same last zxid', async () => {
-      const zxids = await Promise.all(ensemble.members.map((member) => lastZxid(member)));
+      const zxids = await Promise.all(ensemble.members.map(({ clientPort }) => serverZxid(clientPort)));
       return new Set(zxids).size === 1;
     });
     const others = await ensemble.followers();
@@ -151,10 +151,6 @@ class Migration {
     await learner.untilServing();
     return detector.detect();
   }
-}
-
-async function lastZxid(member: Member): Promise<string | undefined> {
-  return /^Zxid: (.*)$/m.exec(await fourLetterWord(member.clientPort, 'srvr'))?.[1];
 }
 
 async function isLogged(member: Member, text: string): Promise<boolean> {
