@@ -190,6 +190,13 @@ function readInt(bytes: Uint8Array, at: number): number {
   return ((bytes[at] ?? 0) << 24) | ((bytes[at + 1] ?? 0) << 16) | ((bytes[at + 2] ?? 0) << 8) | (bytes[at + 3] ?? 0);
 }
 
+/** What a write in progress takes of the limit `heavyWrites`. */
+export interface HeavyWrite {
+  readonly client: Client;
+  readonly account: Account;
+  readonly bytes: number;
+}
+
 /** A request that waits for its reply: a write, a sync, or a read after one of them. */
 export class PendingRequest {
   readonly client: Client;
@@ -211,6 +218,7 @@ export class PendingRequest {
   result: ApplyResult | undefined;
   /** The share of a read in {@link Client.queuedReadCost}. */
   readCost = 0;
+  heavyWrite: HeavyWrite | undefined;
 
   constructor(client: Client, xid: number, type: number, frame: Uint8Array, offset: number, isReady: boolean) {
     this.client = client;

@@ -1,7 +1,7 @@
 import type { Greed, WaitReason } from '../../../common/greed.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import { Account } from '../connections/account.ts';
-import { readRequestType, type Client, type PendingRequest } from '../connections/client.ts';
+import { readRequestType, type Client, type HeavyWrite, type PendingRequest } from '../connections/client.ts';
 import type { MemberConfig } from '../member-config.ts';
 import { QUEUED_READ_COST_MAX, REPLY_BYTES_PER_STEP, requestKind } from '../request-types.ts';
 import { usersOf } from '../sessions/session-origins.ts';
@@ -43,8 +43,11 @@ export class Shares {
   readonly #lightBytesMax: number;
   readonly #replyBytesMax: number;
   readonly #accounts = new Map<string, Account>();
-  /** Includes the writes of closed connections: a client must not get a new share by reconnecting. */
-  readonly #heavyWrites = new Map<PendingRequest, number>();
+  /**
+   * Includes the writes of closed connections: a client must not get a new share by reconnecting. It has no requests, because V8 keeps the
+   * former items of a `Set` alive until a full collection, and with them their frames.
+   */
+  readonly #heavyWrites = new Set<HeavyWrite>();
   #heavyBytes = 0;
   #outstanding = 0;
   #busyAccounts = 0;
@@ -173,7 +176,8 @@ export class Shares {
     if (account.outstanding++ === 0) this.#busyAccounts++;
     const bytes = frame.length + client.eventBytesPerWrite;
     if (isReady || bytes <= this.#lightBytesMax) return;
-    this.#heavyWrites.set(request, bytes);
+    request.heavyWrite = { client, account, bytes };
+    this.#heavyWrites.add(request.heavyWrite);
     this.#heavyBytes += bytes;
     account.heavyBytes += bytes;
   }
@@ -184,17 +188,13 @@ export class Shares {
   }
 
   /** A write has left the pipeline, or will never enter it. */
-  releaseWrite(request: PendingRequest): void {
-    if (this.#heavyBytes === 0) return;
-    const bytes = this.#heavyWrites.get(request) ?? 0;
-    this.#heavyWrites.delete(request);
-    this.#heavyBytes -= bytes;
-    request.account.heavyBytes -= bytes;
+  releaseWrite({ heavyWrite }: PendingRequest): void {
+    if (heavyWrite !== undefined) this.#release(heavyWrite);
   }
 
   /** The member begins to serve. The writes of closed connections have ended with their epoch. */
   restart(): void {
-    for (const request of this.#heavyWrites.keys()) if (request.client.phase === 'closed') this.releaseWrite(request);
+    for (const write of this.#heavyWrites) if (write.client.phase === 'closed') this.#release(write);
   }
 
   /**
@@ -209,6 +209,12 @@ export class Shares {
       const sum = (AVERAGED_WRITES - 1) * client.eventBytesPerWrite + events * EVENT_BYTES;
       client.eventBytesPerWrite = Math.floor(sum / AVERAGED_WRITES);
     }
+  }
+
+  #release(write: HeavyWrite): void {
+    if (!this.#heavyWrites.delete(write)) return;
+    this.#heavyBytes -= write.bytes;
+    write.account.heavyBytes -= write.bytes;
   }
 
   get #factor(): number {
