@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
+import { isDeepStrictEqual } from 'node:util';
 import * as fc from 'fast-check';
 import { COUNTER_MAX, makeZxid, type Zxid } from '../../common/zxid.ts';
 import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
@@ -29,13 +31,13 @@ test('recovered entries that do not end at the last zxid are ignored', () => {
 
 test('fewer entries stay in memory if they are large, also after a restart', () => {
   const large = (zxid: Zxid): LogEntry => ({ zxid, bytes: new Uint8Array(1024 * 1024) });
-  const history = new History(500, 0, []);
+  const history = new History(500, z(1, 0), []);
   const entries = Array.from({ length: 300 }, (_, i) => large(z(1, i + 1)));
   let bytesMax = 0;
   for (const entry of entries) {
     history.append(entry);
     history.deliverNext(entry.zxid);
-    bytesMax = Math.max(bytesMax, history.between(history.baseZxid, history.lastLoggedZxid).length * 1024 * 1024);
+    bytesMax = Math.max(bytesMax, (history.lastLoggedZxid - history.baseZxid) * 1024 * 1024);
   }
   assert.ok(bytesMax <= 1.125 * HISTORY_BYTES_MAX, `${bytesMax} bytes were kept`);
   assert.ok(history.between(history.baseZxid, history.lastLoggedZxid).length >= 32);
@@ -68,6 +70,23 @@ test('large entries take as much memory as the state, but 16 to 64 MiB, and the 
   history.postponeTrim();
   assert.equal(Math.max(...Array.from({ length: 100 }, write)), 72);
   assert.deepEqual(keptMib(1), [16, 18]);
+});
+
+test('delivered entries keep their bytes while older ones are dropped, also in the hands of a caller', () => {
+  const entries = Array.from({ length: 120 }, (_, index) => ({
+    zxid: z(1, index + 1),
+    bytes: new Uint8Array(randomBytes(997 * index)),
+  }));
+  const history = new History(7, z(1, 0), []);
+  const answers = [];
+  for (let end = 3; end <= entries.length; end += 3) {
+    const part = entries.slice(end - 3, end);
+    for (const segment of end % 2 === 0 ? [ProposalBatch.of(part)] : part) history.append(segment);
+    for (const { zxid } of part) history.deliverNext(zxid);
+    answers.push({ got: history.between(0, z(1, end)), expected: entries.slice(history.baseZxid - z(1, 0), end) });
+  }
+  assert.ok(history.baseZxid > z(1, 100));
+  for (const { got, expected } of answers) assert.ok(isDeepStrictEqual(got, expected));
 });
 
 test('the history keeps at least the configured number of entries and drops older ones', () => {

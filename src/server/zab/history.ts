@@ -1,8 +1,11 @@
 import { assert } from '../../common/errors.ts';
+import { Fifo } from '../../common/fifo.ts';
 import { counterOf, epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
 import { PROPOSAL_OVERHEAD_BYTES, ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
+import { DeliveredSegments } from './delivered-segments.ts';
 import { throwViolation } from './protocol-violation.ts';
+import { entriesOf, firstZxidOf, lastZxidOf, type Segment } from './segments.ts';
 
 /**
  * Whether an entry with zxid `next` may directly follow `previous` in a log: it is the next entry of the same epoch or
@@ -39,9 +42,6 @@ export function newestEntries(entries: readonly LogEntry[], count: number): LogE
   return entries.slice(first);
 }
 
-/** The entries that were appended together. A batch stays encoded, so that the garbage collector has one object to keep for it. */
-type Segment = LogEntry | ProposalBatch;
-
 /**
  * The end of this server's log, in memory: the newest delivered entries, from which learners synchronize by DIFF, and
  * all entries that are logged but not delivered yet.
@@ -49,15 +49,12 @@ type Segment = LogEntry | ProposalBatch;
 export class History {
   readonly #entriesMin: number;
   readonly #stateBytes: () => number;
-  #segments: Segment[] = [];
-  /** The segment with the next entry to deliver, and in a batch the offset of its packet. */
-  #nextSegment = 0;
+  #delivered = new DeliveredSegments(0);
+  /** The segments that are not delivered completely. */
+  readonly #pending = new Fifo<Segment>();
+  /** If the first of them is a batch, the offset of the next packet to deliver. */
   #nextOffset = 0;
-  /** Of the entries in the segments before that one. */
-  #deliveredCount = 0;
-  #deliveredBytes = 0;
   #isTrimPostponed = false;
-  #baseZxid: Zxid = 0;
   #lastLoggedZxid: Zxid = 0;
   #lastDeliveredZxid: Zxid = 0;
 
@@ -88,7 +85,7 @@ export class History {
 
   /** The zxid just before the oldest entry in memory. Learners with this zxid or a later one can use DIFF. */
   get baseZxid(): Zxid {
-    return this.#baseZxid;
+    return this.#delivered.baseZxid;
   }
 
   /**
@@ -103,12 +100,10 @@ export class History {
       if (previous === undefined || isContiguous(previous.zxid, entry.zxid)) return;
       assert(false, `the recovered log has a gap before ${formatZxid(entry.zxid)}`);
     });
-    this.#segments = entries;
-    this.#nextSegment = entries.length;
+    this.#delivered = new DeliveredSegments((entries[0]?.zxid ?? lastZxid + 1) - 1);
+    for (const entry of entries) this.#delivered.add(entry);
+    this.#pending.clear();
     this.#nextOffset = 0;
-    this.#deliveredCount = entries.length;
-    this.#deliveredBytes = entries.reduce((sum, entry) => sum + bytesOf(entry), 0);
-    this.#baseZxid = (entries[0]?.zxid ?? lastZxid + 1) - 1;
     this.#lastLoggedZxid = lastZxid;
     this.#lastDeliveredZxid = lastZxid;
   }
@@ -121,18 +116,19 @@ export class History {
         `received entry ${formatZxid(zxid)} after ${formatZxid(this.#lastLoggedZxid)}: entries are missing`,
       );
     }
-    this.#segments.push(segment);
+    this.#pending.push(segment);
     this.#lastLoggedZxid = lastZxidOf(segment);
   }
 
   /** Removes the entries after `zxid`. Returns false, and removes none, if one is delivered or the log has no such zxid. */
   truncate(zxid: Zxid): boolean {
     if (zxid < this.#lastDeliveredZxid) return false;
-    const partial = this.#segments[this.#nextSegment];
+    const partial = this.#pending.peek();
     const kept = partial === undefined ? [] : this.between(firstZxidOf(partial) - 1, zxid);
     const delivered = this.#lastDeliveredZxid;
     if ((kept.at(-1)?.zxid ?? delivered) !== zxid) return false;
-    this.#segments = this.#segments.slice(0, this.#nextSegment).concat(kept);
+    this.#pending.clear();
+    for (const entry of kept) this.#pending.push(entry);
     this.#nextOffset = 0;
     this.#lastLoggedZxid = zxid;
     for (const entry of kept) if (entry.zxid <= delivered) this.#completeSegment(entry);
@@ -146,7 +142,7 @@ export class History {
 
   /** Marks the next entry as delivered and returns it; undefined if it is beyond `through` or not logged yet. */
   deliverNext(through: Zxid): LogEntry | undefined {
-    const segment = this.#segments[this.#nextSegment];
+    const segment = this.#pending.peek();
     if (segment === undefined) return undefined;
     const zxid = this.#nextOffset === 0 ? firstZxidOf(segment) : this.#lastDeliveredZxid + 1;
     if (zxid > through) return undefined;
@@ -159,80 +155,39 @@ export class History {
 
   /** The newest delivered zxid in memory that is not greater than the given one; undefined if there is none. */
   floor(zxid: Zxid): Zxid | undefined {
-    if (zxid < this.#baseZxid) return undefined;
+    if (zxid < this.baseZxid) return undefined;
     const limit = Math.min(zxid, this.#lastDeliveredZxid);
-    const segment = this.#segments[this.#indexAfter(limit) - 1];
-    return segment === undefined ? this.#baseZxid : Math.min(limit, lastZxidOf(segment));
+    const partial = this.#pending.peek();
+    return partial !== undefined && firstZxidOf(partial) <= limit ? limit : this.#delivered.floor(limit);
   }
 
   /** The entries with `after < zxid <= through`. */
   between(after: Zxid, through: Zxid): readonly LogEntry[] {
     const entries: LogEntry[] = [];
-    for (const segment of this.#segments.slice(Math.max(0, this.#indexAfter(after) - 1), this.#indexAfter(through))) {
-      for (const entry of segment instanceof ProposalBatch ? segment : [segment]) {
+    for (const segment of [...this.#delivered.between(after, through), ...this.#pending.toArray()]) {
+      if (firstZxidOf(segment) > through) break;
+      for (const entry of entriesOf(segment)) {
         if (entry.zxid > after && entry.zxid <= through) entries.push(entry);
       }
     }
     return entries;
   }
 
-  /** The index of the first segment that begins with a greater zxid (binary search). */
-  #indexAfter(zxid: Zxid): number {
-    let low = 0;
-    let high = this.#segments.length;
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      const segment = this.#segments[middle];
-      if (segment !== undefined && firstZxidOf(segment) > zxid) high = middle;
-      else low = middle + 1;
-    }
-    return low;
-  }
-
+  /** @param segment The first of the pending ones. */
   #completeSegment(segment: Segment): void {
-    this.#nextSegment++;
+    const delivered = this.#delivered;
+    this.#pending.shift();
     this.#nextOffset = 0;
-    this.#deliveredCount += countOf(segment);
-    this.#deliveredBytes += bytesOf(segment);
+    delivered.add(segment);
     const countMax = this.#entriesMin * (this.#isTrimPostponed ? POSTPONED_TRIM_FACTOR : 2);
     const bytesMax = this.#bytesMax();
-    if (this.#deliveredCount > countMax || this.#deliveredBytes > bytesMax * TRIM_BYTES_FACTOR) this.#trim(bytesMax);
+    if (delivered.entryCount <= countMax && delivered.entryBytes <= bytesMax * TRIM_BYTES_FACTOR) return;
+    this.#isTrimPostponed = false;
+    delivered.trim(this.#entriesMin, bytesMax);
   }
 
   #bytesMax(): number {
     if (this.#isTrimPostponed) return HISTORY_BYTES_MAX;
     return Math.min(Math.max(this.#stateBytes(), HISTORY_BYTES_MIN), HISTORY_BYTES_MAX);
   }
-
-  #trim(bytesMax: number): void {
-    this.#isTrimPostponed = false;
-    let dropped = 0;
-    for (const segment of this.#segments) {
-      const count = this.#deliveredCount - countOf(segment);
-      const isNeeded = count < this.#entriesMin && this.#deliveredBytes <= bytesMax;
-      if (isNeeded || dropped === this.#nextSegment) break;
-      dropped++;
-      this.#deliveredCount = count;
-      this.#deliveredBytes -= bytesOf(segment);
-      this.#baseZxid = lastZxidOf(segment);
-    }
-    this.#segments.splice(0, dropped);
-    this.#nextSegment -= dropped;
-  }
-}
-
-function firstZxidOf(segment: Segment): Zxid {
-  return segment instanceof ProposalBatch ? segment.firstZxid : segment.zxid;
-}
-
-function lastZxidOf(segment: Segment): Zxid {
-  return segment instanceof ProposalBatch ? segment.lastZxid : segment.zxid;
-}
-
-function countOf(segment: Segment): number {
-  return segment instanceof ProposalBatch ? segment.length : 1;
-}
-
-function bytesOf(segment: Segment): number {
-  return segment instanceof ProposalBatch ? segment.entryBytes : segment.bytes.length;
 }

@@ -41,6 +41,16 @@ export const BATCH_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: 'the history reuses a page that still has entries',
+    killedBy: {
+      file: 'server/zab/history.test.ts',
+      name: 'delivered entries keep their bytes while older ones are dropped, also in the hands of a caller',
+    },
+    replacements: [
+      replace('common/paged-bytes.ts', 'this.#spares.concat(dropped)', 'this.#spares.concat(this.#pages)'),
+    ],
+  },
+  {
     name: 'a follower does not log a batch that it acknowledges',
     killedBy: 'power failures',
     replacements: [
