@@ -15,17 +15,15 @@ export const SEMI_SPACE_BYTES_MAX = 4 * 1024 * 1024;
 const HEAP_GROWING_PERCENT = 150;
 
 /**
- * Large values fill that room within milliseconds, because each is a buffer. So the room doubles while full collections follow each other
- * closely, and halves when they are rare. It then holds no more than the garbage of about two seconds.
+ * Large values fill that room within milliseconds, because each is a buffer. So the room is doubled while full collections follow each
+ * other closely, and until they are rare.
  */
 const DOUBLE_BELOW_MS = 500;
 const HALVE_ABOVE_MS = 2_000;
-const DOUBLINGS_MAX = 3;
 
 /** @param sinceLastMs The time between the last two full collections. */
-export function nextDoublings(doublings: number, sinceLastMs: number): number {
-  if (sinceLastMs < DOUBLE_BELOW_MS) return Math.min(doublings + 1, DOUBLINGS_MAX);
-  return Math.max(0, doublings - Math.floor(sinceLastMs / HALVE_ABOVE_MS));
+export function needsDoubleRoom(hasDoubleRoom: boolean, sinceLastMs: number): boolean {
+  return sinceLastMs < (hasDoubleRoom ? HALVE_ABOVE_MS : DOUBLE_BELOW_MS);
 }
 
 /** Limits the growth of V8's heap. A flag of the user for the same purpose wins. */
@@ -33,7 +31,7 @@ export class HeapLimits {
   readonly #limitsSemiSpace: boolean;
   readonly #limitsOldSpace: boolean;
   #growthFactor: number | undefined;
-  #doublings = 0;
+  #hasDoubleRoom = false;
   #lastFullCollectionMs = -Infinity;
 
   /** @param nodeFlags The flags with which Node was started. */
@@ -55,11 +53,11 @@ export class HeapLimits {
   }
 
   afterFullCollection(atMs: number): void {
-    const doublings = nextDoublings(this.#doublings, atMs - this.#lastFullCollectionMs);
+    const isDoubled = needsDoubleRoom(this.#hasDoubleRoom, atMs - this.#lastFullCollectionMs);
     this.#lastFullCollectionMs = atMs;
-    if (!this.#limitsOldSpace || doublings === this.#doublings) return;
-    this.#doublings = doublings;
-    changeV8Flag('heap-growing-percent', HEAP_GROWING_PERCENT * 2 ** doublings);
+    if (!this.#limitsOldSpace || isDoubled === this.#hasDoubleRoom) return;
+    this.#hasDoubleRoom = isDoubled;
+    changeV8Flag('heap-growing-percent', HEAP_GROWING_PERCENT * (isDoubled ? 2 : 1));
   }
 
   #setGrowthFactor(factor: number): void {

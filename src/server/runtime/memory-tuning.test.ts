@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { execFile } from 'node:child_process';
 import { describe, it } from 'node:test';
 import { promisify } from 'node:util';
-import { nextDoublings, SEMI_SPACE_BYTES_MAX } from './heap-limits.ts';
+import { needsDoubleRoom, SEMI_SPACE_BYTES_MAX } from './heap-limits.ts';
 import { peakOfBurst } from './memory-release.ts';
 
 const PRELUDE = `
@@ -34,11 +34,11 @@ async function run(script: string, flags: readonly string[] = [], nodeOptions = 
 }
 
 it('the old generation gets more room while full collections follow each other closely, and loses it in a rest', () => {
-  let doublings = 0;
-  const gapsMs = [Infinity, 50, 400, 1_000, 50, 50, 2_500, 1_000, 50, 10_000];
+  let isDoubled = false;
+  const gapsMs = [Infinity, 1_000, 400, 50, 1_000, 2_500, 1_000, 50, 10_000];
   assert.deepEqual(
-    gapsMs.map((gapMs) => (doublings = nextDoublings(doublings, gapMs))),
-    [0, 1, 2, 2, 3, 3, 2, 2, 3, 0],
+    gapsMs.map((gapMs) => (isDoubled = needsDoubleRoom(isDoubled, gapMs))),
+    [false, false, true, true, true, false, false, true, false],
   );
 });
 
