@@ -82,13 +82,17 @@ export class DeliveredSegments {
 
   /** Copies of the segments that have entries with `after < zxid <= through`. */
   between(after: Zxid, through: Zxid): Segment[] {
-    return this.#segments
+    const segments = this.#segments
       .slice(Math.max(0, this.#indexAfter(after) - 1), this.#indexAfter(through))
-      .filter(({ lastZxid }) => lastZxid > after)
-      .map((segment) => {
-        const bytes = this.#pages.copy(segment.start, segment.end);
-        return segment.isBatch ? new ProposalBatch(bytes, countOf(segment)) : { zxid: segment.firstZxid, bytes };
-      });
+      .filter(({ lastZxid }) => lastZxid > after);
+    const [first, last] = [segments[0], segments.at(-1)];
+    if (first === undefined || last === undefined) return [];
+    // One buffer for all, because the leader serves nobody while it prepares a DIFF.
+    const copy = this.#pages.copy(first.start, last.end);
+    return segments.map((segment) => {
+      const bytes = copy.subarray(segment.start - first.start, segment.end - first.start);
+      return segment.isBatch ? new ProposalBatch(bytes, countOf(segment)) : { zxid: segment.firstZxid, bytes };
+    });
   }
 
   /** The index of the first segment that begins with a greater zxid (binary search). */
