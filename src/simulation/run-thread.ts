@@ -23,10 +23,16 @@ export class RunThread {
   async run(seed: number): Promise<RunResult> {
     const result = once(this.#worker, 'message');
     this.#worker.postMessage(seed);
-    const endless = new Error(`The run does not end. Look for an endless loop with: make sim SEED=${seed}`);
+    const endless = new Error('it does not end, so look for an endless loop');
     const timer = setTimeout(() => this.#worker.emit('error', endless), RUN_TIMEOUT_MS);
-    const [message] = (await result.finally(() => clearTimeout(timer))) as [RunResult];
-    return message;
+    try {
+      const [message] = (await result) as [RunResult];
+      return message;
+    } catch (cause) {
+      throw new Error(`A run has no result: ${String(cause)}. Repeat it with: make sim SEED=${seed}`, { cause });
+    } finally {
+      clearTimeout(timer);
+    }
   }
 
   async close(): Promise<void> {

@@ -1,6 +1,6 @@
 import type { ServerId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
-import { JuteReader } from '../../protocol/jute-reader.ts';
+import { decodeLogEntry } from '../../protocol/transaction-codec.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 import type { ObservedEntry } from './committed-log.ts';
 import type { History } from './history.ts';
@@ -31,7 +31,8 @@ export class CommitRecorder {
   /** @param previousZxid The last zxid of the server's state before it applied the entry. */
   applied(entry: LogEntry, previousZxid: Zxid): void {
     const { zxid, bytes } = entry;
-    const sessionId = new JuteReader(bytes).readLong();
+    // A malformed entry throws here, as a failure of its server, and not later in a checker.
+    const { sessionId } = decodeLogEntry(bytes).header;
     this.#history.appliedEntries.set(zxid, { bytes, previousZxid });
     this.#uncommitted.set(zxid, { zxid, previousZxid, checksum: checksumOf(bytes), sessionId });
   }
