@@ -125,7 +125,8 @@ export class PeerContext {
     this.fence.raise(recovered.timelineEpoch);
     this.fence.enter(recovered.timeline);
     this.snapshotZxid = snapshotZxid;
-    this.history = new History(config.committedLogEntries, lastZxid, recovered.recentEntries, config.stateBytes);
+    const { committedLogEntries, stateBytes, historyPageBytes } = config;
+    this.history = new History(committedLogEntries, lastZxid, recovered.recentEntries, stateBytes, historyPageBytes);
     this.currentEpoch = currentEpoch;
     // The accepted epoch is durable before anything of that epoch is logged. If it is older, its file was lost or
     // replaced. The newest epoch in the data is the safe choice, because the server then follows no leader of an older

@@ -18,13 +18,14 @@ interface StoredSegment {
  * a buffer that stayed here could be freed only by a full garbage collection.
  */
 export class DeliveredSegments {
-  readonly #pages = new PagedBytes();
+  readonly #pages: PagedBytes;
   readonly #segments: StoredSegment[] = [];
   #entryCount = 0;
   #entryBytes = 0;
   #baseZxid: Zxid;
 
-  constructor(baseZxid: Zxid) {
+  constructor(baseZxid: Zxid, pageBytes?: number) {
+    this.#pages = new PagedBytes(pageBytes);
     this.#baseZxid = baseZxid;
   }
 

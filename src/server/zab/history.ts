@@ -49,6 +49,7 @@ export function newestEntries(entries: readonly LogEntry[], count: number): LogE
 export class History {
   readonly #entriesMin: number;
   readonly #stateBytes: () => number;
+  readonly #pageBytes: number | undefined;
   #delivered = new DeliveredSegments(0);
   /** The segments that are not delivered completely. */
   readonly #pending = new Fifo<Segment>();
@@ -67,7 +68,9 @@ export class History {
     lastZxid: Zxid,
     recentEntries: readonly LogEntry[],
     stateBytes = (): number => Infinity,
+    pageBytes?: number,
   ) {
+    this.#pageBytes = pageBytes;
     this.#stateBytes = stateBytes;
     this.#entriesMin = entriesMin;
     this.reset(lastZxid, recentEntries);
@@ -100,7 +103,7 @@ export class History {
       if (previous === undefined || isContiguous(previous.zxid, entry.zxid)) return;
       assert(false, `the recovered log has a gap before ${formatZxid(entry.zxid)}`);
     });
-    this.#delivered = new DeliveredSegments((entries[0]?.zxid ?? lastZxid + 1) - 1);
+    this.#delivered = new DeliveredSegments((entries[0]?.zxid ?? lastZxid + 1) - 1, this.#pageBytes);
     for (const entry of entries) this.#delivered.add(entry);
     this.#pending.clear();
     this.#nextOffset = 0;

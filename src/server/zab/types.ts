@@ -69,6 +69,8 @@ export interface ZabConfig {
   readonly committedLogEntries: number;
   /** The approximate size of the state, and so of a snapshot. It limits the bytes of those entries. */
   readonly stateBytes?: () => number;
+  /** The size of the pages that hold those entries. The simulator needs small ones, or it would hardly ever reuse a page. */
+  readonly historyPageBytes?: number | undefined;
   /** `jute.maxbuffer`. Large requests delay the heartbeats. */
   readonly requestBytesMax?: number;
   /**

@@ -22,6 +22,9 @@ export const REAP_INTERVAL_MS = 1_000;
 /** About two replies, so that backpressure sets in often. */
 const REPLY_BYTES_PER_STEP = 150;
 
+/** About two transactions, so that many of them span pages. */
+const HISTORY_PAGE_BYTES = 200;
+
 /** Most elections are shorter, and most partitions longer. */
 const READ_ONLY_AFTER_MS = 500;
 
@@ -65,7 +68,13 @@ export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMembe
   const { connectionThrottle: _connections, requestThrottle: _requests, heavyBytesMax: _heavy, ...settings } = config;
   return {
     ...settings,
-    zab: { ...config.zab, tickTimeMs: DEFAULT_TICK_TIME_MS, syncLimitTicks: 5, committedLogEntries: 500 },
+    zab: {
+      ...config.zab,
+      tickTimeMs: DEFAULT_TICK_TIME_MS,
+      syncLimitTicks: 5,
+      committedLogEntries: 500,
+      historyPageBytes: undefined,
+    },
     outstandingRequestsMax: 1_000,
     snapshotEveryTransactions: 100_000,
     readOnlyAfterMs: undefined,
@@ -87,6 +96,7 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
       initLimitTicks: 10,
       syncLimitTicks: 4,
       committedLogEntries: random.pick([1, 3, 20, 500]),
+      historyPageBytes: HISTORY_PAGE_BYTES,
       // The others stand for Apache ZooKeeper and for earlier releases.
       offersCumulativePackets: random.chance(0.75),
       readMembership,

@@ -42,12 +42,16 @@ export const BATCH_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'the history reuses a page that still has entries',
-    killedBy: {
-      file: 'server/zab/history.test.ts',
-      name: 'delivered entries keep their bytes while older ones are dropped, also in the hands of a caller',
-    },
+    killedBy: 'lagging servers',
     replacements: [
       replace('common/paged-bytes.ts', 'this.#spares.concat(dropped)', 'this.#spares.concat(this.#pages)'),
+    ],
+  },
+  {
+    name: 'the history drops the page in which its oldest entry begins',
+    killedBy: 'lagging servers',
+    replacements: [
+      replace('common/paged-bytes.ts', 'this.#pages.splice(0, Math.floor(', 'this.#pages.splice(0, Math.ceil('),
     ],
   },
   {
