@@ -31,6 +31,7 @@ import { applyDynamicConfiguration } from './net/dynamic-configuration.ts';
 import { AuditLog } from './net/audit/audit-log.ts';
 import { createLogs } from './net/logger.ts';
 import { restoreServerId } from './net/lost-server-id.ts';
+import { memoryUsage } from './net/process-limits.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
@@ -158,9 +159,19 @@ async function main(): Promise<void> {
   if (denial !== undefined) logger.warn(denial);
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
   logMissingInterfacesTo(logger);
-  const memory = tuneMemory();
-  const server = await ZooServer.start({ config, own, logger, auditLog, podUid, timelineEpoch, failed: fail });
-  memory.watch(() => server.releasedBytes);
+  const memory = tuneMemory(memoryUsage);
+  const checkMemory = (): void => void memory.guard.check();
+  const server = await ZooServer.start({
+    config,
+    own,
+    logger,
+    auditLog,
+    podUid,
+    timelineEpoch,
+    checkMemory,
+    failed: fail,
+  });
+  memory.release.watch(() => server.releasedBytes);
   if (config.sessionPasswords?.apache !== 'reject') {
     logger.warn(
       'the id of a session is enough to take it over: once no member is Apache ZooKeeper, set sessionPassword.secretFile and sessionPassword.apache=reject',

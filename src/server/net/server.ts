@@ -66,6 +66,8 @@ export interface ServerOptions {
   readonly podUid?: string | undefined;
   /** The first epoch of the ensemble's timeline, if it is known from elsewhere than the tree. */
   readonly timelineEpoch?: number;
+  /** Called often while the state is loaded from disk, which blocks the event loop and its timers. */
+  readonly checkMemory?: () => void;
   /** Called after a fatal error, such as a broken invariant or a failed disk. The process must exit immediately. */
   failed(error: unknown): void;
 }
@@ -361,6 +363,7 @@ export class ZooServer {
       trustEmptySnapshot: config.trustEmptySnapshot,
       isStandalone: config.standalone,
       initialState: () => createDatabase({ watchSink: () => undefined }).snapshot(),
+      beforeBlockingRead: this.#options.checkMemory,
       onFailure: (error) => this.#options.failed(error),
       onWarning: (message) => logger.warn(message),
     });

@@ -38,6 +38,7 @@ const RELEASED_BYTES_MIN = 4 * 1024 * 1024;
 export class MemoryRelease {
   readonly #trim = loadMallocTrim();
   readonly #setsSaverMode: boolean;
+  #gc: NodeJS.GCFunction | undefined;
   #isScheduled = false;
   /** A server that has just started has no optimized code to lose. */
   #isFirstInterval = true;
@@ -68,6 +69,15 @@ export class MemoryRelease {
       collectedBytes = bytes;
       startFullCollection();
     }, WATCH_INTERVAL_MS).unref();
+  }
+
+  /** Frees all garbage and returns its memory, but stops the event loop for a whole collection. */
+  releaseNow(): void {
+    this.#gc ??= loadGc();
+    this.#gc();
+    // Another thread frees the dead buffers, and the next collection waits for it. Otherwise the trim could come too early.
+    this.#gc({ type: 'minor' });
+    this.#trim?.();
   }
 
   #schedule(): void {
@@ -124,6 +134,12 @@ function startFullCollection(): void {
   } catch {
     // The address space is limited. V8 has collected the garbage before it gave up.
   }
+}
+
+/** V8 adds `gc` only to the contexts that it creates after the flag was set. */
+function loadGc(): NodeJS.GCFunction {
+  process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
+  return process.getBuiltinModule('node:vm').runInNewContext('gc') as NodeJS.GCFunction;
 }
 
 /** Undefined with another C library than glibc, and if Node was started without `node:ffi`. */

@@ -1,11 +1,17 @@
 import { HeapLimits } from './heap-limits.ts';
+import { MemoryGuard, type MemoryUsage } from './memory-guard.ts';
 import { MemoryRelease } from './memory-release.ts';
 import { flagsOfUser } from './v8-flags.ts';
 
 const { constants } = process.getBuiltinModule('node:perf_hooks');
 
+export interface TunedMemory {
+  readonly release: Pick<MemoryRelease, 'watch'>;
+  readonly guard: Pick<MemoryGuard, 'check'>;
+}
+
 /** Limits the heap of this process, and returns unused memory from now on. Does not keep the process alive. */
-export function tuneMemory(): Pick<MemoryRelease, 'watch'> {
+export function tuneMemory(usage: () => MemoryUsage | undefined): TunedMemory {
   const nodeFlags = flagsOfUser();
   const limits = new HeapLimits(nodeFlags);
   const release = new MemoryRelease(nodeFlags);
@@ -17,5 +23,7 @@ export function tuneMemory(): Pick<MemoryRelease, 'watch'> {
     limits.afterCollection();
     release.afterCollection();
   }).observe({ type: 'gc' });
-  return release;
+  const guard = new MemoryGuard(usage, () => release.releaseNow());
+  guard.watch();
+  return { release, guard };
 }

@@ -24,20 +24,22 @@ export const FILE_MODE = 0o640;
 /** A real directory. Every call blocks, so a server uses it only while it serves no clients. */
 export class NodeDisk implements Disk {
   readonly #directory: string;
+  readonly #beforeRead: (() => void) | undefined;
 
   /** Opens a directory, and creates it and its parents if needed. Its directory entry is durable afterwards. */
-  static create(directory: string): NodeDisk {
+  static create(directory: string, beforeRead?: () => void): NodeDisk {
     const path = resolve(directory);
     guard('create directory', path, () => {
       const firstCreated = resolve(mkdirSync(path, { recursive: true }) ?? path);
       for (let at = path; at.length >= firstCreated.length; at = dirname(at)) syncDirectory(dirname(at));
     });
-    return new NodeDisk(path);
+    return new NodeDisk(path, beforeRead);
   }
 
   /** @param directory An existing directory. */
-  constructor(directory: string) {
+  constructor(directory: string, beforeRead?: () => void) {
     this.#directory = resolve(directory);
+    this.#beforeRead = beforeRead;
   }
 
   list(): readonly string[] {
@@ -51,6 +53,7 @@ export class NodeDisk implements Disk {
   }
 
   read(name: string, offset: number, length: number): Uint8Array {
+    this.#beforeRead?.();
     const path = this.#path(name);
     return guard('read', path, () => {
       const file = openSync(path, 'r');

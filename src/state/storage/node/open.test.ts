@@ -65,6 +65,23 @@ const append = (from: number, to: number, size?: number): StorageOperation => ({
 });
 
 describe('the storage of a real server', () => {
+  it('lets the process look after its memory for each MiB that a recovery reads, also from a separate log', async () => {
+    const [dataDir, dataLogDir] = [newDirectory(), newDirectory()];
+    const first = open(dataDir, { dataLogDir }).storage;
+    recover(first);
+    await persist(first, append(1, 200, 100_000));
+    await first.close();
+
+    const receiver = new HistoryReceiver();
+    const entriesAtCalls: number[] = [];
+    const beforeBlockingRead = (): void => void entriesAtCalls.push(receiver.entries.length);
+    const second = open(dataDir, { dataLogDir, beforeBlockingRead }).storage;
+    second.recover(receiver);
+    await second.close();
+    const gaps = [...entriesAtCalls, 200].map((count, at) => count - (entriesAtCalls[at - 1] ?? 0));
+    assert.ok(Math.max(...gaps) <= 11, `${Math.max(...gaps)} entries were read without a call`);
+  });
+
   it('recovers everything that was reported done', async () => {
     const dataDir = newDirectory();
     const first = open(dataDir).storage;

@@ -25,6 +25,8 @@ export interface OpenStorageOptions extends StorageEvents {
   readonly trustEmptySnapshot?: boolean;
   /** Whether the server has no peers, and can start without its epoch files. */
   readonly isStandalone?: boolean;
+  /** Called for about each MiB that {@link Storage.recover} reads. */
+  readonly beforeBlockingRead?: (() => void) | undefined;
 }
 
 /** Creates the storage of a server, and its directories if they are missing. Call {@link Storage.recover} next. */
@@ -35,6 +37,7 @@ export function openStorage(options: OpenStorageOptions): Storage {
     settings,
     trustEmptySnapshot = false,
     isStandalone = false,
+    beforeBlockingRead,
     ...events
   } = options;
   const merged = { ...DEFAULT_SETTINGS, ...settings };
@@ -42,10 +45,11 @@ export function openStorage(options: OpenStorageOptions): Storage {
     events.onWarning('forceSync=no: the log is not synced, so a crash of the machine loses acknowledged writes');
   }
   const [snapshotDirectory, logDirectory] = [join(dataDir, 'version-2'), join(dataLogDir, 'version-2')];
-  const snapshots = NodeDisk.create(snapshotDirectory);
+  const snapshots = NodeDisk.create(snapshotDirectory, beforeBlockingRead);
+  const logs = logDirectory === snapshotDirectory ? snapshots : NodeDisk.create(logDirectory, beforeBlockingRead);
   return new QueuedStorage({
     ...events,
-    disks: { snapshots, logs: logDirectory === snapshotDirectory ? snapshots : NodeDisk.create(logDirectory) },
+    disks: { snapshots, logs },
     nonBlockingDisks: { snapshots: new PoolDisk(snapshotDirectory), logs: new PoolDisk(logDirectory) },
     nowMs: () => performance.now(),
     // After the caller's turn has sent its packets. A thread of the pool often wakes on the same core, and would delay them.

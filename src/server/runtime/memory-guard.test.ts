@@ -1,0 +1,64 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { MemoryGuard } from './memory-guard.ts';
+
+const MIB = 1024 * 1024;
+
+/** A process with a limit of 256 MiB. `collections` has its MiB at the start of each. */
+function guarded(liveMib: number) {
+  const state = { liveMib, deadMib: 0, isMeasurable: true, measurements: 0, collections: [] as number[] };
+  const guard = new MemoryGuard(
+    () => {
+      state.measurements++;
+      return state.isMeasurable ? { bytes: (state.liveMib + state.deadMib) * MIB, bytesMax: 256 * MIB } : undefined;
+    },
+    () => {
+      state.collections.push(state.liveMib + state.deadMib);
+      state.deadMib = 0;
+    },
+  );
+  const allocate = (mib: number): void => {
+    for (let count = 0; count < mib; count++) {
+      state.deadMib++;
+      guard.check();
+    }
+  };
+  return { state, guard, allocate };
+}
+
+test('garbage is collected only in the last eighth of the memory', () => {
+  const { state, allocate } = guarded(100);
+  allocate(124);
+  assert.deepEqual(state.collections, []);
+  allocate(126);
+  assert.deepEqual(state.collections, [225, 225]);
+});
+
+test('memory that is full of live data is not collected at each check, nor too late once that data is gone', () => {
+  const { state, guard, allocate } = guarded(230);
+  for (let count = 0; count < 10; count++) guard.check();
+  allocate(18);
+  assert.deepEqual(state.collections, [230, 239, 239]);
+  state.liveMib = 100;
+  allocate(125);
+  assert.deepEqual(state.collections.slice(3), [225]);
+});
+
+test('checks come more often as the memory fills, and go on while it cannot be measured', (t) => {
+  t.mock.timers.enable({ apis: ['setTimeout'] });
+  const { state, guard } = guarded(56);
+  const checksInSecond = (): number => {
+    state.measurements = 0;
+    for (let ms = 0; ms < 1000; ms++) t.mock.timers.tick(1);
+    return state.measurements;
+  };
+  guard.watch();
+  assert.equal(checksInSecond(), 20);
+  state.liveMib = 216;
+  checksInSecond();
+  assert.equal(checksInSecond(), 100);
+  state.isMeasurable = false;
+  checksInSecond();
+  assert.equal(checksInSecond(), 200);
+  assert.deepEqual(state.collections, []);
+});

@@ -1,0 +1,57 @@
+/** How much memory the process has, and how much it may have. */
+export interface MemoryUsage {
+  readonly bytes: number;
+  readonly bytesMax: number;
+}
+
+/** The rest is for one turn of the event loop, and for what the kernel charges to a container, such as the buffers of sockets. */
+const UNGUARDED_SHARE = 7 / 8;
+
+/** If the memory is full of live data, a collection frees little. So the next one waits until this share of the limit was added. */
+const GROWTH_SHARE_MIN = 1 / 32;
+
+/** The next check comes before memory that grows at this rate reaches the limit. A server's sockets are slower. */
+const GROWTH_BYTES_PER_MS = 4 * 1024 * 1024;
+const INTERVAL_MS_MIN = 5;
+
+/**
+ * Collects the garbage before the kernel kills the process for its memory. V8 lets more than 100 MiB of dead buffers wait, whatever the
+ * limit is, and large writes leave that many within a second. Far from the limit, the guard only measures.
+ */
+export class MemoryGuard {
+  readonly #usage: () => MemoryUsage | undefined;
+  readonly #release: () => void;
+  /** Since the last collection. */
+  #lowestBytes = 0;
+
+  /**
+   * @param usage Returns undefined while it cannot measure.
+   * @param release Returns all garbage to the operating system before it returns.
+   */
+  constructor(usage: () => MemoryUsage | undefined, release: () => void) {
+    this.#usage = usage;
+    this.#release = release;
+  }
+
+  /** Checks from now on, and the more often the less memory is free. Does not keep the process alive. */
+  watch(): void {
+    const intervalMs = Math.max(this.check() / GROWTH_BYTES_PER_MS, INTERVAL_MS_MIN);
+    setTimeout(() => this.watch(), intervalMs).unref();
+  }
+
+  /**
+   * Work that blocks the event loop must call this itself, about once for each MiB that it allocates.
+   * @returns the free bytes, or 0 if they are unknown.
+   */
+  check(): number {
+    const usage = this.#usage();
+    if (usage === undefined) return 0;
+    const { bytes, bytesMax } = usage;
+    this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
+    const dueBytes = Math.max(bytesMax * UNGUARDED_SHARE, this.#lowestBytes + bytesMax * GROWTH_SHARE_MIN);
+    if (bytes <= dueBytes) return bytesMax - bytes;
+    this.#release();
+    this.#lowestBytes = this.#usage()?.bytes ?? bytes;
+    return bytesMax - this.#lowestBytes;
+  }
+}
