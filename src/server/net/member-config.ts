@@ -25,8 +25,18 @@ const DATA_MEMORY_FRACTION = 1 / 4;
 const WAITING_MEMORY_FRACTION = 1 / 8;
 const WAITING_FRAMES_MIN = 4;
 
+/** The same for the recent transactions from which a learner catches up. */
+const HISTORY_MEMORY_FRACTION = 1 / 16;
+
+const BACKLOG_MEMORY_FRACTION = 1 / 4;
+
 /** A server without a quorum becomes read-only after a tick, but not before this time. An election is usually faster. */
 const READ_ONLY_AFTER_MIN_MS = 2000;
+
+/** The memory for the transactions that wait for a slow disk, or for one slow learner. */
+export function backlogBytesMax(): number {
+  return memoryBytes() * BACKLOG_MEMORY_FRACTION;
+}
 
 /** Converts the settings of zoo.cfg into those of the member, and chooses the ones that depend on the machine. */
 export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger): MemberConfig {
@@ -44,6 +54,8 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
       syncLimitTicks: config.syncLimitTicks,
       // Only learners need them, and large transactions would keep many MiB.
       committedLogEntries: standalone ? 1 : config.committedLogEntries,
+      historyMemoryBytes: memoryBytes() * HISTORY_MEMORY_FRACTION,
+      backlogBytesMax: backlogBytesMax(),
       requestBytesMax: config.frameBytesMax,
       hasObserverMasters: config.observerMasterPort !== undefined,
       offersCumulativePackets: true,

@@ -34,7 +34,7 @@ import { watchCpuTimes } from './cpu-times.ts';
 import { ListenAddresses } from './listen-addresses.ts';
 import { createLiveView } from './live-view.ts';
 import { jointObserver } from './joint-observer.ts';
-import { memberConfig } from './member-config.ts';
+import { backlogBytesMax, memberConfig } from './member-config.ts';
 import { MemberMeter } from './monitoring/member-meter.ts';
 import { createMetricsServer } from './monitoring/metrics-server.ts';
 import { RecoveryMeter } from './monitoring/recovery-meter.ts';
@@ -146,6 +146,7 @@ export class ZooServer {
       security: this.#peerSecurity,
       connectTimeoutMs: config.peerConnectTimeoutMs,
       requestBytesMax: config.frameBytesMax,
+      backlogBytesMax: backlogBytesMax(),
     };
     this.#recorder = new Recorder({ serverId: own.id, dataDir: config.dataDir, tickTimeMs: config.tickTimeMs });
     this.#member = createMember(

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Ensemble } from './testing/ensemble.ts';
+import { send } from './testing/requests.ts';
 
 test('no session expires while the leader hears from no quorum', () => {
   const ensemble = Ensemble.startServing(3);
@@ -49,4 +50,19 @@ test('a follower that stalls sheds its clients, says why, and returns by itself'
 
   ensemble.until('the follower stays sick', () => status().sickness === undefined, 10_000);
   assert.equal(ensemble.connectClient(follower).closeReason, undefined);
+});
+
+test('the requests that wait for a new leader stay within the memory of waiting requests', () => {
+  const ensemble = Ensemble.startServing(3, { waitingBytesMax: 100_000 });
+  const [follower = 0, other = 0] = ensemble.followers;
+  const [modest, greedy] = [ensemble.connectClient(follower), ensemble.connectClient(follower)];
+  ensemble.advance(400);
+  ensemble.crash(other);
+  ensemble.crash(ensemble.leader);
+  ensemble.advance(100);
+  send.setData(modest, '/', 'x');
+  for (let count = 0; count < 5; count++) send.setData(greedy, '/', 'x'.repeat(30_000));
+  ensemble.run();
+  assert.match(greedy.closeReason ?? '', /too many requests wait until a leader is elected/);
+  assert.equal(modest.closeReason, undefined);
 });

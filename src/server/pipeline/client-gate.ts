@@ -8,7 +8,7 @@ import type { ReadOnlyMode } from './read-only-mode.ts';
 import type { Step } from './step.ts';
 import type { ClientInput, MemberInput } from './types.ts';
 
-/** Beyond this many held bytes, a client that sends more is disconnected. */
+/** Beyond this many held bytes, or the member's limit for waiting requests, a client that sends more is disconnected. */
 const HELD_BYTES_MAX = 64 * 2 ** 20;
 
 /** Memory that a held input needs in addition to its frame. */
@@ -36,9 +36,17 @@ export class ClientGate {
   #sickness: Sickness | undefined;
   #isOutOfTouch = false;
   readonly #held = new Fifo<ClientInput>();
+  readonly #heldBytesMax: number;
   #heldBytes = 0;
 
-  constructor(clients: Clients, keptClients: KeptClients, readOnlyMode: ReadOnlyMode, step: Step) {
+  constructor(
+    clients: Clients,
+    keptClients: KeptClients,
+    readOnlyMode: ReadOnlyMode,
+    step: Step,
+    waitingBytesMax = Infinity,
+  ) {
+    this.#heldBytesMax = Math.min(HELD_BYTES_MAX, waitingBytesMax);
     this.#clients = clients;
     this.#keptClients = keptClients;
     this.#readOnlyMode = readOnlyMode;
@@ -90,7 +98,7 @@ export class ClientGate {
     // New clients wait for a quorum by their own rules.
     if (areWaiting && !this.#keptClients.has(input.client)) return false;
     const sender = input.type === 'clientFrame' ? this.#clients.get(input.client) : undefined;
-    if (input.type === 'clientFrame' && this.#heldBytes > HELD_BYTES_MAX) {
+    if (input.type === 'clientFrame' && this.#heldBytes > this.#heldBytesMax) {
       if (sender !== undefined) this.#clients.close(sender, TOO_MUCH_HELD);
       return true;
     }

@@ -74,5 +74,11 @@ export function createMemberParts(
   const shared = { config, step, database, clients, keptClients, snapshots, digests, treeCheck };
   const tags = new RequestTags(config.zab.serverId, random);
   const role: MemberRole = new MemberRole({ ...shared, access, tags, ...callbacks });
-  return { ...shared, replies, role, readOnlyMode, gate: new ClientGate(clients, keptClients, readOnlyMode, step) };
+  return {
+    ...shared,
+    replies,
+    role,
+    readOnlyMode,
+    gate: new ClientGate(clients, keptClients, readOnlyMode, step, config.waitingBytesMax),
+  };
 }

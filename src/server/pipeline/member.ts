@@ -58,7 +58,7 @@ class ZabMember implements Member {
     this.#gate = parts.gate;
     this.#role = parts.role;
     this.#incomingSnapshot = new IncomingSnapshot(parts.database);
-    this.recovery = new Recovery(parts.database, config.zab.committedLogEntries, parts.snapshots);
+    this.recovery = new Recovery(parts.database, config.zab, parts.snapshots);
     this.#shutdown = new Shutdown(config.zab.tickTimeMs);
   }
 

@@ -10,6 +10,7 @@ import { Invariants } from './invariants.ts';
 import { throwViolation } from './protocol-violation.ts';
 import { hasReconfigEntry, parseReconfigEntry } from './reconfig-entry.ts';
 import { isVoter, votersOf } from './membership.ts';
+import { bytesOf } from './segments.ts';
 import { TimelineFence } from './timeline-fence.ts';
 import { NO_PROPOSAL, type Vote } from './vote.ts';
 import type {
@@ -108,6 +109,8 @@ export class PeerContext {
   isReloading = false;
   /** Since when this server has been without a quorum; Infinity while it serves. */
   notServingSinceMs = Number.POSITIVE_INFINITY;
+  /** As the last output `role` has said. */
+  isServing = false;
   /** When this server, as a serving leader, last stepped down for a voter with a newer accepted epoch. */
   epochStepDownAtMs = Number.NEGATIVE_INFINITY;
   nowMs = 0;
@@ -125,8 +128,7 @@ export class PeerContext {
     this.fence.raise(recovered.timelineEpoch);
     this.fence.enter(recovered.timeline);
     this.snapshotZxid = snapshotZxid;
-    const { committedLogEntries, stateBytes, historyPageBytes } = config;
-    this.history = new History(committedLogEntries, lastZxid, recovered.recentEntries, stateBytes, historyPageBytes);
+    this.history = new History(config.committedLogEntries, lastZxid, recovered.recentEntries, config);
     this.currentEpoch = currentEpoch;
     // The accepted epoch is durable before anything of that epoch is logged. If it is older, its file was lost or
     // replaced. The newest epoch in the data is the safe choice, because the server then follows no leader of an older
@@ -310,9 +312,9 @@ export class PeerContext {
   }
 
   reportRole(role: ZabRole, electionReason?: string, contact?: Contact): void {
-    const isServing = role.state !== 'looking' && role.serving;
-    this.notServingSinceMs = isServing ? Number.POSITIVE_INFINITY : Math.min(this.notServingSinceMs, this.nowMs);
-    if (isServing) this.health.noteServing();
+    this.isServing = role.state !== 'looking' && role.serving;
+    this.notServingSinceMs = this.isServing ? Number.POSITIVE_INFINITY : Math.min(this.notServingSinceMs, this.nowMs);
+    if (this.isServing) this.health.noteServing();
     this.emit({
       type: 'role',
       role,
@@ -323,7 +325,9 @@ export class PeerContext {
 
   persist(operations: readonly PersistOperation[]): Ticket {
     const ticket = this.#nextTicket++;
-    this.health.disk.noteRequested(ticket, this.nowMs);
+    let bytes = 0;
+    for (const operation of operations) if (operation.type === 'append') bytes += bytesOf(operation.entries);
+    this.health.disk.noteRequested({ ticket, zxid: this.history.lastLoggedZxid, bytes }, this.nowMs);
     this.emit({ type: 'persist', ticket, operations });
     return ticket;
   }

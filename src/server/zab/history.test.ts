@@ -6,7 +6,7 @@ import * as fc from 'fast-check';
 import { COUNTER_MAX, makeZxid, type Zxid } from '../../common/zxid.ts';
 import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
-import { isContiguous, History, HISTORY_BYTES_MAX, newestEntries } from './history.ts';
+import { isContiguous, History } from './history.ts';
 import { emptyEntry, logZxids } from './testing/logs.ts';
 
 const z = makeZxid;
@@ -39,21 +39,34 @@ test('fewer entries stay in memory if they are large, also after a restart', () 
     history.deliverNext(entry.zxid);
     bytesMax = Math.max(bytesMax, (history.lastLoggedZxid - history.baseZxid) * 1024 * 1024);
   }
-  assert.ok(bytesMax <= 1.125 * HISTORY_BYTES_MAX, `${bytesMax} bytes were kept`);
+  assert.ok(bytesMax <= 72 * 1024 * 1024, `${bytesMax} bytes were kept`);
   assert.ok(history.between(history.baseZxid, history.lastLoggedZxid).length >= 32);
   assert.equal(history.baseZxid, z(1, 300) - history.between(0, z(1, 300)).length);
   const started = new History(500, z(1, 300), entries);
-  assert.equal(started.between(0, z(1, 300)).length, HISTORY_BYTES_MAX / (1024 * 1024));
-  assert.equal(
-    newestEntries([large(z(1, 1)), { zxid: z(1, 2), bytes: new Uint8Array(2 * HISTORY_BYTES_MAX) }], 5).length,
-    0,
-  );
+  assert.equal(started.between(0, z(1, 300)).length, 64);
+  const huge = { zxid: z(1, 2), bytes: new Uint8Array(128 * 1024 * 1024) };
+  assert.deepEqual(new History(5, z(1, 2), [large(z(1, 1)), huge]).between(0, z(1, 2)), []);
+});
+
+test('a member with little memory keeps fewer large entries, but at least 16 MiB, also after a stalled leader', () => {
+  const bytes = new Uint8Array(1024 * 1024);
+  const mostKeptMib = (memoryMib: number): number => {
+    const history = new History(500, z(1, 0), [], { historyMemoryBytes: memoryMib * bytes.length });
+    history.postponeTrim();
+    const counts = Array.from({ length: 100 }, () => {
+      history.append({ zxid: history.lastLoggedZxid + 1, bytes });
+      history.deliverNext(history.lastLoggedZxid);
+      return history.lastLoggedZxid - history.baseZxid;
+    });
+    return Math.max(...counts);
+  };
+  assert.deepEqual([1, 32, 1000].map(mostKeptMib), [18, 36, 72]);
 });
 
 test('large entries take as much memory as the state, but 16 to 64 MiB, and the most after a stalled leader', () => {
   const bytes = new Uint8Array(1024 * 1024);
   let stateMib = 0;
-  const history = new History(500, z(1, 0), [], () => stateMib * bytes.length);
+  const history = new History(500, z(1, 0), [], { stateBytes: () => stateMib * bytes.length });
   const write = (): number => {
     history.append({ zxid: history.lastLoggedZxid + 1, bytes });
     history.deliverNext(history.lastLoggedZxid);

@@ -6,6 +6,7 @@ import type { LogEntry } from '../../protocol/transactions.ts';
 import { DeliveredSegments } from './delivered-segments.ts';
 import { throwViolation } from './protocol-violation.ts';
 import { entriesOf, firstZxidOf, lastZxidOf, type Segment } from './segments.ts';
+import type { ZabConfig } from './types.ts';
 
 /**
  * Whether an entry with zxid `next` may directly follow `previous` in a log: it is the next entry of the same epoch or
@@ -21,7 +22,7 @@ export function isContiguous(previous: Zxid, next: Zxid): boolean {
  * Between these bounds, the delivered entries in memory may take as many bytes as the state. A learner that is further behind gets a
  * snapshot, which is then smaller than the missing entries. It also loses its clients, so a short lag must never be enough for that.
  */
-export const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
+const HISTORY_BYTES_MAX = 64 * 1024 * 1024;
 const HISTORY_BYTES_MIN = 16 * 1024 * 1024;
 
 /** Entries are dropped in groups, so a little more stays. */
@@ -30,13 +31,20 @@ const TRIM_BYTES_FACTOR = 1.125;
 /** See {@link History.postponeTrim}. By default, these are the writes of a few seconds on a busy ensemble. */
 const POSTPONED_TRIM_FACTOR = 64;
 
-/** The newest `count` entries, or fewer if they would exceed {@link HISTORY_BYTES_MAX}. */
-export function newestEntries(entries: readonly LogEntry[], count: number): LogEntry[] {
+type HistorySizes = Pick<ZabConfig, 'stateBytes' | 'historyMemoryBytes' | 'historyPageBytes'>;
+
+/** The most bytes that the delivered entries may take, however large the state is. */
+export function historyBytesMax({ historyMemoryBytes = Infinity }: HistorySizes): number {
+  return Math.min(Math.max(historyMemoryBytes, HISTORY_BYTES_MIN), HISTORY_BYTES_MAX);
+}
+
+/** The newest `count` entries, or fewer if they would exceed `bytesMax`. */
+function newestEntries(entries: readonly LogEntry[], count: number, bytesMax: number): LogEntry[] {
   let first = entries.length;
   let bytes = 0;
   while (first > 0 && entries.length - first < count) {
     bytes += entries[first - 1]?.bytes.length ?? 0;
-    if (bytes > HISTORY_BYTES_MAX) break;
+    if (bytes > bytesMax) break;
     first--;
   }
   return entries.slice(first);
@@ -49,6 +57,7 @@ export function newestEntries(entries: readonly LogEntry[], count: number): LogE
 export class History {
   readonly #entriesMin: number;
   readonly #stateBytes: () => number;
+  readonly #bytesMax: number;
   readonly #pageBytes: number | undefined;
   #delivered = new DeliveredSegments(0);
   /** The segments that are not delivered completely. */
@@ -61,17 +70,12 @@ export class History {
 
   /**
    * @param entriesMin How many delivered entries to keep at least. About twice as many stay, because they are dropped
-   *   in groups. If they are large, fewer stay (see {@link HISTORY_BYTES_MAX}).
+   *   in groups. If they are large, fewer stay (see {@link historyBytesMax}).
    */
-  constructor(
-    entriesMin: number,
-    lastZxid: Zxid,
-    recentEntries: readonly LogEntry[],
-    stateBytes = (): number => Infinity,
-    pageBytes?: number,
-  ) {
-    this.#pageBytes = pageBytes;
-    this.#stateBytes = stateBytes;
+  constructor(entriesMin: number, lastZxid: Zxid, recentEntries: readonly LogEntry[], sizes: HistorySizes = {}) {
+    this.#pageBytes = sizes.historyPageBytes;
+    this.#stateBytes = sizes.stateBytes ?? ((): number => Infinity);
+    this.#bytesMax = historyBytesMax(sizes);
     this.#entriesMin = entriesMin;
     this.reset(lastZxid, recentEntries);
   }
@@ -97,7 +101,7 @@ export class History {
    */
   reset(lastZxid: Zxid, recentEntries: readonly LogEntry[]): void {
     const usable = recentEntries.at(-1)?.zxid === lastZxid;
-    const entries = usable ? newestEntries(recentEntries, this.#entriesMin) : [];
+    const entries = usable ? newestEntries(recentEntries, this.#entriesMin, this.#bytesMax) : [];
     entries.forEach((entry, index) => {
       const previous = entries[index - 1];
       if (previous === undefined || isContiguous(previous.zxid, entry.zxid)) return;
@@ -138,7 +142,7 @@ export class History {
     return true;
   }
 
-  /** Keeps many more entries, once, up to {@link HISTORY_BYTES_MAX}. */
+  /** Keeps many more entries, once, up to {@link historyBytesMax}. */
   postponeTrim(): void {
     this.#isTrimPostponed = true;
   }
@@ -183,14 +187,14 @@ export class History {
     this.#nextOffset = 0;
     delivered.add(segment);
     const countMax = this.#entriesMin * (this.#isTrimPostponed ? POSTPONED_TRIM_FACTOR : 2);
-    const bytesMax = this.#bytesMax();
+    const bytesMax = this.#bytesMaxNow();
     if (delivered.entryCount <= countMax && delivered.entryBytes <= bytesMax * TRIM_BYTES_FACTOR) return;
     this.#isTrimPostponed = false;
     delivered.trim(this.#entriesMin, bytesMax);
   }
 
-  #bytesMax(): number {
-    if (this.#isTrimPostponed) return HISTORY_BYTES_MAX;
-    return Math.min(Math.max(this.#stateBytes(), HISTORY_BYTES_MIN), HISTORY_BYTES_MAX);
+  #bytesMaxNow(): number {
+    if (this.#isTrimPostponed) return this.#bytesMax;
+    return Math.min(Math.max(this.#stateBytes(), HISTORY_BYTES_MIN), this.#bytesMax);
   }
 }

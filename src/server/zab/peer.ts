@@ -144,6 +144,7 @@ class Peer implements ZabPeer {
   #process(input: ZabInput): void {
     assert((this.#role === undefined) === (input.type === 'start'), `the input '${input.type}' is out of order`);
     this.#dispatch(input);
+    if (this.#context.isServing) this.#context.health.checkDiskBacklog();
     for (let next = this.#context.roleChange; next !== undefined; next = this.#context.roleChange) {
       this.#context.roleChange = undefined;
       if (next.type === 'startElection') this.#startElection(next.reason);

@@ -1,5 +1,5 @@
 import type { Zxid } from '../../common/zxid.ts';
-import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
+import { ProposalBatch, type LogEntries } from '../../protocol/quorum/proposal-batch.ts';
 import type { LogEntry } from '../../protocol/transactions.ts';
 
 /** The entries that were appended together. A batch stays encoded, so that the garbage collector has one object to keep for it. */
@@ -15,4 +15,9 @@ export function lastZxidOf(segment: Segment): Zxid {
 
 export function entriesOf(segment: Segment): Iterable<LogEntry> {
   return segment instanceof ProposalBatch ? segment : [segment];
+}
+
+export function bytesOf(entries: LogEntries): number {
+  if (entries instanceof ProposalBatch) return entries.packets.length;
+  return entries.reduce((sum, { bytes }) => sum + bytes.length, 0);
 }

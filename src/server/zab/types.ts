@@ -69,8 +69,12 @@ export interface ZabConfig {
   readonly committedLogEntries: number;
   /** The approximate size of the state, and so of a snapshot. It limits the bytes of those entries. */
   readonly stateBytes?: () => number;
+  /** The memory that the process can spare for those entries. Default: any amount. */
+  readonly historyMemoryBytes?: number;
   /** The size of the pages that hold those entries. The simulator needs small ones, or it would hardly ever reuse a page. */
   readonly historyPageBytes?: number | undefined;
+  /** The memory for committed entries that wait for this server's disk. Beyond it, the server is sick. Default: any amount. */
+  readonly backlogBytesMax?: number;
   /** `jute.maxbuffer`. Large requests delay the heartbeats. */
   readonly requestBytesMax?: number;
   /**

@@ -25,6 +25,9 @@ const REPLY_BYTES_PER_STEP = 150;
 /** About two transactions, so that many of them span pages. */
 const HISTORY_PAGE_BYTES = 200;
 
+/** Half of the members leave for the bytes that wait for a hanging disk, and the others for the time. */
+const BACKLOG_BYTES_MAX = 2_000;
+
 /** Most elections are shorter, and most partitions longer. */
 const READ_ONLY_AFTER_MS = 500;
 
@@ -74,6 +77,7 @@ export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMembe
       syncLimitTicks: 5,
       committedLogEntries: 500,
       historyPageBytes: undefined,
+      backlogBytesMax: Infinity,
     },
     outstandingRequestsMax: 1_000,
     snapshotEveryTransactions: 100_000,
@@ -97,6 +101,7 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
       syncLimitTicks: 4,
       committedLogEntries: random.pick([1, 3, 20, 500]),
       historyPageBytes: HISTORY_PAGE_BYTES,
+      backlogBytesMax: serverId % 2 === 1 ? BACKLOG_BYTES_MAX : Infinity,
       // The others stand for Apache ZooKeeper and for earlier releases.
       offersCumulativePackets: random.chance(0.75),
       readMembership,

@@ -48,7 +48,7 @@ interface Learner extends IncomingPeer {
 export class LearnerListener {
   readonly #events: LearnerEvents;
   readonly #logger: Logger;
-  readonly #requestBytesMax: number | undefined;
+  readonly #options: PeerPortOptions;
   readonly #admission: PeerAdmission;
   readonly #ports: PeerListener;
   readonly #learners = new Map<LearnerConnection, Learner>();
@@ -59,7 +59,7 @@ export class LearnerListener {
   constructor(events: LearnerEvents, options: PeerPortOptions, logger: Logger, rejections: RejectionLog) {
     this.#events = events;
     this.#logger = logger;
-    this.#requestBytesMax = options.requestBytesMax;
+    this.#options = options;
     this.#admission = new PeerAdmission('quorum', options, rejections, async (peer) => {
       await options.security.sasl?.verifyLogin(peer.socket, { mayBeSilent: false });
       if (!peer.socket.destroyed) this.#open(peer);
@@ -155,7 +155,7 @@ export class LearnerListener {
         progress: () => this.#events.progress(connection),
         overflow: (unsentBytes) => this.#lost(connection, `the learner reads too slowly (${unsentBytes} bytes unsent)`),
       },
-      this.#requestBytesMax,
+      this.#options,
     );
     const stream = new QuorumPacketStream(
       {
@@ -164,7 +164,7 @@ export class LearnerListener {
         snapshotEnd: ignore,
       },
       false,
-      this.#requestBytesMax,
+      this.#options.requestBytesMax,
     );
     const counts = { packetsReceived: 0, packetsSent: 0, requestsReceived: 0 };
     const port = socket.remotePort ?? 0;

@@ -5,18 +5,21 @@ import { SNAPSHOT_SIGNATURE, type QuorumPacket } from '../../../protocol/quorum/
 import type { ProposalBatch } from '../../../protocol/quorum/proposal-batch.ts';
 import { DirectWriter } from '../tcp/direct-io.ts';
 import { PacketWriter } from './packet-writer.ts';
+import type { PeerPortOptions } from './peer-admission.ts';
 
 /** The size of a snapshot chunk: about a millisecond of work, so that other clients and learners are served between two chunks. */
 const CHUNK_BYTES = 256 * 1024;
 
-/** With more unsent bytes than this and one request, the learner is disconnected: a slow learner must not fill the leader's memory. */
+/** With more unsent bytes than this and one request, the learner is disconnected. A leader with little memory does that sooner. */
 const QUEUED_BYTES_MAX = 256 * 1024 * 1024;
+
+type SenderLimits = Pick<PeerPortOptions, 'requestBytesMax' | 'backlogBytesMax'>;
 
 /** Callbacks of a {@link LearnerSender}. */
 export interface LearnerSenderEvents {
   /** A chunk of a snapshot was written to the socket. */
   progress(): void;
-  /** More than {@link QUEUED_BYTES_MAX} bytes are unsent. The connection must be closed. */
+  /** Too many bytes are unsent. The connection must be closed. */
   overflow(unsentBytes: number): void;
 }
 
@@ -35,8 +38,12 @@ export class LearnerSender {
   #queuedBytes = 0;
   #stopped = false;
 
-  constructor(socket: Socket, events: LearnerSenderEvents, requestBytesMax = 0) {
-    this.#unsentBytesMax = QUEUED_BYTES_MAX + requestBytesMax;
+  constructor(
+    socket: Socket,
+    events: LearnerSenderEvents,
+    { requestBytesMax = 0, backlogBytesMax = Infinity }: SenderLimits = {},
+  ) {
+    this.#unsentBytesMax = Math.min(QUEUED_BYTES_MAX, backlogBytesMax) + requestBytesMax;
     this.#socket = socket;
     this.#writer = new DirectWriter(socket);
     this.#events = events;

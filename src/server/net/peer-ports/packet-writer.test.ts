@@ -82,6 +82,17 @@ for (const isEncrypted of [false, true]) {
   });
 }
 
+test('a learner that reads nothing overflows at the limit of the member, plus one request', async (t) => {
+  const { own, remote } = await socketPair(t, false);
+  remote.pause();
+  const overflows: number[] = [];
+  const events = { progress: () => undefined, overflow: (bytes: number) => overflows.push(bytes) };
+  const sender = new LearnerSender(own, events, { backlogBytesMax: 2_000_000, requestBytesMax: 500_000 });
+  for (let count = 0; count < 200 && overflows.length === 0; count++) sender.send(packetOf(300_000));
+  const [unsentBytes = 0] = overflows;
+  assert.ok(unsentBytes > 2_500_000 && unsentBytes < 2_900_000, `${unsentBytes} bytes`);
+});
+
 test('a connection that keeps up needs two buffers, and no copy of long encoded packets', () => {
   const written: Uint8Array[] = [];
   const writer = new PacketWriter({ write: (bytes) => written.push(bytes), isIdle: () => true });

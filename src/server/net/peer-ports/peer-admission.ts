@@ -15,6 +15,8 @@ export interface PeerPortOptions {
   readonly connectTimeoutMs: number;
   /** `jute.maxbuffer`, which raises the limits for packets. Default: 0. */
   readonly requestBytesMax?: number;
+  /** The memory that the process can spare for what one learner has not read yet. Default: any amount. */
+  readonly backlogBytesMax?: number;
 }
 
 const PEER_NAMES = { quorum: 'learner', election: 'peer at the election port' } as const;

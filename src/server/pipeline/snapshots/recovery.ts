@@ -1,11 +1,13 @@
+import { Fifo } from '../../../common/fifo.ts';
 import { decodeUtf8 } from '../../../common/utf8.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { Replay } from '../../../state/replay/replay.ts';
 import { CONFIG_PATH, CONFIG_VERSION } from '../../../state/database/state.ts';
 import type { Database } from '../../../state/database/types.ts';
 import type { LogEntry } from '../../../protocol/transactions.ts';
-import { HISTORY_BYTES_MAX, newestEntries } from '../../zab/history.ts';
+import { historyBytesMax } from '../../zab/history.ts';
 import type { RecoveredState } from '../../zab/types.ts';
+import type { MemberConfig } from '../member-config.ts';
 import type { StateReceiver } from '../types.ts';
 import type { SnapshotSchedule } from './snapshot-schedule.ts';
 
@@ -25,26 +27,26 @@ export class Recovery implements StateReceiver {
   readonly #schedule: SnapshotSchedule;
   readonly #replay: Replay;
   readonly #recentEntriesMax: number;
+  readonly #recentBytesMax: number;
   /** The zxid of the loaded snapshot; 0 if there was none. */
   #snapshotZxid: Zxid = 0;
-  #recentEntries: LogEntry[] = [];
+  /** What ZAB keeps in memory to bring followers up to date with a DIFF. */
+  readonly #recentEntries = new Fifo<LogEntry>();
   #recentBytes = 0;
 
-  /**
-   * @param recentEntriesMax Number of log entries that ZAB keeps in memory to bring followers up to date with a DIFF.
-   */
-  constructor(database: Database, recentEntriesMax: number, schedule: SnapshotSchedule) {
+  constructor(database: Database, config: MemberConfig['zab'], schedule: SnapshotSchedule) {
     this.#schedule = schedule;
     this.#database = database;
     this.#replay = new Replay(database);
-    this.#recentEntriesMax = recentEntriesMax;
+    this.#recentEntriesMax = config.committedLogEntries;
+    this.#recentBytesMax = historyBytesMax(config);
   }
 
   begin(): void {
     this.#replay.begin();
     this.#schedule.reset();
     this.#snapshotZxid = 0;
-    this.#setRecentEntries([]);
+    this.#clearRecentEntries();
   }
 
   snapshotChunk(bytes: Uint8Array): void {
@@ -61,10 +63,8 @@ export class Recovery implements StateReceiver {
     this.#schedule.countTransaction(entry.bytes.length);
     this.#recentEntries.push(entry);
     this.#recentBytes += entry.bytes.length;
-    // Shorten the list only at twice its limits, so that it is copied rarely.
-    const isOverLimit =
-      this.#recentEntries.length >= this.#recentEntriesMax * 2 || this.#recentBytes > HISTORY_BYTES_MAX * 2;
-    if (isOverLimit) this.#setRecentEntries(this.#newestEntries());
+    while (this.#recentEntries.length > this.#recentEntriesMax || this.#recentBytes > this.#recentBytesMax)
+      this.#recentBytes -= this.#recentEntries.shift()?.bytes.length ?? 0;
   }
 
   /**
@@ -72,8 +72,8 @@ export class Recovery implements StateReceiver {
    * once.
    */
   takeRecovered(): Omit<RecoveredState, 'acceptedEpoch' | 'currentEpoch'> {
-    const recentEntries = this.#newestEntries();
-    this.#setRecentEntries([]);
+    const recentEntries = this.#recentEntries.toArray();
+    this.#clearRecentEntries();
     const { lastZxid } = this.#database;
     return {
       lastZxid,
@@ -83,12 +83,8 @@ export class Recovery implements StateReceiver {
     };
   }
 
-  #newestEntries(): LogEntry[] {
-    return newestEntries(this.#recentEntries, this.#recentEntriesMax);
-  }
-
-  #setRecentEntries(entries: LogEntry[]): void {
-    this.#recentEntries = entries;
-    this.#recentBytes = entries.reduce((sum, { bytes }) => sum + bytes.length, 0);
+  #clearRecentEntries(): void {
+    this.#recentEntries.clear();
+    this.#recentBytes = 0;
   }
 }

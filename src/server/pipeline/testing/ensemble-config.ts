@@ -12,6 +12,7 @@ export interface EnsembleConfig extends Omit<Partial<MemberConfig>, 'zab'> {
   readonly hasObserverMasters?: boolean;
   /** False for the rules beside Apache ZooKeeper, under which a silent member keeps its role until `syncLimit`. */
   readonly detectsSickMembers?: boolean;
+  readonly historyMemoryBytes?: number;
 }
 
 function membershipOf(config: EnsembleConfig, size: number, configuration: string | undefined): Membership {
@@ -51,6 +52,7 @@ export function memberConfig(
       initLimitTicks: 10,
       syncLimitTicks: 5,
       committedLogEntries: 500,
+      historyMemoryBytes: config.historyMemoryBytes ?? Infinity,
       offersCumulativePackets: true,
       detectsSickMembers: config.detectsSickMembers ?? true,
       hasObserverMasters: config.hasObserverMasters ?? false,

@@ -1,8 +1,20 @@
+import { Fifo } from '../../../common/fifo.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import type { Ticket } from '../types.ts';
 
-/** Measures how long this server's disk takes. It follows one write at a time, so it allocates nothing for a write. */
+/** A write that the disk has not completed. */
+interface PendingWrite {
+  readonly ticket: Ticket;
+  /** The end of the log with this write. */
+  readonly zxid: Zxid;
+  /** The memory of its log entries. */
+  readonly bytes: number;
+}
+
+/** Measures how far this server's disk is behind, in time and in bytes. */
 export class DiskWatch {
+  readonly #pending = new Fifo<PendingWrite>();
+  #pendingBytes = 0;
   #requested: Ticket = 0;
   #completed: Ticket = 0;
   /** When the disk last completed a write, or got one while it was idle. */
@@ -17,19 +29,32 @@ export class DiskWatch {
     return this.#completed >= this.#requested;
   }
 
-  noteRequested(ticket: Ticket, nowMs: number): void {
+  noteRequested(write: PendingWrite, nowMs: number): void {
     if (this.isIdle) this.progressAtMs = nowMs;
-    this.#requested = ticket;
+    this.#requested = write.ticket;
+    this.#pending.push(write);
+    this.#pendingBytes += write.bytes;
   }
 
   noteCompleted(ticket: Ticket, nowMs: number): void {
     this.#completed = ticket;
+    while ((this.#pending.peek()?.ticket ?? Infinity) <= ticket)
+      this.#pendingBytes -= this.#pending.shift()?.bytes ?? 0;
     this.progressAtMs = nowMs;
   }
 
   /** The disk cannot report a write while this process does not run. */
   notePause(durationMs: number, nowMs: number): void {
     this.progressAtMs = Math.min(this.progressAtMs + durationMs, nowMs);
+  }
+
+  get pendingBytes(): number {
+    return this.#pendingBytes;
+  }
+
+  /** The bytes of the committed entries that are not durable here. Like the lag, they stay 0 while all disks are slow. */
+  pendingBytesThrough(committedZxid: Zxid): number {
+    return this.#pending.toArray().reduce((sum, { zxid, bytes }) => sum + (zxid <= committedZxid ? bytes : 0), 0);
   }
 
   /**

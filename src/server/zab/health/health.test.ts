@@ -24,7 +24,7 @@ test('an elected server whose disk hangs yields once, and then gets the time tha
 });
 
 test('a leader that allows large requests sends its heartbeats as often as any other', () => {
-  const [usual, large] = [servingLeader(), servingLeader(false, 100 * 1024 * 1024)];
+  const [usual, large] = [servingLeader(), servingLeader(false, { requestBytesMax: 100 * 1024 * 1024 })];
   for (const peer of [usual, large]) reply(peer, [1, 2], 2_000);
   assert.ok(hasLine(usual.trace, 'PING'));
   assert.deepEqual(large.trace, usual.trace);

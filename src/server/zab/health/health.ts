@@ -188,7 +188,24 @@ export class Health {
     const { lastLoggedZxid, lastDeliveredZxid } = history;
     const lagMs = this.disk.sampleLagMs(lastLoggedZxid, lastDeliveredZxid, nowMs, this.limits.reactionMs);
     if (lagMs < limitMs) return;
-    const evidence = `its disk has not written a transaction that the ensemble committed ${Math.round(lagMs)} ms ago`;
+    this.#leaveForDisk(
+      `its disk has not written a transaction that the ensemble committed ${Math.round(lagMs)} ms ago`,
+    );
+  }
+
+  /** Leaves the ensemble if too many committed bytes wait for the disk. Large writes can fill the memory between two heartbeats. */
+  checkDiskBacklog(): void {
+    const { config, history } = this.#host;
+    const bytesMax = config.backlogBytesMax ?? Infinity;
+    if (!this.isEnabled || this.disk.pendingBytes <= bytesMax) return;
+    const bytes = this.disk.pendingBytesThrough(history.lastDeliveredZxid);
+    if (bytes <= bytesMax) return;
+    this.#leaveForDisk(
+      `its disk has not written ${bytes} bytes that the ensemble has committed, and its memory has no room for more`,
+    );
+  }
+
+  #leaveForDisk(evidence: string): void {
     this.fallSick({ cause: 'slowDisk', evidence });
     this.#host.startElection(evidence);
   }

@@ -44,7 +44,7 @@ test('a follower gives its leader time for the largest request that is allowed, 
     [50, 1_500],
     [1024, 3_000],
   ] as const) {
-    const peer = servingFollower(requestMib * 1024 * 1024);
+    const peer = servingFollower({ requestBytesMax: requestMib * 1024 * 1024 });
     peer.receiveFromLeader(heartbeat(Verdict.healthy));
     shareDoubt(peer, limitMs - 1);
     assert.ok(!hasLine(peer.trace, ELECTION));

@@ -30,6 +30,7 @@ export interface PeerHarnessOptions extends Partial<RecoveredState> {
   readonly offersCumulativePackets?: boolean;
   readonly detectsSickMembers?: boolean;
   readonly requestBytesMax?: number;
+  readonly backlogBytesMax?: number;
 }
 
 /** A log entry with this text in place of a transaction. */
@@ -65,6 +66,7 @@ export class PeerHarness {
       syncLimitTicks: 5,
       committedLogEntries: 500,
       requestBytesMax: options.requestBytesMax ?? 0,
+      backlogBytesMax: options.backlogBytesMax ?? Infinity,
       readMembership: membership.text === '' ? undefined : readMembership,
     };
     const recovered = { acceptedEpoch, currentEpoch, lastZxid, recentEntries, snapshotZxid, configuration, timeline };

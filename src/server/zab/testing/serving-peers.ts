@@ -2,7 +2,9 @@ import { makeZxid } from '../../../common/zxid.ts';
 import { PacketType, PeerState, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
 import { ackEpochPacket, packet } from '../packets.ts';
 import { threeVotersAndAnObserver } from './memberships.ts';
-import { packets, PeerHarness } from './peer-harness.ts';
+import { packets, PeerHarness, type PeerHarnessOptions } from './peer-harness.ts';
+
+type Limits = Pick<PeerHarnessOptions, 'requestBytesMax' | 'backlogBytesMax'>;
 
 export const EPOCH = makeZxid(1, 0);
 export const HEARTBEAT_MS = 200;
@@ -21,12 +23,12 @@ export function join(peer: PeerHarness, serverId: number, epoch = 1, isOld = fal
 }
 
 /** Server 3 as the leader of servers 1 and 2. The trace starts after the election. */
-export function servingLeader(isServer1Old = false, requestBytesMax = 0): PeerHarness {
+export function servingLeader(isServer1Old = false, limits: Limits = {}): PeerHarness {
   const peer = new PeerHarness({
     membership: threeVotersAndAnObserver,
     serverId: 3,
     detectsSickMembers: true,
-    requestBytesMax,
+    ...limits,
   });
   peer.receiveVote(2, PeerState.looking, 3, 0, 0, 1);
   peer.advance(200);
@@ -38,12 +40,12 @@ export function servingLeader(isServer1Old = false, requestBytesMax = 0): PeerHa
 }
 
 /** Server 1 as a follower of server 3. The trace starts after the election. */
-export function servingFollower(requestBytesMax = 0): PeerHarness {
+export function servingFollower(limits: Limits = {}): PeerHarness {
   const peer = new PeerHarness({
     membership: threeVotersAndAnObserver,
     serverId: 1,
     detectsSickMembers: true,
-    requestBytesMax,
+    ...limits,
   });
   peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
   peer.receiveVote(3, PeerState.leading, 3, 0, 1, 4);
