@@ -71,7 +71,7 @@ export const PARTS_BY_PATH: Readonly<Record<string, readonly string[]>> = {
     'interop/console',
     ...FOLLOWING_GUIDES,
   ],
-  'e2e/bench': ['interop/console', 'interop/scheduler'],
+  'e2e/bench': ['interop/console', 'interop/scheduler', 'interop/small-memory'],
   'e2e/console': ['interop/console', 'e2e/console', 'e2e/bad-day'],
   'e2e/interop': ['interop', 'full', 'e2e'],
   'e2e/interop/full': [

@@ -1,0 +1,114 @@
+import assert from 'node:assert/strict';
+import { randomBytes } from 'node:crypto';
+import { describe, it, type TestContext } from 'node:test';
+import { ZooKeeper } from '../../src/client/zookeeper.ts';
+import { operatorSetup } from '../bench/setups.ts';
+import { Ensemble } from '../support/ensemble.ts';
+import { LoopDisk, mountError } from '../support/lab/loop-disk.ts';
+import { MemoryLimit, memoryLimitError } from '../support/lab/memory-limit.ts';
+import type { Member } from '../support/member.ts';
+import { RawConnection } from './raw/connection.ts';
+import { worldAll } from './raw/records.ts';
+
+const MIB = 1024 * 1024;
+/** Sources need more memory than the bundle, which also passes with the operator's minimum of 192 MiB. */
+const LIMIT_BYTES = (process.env['BUNDLE'] === '1' ? 192 : 256) * MIB;
+/** What the sizing guide allows, including the large values. */
+const DATA_BYTES = LIMIT_BYTES / 5;
+const VALUE_BYTES = 900_000;
+const PATHS = ['/a', '/b', '/c', '/d', '/e', '/f'];
+
+/** Three members with TLS between them, each with its own memory limit. Member 1 is on the disk, if there is one. */
+async function startFilled(t: TestContext, disk?: LoopDisk) {
+  const ensemble = await Ensemble.prepare({ kind: 'zabkeeper' });
+  const limits = ensemble.members.map(() => new MemoryLimit(LIMIT_BYTES));
+  t.after(async () => {
+    await ensemble.stop();
+    for (const limit of limits) limit.remove();
+    await disk?.remove();
+  });
+  const { settings } = operatorSetup({ kind: 'zabkeeper', directory: ensemble.directory });
+  for (const [at, { spec }] of ensemble.members.entries()) {
+    const launcher = limits[at]?.launcher ?? [];
+    ensemble.redefine(spec.id, { launcher, settings: { ...spec.settings, ...settings, tickTime: 2000, syncLimit: 5 } });
+  }
+  await disk?.hold(ensemble.member(1));
+  await ensemble.startAll();
+  const connection = await RawConnection.open({ port: ensemble.member(2).clientPort });
+  const create = (path: string) =>
+    connection.do({ op: 'create', path, data: randomBytes(10_000), acl: worldAll, flags: 0 });
+  await Promise.all(PATHS.map(create));
+  for (let bytes = PATHS.length * VALUE_BYTES; bytes < DATA_BYTES; bytes += 100 * 10_000)
+    await Promise.all(Array.from({ length: 100 }, (_, at) => create(`/small-${bytes}-${at}`)));
+  await connection.close();
+  return ensemble;
+}
+
+/** One client for each path writes, until all together have written one and a half times the memory. Returns the last value. */
+async function writeLargeValues({ clientPort }: Member): Promise<Buffer> {
+  const value = randomBytes(VALUE_BYTES);
+  const writesOfClient = (1.5 * LIMIT_BYTES) / VALUE_BYTES / PATHS.length;
+  await Promise.all(
+    PATHS.map(async (path) => {
+      const connection = await RawConnection.open({ port: clientPort });
+      for (let count = 0; count < writesOfClient; count++)
+        await connection.do({ op: 'setData', path, data: value, version: -1 });
+      await connection.close();
+    }),
+  );
+  return value;
+}
+
+async function writeDuringFault(member: Member, endFault: () => Promise<unknown>): Promise<Buffer> {
+  try {
+    return await writeLargeValues(member);
+  } finally {
+    await endFault();
+  }
+}
+
+async function assertAllHave(ensemble: Ensemble, value: Buffer): Promise<void> {
+  for (const member of ensemble.members) {
+    assert.ok(member.isRunning, `member ${member.spec.id} was killed`);
+    await member.untilServing(90_000);
+    const zk = new ZooKeeper(`127.0.0.1:${member.clientPort}`);
+    try {
+      await zk.sync('/');
+      for (const path of PATHS) assert.ok(value.equals((await zk.get(path)).data ?? Buffer.of()), path);
+    } finally {
+      await zk.close();
+    }
+  }
+}
+
+describe('members with little memory', { skip: memoryLimitError(), timeout: 600_000 }, () => {
+  it('survive large writes, and start again from their log', async (t) => {
+    const ensemble = await startFilled(t);
+    const value = await writeLargeValues(await ensemble.leader());
+    await assertAllHave(ensemble, value);
+    await Promise.all(ensemble.members.map((member) => member.kill()));
+    await ensemble.startAll();
+    await assertAllHave(ensemble, value);
+  });
+
+  it('survive a follower that reads nothing during large writes', async (t) => {
+    const ensemble = await startFilled(t);
+    const leader = await ensemble.leader();
+    const [paused] = await ensemble.followers();
+    assert.ok(paused);
+    await paused.signal('SIGSTOP', { untilExit: false });
+    await assertAllHave(ensemble, await writeDuringFault(leader, () => paused.signal('SIGCONT', { untilExit: false })));
+    assert.equal(await ensemble.leader(), leader);
+  });
+
+  it('survive a disk that hangs during large writes', async (t) => {
+    const skip = await mountError();
+    if (skip !== false) return t.skip(skip);
+    const disk = await LoopDisk.create(4096 * MIB);
+    const ensemble = await startFilled(t, disk);
+    const leader = await ensemble.leader();
+    assert.notEqual(leader.spec.id, 1, 'of members with equal logs, the one with the higher id leads');
+    const thaw = await disk.freeze();
+    await assertAllHave(ensemble, await writeDuringFault(leader, thaw));
+  });
+});

@@ -1,0 +1,50 @@
+import { randomUUID } from 'node:crypto';
+import { existsSync, mkdirSync, readFileSync, rmdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+
+const ROOT = '/sys/fs/cgroup';
+
+/** A control group that limits memory as a container does: the kernel kills a process that needs more. */
+export class MemoryLimit {
+  readonly #directory: string;
+
+  constructor(bytesMax: number) {
+    const version1Group = /^\d+:memory:(.*)$/m.exec(readFileSync('/proc/self/cgroup', 'utf8'))?.[1];
+    // In version 2, a group that has processes cannot have children with limits.
+    const parent = version1Group === undefined ? ROOT : join(ROOT, 'memory', version1Group);
+    this.#directory = join(parent, `zabkeeper-${randomUUID()}`);
+    const [limitFile, swapFile, swapBytesMax] =
+      version1Group === undefined
+        ? ['memory.max', 'memory.swap.max', 0]
+        : ['memory.limit_in_bytes', 'memory.memsw.limit_in_bytes', bytesMax];
+    mkdirSync(this.#directory);
+    try {
+      writeFileSync(join(this.#directory, limitFile), String(bytesMax));
+      const swapPath = join(this.#directory, swapFile);
+      if (existsSync(swapPath)) writeFileSync(swapPath, String(swapBytesMax));
+    } catch (error) {
+      this.remove();
+      throw error;
+    }
+  }
+
+  /** The start of a command line whose program runs in this group. The program keeps the process id. */
+  get launcher(): string[] {
+    return ['sh', '-c', 'echo $$ > "$0/cgroup.procs" && exec "$@"', this.#directory];
+  }
+
+  /** Its processes must have ended. */
+  remove(): void {
+    rmdirSync(this.#directory);
+  }
+}
+
+/** The reason why this process cannot limit the memory of others, or false if it can. */
+export function memoryLimitError(): string | false {
+  try {
+    new MemoryLimit(1024 ** 3).remove();
+    return false;
+  } catch (error) {
+    return `needs root and the memory controller of control groups: ${(error as Error).message}`;
+  }
+}
