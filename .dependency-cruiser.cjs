@@ -30,7 +30,7 @@ const narrower = {
   'operator/pki': ['api', 'common', 'security/certificates', 'operator/resources'],
   operator: ['api', 'common', 'security', 'client'],
   'cli/console': ['common', 'protocol', 'state/replay', 'client', 'history/timeline', 'cli/command-line'],
-  'cli/zabctl': ['api', 'common', 'protocol', 'state', 'client', 'history', 'cli'],
+  'cli/zabctl': ['api', 'common', 'protocol', 'state', 'client', 'history', 'server/runtime', 'cli'],
   'cli/kubectl-zab': ['api', 'common', 'client', 'operator/resources', 'cli'],
   simulation: ['common', 'protocol', 'security', 'state', 'history', 'server/config', 'server/zab', 'server/pipeline'],
 };

@@ -1,12 +1,16 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
 import { operatorSetup } from '../bench/setups.ts';
+import { archivedSettings, Archiver } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { LoopDisk, mountError } from '../support/lab/loop-disk.ts';
 import { MemoryLimit, memoryLimitError } from '../support/lab/memory-limit.ts';
 import type { Member } from '../support/member.ts';
+import { runProgram } from '../support/run-program.ts';
+import { nodeCommand } from '../support/server-programs.ts';
 import { RawConnection } from './raw/connection.ts';
 import { worldAll } from './raw/records.ts';
 
@@ -34,14 +38,18 @@ async function startFilled(t: TestContext, disk?: LoopDisk) {
   }
   await disk?.hold(ensemble.member(1));
   await ensemble.startAll();
-  const connection = await RawConnection.open({ port: ensemble.member(2).clientPort });
+  await fill(ensemble.member(2));
+  return ensemble;
+}
+
+async function fill({ clientPort }: Member): Promise<void> {
+  const connection = await RawConnection.open({ port: clientPort });
   const create = (path: string) =>
     connection.do({ op: 'create', path, data: randomBytes(10_000), acl: worldAll, flags: 0 });
   await Promise.all(PATHS.map(create));
   for (let bytes = PATHS.length * VALUE_BYTES; bytes < DATA_BYTES; bytes += 100 * 10_000)
     await Promise.all(Array.from({ length: 100 }, (_, at) => create(`/small-${bytes}-${at}`)));
   await connection.close();
-  return ensemble;
 }
 
 /** One client for each path writes, until all together have written one and a half times the memory. Returns the last value. */
@@ -89,6 +97,34 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
     await Promise.all(ensemble.members.map((member) => member.kill()));
     await ensemble.startAll();
     await assertAllHave(ensemble, value);
+  });
+
+  it('are restored from an archive of large writes, within the same limit', async (t) => {
+    const settings = { ...archivedSettings, 'admin.enableServer': true };
+    const source = await Ensemble.start({ kind: 'zabkeeper', size: 1, settings });
+    t.after(() => source.stop());
+    await fill(source.member(1));
+    const archive = join(source.directory, 'archive');
+    const archiver = await Archiver.start(source.members, archive);
+    t.after(() => archiver.stop('SIGKILL'));
+    await archiver.untilComplete();
+    const value = await writeLargeValues(source.member(1));
+    await archiver.untilComplete();
+    await archiver.stop();
+
+    const restored = await Ensemble.prepare({ kind: 'zabkeeper', size: 1 });
+    const limit = new MemoryLimit(LIMIT_BYTES);
+    t.after(async () => {
+      await restored.stop();
+      limit.remove();
+    });
+    const { dataDir, dataLogDir } = restored.member(1);
+    const zabctl = nodeCommand('zabctl', ['restore', archive, dataDir, '--data-log-dir', dataLogDir]);
+    const [program = '', ...args] = [...limit.launcher, zabctl.program, ...zabctl.args];
+    const { exitCode, output } = await runProgram({ program, args });
+    assert.equal(exitCode, 0, output);
+    await restored.startAll();
+    await assertAllHave(restored, value);
   });
 
   it('survive a follower that reads nothing during large writes', async (t) => {

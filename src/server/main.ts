@@ -31,12 +31,12 @@ import { applyDynamicConfiguration } from './net/dynamic-configuration.ts';
 import { AuditLog } from './net/audit/audit-log.ts';
 import { createLogs } from './net/logger.ts';
 import { restoreServerId } from './net/lost-server-id.ts';
-import { memoryUsage } from './net/process-limits.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
 import { setUnreadableDataAside } from './net/unreadable-data.ts';
 import { commandLine } from './runtime/command-line.ts';
+import { guardMemory } from './runtime/memory-guard.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
 import { logMissingInterfacesTo } from './runtime/missing-interfaces.ts';
 import { keepOptimizedCode } from './runtime/optimized-code.ts';
@@ -159,8 +159,9 @@ async function main(): Promise<void> {
   if (denial !== undefined) logger.warn(denial);
   logger.info('starting', { version: VERSION, node: process.version, config: file, standalone: config.standalone });
   logMissingInterfacesTo(logger);
-  const memory = tuneMemory(memoryUsage);
-  const checkMemory = (): void => void memory.guard.check();
+  const memory = tuneMemory();
+  const guard = guardMemory();
+  const checkMemory = (): void => void guard.check();
   const server = await ZooServer.start({
     config,
     own,
@@ -171,7 +172,7 @@ async function main(): Promise<void> {
     checkMemory,
     failed: fail,
   });
-  memory.release.watch(() => server.releasedBytes);
+  memory.watch(() => server.releasedBytes);
   if (config.sessionPasswords?.apache !== 'reject') {
     logger.warn(
       'the id of a session is enough to take it over: once no member is Apache ZooKeeper, set sessionPassword.secretFile and sessionPassword.apache=reject',

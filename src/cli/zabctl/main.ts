@@ -1,4 +1,5 @@
 import { VERSION } from '../../common/version.ts';
+import { guardMemory } from '../../server/runtime/memory-guard.ts';
 import { complete, COMPLETE_COMMAND } from '../command-line/completion.ts';
 import { formatError } from '../command-line/format-error.ts';
 import { asLines, print, printWarning } from '../command-line/output.ts';
@@ -13,6 +14,8 @@ try {
   else if (process.argv[2] === COMPLETE_COMMAND)
     await print(asLines(await complete(createProgram(), process.argv.slice(3))));
   else {
+    // A restore and an archiver hold the tree, within the memory limit of a member.
+    guardMemory();
     const program = createProgram();
     await program.parseAsync(resolveZkCliLetters(program, process.argv.slice(2), printWarning), { from: 'user' });
   }

@@ -1,5 +1,5 @@
 import type { Socket } from 'node:net';
-import { fileDescriptors } from './process-limits.ts';
+import { fileDescriptors } from '../runtime/process-limits.ts';
 
 /** For Node itself, the listening ports, the log, a snapshot, and two connections to each of 16 other members. */
 const FILES_AND_PEERS = 96;

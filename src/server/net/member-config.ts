@@ -10,7 +10,7 @@ import type { ChangeMembership, MemberConfig } from '../pipeline/member-config.t
 import { loadSessionPasswords } from './auth/session-secrets.ts';
 import { loadUsers } from './auth/users.ts';
 import { readRetention } from './data-directory.ts';
-import { memoryBytes } from './process-limits.ts';
+import { memoryBytes } from '../runtime/process-limits.ts';
 
 /**
  * The fraction of the available memory that watches may use if zoo.cfg does not set watchMebibytesMax. Clients that reconnect with

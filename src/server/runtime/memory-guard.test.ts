@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
+import { execFile } from 'node:child_process';
 import { test } from 'node:test';
+import { promisify } from 'node:util';
 import { MemoryGuard } from './memory-guard.ts';
 
 const MIB = 1024 * 1024;
@@ -62,3 +64,28 @@ test('checks come more often as the memory fills, and go on while it cannot be m
   assert.equal(checksInSecond(), 200);
   assert.deepEqual(state.collections, []);
 });
+
+test(
+  'a real process stays below its limit while large buffers die',
+  { skip: process.platform !== 'linux' },
+  async () => {
+    const peakMib = async (roomMib: number): Promise<number> => {
+      const script = `
+      import { guardMemory } from '${import.meta.resolve('./memory-guard.ts')}';
+      const startBytes = process.memoryUsage.rss();
+      const guard = guardMemory(() => ({ bytes: process.memoryUsage.rss() - startBytes, bytesMax: ${roomMib * MIB} }));
+      const recent = [];
+      let peakBytes = 0;
+      for (let count = 0; count < 400; count++) {
+        recent[count % 10] = new Uint8Array(${MIB}).fill(1);
+        peakBytes = Math.max(peakBytes, process.memoryUsage.rss() - startBytes);
+        guard.check();
+      }
+      console.log(peakBytes / ${MIB});`;
+      const { stdout } = await promisify(execFile)(process.execPath, ['--input-type=module', '--eval', script]);
+      return Number(stdout);
+    };
+    const [limited, unlimited] = await Promise.all([peakMib(40), peakMib(4000)]);
+    assert.ok(limited < 40 && unlimited > 40, `${limited} MiB with the limit, and ${unlimited} without`);
+  },
+);

@@ -1,8 +1,5 @@
-/** How much memory the process has, and how much it may have. */
-export interface MemoryUsage {
-  readonly bytes: number;
-  readonly bytesMax: number;
-}
+import { loadMallocTrim } from './malloc-trim.ts';
+import { memoryUsage } from './process-limits.ts';
 
 /** The rest is for one turn of the event loop, and for what the kernel charges to a container, such as the buffers of sockets. */
 const UNGUARDED_SHARE = 7 / 8;
@@ -19,7 +16,7 @@ const INTERVAL_MS_MIN = 5;
  * limit is, and large writes leave that many within a second. Far from the limit, the guard only measures.
  */
 export class MemoryGuard {
-  readonly #usage: () => MemoryUsage | undefined;
+  readonly #usage: typeof memoryUsage;
   readonly #release: () => void;
   /** Since the last collection. */
   #lowestBytes = 0;
@@ -28,7 +25,7 @@ export class MemoryGuard {
    * @param usage Returns undefined while it cannot measure.
    * @param release Returns all garbage to the operating system before it returns.
    */
-  constructor(usage: () => MemoryUsage | undefined, release: () => void) {
+  constructor(usage: typeof memoryUsage, release: () => void) {
     this.#usage = usage;
     this.#release = release;
   }
@@ -54,4 +51,27 @@ export class MemoryGuard {
     this.#lowestBytes = this.#usage()?.bytes ?? bytes;
     return bytesMax - this.#lowestBytes;
   }
+}
+
+/** Guards this process from now on. */
+export function guardMemory(usage = memoryUsage): Pick<MemoryGuard, 'check'> {
+  // Most processes never get close to their limit.
+  let release: (() => void) | undefined;
+  const guard = new MemoryGuard(usage, () => (release ??= loadRelease())());
+  guard.watch();
+  return guard;
+}
+
+/** The function stops the event loop for a whole collection. One in small steps could end too late. */
+function loadRelease(): () => void {
+  // V8 adds `gc` only to the contexts that it creates after this flag was set.
+  process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
+  const gc = process.getBuiltinModule('node:vm').runInNewContext('gc') as NodeJS.GCFunction;
+  const trim = loadMallocTrim();
+  return () => {
+    gc();
+    // Another thread frees the dead buffers, and the next collection waits for it. Otherwise the trim could come too early.
+    gc({ type: 'minor' });
+    trim?.();
+  };
 }

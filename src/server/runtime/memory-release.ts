@@ -1,4 +1,4 @@
-import { reportMissingInterface } from './missing-interfaces.ts';
+import { loadMallocTrim } from './malloc-trim.ts';
 import { changeV8Flag } from './v8-flags.ts';
 
 const { getHeapStatistics } = process.getBuiltinModule('node:v8');
@@ -38,7 +38,6 @@ const RELEASED_BYTES_MIN = 4 * 1024 * 1024;
 export class MemoryRelease {
   readonly #trim = loadMallocTrim();
   readonly #setsSaverMode: boolean;
-  #gc: NodeJS.GCFunction | undefined;
   #isScheduled = false;
   /** A server that has just started has no optimized code to lose. */
   #isFirstInterval = true;
@@ -69,15 +68,6 @@ export class MemoryRelease {
       collectedBytes = bytes;
       startFullCollection();
     }, WATCH_INTERVAL_MS).unref();
-  }
-
-  /** Frees all garbage and returns its memory, but stops the event loop for a whole collection. */
-  releaseNow(): void {
-    this.#gc ??= loadGc();
-    this.#gc();
-    // Another thread frees the dead buffers, and the next collection waits for it. Otherwise the trim could come too early.
-    this.#gc({ type: 'minor' });
-    this.#trim?.();
   }
 
   #schedule(): void {
@@ -133,32 +123,5 @@ function startFullCollection(): void {
     Buffer.allocUnsafeSlow(PRESSURE_BYTES);
   } catch {
     // The address space is limited. V8 has collected the garbage before it gave up.
-  }
-}
-
-/** V8 adds `gc` only to the contexts that it creates after the flag was set. */
-function loadGc(): NodeJS.GCFunction {
-  process.getBuiltinModule('node:v8').setFlagsFromString('--expose-gc');
-  return process.getBuiltinModule('node:vm').runInNewContext('gc') as NodeJS.GCFunction;
-}
-
-/** Undefined with another C library than glibc, and if Node was started without `node:ffi`. */
-function loadMallocTrim(): (() => void) | undefined {
-  if (process.platform !== 'linux') return undefined;
-  // Node's warning about an experimental module would be the only line of the log that is not JSON.
-  const emitWarning = process.emitWarning.bind(process);
-  process.emitWarning = () => undefined;
-  try {
-    const { dlopen } = process.getBuiltinModule('node:ffi');
-    const { functions } = dlopen(null, { malloc_trim: { arguments: ['u64'], return: 'i32' } });
-    const trim = (): void => void functions.malloc_trim(0n);
-    // If the way to call a function has changed, it fails here and not in a timer.
-    trim();
-    return trim;
-  } catch {
-    reportMissingInterface('malloc_trim through node:ffi', 'freed memory returns to the operating system later');
-    return undefined;
-  } finally {
-    process.emitWarning = emitWarning;
   }
 }

@@ -13,7 +13,6 @@ const PRELUDE = `
   import { logMissingInterfacesTo } from '${import.meta.resolve('./missing-interfaces.ts')}';
   import { keepOptimizedCode } from '${import.meta.resolve('./optimized-code.ts')}';
   logMissingInterfacesTo({ warn: (_, fields) => fields.interface.startsWith('--') && console.error(fields) });
-  const unlimited = () => ({ bytes: 0, bytesMax: 2 ** 40 });
   // Objects that survive a collection or two, as the requests in progress do.
   async function burst() {
     const recent = [];
@@ -56,13 +55,13 @@ describe('the memory of the process', { concurrency: true }, () => {
   const afterBurst = 'await burst(); console.log(semiSpaceBytes());';
 
   it('has a young generation that grows to its limit and no further, which it would without tuning', async () => {
-    const bytes = await run(`tuneMemory(unlimited); ${afterBurst}`);
+    const bytes = await run(`tuneMemory(); ${afterBurst}`);
     assert.ok(bytes > SEMI_SPACE_BYTES_MAX / 2 && bytes <= SEMI_SPACE_BYTES_MAX, `${bytes} bytes`);
     assert.ok((await run(afterBurst)) > SEMI_SPACE_BYTES_MAX);
   });
 
   it("follows the user's flag, on the command line or in NODE_OPTIONS", async () => {
-    const script = `tuneMemory(unlimited); ${afterBurst}`;
+    const script = `tuneMemory(); ${afterBurst}`;
     assert.ok((await run(script, ['--max-semi-space-size=16'])) > SEMI_SPACE_BYTES_MAX);
     assert.ok((await run(script, [], '--max_semi_space_size=16')) > SEMI_SPACE_BYTES_MAX);
   });
@@ -72,7 +71,7 @@ describe('the memory of the process', { concurrency: true }, () => {
     { skip: process.platform !== 'linux' },
     async () => {
       const kept = await run(`
-      tuneMemory(unlimited);
+      tuneMemory();
       let buffers = Array.from({ length: 2000 }, () => new Uint8Array(64 * 1024).fill(1));
       await burst();
       const peakBytes = process.memoryUsage.rss();
@@ -83,32 +82,11 @@ describe('the memory of the process', { concurrency: true }, () => {
     },
   );
 
-  it(
-    'stays below its limit while large buffers die, also if that blocks the event loop',
-    { skip: process.platform !== 'linux' },
-    async () => {
-      const peakMib = (roomMib: number): Promise<number> =>
-        run(`
-        const startBytes = process.memoryUsage.rss();
-        const { guard } = tuneMemory(() => ({ bytes: process.memoryUsage.rss() - startBytes, bytesMax: ${roomMib} * 2 ** 20 }));
-        const recent = [];
-        let peakBytes = 0;
-        for (let count = 0; count < 400; count++) {
-          recent[count % 10] = new Uint8Array(2 ** 20).fill(1);
-          peakBytes = Math.max(peakBytes, process.memoryUsage.rss() - startBytes);
-          guard.check();
-        }
-        console.log(peakBytes / 2 ** 20);`);
-      const [limited, unlimited] = await Promise.all([peakMib(40), peakMib(4000)]);
-      assert.ok(limited < 40 && unlimited > 40, `${limited} MiB with the limit, and ${unlimited} without`);
-    },
-  );
-
   it('has a heap that shrinks after a rest, without stopping the program for the collection', async () => {
     // The flags turn off V8's own ways to shrink, which do not follow every burst. One collection may have begun before the count.
     const atomicCollections = await run(
       `
-      tuneMemory(unlimited);
+      tuneMemory();
       let objects = Array.from({ length: 1_000_000 }, (_, index) => ({ index }));
       await burst();
       const peakBytes = process.memoryUsage.rss();
@@ -155,7 +133,7 @@ describe('the memory of the process', { concurrency: true }, () => {
     it('through both collections of a rest, if the heap has little to return', async () => {
       const setUp = `
         keepOptimizedCode();
-        tuneMemory(unlimited);
+        tuneMemory();
         let fullCollections = 0;
         new PerformanceObserver((list) => {
           for (const { detail } of list.getEntries()) if (detail.kind === constants.NODE_PERFORMANCE_GC_MAJOR) fullCollections++;
@@ -168,6 +146,6 @@ describe('the memory of the process', { concurrency: true }, () => {
   });
 
   it('is tuned without node:ffi too', async () => {
-    assert.ok((await run(`tuneMemory(unlimited); ${afterBurst}`, ['--no-experimental-ffi'])) <= SEMI_SPACE_BYTES_MAX);
+    assert.ok((await run(`tuneMemory(); ${afterBurst}`, ['--no-experimental-ffi'])) <= SEMI_SPACE_BYTES_MAX);
   });
 });

@@ -54,6 +54,14 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
     replacements: [replace('server/zab/health/disk-watch.ts', 'committedZxid >= this.#sampleZxid', 'true')],
   },
   {
+    name: 'health: the backlog of a disk includes entries that no other disk has written',
+    killedBy: {
+      file: 'server/zab/health/disk-backlog.test.ts',
+      name: 'the entries that wait for the disk of a leader count only once other disks have written them',
+    },
+    replacements: [replace('server/zab/health/disk-watch.ts', 'zxid <= committedZxid ? bytes : 0', 'bytes')],
+  },
+  {
     name: 'health: a leader steps down when all disks hang',
     killedBy: 'lasting: shared trouble',
     replacements: [replace('server/zab/leader/broadcast.ts', 'return others.isQuorum();', 'return true;')],

@@ -4,7 +4,7 @@ import { VERSION } from '../../../common/version.ts';
 import { formatZxid } from '../../../common/zxid.ts';
 import { intervalBytesMax, retainedLog } from '../../../state/storage/retention.ts';
 import { formatServer } from '../../config/servers.ts';
-import { memoryUsage } from '../process-limits.ts';
+import { memoryUsage } from '../../runtime/process-limits.ts';
 import { isServing, serverState, type ServerView } from '../server-view.ts';
 
 /** The response of `GET /status`. JSON leaves out the fields that are undefined. */

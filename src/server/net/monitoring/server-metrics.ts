@@ -4,7 +4,7 @@ import { FULL_VERSION } from '../../version.ts';
 import { votersOf } from '../../config/ensemble.ts';
 import type { Quota, QuotaAmount } from '../../../state/database/types.ts';
 import { NamespaceMap, namespaceOf, QUOTA_NAMESPACES_MAX } from '../../pipeline/namespaces.ts';
-import { fileDescriptors } from '../process-limits.ts';
+import { fileDescriptors } from '../../runtime/process-limits.ts';
 import { isServing, serverState } from '../server-view.ts';
 import type { ServerView } from '../server-view.ts';
 import { MetricList, type Metric } from './metric.ts';

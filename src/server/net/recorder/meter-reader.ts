@@ -10,7 +10,7 @@ import type { MemberCounts, MemberStatus, TenantCounts, TenantStatus } from '../
 import type { Now } from '../../pipeline/types.ts';
 import type { MemberMeter } from '../monitoring/member-meter.ts';
 import type { Summary } from '../../../common/summary.ts';
-import { memoryUsage } from '../process-limits.ts';
+import { memoryUsage } from '../../runtime/process-limits.ts';
 
 const REJECTIONS: Readonly<Record<ThrottleLimit, (counts: MemberCounts) => number>> = {
   connections: (counts) => counts.connectionsThrottled,
