@@ -89,6 +89,9 @@ async function assertAllHave(ensemble: Ensemble, value: Buffer): Promise<void> {
   }
 }
 
+// Only a file system on a loop device can be frozen without harm to the machine. The report names what is missing.
+const lacksLoopDevice = await mountError();
+
 describe('members with little memory', { skip: memoryLimitError(), timeout: 600_000 }, () => {
   it('survive large writes, and start again from their log', async (t) => {
     const ensemble = await startFilled(t);
@@ -137,9 +140,7 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
     assert.equal(await ensemble.leader(), leader);
   });
 
-  it('survive a disk that hangs during large writes', async (t) => {
-    const skip = await mountError();
-    if (skip !== false) return t.skip(skip);
+  it('survive a disk that hangs during large writes', { skip: lacksLoopDevice }, async (t) => {
     const disk = await LoopDisk.create(4096 * MIB);
     const ensemble = await startFilled(t, disk);
     const leader = await ensemble.leader();

@@ -28,6 +28,7 @@ const WAITING_FRAMES_MIN = 4;
 /** The same for the recent transactions from which a learner catches up. */
 const HISTORY_MEMORY_FRACTION = 1 / 16;
 
+/** The same for {@link backlogBytesMax}. */
 const BACKLOG_MEMORY_FRACTION = 1 / 4;
 
 /** A server without a quorum becomes read-only after a tick, but not before this time. An election is usually faster. */

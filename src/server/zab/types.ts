@@ -69,11 +69,11 @@ export interface ZabConfig {
   readonly committedLogEntries: number;
   /** The approximate size of the state, and so of a snapshot. It limits the bytes of those entries. */
   readonly stateBytes?: () => number;
-  /** The memory that the process can spare for those entries. Default: any amount. */
+  /** The memory that the process can spare for those entries. It counts only within the bounds in `history.ts`. */
   readonly historyMemoryBytes?: number;
   /** The size of the pages that hold those entries. The simulator needs small ones, or it would hardly ever reuse a page. */
   readonly historyPageBytes?: number | undefined;
-  /** The memory for committed entries that wait for this server's disk. Beyond it, the server is sick. Default: any amount. */
+  /** The memory for committed entries that wait for this server's disk. Beyond it, the server is sick. Default: no limit. */
   readonly backlogBytesMax?: number;
   /** `jute.maxbuffer`. Large requests delay the heartbeats. */
   readonly requestBytesMax?: number;

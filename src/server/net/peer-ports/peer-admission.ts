@@ -15,7 +15,7 @@ export interface PeerPortOptions {
   readonly connectTimeoutMs: number;
   /** `jute.maxbuffer`, which raises the limits for packets. Default: 0. */
   readonly requestBytesMax?: number;
-  /** The memory that the process can spare for what one learner has not read yet. Default: any amount. */
+  /** The memory that the process can spare for what one learner has not read yet. It can only lower the limit of `LearnerSender`. */
   readonly backlogBytesMax?: number;
 }
 
