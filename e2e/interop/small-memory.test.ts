@@ -7,7 +7,7 @@ import { operatorSetup } from '../bench/setups.ts';
 import { archivedSettings, Archiver } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { LoopDisk, mountError } from '../support/lab/loop-disk.ts';
-import { MemoryLimit, memoryLimitError } from '../support/lab/memory-limit.ts';
+import { MemoryLimit, memoryLimitError, SMALL_MEMORY_BYTES } from '../support/lab/memory-limit.ts';
 import type { Member } from '../support/member.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
@@ -15,17 +15,15 @@ import { RawConnection } from './raw/connection.ts';
 import { worldAll } from './raw/records.ts';
 
 const MIB = 1024 * 1024;
-/** Sources need more memory than the bundle, which also passes with the operator's minimum of 192 MiB. */
-const LIMIT_BYTES = (process.env['BUNDLE'] === '1' ? 192 : 256) * MIB;
 /** What the sizing guide allows, including the large values. */
-const DATA_BYTES = LIMIT_BYTES / 5;
+const DATA_BYTES = SMALL_MEMORY_BYTES / 5;
 const VALUE_BYTES = 900_000;
 const PATHS = ['/a', '/b', '/c', '/d', '/e', '/f'];
 
 /** Three members with TLS between them, each with its own memory limit. Member 1 is on the disk, if there is one. */
 async function startFilled(t: TestContext, disk?: LoopDisk) {
   const ensemble = await Ensemble.prepare({ kind: 'zabkeeper' });
-  const limits = ensemble.members.map(() => new MemoryLimit(LIMIT_BYTES));
+  const limits = ensemble.members.map(() => new MemoryLimit(SMALL_MEMORY_BYTES));
   t.after(async () => {
     await ensemble.stop();
     for (const limit of limits) limit.remove();
@@ -55,7 +53,7 @@ async function fill({ clientPort }: Member): Promise<void> {
 /** One client for each path writes, until all together have written one and a half times the memory. Returns the last value. */
 async function writeLargeValues({ clientPort }: Member): Promise<Buffer> {
   const value = randomBytes(VALUE_BYTES);
-  const writesOfClient = (1.5 * LIMIT_BYTES) / VALUE_BYTES / PATHS.length;
+  const writesOfClient = (1.5 * SMALL_MEMORY_BYTES) / VALUE_BYTES / PATHS.length;
   await Promise.all(
     PATHS.map(async (path) => {
       const connection = await RawConnection.open({ port: clientPort });
@@ -116,7 +114,7 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
     await archiver.stop();
 
     const restored = await Ensemble.prepare({ kind: 'zabkeeper', size: 1 });
-    const limit = new MemoryLimit(LIMIT_BYTES);
+    const limit = new MemoryLimit(SMALL_MEMORY_BYTES);
     t.after(async () => {
       await restored.stop();
       limit.remove();

@@ -40,6 +40,7 @@ const WAIT_REASONS = {
   requests: 'its share of outstanding requests',
   requestThrottle: 'requestThrottleLimit',
   heavyWrites: 'its turn among heavy writes',
+  largeReplies: 'memory for a large reply',
 } as const;
 
 /** What the next request of a connection waits for. */

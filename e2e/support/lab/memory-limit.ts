@@ -4,6 +4,9 @@ import { join } from 'node:path';
 
 const ROOT = '/sys/fs/cgroup';
 
+/** The operator's minimum for the bundle. Sources need more memory. */
+export const SMALL_MEMORY_BYTES = (process.env['BUNDLE'] === '1' ? 192 : 256) * 2 ** 20;
+
 /** A control group that limits memory as a container does: the kernel kills a process that needs more. */
 export class MemoryLimit {
   readonly #directory: string;

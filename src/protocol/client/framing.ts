@@ -50,6 +50,16 @@ export class FrameSplitter {
     return this.#frameLength > 0 || this.#lengthBytes > 0;
   }
 
+  /** The memory of a frame that has arrived only in part. */
+  get bufferBytes(): number {
+    return this.#frameBytes.length;
+  }
+
+  /** Frees that memory. No chunk may follow. */
+  dropIncomplete(): void {
+    this.#frameBytes = NO_BYTES;
+  }
+
   /** Whether all bytes of the next chunk belong to one frame that spans several chunks. They are copied, so their memory may be reused. */
   copiesAll(chunk: Uint8Array): boolean {
     if (this.#frameLength > 0) return chunk.length <= this.#frameLength - this.#arrived;

@@ -25,6 +25,9 @@ const DATA_MEMORY_FRACTION = 1 / 4;
 const WAITING_MEMORY_FRACTION = 1 / 8;
 const WAITING_FRAMES_MIN = 4;
 
+/** The same for replies that clients have not received. */
+const UNSENT_MEMORY_FRACTION = 1 / 16;
+
 /** The same for the recent transactions from which a learner catches up. */
 const HISTORY_MEMORY_FRACTION = 1 / 16;
 
@@ -37,6 +40,14 @@ const READ_ONLY_AFTER_MIN_MS = 2000;
 /** The memory for the transactions that wait for a slow disk, or for one slow learner. */
 export function backlogBytesMax(): number {
   return memoryBytes() * BACKLOG_MEMORY_FRACTION;
+}
+
+/** The limits for all clients together, which the member and its client port share. */
+export function clientMemory({ frameBytesMax }: ZooConfig): { waitingBytesMax: number; unsentBytesMax: number } {
+  return {
+    waitingBytesMax: Math.max(Math.floor(memoryBytes() * WAITING_MEMORY_FRACTION), WAITING_FRAMES_MIN * frameBytesMax),
+    unsentBytesMax: Math.floor(memoryBytes() * UNSENT_MEMORY_FRACTION),
+  };
 }
 
 /** Converts the settings of zoo.cfg into those of the member, and chooses the ones that depend on the machine. */
@@ -71,10 +82,7 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
     snapshotEveryTransactions: config.snapshotEveryTransactions,
     snapshotEveryBytes: Math.min(config.snapshotEveryBytes, intervalBytesMax(readRetention(config).volumeBytes)),
     watchBytesMax: config.watchBytesMax ?? memoryBytes() * WATCH_MEMORY_FRACTION,
-    waitingBytesMax: Math.max(
-      Math.floor(memoryBytes() * WAITING_MEMORY_FRACTION),
-      WAITING_FRAMES_MIN * config.frameBytesMax,
-    ),
+    ...clientMemory(config),
     sizeBytesMax:
       config.sizeBytesMax === 0 ? undefined : (config.sizeBytesMax ?? Math.floor(memoryBytes() * DATA_MEMORY_FRACTION)),
     logins: { ...config.logins, users: loadUsers(config, logger) },

@@ -34,7 +34,7 @@ import { watchCpuTimes } from './cpu-times.ts';
 import { ListenAddresses } from './listen-addresses.ts';
 import { createLiveView } from './live-view.ts';
 import { jointObserver } from './joint-observer.ts';
-import { backlogBytesMax, memberConfig } from './member-config.ts';
+import { backlogBytesMax, clientMemory, memberConfig } from './member-config.ts';
 import { MemberMeter } from './monitoring/member-meter.ts';
 import { createMetricsServer } from './monitoring/metrics-server.ts';
 import { RecoveryMeter } from './monitoring/recovery-meter.ts';
@@ -66,7 +66,7 @@ export interface ServerOptions {
   readonly podUid?: string | undefined;
   /** The first epoch of the ensemble's timeline, if it is known from elsewhere than the tree. */
   readonly timelineEpoch?: number;
-  /** Called often while the state is loaded from disk, which blocks the event loop and its timers. */
+  /** Called during work that leaves much garbage while it blocks the event loop and its timers, such as loading the state. */
   readonly checkMemory?: () => void;
   /** Called after a fatal error, such as a broken invariant or a failed disk. The process must exit immediately. */
   failed(error: unknown): void;
@@ -161,6 +161,7 @@ export class ZooServer {
         connectionsMax: config.connectionsMax,
         connectionsPerAddressMax: config.connectionsPerAddressMax,
         sessionlessTimeoutMs: config.sessionlessTimeoutMs,
+        ...clientMemory(config),
       },
       {
         connected: (client, address, security) =>
@@ -169,6 +170,8 @@ export class ZooServer {
         behind: (client) => this.#driver.push({ type: 'clientBehind', client }),
         progress: (client) => this.#driver.push({ type: 'clientProgress', client }),
         drained: (client) => this.#driver.push({ type: 'clientDrained', client }),
+        socketsFull: (isFull) => this.#driver.push({ type: 'socketsFull', isFull }),
+        overflowed: () => options.checkMemory?.(),
         closed: (client) => this.#driver.push({ type: 'clientClosed', client }),
         fourLetterWord: (word, connection, argument) =>
           answerOrReject(word, argument, connection, this.#view, this.#rejections),

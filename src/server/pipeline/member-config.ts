@@ -41,6 +41,8 @@ export interface MemberConfig {
   readonly watchBytesMax?: number;
   /** The memory of the requests that wait, of all clients together. Unlimited if undefined. */
   readonly waitingBytesMax?: number;
+  /** Large reads wait while this much waits for full sockets, or for leases and earlier writes. Unlimited if undefined. */
+  readonly unsentBytesMax?: number;
   /** As the leader, this member rejects writes that would raise {@link MemberStatus.sizeBytes} above this. Unlimited if undefined. */
   readonly sizeBytesMax?: number | undefined;
   readonly skipAcl: boolean;

@@ -12,6 +12,7 @@ import { MemberRole, type MemberRoleDependencies } from './member-role.ts';
 import type { MemberObserver } from './member-observer.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { KeeperReads } from './reads/keeper-reads.ts';
+import { multiReadBytesMax } from './reads/read-limits.ts';
 import { ReadResponder } from './reads/read-responder.ts';
 import { WatchEvents } from './reads/watch-events.ts';
 import { WatchQuota } from './reads/watch-quota.ts';
@@ -55,7 +56,7 @@ export function createMemberParts(
     access,
     replies,
     watchRequests,
-    new KeeperReads(watchRequests, () => role.offeredDialect, observer),
+    new KeeperReads(watchRequests, () => role.offeredDialect, observer, multiReadBytesMax(config)),
     () => clients.tenants,
     (client, reason) => clients.close(client, reason),
     observer,

@@ -145,6 +145,9 @@ class ZabMember implements Member {
       case 'clientDrained':
         this.#clients.handleInput(input);
         break;
+      case 'socketsFull':
+        this.#clients.replyRoom.areSocketsFull = input.isFull;
+        break;
       case 'leaderSnapshot':
         this.#receiveSnapshot(input.bytes, input.end);
         break;

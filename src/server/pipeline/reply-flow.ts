@@ -1,14 +1,5 @@
-import type { CloseReason } from './client-connection.ts';
-
 /** With more unsent bytes than this, a client is behind. A paused client is behind as soon as its socket is full. */
 const BEHIND_ABOVE_BYTES = 1024 * 1024;
-
-/**
- * With more unsent bytes than this, the connection is closed: a client that does not read must not fill the server's
- * memory. The longest output of one step does not count, so a reply may have any size. Only watch events get here,
- * because requests wait while a client is behind.
- */
-const UNSENT_BYTES_MAX = 64 * 1024 * 1024;
 
 /** What a driver has not written to the socket of a client yet. */
 export interface UnsentReplies {
@@ -27,13 +18,9 @@ export class ReplyFlow {
   isPaused = false;
   #isBehind = false;
 
-  /** Call this after the output of a step was written. A reason means that the connection must be destroyed. */
-  afterWrite({ isBlocked, unsentBytes, longestWriteBytes }: UnsentReplies): FlowEvent | CloseReason | undefined {
+  /** Call this after the output of a step was written. */
+  afterWrite({ isBlocked, unsentBytes }: UnsentReplies): FlowEvent | undefined {
     if (!isBlocked) return this.isPaused ? 'drained' : undefined;
-    if (unsentBytes > UNSENT_BYTES_MAX + longestWriteBytes) {
-      const sizes = `${unsentBytes} bytes are unsent, and ${UNSENT_BYTES_MAX} are allowed`;
-      return { code: 'responsesNotRead', text: `the client does not read its responses: ${sizes}` };
-    }
     if (this.#isBehind || !(this.isPaused || unsentBytes > BEHIND_ABOVE_BYTES)) return undefined;
     this.#isBehind = true;
     return 'behind';

@@ -51,6 +51,8 @@ export type MemberInput =
   | { readonly type: 'clientProgress'; readonly client: ClientId }
   /** A client that is paused or behind has received everything that was sent to it. */
   | { readonly type: 'clientDrained'; readonly client: ClientId }
+  /** Whether the unsent replies of all clients have reached `unsentBytesMax`. See `UnsentMemory`. */
+  | { readonly type: 'socketsFull'; readonly isFull: boolean }
   /* the ensemble */
   | { readonly type: 'vote'; readonly from: ServerId; readonly notification: Notification }
   | { readonly type: 'learnerConnected'; readonly connection: LearnerConnection }

@@ -5,6 +5,7 @@ import { OpCode } from '../../protocol/opcodes.ts';
 import type { ClientFlow, ClientId } from '../../server/pipeline/client-connection.ts';
 import { ReplyFlow, type FlowEvent, type UnsentReplies } from '../../server/pipeline/reply-flow.ts';
 import type { MemberInput } from '../../server/pipeline/types.ts';
+import type { UnsentMemory } from '../../server/pipeline/unsent-memory.ts';
 import type { ConnectionRecord } from '../history/history.ts';
 import type { Environment } from './environment.ts';
 import type { Stream, StreamHandler } from './network.ts';
@@ -25,6 +26,7 @@ export class ClientSocket implements StreamHandler {
   readonly #stream: Stream;
   readonly #environment: Environment;
   readonly #enqueue: (input: MemberInput) => void;
+  readonly #memory: UnsentMemory;
   readonly #record: ConnectionRecord;
   readonly #replyFlow = new ReplyFlow();
   readonly #unread: MemberInput[] = [];
@@ -38,11 +40,13 @@ export class ClientSocket implements StreamHandler {
     client: ClientId,
     stream: Stream,
     environment: Environment,
+    memory: UnsentMemory,
     enqueue: (input: MemberInput) => void,
   ) {
     this.#client = client;
     this.#stream = stream;
     this.#environment = environment;
+    this.#memory = memory;
     this.#enqueue = enqueue;
     const { nowMs } = environment.scheduler;
     this.#record = {
@@ -62,7 +66,7 @@ export class ClientSocket implements StreamHandler {
     if (!(message instanceof Uint8Array)) {
       const wasBlocked = this.#unsent.length > 0;
       this.#window = (message as WindowUpdate).outputs;
-      if (wasBlocked && this.#window > 0) this.#report(this.#replyFlow.afterDrain(this.#write()));
+      if (wasBlocked && this.#window > 0) this.#drain();
       return;
     }
     this.#record.heardMs = this.#environment.scheduler.nowMs;
@@ -72,6 +76,7 @@ export class ClientSocket implements StreamHandler {
 
   closed(): void {
     this.#hasClientLeft = true;
+    this.#memory.remove(this);
     this.#read({ type: 'clientClosed', client: this.#client });
     // The kernel reports the end to a server that waits to write.
     if (this.#window !== Infinity) this.setFlow('open');
@@ -84,18 +89,29 @@ export class ClientSocket implements StreamHandler {
   }
 
   send(bytes: Uint8Array): void {
-    if (this.#hasClientLeft && this.#unread.length === 0) return;
+    if (this.#record.isClosedByServer || (this.#hasClientLeft && this.#unread.length === 0)) return;
     this.#recordAnswer(bytes);
     this.#unsent.push(bytes);
-    const event = this.#replyFlow.afterWrite(this.#write());
-    if (typeof event !== 'object') return this.#report(event);
+    const unsent = this.#write();
+    this.#report(this.#replyFlow.afterWrite(unsent));
+    this.#memory.noteWrite(this, unsent);
+  }
+
+  destroy(): void {
     this.close();
     this.#enqueue({ type: 'clientClosed', client: this.#client });
   }
 
   close(): void {
     this.#record.isClosedByServer = true;
+    this.#memory.remove(this);
     this.#stream.close();
+  }
+
+  #drain(): void {
+    const unsent = this.#write();
+    this.#memory.noteDrain(this, unsent);
+    this.#report(this.#replyFlow.afterDrain(unsent));
   }
 
   #read(input: MemberInput): void {

@@ -28,6 +28,9 @@ const HISTORY_PAGE_BYTES = 200;
 /** Half of the members leave for the bytes that wait for a hanging disk, and the others for the time. */
 const BACKLOG_BYTES_MAX = 2_000;
 
+/** A few replies, so that one slow reader makes the lists of other clients wait on half of the members. */
+const UNSENT_BYTES_MAX = 300;
+
 /** Most elections are shorter, and most partitions longer. */
 const READ_ONLY_AFTER_MS = 500;
 
@@ -80,6 +83,7 @@ export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMembe
       backlogBytesMax: Infinity,
     },
     outstandingRequestsMax: 1_000,
+    unsentBytesMax: 2 ** 25,
     snapshotEveryTransactions: 100_000,
     readOnlyAfterMs: undefined,
   };
@@ -122,6 +126,7 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
     sizeBytesMax: 2 ** 27,
     watchBytesMax: 2 ** 26,
     waitingBytesMax: 2 ** 26,
+    unsentBytesMax: serverId % 2 === 0 ? UNSENT_BYTES_MAX : 2 ** 25,
     extendedTypesEnabled: true,
     enforceQuota: true,
     readOnlyAfterMs: READ_ONLY_AFTER_MS,

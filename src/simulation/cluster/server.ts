@@ -2,6 +2,7 @@ import type { ServerId } from '../../common/types.ts';
 import { createMember } from '../../server/pipeline/member.ts';
 import type { MemberConfig } from '../../server/pipeline/member-config.ts';
 import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../../server/pipeline/types.ts';
+import { UnsentMemory } from '../../server/pipeline/unsent-memory.ts';
 import { PacketType } from '../../protocol/quorum/messages.ts';
 import { ProposalBatch } from '../../protocol/quorum/proposal-batch.ts';
 import type { Recovery } from '../../state/storage/types.ts';
@@ -61,6 +62,7 @@ export class SimulatedServer {
   private readonly commitRecorder: CommitRecorder;
   private readonly pendingInputs: MemberInput[] = [];
   private readonly clients = new Map<number, ClientSocket>();
+  private readonly unsent: UnsentMemory;
   private readonly learners = new Map<number, Stream>();
   private leader: Stream | undefined;
   /** Counts connection attempts to a leader, so that events of an earlier connection are ignored. */
@@ -82,6 +84,10 @@ export class SimulatedServer {
       ...dependencies,
       status: () => this.status,
       sync: (token) => this.enqueue({ type: 'sync', token }),
+    });
+    this.unsent = new UnsentMemory(config.unsentBytesMax ?? Infinity, {
+      nowMs: () => dependencies.scheduler.nowMs,
+      changed: (isFull) => this.enqueue({ type: 'socketsFull', isFull }),
     });
     this.commitRecorder = new CommitRecorder(this.id, dependencies.history, dependencies.scheduler);
     this.member = createMember(config, dependencies.random, {
@@ -146,7 +152,9 @@ export class SimulatedServer {
 
   private acceptClient(from: Host, stream: Stream): StreamHandler {
     const client = this.nextConnection++;
-    const socket = new ClientSocket(this.id, client, stream, this.dependencies, (input) => this.enqueue(input));
+    const socket = new ClientSocket(this.id, client, stream, this.dependencies, this.unsent, (input) =>
+      this.enqueue(input),
+    );
     this.clients.set(client, socket);
     this.enqueue({ type: 'clientConnected', client, address: from });
     return socket;
@@ -196,6 +204,7 @@ export class SimulatedServer {
         if (!this.isRunning) return;
         this.execute(output);
       }
+      this.unsent.closeStalled();
       this.armTimer();
     });
   }

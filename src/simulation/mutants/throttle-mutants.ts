@@ -55,6 +55,25 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: 'a small read overtakes a large one of the same client that waits for memory',
+    killedBy: 'throttling',
+    replacements: [
+      replace(
+        SCHEDULER,
+        'let backlog = ',
+        "if (this.backlogOf(client)?.reason === 'largeReplies') return this.#process(client, frame, 0); let backlog = ",
+      ),
+    ],
+  },
+  {
+    name: 'the memory that a read behind a write has reserved is never released',
+    killedBy: {
+      file: 'server/pipeline/scheduler/reply-room.test.ts',
+      name: 'a large read behind a write reserves the memory of its reply, until it is answered or its client is gone',
+    },
+    replacements: [replace(FAIR_SHARES, 'this.#room.promisedBytes -= expectedReplyBytes;', '')],
+  },
+  {
     name: 'fair shares: the weight of a completed write is never released',
     killedBy: fairSharesTest('clients with large writes take turns'),
     replacements: [replace('server/pipeline/clients/clients.ts', 'this.#shares.releaseWrite(request);', '')],

@@ -2,12 +2,14 @@ import type { Socket } from 'node:net';
 import { BytePool } from '../../../common/byte-pool.ts';
 import type { ConnectionSecurity } from '../../pipeline/auth/login-settings.ts';
 import { ReplyFlow } from '../../pipeline/reply-flow.ts';
+import type { UnsentMemory } from '../../pipeline/unsent-memory.ts';
 import { FrameSplitter } from '../../../protocol/client/framing.ts';
 import { ConnectionLatency } from '../monitoring/request-latencies.ts';
 import { rejectionOf } from '../rejection-log.ts';
 import { readDirectly } from '../tcp/direct-io.ts';
 import { sendText } from '../tcp/send-text.ts';
 import { isEncrypted, remoteAddressOf } from '../tcp/sockets.ts';
+import type { RequestMemory } from './request-memory.ts';
 import { SendQueue } from './send-queue.ts';
 
 /** Why a connection ended. The code is undefined if the client or the network ended it, and not this server. */
@@ -30,6 +32,12 @@ export interface ConnectionEvents {
   drained(connection: ClientConnection): void;
   /** The connection ended. Not called after {@link ClientConnection.close}. */
   closed(connection: ClientConnection, reason: ConnectionEnd): void;
+}
+
+/** The limits for all connections together. */
+export interface SharedMemory {
+  readonly requests: RequestMemory;
+  readonly unsent: UnsentMemory;
 }
 
 /** How long a closed connection waits for the client to read the last responses. */
@@ -60,6 +68,8 @@ export class ClientConnection {
   latency = new ConnectionLatency();
   readonly #socket: Socket;
   readonly #queue: SendQueue;
+  readonly #memory: SharedMemory;
+  readonly #splitter: FrameSplitter;
   readonly #events: ConnectionEvents;
   #unsent: Uint8Array[] = [];
   readonly #flow = new ReplyFlow();
@@ -70,6 +80,7 @@ export class ClientConnection {
     socket: Socket,
     security: ConnectionSecurity,
     frameBytesMax: number,
+    memory: SharedMemory,
     events: ConnectionEvents,
   ) {
     this.id = id;
@@ -79,12 +90,13 @@ export class ClientConnection {
     this.security = security;
     this.#socket = socket;
     this.#queue = new SendQueue(socket);
+    this.#memory = memory;
     this.#events = events;
     socket.setNoDelay(true);
     socket.setKeepAlive(true, KEEP_ALIVE_AFTER_MS);
-    const splitter = new FrameSplitter(
+    this.#splitter = new FrameSplitter(
       {
-        frame: (frame) => this.#closed || events.frame(this, frame),
+        frame: (frame) => this.#handleFrame(frame),
         fourLetterWord: (word, argument) => events.fourLetterWord(this, word, argument),
       },
       frameBytesMax,
@@ -93,7 +105,7 @@ export class ClientConnection {
     readDirectly(socket, (chunk) => {
       if (this.#closed) return;
       events.received(chunk.length);
-      this.#receive(splitter, splitter.copiesAll(chunk) ? chunk : REQUESTS.copy(chunk));
+      this.#receive(chunk);
     });
     socket.on('error', (error) => this.#end({ code: undefined, text: error.message }));
     socket.on('close', () => this.#end({ code: undefined, text: 'the client closed the connection' }));
@@ -120,8 +132,8 @@ export class ClientConnection {
     this.#unsent = [];
     for (const frames of unsent) queue.write(frames);
     const event = this.#flow.afterWrite(queue);
-    if (typeof event === 'string') this.#events[event](this);
-    else if (event !== undefined) this.destroy(event);
+    if (event !== undefined) this.#events[event](this);
+    this.#memory.unsent.noteWrite(this, queue);
   }
 
   /** Pauses or resumes reading because this client requested more than it has read yet, or more than its share. */
@@ -136,7 +148,7 @@ export class ClientConnection {
   close(released: () => void): void {
     if (this.#closed) return;
     this.flush();
-    this.#closed = true;
+    this.#stopReceiving();
     const socket = this.#socket;
     if (!this.#queue.isBlocked) socket.end();
     // Keep reading and discard the data: otherwise the client's end of the connection would go unnoticed.
@@ -159,9 +171,17 @@ export class ClientConnection {
     this.#end(reason);
   }
 
-  #receive(splitter: FrameSplitter, chunk: Uint8Array): void {
+  #handleFrame(frame: Uint8Array): void {
+    if (!this.#closed && this.#memory.requests.admit(this, frame)) this.#events.frame(this, frame);
+  }
+
+  #receive(chunk: Uint8Array): void {
+    const splitter = this.#splitter;
     try {
-      splitter.push(chunk);
+      splitter.push(splitter.copiesAll(chunk) ? chunk : REQUESTS.copy(chunk));
+      // The rest of the chunk that has closed the connection may have begun a further request.
+      if (this.#closed) splitter.dropIncomplete();
+      else this.#memory.requests.noteIncomplete(this, splitter.bufferBytes);
     } catch (error) {
       const { reason, detail } = rejectionOf(error);
       this.destroy({ code: reason, text: detail });
@@ -170,6 +190,7 @@ export class ClientConnection {
 
   #onDrain(): void {
     this.#queue.resume();
+    this.#memory.unsent.noteDrain(this, this.#queue);
     if (this.#closed) {
       if (!this.#queue.isBlocked) this.#socket.end();
       return;
@@ -179,9 +200,18 @@ export class ClientConnection {
   }
 
   #end(reason: ConnectionEnd): void {
+    this.#queue.clear();
+    this.#memory.unsent.remove(this);
     if (this.#closed) return;
-    this.#closed = true;
+    this.#stopReceiving();
     this.#unsent = [];
     this.#events.closed(this, reason);
+  }
+
+  /** A closed connection lingers, and must not keep an incomplete request meanwhile. */
+  #stopReceiving(): void {
+    this.#closed = true;
+    this.#splitter.dropIncomplete();
+    this.#memory.requests.remove(this);
   }
 }

@@ -15,6 +15,8 @@ const LIMITS: ClientLimits = {
   connectionsMax: 0,
   connectionsPerAddressMax: 0,
   sessionlessTimeoutMs: 60_000,
+  waitingBytesMax: Infinity,
+  unsentBytesMax: Infinity,
 };
 
 const listeners: ClientListener[] = [];
@@ -38,6 +40,8 @@ async function startListener(limits: Partial<ClientLimits> = {}) {
       behind: (client) => void events.push(`behind ${client}`),
       progress: (client) => void events.push(`progress ${client}`),
       drained: (client) => void events.push(`drained ${client}`),
+      socketsFull: (isFull) => void events.push(`socketsFull ${isFull}`),
+      overflowed: () => undefined,
       closed: (client) => void events.push(`closed ${client}`),
       fourLetterWord: (word) => (word === 'ruok' ? ['imok'] : undefined),
     },
@@ -260,4 +264,23 @@ test('a server that stops does not wait for a client that leaves its socket open
   await Promise.all([once(socket, 'end'), once(ownEnd, 'finish')]);
   t.mock.timers.tick(100);
   assert.ok(ownEnd.destroyed);
+});
+
+test('the unsent replies of a connection count until it has ended, also while it lingers', async () => {
+  const { listener, events, port } = await startListener({ unsentBytesMax: 1024 * 1024 });
+  const socket = (await connectTo(port)).pause();
+  await until('the connection is accepted', () => listener.count === 1);
+  listener.send(1, Buffer.alloc(32 * 1024 * 1024));
+  listener.close(1, { code: 'stopping', text: 'test' });
+  assert.deepEqual(events, ['behind 1', 'socketsFull true']);
+  socket.resetAndDestroy();
+  await until('the memory is free', () => events.includes('socketsFull false'));
+});
+
+test('no request is passed on after one for which there was no memory', async () => {
+  const { events, port } = await startListener({ waitingBytesMax: 1, frameBytesMax: 100_000 });
+  const socket = await connectTo(port);
+  socket.write(frames('first', 'x'.repeat(20_000), 'third'));
+  await until('the connection is closed', () => events.includes('closed 1'));
+  assert.deepEqual(events.slice(1), ['frame 1 first', 'closed 1']);
 });

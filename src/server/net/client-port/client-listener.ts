@@ -2,9 +2,11 @@ import type { Socket } from 'node:net';
 import type { Logger } from '../../../common/types.ts';
 import type { ConnectionSecurity } from '../../pipeline/auth/login-settings.ts';
 import type { ClientId, CloseCode } from '../../pipeline/client-connection.ts';
+import { UnsentMemory } from '../../pipeline/unsent-memory.ts';
 import { rejectionOf, type RejectionLog } from '../rejection-log.ts';
 import { ClientConnection } from './client-connection.ts';
-import type { ConnectionEnd } from './client-connection.ts';
+import type { ConnectionEnd, SharedMemory } from './client-connection.ts';
+import { RequestMemory } from './request-memory.ts';
 import { ConnectionLatency, RequestLatencies } from '../monitoring/request-latencies.ts';
 import type { ConnectionCounts, ConnectionInfo, ConnectionsView } from '../server-view.ts';
 import { remoteAddressOf } from '../tcp/sockets.ts';
@@ -24,6 +26,10 @@ export interface ClientEvents {
   behind(client: ClientId): void;
   progress(client: ClientId): void;
   drained(client: ClientId): void;
+  /** The member's input `socketsFull`. */
+  socketsFull(isFull: boolean): void;
+  /** Connections were closed for their memory in the middle of a turn, so there is garbage to collect. */
+  overflowed(): void;
   /** The connection ended. Not called after {@link ClientListener.close}. */
   closed(client: ClientId): void;
   /** Returns the answer to a four-letter word in pieces; undefined to close the connection without an answer. */
@@ -42,6 +48,9 @@ export interface ClientLimits {
   readonly connectionsPerAddressMax: number;
   /** A new connection is closed if no complete request arrives within this time (nio.sessionlessCnxnTimeout in ZooKeeper). */
   readonly sessionlessTimeoutMs: number;
+  /** The limits of {@link RequestMemory} and {@link UnsentMemory}. */
+  readonly waitingBytesMax: number;
+  readonly unsentBytesMax: number;
 }
 
 /**
@@ -70,6 +79,7 @@ export class ClientListener implements ConnectionsView {
   readonly #events: ClientEvents;
   readonly #logger: Logger;
   readonly #rejections: RejectionLog;
+  readonly #memory: SharedMemory;
   readonly #connections = new Map<ClientId, ClientConnection>();
   readonly #lingering = new Set<ClientConnection>();
   readonly #countByAddress = new Map<string, number>();
@@ -87,6 +97,14 @@ export class ClientListener implements ConnectionsView {
     this.#events = events;
     this.#logger = logger;
     this.#rejections = rejections;
+    this.#memory = {
+      requests: new RequestMemory(limits.waitingBytesMax, () => events.overflowed()),
+      unsent: new UnsentMemory(limits.unsentBytesMax, {
+        nowMs: () => performance.now(),
+        changed: (isFull) => events.socketsFull(isFull),
+        overflowed: () => events.overflowed(),
+      }),
+    };
   }
 
   /** The number of open connections, including those without a request. */
@@ -122,8 +140,10 @@ export class ClientListener implements ConnectionsView {
     this.#unflushed.add(connection);
   }
 
-  /** Sends everything queued by {@link send}. */
+  /** Ends a turn: sends everything queued by {@link send}. */
   flush(): void {
+    this.#memory.requests.endTurn();
+    this.#memory.unsent.closeStalled();
     if (this.#unflushed.size === 0) return;
     for (const connection of this.#unflushed) connection.flush();
     this.#unflushed.clear();
@@ -162,7 +182,7 @@ export class ClientListener implements ConnectionsView {
       this.reject(socket, exceeded);
       return;
     }
-    const connection = new ClientConnection(this.#nextId++, socket, security, frameBytesMax, {
+    const connection = new ClientConnection(this.#nextId++, socket, security, frameBytesMax, this.#memory, {
       received: (bytes) => {
         this.#counts.bytesReceived += bytes;
         this.#receivedAtMs = performance.now();

@@ -78,6 +78,13 @@ export class SendQueue {
     }
   }
 
+  /** Drops the unsent bytes of a socket that is destroyed. */
+  clear(): void {
+    this.#pages.clear();
+    this.#lastPage = undefined;
+    this.#queuedBytes = 0;
+  }
+
   #append(bytes: Uint8Array): void {
     const page = this.#lastPage;
     if (page === undefined || page.end + bytes.length > page.bytes.length) {

@@ -4,6 +4,7 @@ import type { Random, SessionId } from '../../../common/types.ts';
 import type { ApplyResult, Database } from '../../../state/database/types.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { ConnectionSecurity } from '../auth/login-settings.ts';
+import { ReplyRoom } from '../scheduler/reply-room.ts';
 import { Scheduler } from '../scheduler/scheduler.ts';
 import { Shares } from '../scheduler/shares.ts';
 import { SessionIds } from '../sessions/session-ids.ts';
@@ -43,6 +44,7 @@ const REJECTIONS: ReadonlySet<CloseCode> = new Set([
 export class Clients {
   readonly tenants: TenantConnections;
   readonly admission: SessionAdmission;
+  readonly replyRoom: ReplyRoom;
   #isShuttingDown = false;
   readonly #clients = new Map<ClientId, Client>();
   readonly #config: MemberConfig;
@@ -78,7 +80,8 @@ export class Clients {
     const close = this.#close;
     const writes = new WriteResponder(database, replies);
     const sessionIds = new SessionIds(config.zab.serverId, random);
-    this.#shares = new Shares(config, step);
+    this.replyRoom = new ReplyRoom(config, replies, readService);
+    this.#shares = new Shares(config, step, this.replyRoom);
     this.#order = new RequestOrder(readService, writes, close, this.#shares, config.largeRequests);
     this.tenants = new TenantConnections(database, this.#clients, step, close, (client, reason) =>
       this.#endSession(client, reason),

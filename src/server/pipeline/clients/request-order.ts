@@ -61,10 +61,11 @@ export class RequestOrder {
     if (client.pendingRequests.length === 0) {
       this.#readService.respond(client, xid, type, frame, client.identities);
     } else {
-      const bytes = Math.max(client.longestWriteBytes, this.#readService.largeReplyBytes(type, frame));
+      const replyBytes = this.#readService.largeReplyBytes(type, frame);
+      const bytes = Math.max(client.longestWriteBytes, replyBytes);
       const cost = Math.max(readCost(type), Math.floor(bytes / BYTES_PER_READ_COST));
       client.queuedReadCost += cost;
-      this.#enqueue(client, xid, type, frame, true).readCost = cost;
+      this.#enqueue(client, xid, type, frame, true, replyBytes).readCost = cost;
     }
   }
 
@@ -121,8 +122,16 @@ export class RequestOrder {
     client.requestsBehindSync.clear();
   }
 
-  #enqueue(client: Client, xid: number, type: number, frame: Uint8Array, isReady: boolean): PendingRequest {
+  #enqueue(
+    client: Client,
+    xid: number,
+    type: number,
+    frame: Uint8Array,
+    isReady: boolean,
+    expectedReplyBytes = 0,
+  ): PendingRequest {
     const request = new PendingRequest(client, xid, type, frame, REQUEST_HEADER_BYTES, isReady);
+    request.expectedReplyBytes = expectedReplyBytes;
     client.pendingRequests.push(request);
     this.#shares.addOutstanding(request);
     if (frame.length > this.#largeRequests.thresholdBytes) this.#largeBytes += frame.length;

@@ -218,6 +218,8 @@ export class PendingRequest {
   result: ApplyResult | undefined;
   /** The share of a read in {@link Client.queuedReadCost}. */
   readCost = 0;
+  /** Of a read, if it is known to be large. */
+  expectedReplyBytes = 0;
   heavyWrite: HeavyWrite | undefined;
 
   constructor(client: Client, xid: number, type: number, frame: Uint8Array, offset: number, isReady: boolean) {

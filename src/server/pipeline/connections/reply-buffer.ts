@@ -10,6 +10,9 @@ import type { SessionLeases } from './session-leases.ts';
 /** The size of the prefix of a frame. */
 const LENGTH_BYTES = 4;
 
+/** Beyond this many joined bytes in a step, it pays to look for clients that get the same events. */
+const UNSHARED_BYTES_MAX = 1024 * 1024;
+
 /**
  * Collects the replies and events of one step in a single buffer. Each client has a list of its parts of the buffer,
  * and gets them as one output when the step ends. A hundred replies to a client cost one socket write, and an event for
@@ -20,10 +23,13 @@ export class ReplyBuffer {
   readonly writer = new JuteWriter(64 * 1024);
   /** The replies of clients that have several parts. */
   readonly #joined = new JuteWriter();
+  /** Parts of {@link #joined}, by their segments. */
+  readonly #shared = new Map<string, Uint8Array>();
   #client: Client | undefined;
   #start = 0;
   readonly #pendingClients = new Fifo<Client>();
   readonly #withheld = new Map<Client, Uint8Array[]>();
+  #withheldBytes = 0;
   /** Between {@link withholdAll} and {@link endWithholdingAll}. */
   #withholdsAll = false;
   readonly #leases: SessionLeases;
@@ -38,6 +44,10 @@ export class ReplyBuffer {
   /** Frames sent since the start. */
   get framesSent(): number {
     return this.#framesSent;
+  }
+
+  get withheldBytes(): number {
+    return this.#withheldBytes;
   }
 
   /** Begins a reply: writes the length prefix and the reply header. */
@@ -92,7 +102,7 @@ export class ReplyBuffer {
   /** Drops the output of a closed connection. */
   remove(client: Client): void {
     client.replySegments.length = 0;
-    this.#withheld.delete(client);
+    this.#takeWithheld(client);
   }
 
   /** Sends what is written so far, and withholds all further frames. */
@@ -118,6 +128,7 @@ export class ReplyBuffer {
     }
     this.writer.recycle();
     this.#joined.recycle();
+    if (this.#shared.size > 0) this.#shared.clear();
   }
 
   #flushClient(client: Client, outputs: MemberOutput[]): void {
@@ -125,7 +136,9 @@ export class ReplyBuffer {
       this.#send(client, outputs);
     } else if (client.replySegments.length > 0) {
       const withheld = this.#withheld.get(client) ?? [];
-      withheld.push(this.#join(client.replySegments).slice());
+      const bytes = this.#join(client.replySegments).slice();
+      withheld.push(bytes);
+      this.#withheldBytes += bytes.length;
       this.#withheld.set(client, withheld);
       client.replySegments = [];
     }
@@ -133,9 +146,7 @@ export class ReplyBuffer {
 
   #send(client: Client, outputs: MemberOutput[]): void {
     if (this.#withheld.size > 0) {
-      for (const bytes of this.#withheld.get(client) ?? [])
-        outputs.push({ type: 'toClient', client: client.id, bytes });
-      this.#withheld.delete(client);
+      for (const bytes of this.#takeWithheld(client)) outputs.push({ type: 'toClient', client: client.id, bytes });
     }
     // Only now, so that backpressure bounds the withheld replies too.
     client.replyBytes = 0;
@@ -144,8 +155,23 @@ export class ReplyBuffer {
     client.replySegments = [];
   }
 
+  #takeWithheld(client: Client): readonly Uint8Array[] {
+    const withheld = this.#withheld.get(client) ?? [];
+    this.#withheld.delete(client);
+    for (const { length } of withheld) this.#withheldBytes -= length;
+    return withheld;
+  }
+
   #join(segments: readonly number[]): Uint8Array {
     if (segments.length === 2) return this.writer.view(segments[0], segments[1]);
+    if (this.#joined.length < UNSHARED_BYTES_MAX) return this.#copy(segments);
+    const key = segments.join();
+    const bytes = this.#shared.get(key) ?? this.#copy(segments);
+    this.#shared.set(key, bytes);
+    return bytes;
+  }
+
+  #copy(segments: readonly number[]): Uint8Array {
     const start = this.#joined.length;
     for (let i = 0; i < segments.length; i += 2) this.#joined.writeRaw(this.writer.view(segments[i], segments[i + 1]));
     return this.#joined.view(start);

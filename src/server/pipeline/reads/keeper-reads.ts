@@ -17,7 +17,7 @@ import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import type { Client } from '../connections/client.ts';
 import type { Dialect } from '../connections/dialect.ts';
 import type { MemberObserver } from '../member-observer.ts';
-import { MULTI_READ_BYTES_MAX, VISITED_ZNODE_BYTES } from './read-limits.ts';
+import { VISITED_ZNODE_BYTES } from './read-limits.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
 const READ_FEATURES = KeeperFeature.filteredList | KeeperFeature.multiRead;
@@ -31,12 +31,15 @@ export type ReadOutcome = Uint8Array | number;
 
 /** Executes the reads of ClickHouse Keeper, including those with which ClickHouse discovers what a server supports. */
 export class KeeperReads {
+  /** For both dialects. */
+  readonly multiReadBytesMax: number;
   readonly #watchRequests: WatchRequests;
   readonly #offer: () => Dialect;
   readonly #observer: MemberObserver;
 
   /** @param offer Returns the dialect that this member supports at the moment. */
-  constructor(watchRequests: WatchRequests, offer: () => Dialect, observer: MemberObserver) {
+  constructor(watchRequests: WatchRequests, offer: () => Dialect, observer: MemberObserver, multiReadBytesMax: number) {
+    this.multiReadBytesMax = multiReadBytesMax;
     this.#watchRequests = watchRequests;
     this.#offer = offer;
     this.#observer = observer;
@@ -81,8 +84,8 @@ export class KeeperReads {
       const start = writer.length;
       writeResult(writer, read, znode);
       longestBytes = Math.max(longestBytes, writer.length - start);
-      if (writer.length - longestBytes + filterBytes > MULTI_READ_BYTES_MAX) {
-        client.replyBytes += MULTI_READ_BYTES_MAX;
+      if (writer.length - longestBytes + filterBytes > this.multiReadBytesMax) {
+        client.replyBytes += this.multiReadBytesMax;
         return ReplyCode.marshallingError;
       }
     }

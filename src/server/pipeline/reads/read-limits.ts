@@ -1,5 +1,14 @@
-/** Maximum reply to a multiRead, without its longest result: whatever a single read returns, a multiRead returns too. */
-export const MULTI_READ_BYTES_MAX = 64 * 1024 * 1024;
+import type { MemberConfig } from '../member-config.ts';
+
+const MULTI_READ_BYTES_MAX = 64 * 1024 * 1024;
+
+/**
+ * Maximum reply to a multiRead, without its longest result: whatever a single read returns, a multiRead returns too. A member has up to
+ * three copies of a reply, so one with little memory allows less.
+ */
+export function multiReadBytesMax({ waitingBytesMax = Infinity }: MemberConfig): number {
+  return Math.min(MULTI_READ_BYTES_MAX, waitingBytesMax);
+}
 
 /** Cost of visiting a znode that is not part of the reply, in reply bytes that take as long to write. */
 export const VISITED_ZNODE_BYTES = 16;

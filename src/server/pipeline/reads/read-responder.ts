@@ -23,7 +23,7 @@ import type { TenantConnections } from '../logins/tenant-connections.ts';
 import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { KeeperReads, ReadOutcome } from './keeper-reads.ts';
-import { MULTI_READ_BYTES_MAX, VISITED_ZNODE_BYTES } from './read-limits.ts';
+import { VISITED_ZNODE_BYTES } from './read-limits.ts';
 import { readTenantUsage } from './tenant-usage.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
@@ -62,6 +62,8 @@ export class ReadResponder implements ReadService {
   }
 
   largeReplyBytes(type: number, frame: Uint8Array): number {
+    // Its size is known only after all its lookups.
+    if (type === OpCode.multiRead) return REPLY_BYTES_PER_STEP;
     const isList = type === OpCode.getChildren || type === OpCode.getChildren2 || type === OpCode.filteredList;
     // Most trees have only short values, and their reads are spared a second lookup.
     if (!isList && !(type === OpCode.getData && this.#database.hasLargeValues)) return 0;
@@ -210,7 +212,7 @@ export class ReadResponder implements ReadService {
       const added = resultBytes(result);
       bytes += added;
       longestBytes = Math.max(longestBytes, added);
-      if (bytes - longestBytes > MULTI_READ_BYTES_MAX) return ReplyCode.marshallingError;
+      if (bytes - longestBytes > this.#keeperReads.multiReadBytesMax) return ReplyCode.marshallingError;
       results.push(result);
     }
     writeMultiResponse(this.#begin(client, xid), results);

@@ -12,7 +12,7 @@ export class Line {
 
   constructor(limit: Limit, shares: Shares) {
     this.limit = limit;
-    this.#isCommon = limit === 'requestThrottle' || limit === 'heavyWrites';
+    this.#isCommon = limit === 'requestThrottle' || limit === 'heavyWrites' || limit === 'largeReplies';
     this.#shares = shares;
   }
 

@@ -4,7 +4,7 @@ import { OpCode } from '../../../protocol/opcodes.ts';
 import type { ClientFlow } from '../client-connection.ts';
 import { readRequestType, type Client, type CloseClient } from '../connections/client.ts';
 import type { MemberConfig } from '../member-config.ts';
-import { requestKind } from '../request-types.ts';
+import { FRAME_OVERHEAD_BYTES, requestKind } from '../request-types.ts';
 import type { Step } from '../step.ts';
 import type { RequestThrottleConfig } from '../throttle-config.ts';
 import { GreedyClients } from './greedy-clients.ts';
@@ -16,9 +16,6 @@ const REQUESTS_PER_TURN = 16;
 
 /** The server listens to a client until its waiting frames take this much memory. */
 const BACKLOG_BYTES_MAX = 4 * 1024 * 1024;
-
-/** The memory of a waiting frame besides its bytes. */
-const FRAME_OVERHEAD_BYTES = 256;
 
 /** The server listens to a client whose oldest frame has waited for this part of the session timeout. */
 const LISTEN_AFTER_SHARE = 1 / 4;
@@ -180,7 +177,7 @@ export class Scheduler {
     backlog.line = obstacle;
     obstacle.add(client);
     this.#leaving.delete(client);
-    if (reason !== 'tenantRate' && reason !== 'reads') this.#step.counts.requestsDelayed++;
+    if (reason !== 'tenantRate' && reason !== 'reads' && reason !== 'largeReplies') this.#step.counts.requestsDelayed++;
     if (client.tenant !== undefined) client.tenant.counts.requestsDelayed++;
     if (client.tenant !== undefined && reason === 'tenantRate') client.tenant.counts.rateDelays++;
     if (reason !== 'requestThrottle') return;

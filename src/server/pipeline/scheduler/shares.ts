@@ -6,9 +6,10 @@ import type { MemberConfig } from '../member-config.ts';
 import { QUEUED_READ_COST_MAX, REPLY_BYTES_PER_STEP, requestKind } from '../request-types.ts';
 import { usersOf } from '../sessions/session-origins.ts';
 import type { Step } from '../step.ts';
+import type { ReplyRoom } from './reply-room.ts';
 
 /** The limits at which connections take turns, in the order in which a request passes them. */
-export const LIMITS = ['tenantRate', 'reads', 'requests', 'requestThrottle', 'heavyWrites'] as const;
+export const LIMITS = ['tenantRate', 'reads', 'requests', 'requestThrottle', 'heavyWrites', 'largeReplies'] as const;
 
 export type Limit = (typeof LIMITS)[number];
 
@@ -37,6 +38,7 @@ const ALONE_AFTER_MS = 5000;
 /** Counts what each account uses, and says which limits a request meets. The README states these rules. */
 export class Shares {
   readonly #step: Step;
+  readonly #room: ReplyRoom;
   readonly #outstandingMax: number;
   readonly #throttleMax: number;
   readonly #heavyBytesMax: number;
@@ -56,8 +58,9 @@ export class Shares {
   #lastRequestMs = -Infinity;
   #otherRequestMs = -Infinity;
 
-  constructor(config: MemberConfig, step: Step) {
+  constructor(config: MemberConfig, step: Step, room: ReplyRoom) {
     this.#step = step;
+    this.#room = room;
     this.#outstandingMax = config.outstandingRequestsMax;
     this.#throttleMax = config.requestThrottle?.outstandingMax ?? Infinity;
     this.#heavyBytesMax = config.heavyBytesMax ?? HEAVY_BYTES_MAX;
@@ -72,7 +75,8 @@ export class Shares {
 
   /** Why a frame has to wait for its own connection. A reply ends such a wait. */
   ownWaitOf(client: Client, frame: Uint8Array): WaitReason | undefined {
-    if (client.isBehind || client.replyBytes >= this.#replyBytesMax) return 'ownReplies';
+    if (client.isBehind || client.replyBytes >= this.#replyBytesMax || this.#room.isUsedUpBy(client))
+      return 'ownReplies';
     if (client.pendingRequests.length === 0) return undefined;
     // As an outstanding request, a long read would count only by its number. As a waiting frame, its bytes count.
     const isLongRead = frame.length > this.#lightBytesMax && !isForLeader(frame);
@@ -96,6 +100,8 @@ export class Shares {
         return this.#outstanding >= this.#throttleMax;
       case 'heavyWrites':
         return this.#heavyBytes >= this.#heavyBytesMax * factor || this.#outstanding >= this.#throttleMax;
+      case 'largeReplies':
+        return this.#room.isFull;
     }
   }
 
@@ -115,11 +121,14 @@ export class Shares {
         return isBusy || isForLeader(frame);
       case 'heavyWrites':
         return frame.length + client.eventBytesPerWrite > this.#lightBytesMax && isForLeader(frame);
+      case 'largeReplies':
+        return this.#room.hasLargeReply(frame);
     }
   }
 
   /** How soon time alone gives room at a limit. At the other limits, a reply does. */
   roomInMs(limit: Limit, { tenant, tokens }: Account): number {
+    if (limit === 'largeReplies') return this.#room.isFull ? Infinity : 1;
     if (limit !== 'tenantRate') return limit === 'reads' ? 1 : Infinity;
     return Math.max(1, Math.ceil(((1 - tokens) * 1000) / (tenant?.record.limits.requestsPerSecond ?? Infinity)));
   }
@@ -173,6 +182,7 @@ export class Shares {
   addOutstanding(request: PendingRequest): void {
     const { account, client, frame, isReady } = request;
     this.#outstanding++;
+    this.#room.promisedBytes += request.expectedReplyBytes;
     if (account.outstanding++ === 0) this.#busyAccounts++;
     const bytes = frame.length + client.eventBytesPerWrite;
     if (isReady || bytes <= this.#lightBytesMax) return;
@@ -182,7 +192,8 @@ export class Shares {
     account.heavyBytes += bytes;
   }
 
-  removeOutstanding({ account }: PendingRequest): void {
+  removeOutstanding({ account, expectedReplyBytes }: PendingRequest): void {
+    this.#room.promisedBytes -= expectedReplyBytes;
     this.#outstanding--;
     if (--account.outstanding === 0) this.#busyAccounts--;
   }

@@ -1,0 +1,99 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { UnsentMemory } from './unsent-memory.ts';
+
+/** A memory of 1,000 bytes. The events are the inputs for the member, and the names of closed connections. */
+function start() {
+  const events: string[] = [];
+  let nowMs = 0;
+  const memory = new UnsentMemory(1000, {
+    nowMs: () => nowMs,
+    changed: (isFull) => void events.push(isFull ? 'full' : 'room'),
+  });
+  const connect = (name: string) => {
+    const receiver = { destroy: () => void events.push(name) };
+    const state = (unsentBytes: number, longestWriteBytes: number) => ({
+      isBlocked: unsentBytes > 0,
+      unsentBytes,
+      longestWriteBytes,
+    });
+    return {
+      write: (unsentBytes: number, longestWriteBytes = 0) =>
+        memory.noteWrite(receiver, state(unsentBytes, longestWriteBytes)),
+      drain: (unsentBytes: number, longestWriteBytes = 0) =>
+        memory.noteDrain(receiver, state(unsentBytes, longestWriteBytes)),
+      end: () => memory.remove(receiver),
+    };
+  };
+  const advance = (ms: number): void => {
+    nowMs += ms;
+    memory.closeStalled();
+  };
+  return { events, connect, advance };
+}
+
+test('the member hears when the sockets of all clients together fill the memory, and when there is room again', () => {
+  const { events, connect } = start();
+  const [a, b] = [connect('a'), connect('b')];
+  a.write(600);
+  b.write(399);
+  assert.deepEqual(events, []);
+  b.write(400);
+  a.drain(599);
+  b.write(500);
+  a.end();
+  assert.deepEqual(events, ['full', 'room', 'full', 'room']);
+});
+
+test('a long reply counts in full until its last byte is sent', () => {
+  const { events, connect } = start();
+  const client = connect('a');
+  client.write(1000, 1000);
+  client.drain(1, 1000);
+  assert.deepEqual(events, ['full']);
+  client.drain(0, 1000);
+  assert.deepEqual(events, ['full', 'room']);
+});
+
+test('a stalled client is closed only after the memory has been full for a second, and a slow one stays', () => {
+  const { events, connect, advance } = start();
+  const [stalled, slow] = [connect('stalled'), connect('slow')];
+  stalled.write(500);
+  advance(60_000);
+  slow.write(900);
+  advance(999);
+  assert.deepEqual(events, ['full']);
+  slow.drain(800);
+  stalled.write(510);
+  advance(1);
+  assert.deepEqual(events, ['full', 'room', 'stalled']);
+});
+
+test('no client is closed while the memory has room now and then', () => {
+  const { events, connect, advance } = start();
+  const [stalled, fast] = [connect('stalled'), connect('fast')];
+  stalled.write(900);
+  for (let count = 0; count < 5; count++) {
+    fast.write(200);
+    advance(900);
+    fast.drain(0);
+  }
+  assert.ok(!events.includes('stalled'));
+});
+
+test('events beyond four times the limit close the clients with the most at once', () => {
+  const { events, connect } = start();
+  for (const bytes of [700, 900, 800, 750, 850]) connect(`${bytes}`).write(bytes);
+  assert.deepEqual(events, ['full']);
+  connect('modest').write(1);
+  assert.deepEqual(events, ['full', '900', '850']);
+});
+
+test('one reply may be larger than all limits', () => {
+  const { events, connect } = start();
+  connect('huge').write(2 ** 30, 2 ** 30);
+  connect('modest').write(100);
+  assert.deepEqual(events, ['full']);
+  connect('flooded').write(5000);
+  assert.deepEqual(events, ['full', 'flooded']);
+});
