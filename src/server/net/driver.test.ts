@@ -50,6 +50,7 @@ function createDriver(react: Reaction) {
         close: note('client.close'),
         setClientPaused: note('client.setClientPaused'),
         flush: note('client.flush'),
+        endTurn: () => undefined,
       },
       learners: {
         send: note('learner.send'),
@@ -165,4 +166,17 @@ test('a stopped member gets no further inputs', async () => {
   driver.push(TICK);
   await new Promise((resolve) => setImmediate(resolve));
   assert.equal(turns.length, 1);
+});
+
+test('the events of many watchers are joined and flushed a few at a time', async () => {
+  const bytes = new Uint8Array(1_000_000);
+  const { driver, calls, turns } = createDriver(() =>
+    [1, 2, 3].map((client) => ({ type: 'toClient', client, bytes, segments: [0, 300_000, 700_000, 1_000_000] })),
+  );
+  driver.push(TICK);
+  await until('the turn', () => turns.length === 1);
+  assert.deepEqual(
+    calls.filter((call) => call.startsWith('client')),
+    ['client.send 1', 'client.send 2', 'client.flush', 'client.send 3', 'client.flush'],
+  );
 });

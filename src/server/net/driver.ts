@@ -3,6 +3,8 @@ import type { TreeComparison } from '../../common/tree-comparison.ts';
 import type { Logger, ServerId } from '../../common/types.ts';
 import { formatZxid } from '../../common/zxid.ts';
 import type { Zxid } from '../../common/zxid.ts';
+import { JuteWriter } from '../../protocol/jute-writer.ts';
+import { framesOf } from '../pipeline/connections/client-output.ts';
 import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../pipeline/types.ts';
 import type { Recovery, Storage } from '../../state/storage/types.ts';
 import type { ZabRole } from '../zab/types.ts';
@@ -15,9 +17,12 @@ import type { MemberMeter } from './monitoring/member-meter.ts';
 // The global is a getter, which costs more than the clock.
 const { performance } = globalThis;
 
+/** With more, clients are flushed before the turn ends, so that the memory can be reused. */
+const JOINED_BYTES_MAX = 1024 * 1024;
+
 /** The network connections through which the driver carries out the member's outputs. */
 export interface Transports {
-  readonly clients: Pick<ClientListener, 'send' | 'close' | 'setClientPaused' | 'flush'>;
+  readonly clients: Pick<ClientListener, 'send' | 'close' | 'setClientPaused' | 'flush' | 'endTurn'>;
   readonly learners: Pick<LearnerListener, 'send' | 'sendProposals' | 'sendSnapshot' | 'close' | 'flush'>;
   readonly leader: Pick<LeaderLink, 'send' | 'disconnect' | 'flush'>;
   readonly election: Pick<ElectionTransport, 'send'>;
@@ -53,6 +58,8 @@ export class Driver {
   readonly #events: DriverEvents;
   readonly #logger: Logger;
   readonly #meter: MemberMeter;
+  /** The outputs with several segments, until they are flushed. */
+  readonly #joined = new JuteWriter();
   #inputs: MemberInput[] = [];
   /** The callbacks of {@link sync}, by token. */
   readonly #syncs = new Map<number, (isSynced: boolean) => void>();
@@ -128,9 +135,15 @@ export class Driver {
     const { clients, learners, leader } = this.#transports;
     learners.flush();
     leader.flush();
-    clients.flush();
+    this.#flushClients();
+    clients.endTurn();
     this.#meter.turnEnded(inputs.length, performance.now() - now.monotonicMs);
     this.#armTimer();
+  }
+
+  #flushClients(): void {
+    this.#transports.clients.flush();
+    this.#joined.recycle();
   }
 
   /** Stops the driver if the action throws, so that no output of an inconsistent member is sent. */
@@ -154,7 +167,9 @@ export class Driver {
     const { clients, learners, leader, election } = this.#transports;
     switch (output.type) {
       case 'toClient':
-        return clients.send(output.client, output.bytes);
+        clients.send(output.client, framesOf(output, this.#joined));
+        if (this.#joined.length > JOINED_BYTES_MAX) this.#flushClients();
+        return;
       case 'closeClient':
         return clients.close(output.client, output.reason);
       case 'clientFlow':

@@ -10,6 +10,7 @@ import type { AdminAccess } from './auth/admin-access.ts';
 import type { Origin } from './auth/authenticate.ts';
 import type { ConnectionSecurity } from './auth/login-settings.ts';
 import type { ClientFlow, ClientId, CloseReason } from './client-connection.ts';
+import type { ClientOutput } from './connections/client-output.ts';
 import type { ClientInfo, EnsembleStatus, Inspection, MemberStatus, ZxidDigest } from './member-status.ts';
 
 /** The time of a step: a monotonic clock for timeouts, and the wall clock for ctime and mtime. */
@@ -116,8 +117,8 @@ export type MemberPersistOperation =
 /** An action that {@link Member.step} requests from the driver. */
 export type MemberOutput =
   /* clients */
-  /** Complete frames with length prefixes, ready to be written to the socket. The next step overwrites their memory. */
-  | { readonly type: 'toClient'; readonly client: ClientId; readonly bytes: Uint8Array }
+  /** `framesOf` returns what is to be written to the socket. */
+  | ({ readonly type: 'toClient'; readonly client: ClientId } & ClientOutput)
   /** Close the connection after all earlier output is written. No `clientClosed` input follows. */
   | { readonly type: 'closeClient'; readonly client: ClientId; readonly reason: CloseReason }
   /** Unless the flow is `open`, the input `clientDrained` must follow whenever all output for the client is written. */

@@ -25,22 +25,27 @@ function start() {
       end: () => memory.remove(receiver),
     };
   };
-  const advance = (ms: number): void => {
+  const longStep = (ms: number): void => {
     nowMs += ms;
     memory.closeStalled();
   };
-  return { events, connect, advance };
+  const advance = (ms: number): void => {
+    longStep(ms);
+    memory.closeStalled();
+  };
+  return { events, connect, advance, longStep };
 }
 
 test('the member hears when the sockets of all clients together fill the memory, and when there is room again', () => {
   const { events, connect } = start();
-  const [a, b] = [connect('a'), connect('b')];
-  a.write(600);
-  b.write(399);
+  const [a, b, c] = [connect('a'), connect('b'), connect('c')];
+  a.write(300);
+  b.write(300);
+  c.write(399);
   assert.deepEqual(events, []);
+  c.write(400);
+  a.drain(299);
   b.write(400);
-  a.drain(599);
-  b.write(500);
   a.end();
   assert.deepEqual(events, ['full', 'room', 'full', 'room']);
 });
@@ -48,10 +53,11 @@ test('the member hears when the sockets of all clients together fill the memory,
 test('a long reply counts in full until its last byte is sent', () => {
   const { events, connect } = start();
   const client = connect('a');
-  client.write(1000, 1000);
-  client.drain(1, 1000);
+  connect('b').write(500);
+  client.write(500, 500);
+  client.drain(1, 500);
   assert.deepEqual(events, ['full']);
-  client.drain(0, 1000);
+  client.drain(0, 500);
   assert.deepEqual(events, ['full', 'room']);
 });
 
@@ -69,16 +75,27 @@ test('a stalled client is closed only after the memory has been full for a secon
   assert.deepEqual(events, ['full', 'room', 'stalled']);
 });
 
+test('a long step of the member does not make its clients stalled', () => {
+  const { events, connect, longStep } = start();
+  const clients = [connect('a'), connect('b')];
+  for (const client of clients) client.write(900);
+  longStep(1);
+  longStep(5000);
+  for (const client of clients) client.drain(800);
+  longStep(1);
+  assert.deepEqual(events, ['full']);
+});
+
 test('no client is closed while the memory has room now and then', () => {
   const { events, connect, advance } = start();
-  const [stalled, fast] = [connect('stalled'), connect('fast')];
-  stalled.write(900);
-  for (let count = 0; count < 5; count++) {
+  const fast = connect('fast');
+  for (const stalled of [connect('stalled'), connect('stalled')]) stalled.write(450);
+  for (let count = 0; count < 3; count++) {
     fast.write(200);
     advance(900);
     fast.drain(0);
   }
-  assert.ok(!events.includes('stalled'));
+  assert.deepEqual(events, ['full', 'room', 'full', 'room', 'full', 'room']);
 });
 
 test('events beyond four times the limit close the clients with the most at once', () => {
@@ -89,11 +106,11 @@ test('events beyond four times the limit close the clients with the most at once
   assert.deepEqual(events, ['full', '900', '850']);
 });
 
-test('one reply may be larger than all limits', () => {
+test('one reply may be larger than all limits, and leaves room for other clients', () => {
   const { events, connect } = start();
   connect('huge').write(2 ** 30, 2 ** 30);
   connect('modest').write(100);
-  assert.deepEqual(events, ['full']);
+  assert.deepEqual(events, []);
   connect('flooded').write(5000);
-  assert.deepEqual(events, ['full', 'flooded']);
+  assert.deepEqual(events, ['full', 'room', 'flooded']);
 });

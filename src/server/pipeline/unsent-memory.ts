@@ -43,7 +43,10 @@ export class UnsentMemory {
   readonly #host: UnsentMemoryHost;
   readonly #holdings = new Map<Receiver, Holding>();
   #bytes = 0;
+  /** The same, but no connection counts for more than half of the limit. One slow reader of a huge reply must not block all others. */
+  #countedBytes = 0;
   #fullSinceMs = Infinity;
+  #previousStepMs = -Infinity;
 
   constructor(bytesMax: number, host: UnsentMemoryHost) {
     this.#bytesMax = bytesMax;
@@ -69,7 +72,7 @@ export class UnsentMemory {
     const holding = this.#holdings.size === 0 ? undefined : this.#holdings.get(receiver);
     if (holding === undefined) return;
     this.#holdings.delete(receiver);
-    this.#count(-holding.bytes);
+    this.#count(holding.bytes, 0);
   }
 
   /**
@@ -78,7 +81,9 @@ export class UnsentMemory {
    */
   closeStalled(): void {
     if (this.#fullSinceMs === Infinity) return;
-    const stalledSinceMs = this.#host.nowMs() - STALLED_MS;
+    // The sockets were polled after the previous step. If this step was long, their clients are not to blame.
+    const stalledSinceMs = this.#previousStepMs - STALLED_MS;
+    this.#previousStepMs = this.#host.nowMs();
     if (this.#fullSinceMs > stalledSinceMs) return;
     const cause = `the unsent replies of all clients exceed ${this.#bytesMax} bytes, and this client has received none for ${STALLED_MS} ms`;
     for (const [receiver, { progressMs }] of this.#holdings)
@@ -88,15 +93,17 @@ export class UnsentMemory {
   #hold(receiver: Receiver, { unsentBytes, longestWriteBytes }: UnsentReplies, progressMs: number): void {
     // The memory of a write is free only when all of it is sent.
     const bytes = Math.max(unsentBytes, longestWriteBytes);
-    const addedBytes = bytes - (this.#holdings.get(receiver)?.bytes ?? 0);
+    const previousBytes = this.#holdings.get(receiver)?.bytes ?? 0;
     this.#holdings.set(receiver, { bytes, longestWriteBytes, progressMs });
-    this.#count(addedBytes);
+    this.#count(previousBytes, bytes);
   }
 
-  #count(addedBytes: number): void {
-    this.#bytes += addedBytes;
-    const isFull = this.#bytes >= this.#bytesMax;
-    if (isFull === this.#fullSinceMs < Infinity) return;
+  #count(previousBytes: number, bytes: number): void {
+    const halfBytes = Math.ceil(this.#bytesMax / 2);
+    this.#bytes += bytes - previousBytes;
+    this.#countedBytes += Math.min(bytes, halfBytes) - Math.min(previousBytes, halfBytes);
+    const [wasFull, isFull] = [this.#fullSinceMs !== Infinity, this.#countedBytes >= this.#bytesMax];
+    if (isFull === wasFull) return;
     this.#fullSinceMs = isFull ? this.#host.nowMs() : Infinity;
     this.#host.changed(isFull);
   }

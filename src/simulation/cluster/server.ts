@@ -1,4 +1,5 @@
 import type { ServerId } from '../../common/types.ts';
+import { framesOf } from '../../server/pipeline/connections/client-output.ts';
 import { createMember } from '../../server/pipeline/member.ts';
 import type { MemberConfig } from '../../server/pipeline/member-config.ts';
 import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../../server/pipeline/types.ts';
@@ -236,7 +237,7 @@ export class SimulatedServer {
   private execute(output: MemberOutput): void {
     switch (output.type) {
       case 'toClient':
-        this.clients.get(output.client)?.send(copyMessage(output.bytes));
+        this.clients.get(output.client)?.send(copyMessage(framesOf(output)));
         return;
       case 'clientFlow':
         this.clients.get(output.client)?.setFlow(output.flow);

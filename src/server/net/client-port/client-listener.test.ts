@@ -267,12 +267,15 @@ test('a server that stops does not wait for a client that leaves its socket open
 });
 
 test('the unsent replies of a connection count until it has ended, also while it lingers', async () => {
-  const { listener, events, port } = await startListener({ unsentBytesMax: 1024 * 1024 });
+  const { listener, events, port } = await startListener({ unsentBytesMax: 16 * 1024 * 1024 });
   const socket = (await connectTo(port)).pause();
-  await until('the connection is accepted', () => listener.count === 1);
-  listener.send(1, Buffer.alloc(32 * 1024 * 1024));
-  listener.close(1, { code: 'stopping', text: 'test' });
-  assert.deepEqual(events, ['behind 1', 'socketsFull true']);
+  (await connectTo(port)).pause();
+  await until('both connections are accepted', () => listener.count === 2);
+  for (const client of [1, 2]) {
+    listener.send(client, Buffer.alloc(32 * 1024 * 1024));
+    listener.close(client, { code: 'stopping', text: 'test' });
+  }
+  assert.deepEqual(events, ['behind 1', 'behind 2', 'socketsFull true']);
   socket.resetAndDestroy();
   await until('the memory is free', () => events.includes('socketsFull false'));
 });

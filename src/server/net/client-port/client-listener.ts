@@ -140,10 +140,14 @@ export class ClientListener implements ConnectionsView {
     this.#unflushed.add(connection);
   }
 
-  /** Ends a turn: sends everything queued by {@link send}. */
-  flush(): void {
+  /** The member has taken all requests that have arrived. */
+  endTurn(): void {
     this.#memory.requests.endTurn();
     this.#memory.unsent.closeStalled();
+  }
+
+  /** Sends everything queued by {@link send}. */
+  flush(): void {
     if (this.#unflushed.size === 0) return;
     for (const connection of this.#unflushed) connection.flush();
     this.#unflushed.clear();

@@ -64,3 +64,10 @@ test('requests that stay incomplete for two seconds give way, the oldest first',
     stalled.slice(0, 6),
   );
 });
+
+test('a client with hundreds of short requests is served after a flood from its own address', (t) => {
+  const { memory, connect, begin } = start(t);
+  begin(100, () => 'proxy');
+  const modest = connect('proxy');
+  for (let count = 0; count < 500; count++) assert.ok(memory.admit(modest, new Uint8Array(30)));
+});

@@ -4,11 +4,12 @@ import { FRAME_OVERHEAD_BYTES } from '../../pipeline/request-types.ts';
 /** A connection may always add this much in a turn, so that a flood does not close modest clients. */
 const MODEST_BYTES = 16 * 1024;
 
-/** Beyond the limit, each address may add this much in a turn. So one that floods leaves room for the large requests of others. */
-const ADDRESS_BYTES = 2 * 1024 * 1024;
-
-/** That ends at this multiple of the limit. */
+/** A reserve reaches up to this multiple of the limit. It keeps a flood from closing the clients that come after it in a turn. */
 const RESERVE_FACTOR = 1.5;
+
+/** In a turn, each address may take this much of the reserve. So may each connection, because it can share its address with a flood. */
+const ADDRESS_BYTES = 2 * 1024 * 1024;
+const CONNECTION_BYTES = 256 * 1024;
 
 /** A request that has been arriving for so long gives way to a new one. */
 const OVERDUE_MS = 2000;
@@ -80,10 +81,12 @@ export class RequestMemory {
   }
 
   #allows(sender: Sender, addedBytes: number): boolean {
-    if (this.#bytes < this.#bytesMax || this.#addExcess(sender, addedBytes) <= MODEST_BYTES) return true;
+    if (this.#bytes < this.#bytesMax) return true;
+    const ownBytes = this.#addExcess(sender, addedBytes);
+    if (ownBytes <= MODEST_BYTES) return true;
     this.#closeOverdue(sender);
-    const factor = this.#addExcess(sender.address, addedBytes) <= ADDRESS_BYTES ? RESERVE_FACTOR : 1;
-    if (this.#bytes < factor * this.#bytesMax) return true;
+    const mayUseReserve = this.#addExcess(sender.address, addedBytes) <= ADDRESS_BYTES || ownBytes <= CONNECTION_BYTES;
+    if (this.#bytes < (mayUseReserve ? RESERVE_FACTOR : 1) * this.#bytesMax) return true;
     this.#close(sender, 'there is no room for those of this client');
     return false;
   }

@@ -80,9 +80,9 @@ export class Clients {
     const close = this.#close;
     const writes = new WriteResponder(database, replies);
     const sessionIds = new SessionIds(config.zab.serverId, random);
-    this.replyRoom = new ReplyRoom(config, replies, readService);
+    this.replyRoom = new ReplyRoom(config, step, replies, readService);
     this.#shares = new Shares(config, step, this.replyRoom);
-    this.#order = new RequestOrder(readService, writes, close, this.#shares, config.largeRequests);
+    this.#order = new RequestOrder(readService, writes, close, this.#shares, this.replyRoom, config.largeRequests);
     this.tenants = new TenantConnections(database, this.#clients, step, close, (client, reason) =>
       this.#endSession(client, reason),
     );

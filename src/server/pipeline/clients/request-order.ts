@@ -3,6 +3,7 @@ import { OpCode } from '../../../protocol/opcodes.ts';
 import type { CloseReason } from '../client-connection.ts';
 import { PendingRequest, REQUEST_HEADER_BYTES, type Client, type CloseClient } from '../connections/client.ts';
 import { QUEUED_READ_COST_MAX, readCost, REPLY_BYTES_PER_STEP, requestKind } from '../request-types.ts';
+import type { ReplyRoom } from '../scheduler/reply-room.ts';
 import type { Shares } from '../scheduler/shares.ts';
 import type { ReadService, RequestService } from '../connections/request-service.ts';
 import type { LargeRequestConfig } from '../throttle-config.ts';
@@ -18,15 +19,10 @@ export const SESSION_MOVED: CloseReason = {
 /** The reads behind a write are answered in one step, so together they should cause the replies of one step. */
 const BYTES_PER_READ_COST = REPLY_BYTES_PER_STEP / QUEUED_READ_COST_MAX;
 
-/**
- * Znodes can grow while reads wait, and those reads cannot wait any longer once the next write is applied. This limit for their replies is
- * beyond what the default `jute.maxbuffer` allows.
- */
-const QUEUED_REPLY_BYTES_MAX = 128 * 1024 * 1024;
-
+/** Znodes can grow while reads wait, and those reads cannot wait any longer once the next write is applied. */
 const REPLIES_TOO_LARGE: CloseReason = {
   code: 'responsesNotRead',
-  text: `znodes grew while reads waited for a write, and the replies exceed ${QUEUED_REPLY_BYTES_MAX} bytes; send fewer such reads at once`,
+  text: 'znodes grew while reads waited for a write, and the replies do not fit into memory; send fewer such reads at once',
 };
 
 /**
@@ -36,6 +32,7 @@ const REPLIES_TOO_LARGE: CloseReason = {
  */
 export class RequestOrder {
   readonly #shares: Shares;
+  readonly #room: ReplyRoom;
   readonly #readService: ReadService;
   readonly #writeResponder: WriteResponder;
   readonly #close: CloseClient;
@@ -48,12 +45,14 @@ export class RequestOrder {
     writeResponder: WriteResponder,
     close: CloseClient,
     shares: Shares,
+    room: ReplyRoom,
     largeRequests: LargeRequestConfig = { thresholdBytes: Infinity, totalBytesMax: Infinity },
   ) {
     this.#readService = readService;
     this.#writeResponder = writeResponder;
     this.#close = close;
     this.#shares = shares;
+    this.#room = room;
     this.#largeRequests = largeRequests;
   }
 
@@ -173,17 +172,10 @@ export class RequestOrder {
     const { xid, type, frame, identities } = request;
     if (requestKind(type) === 'read') {
       client.queuedReadCost -= request.readCost;
-      if (hasTooManyReplyBytes(client)) this.#close(client, REPLIES_TOO_LARGE);
+      if (this.#room.overflowsWith(frame)) this.#close(client, REPLIES_TOO_LARGE);
       else this.#readService.respond(client, xid, type, frame, identities);
     } else if (this.#writeResponder.respond(request) === 'close') {
       this.#close(client, type === OpCode.closeSession ? SESSION_CLOSED : SESSION_MOVED);
     }
   }
-}
-
-function hasTooManyReplyBytes({ replyBytes, replySegments, pendingRequests }: Client): boolean {
-  // `replyBytes` is only an upper bound, because it also counts work. The last read may follow a reply of any size.
-  if (replyBytes <= QUEUED_REPLY_BYTES_MAX || pendingRequests.length === 0) return false;
-  const bytes = replySegments.reduce((sum, offset, at) => (at % 2 === 0 ? sum - offset : sum + offset), 0);
-  return bytes > QUEUED_REPLY_BYTES_MAX;
 }

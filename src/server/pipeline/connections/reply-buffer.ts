@@ -4,14 +4,12 @@ import { writeReplyHeader } from '../../../protocol/client/headers.ts';
 import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { MemberOutput } from '../types.ts';
+import { framesOf, type ClientOutput } from './client-output.ts';
 import type { Client } from './client.ts';
 import type { SessionLeases } from './session-leases.ts';
 
 /** The size of the prefix of a frame. */
 const LENGTH_BYTES = 4;
-
-/** Beyond this many joined bytes in a step, it pays to look for clients that get the same events. */
-const UNSHARED_BYTES_MAX = 1024 * 1024;
 
 /**
  * Collects the replies and events of one step in a single buffer. Each client has a list of its parts of the buffer,
@@ -21,10 +19,6 @@ const UNSHARED_BYTES_MAX = 1024 * 1024;
 export class ReplyBuffer {
   /** Write the body of a reply here, between {@link beginReply} and {@link end}. */
   readonly writer = new JuteWriter(64 * 1024);
-  /** The replies of clients that have several parts. */
-  readonly #joined = new JuteWriter();
-  /** Parts of {@link #joined}, by their segments. */
-  readonly #shared = new Map<string, Uint8Array>();
   #client: Client | undefined;
   #start = 0;
   readonly #pendingClients = new Fifo<Client>();
@@ -127,8 +121,6 @@ export class ReplyBuffer {
       this.#flushClient(client, outputs);
     }
     this.writer.recycle();
-    this.#joined.recycle();
-    if (this.#shared.size > 0) this.#shared.clear();
   }
 
   #flushClient(client: Client, outputs: MemberOutput[]): void {
@@ -136,11 +128,10 @@ export class ReplyBuffer {
       this.#send(client, outputs);
     } else if (client.replySegments.length > 0) {
       const withheld = this.#withheld.get(client) ?? [];
-      const bytes = this.#join(client.replySegments).slice();
+      const bytes = framesOf(this.#takeOutput(client)).slice();
       withheld.push(bytes);
       this.#withheldBytes += bytes.length;
       this.#withheld.set(client, withheld);
-      client.replySegments = [];
     }
   }
 
@@ -151,8 +142,8 @@ export class ReplyBuffer {
     // Only now, so that backpressure bounds the withheld replies too.
     client.replyBytes = 0;
     if (client.replySegments.length === 0) return;
-    outputs.push({ type: 'toClient', client: client.id, bytes: this.#join(client.replySegments) });
-    client.replySegments = [];
+    const { bytes, segments } = this.#takeOutput(client);
+    outputs.push({ type: 'toClient', client: client.id, bytes, segments });
   }
 
   #takeWithheld(client: Client): readonly Uint8Array[] {
@@ -162,18 +153,11 @@ export class ReplyBuffer {
     return withheld;
   }
 
-  #join(segments: readonly number[]): Uint8Array {
-    if (segments.length === 2) return this.writer.view(segments[0], segments[1]);
-    if (this.#joined.length < UNSHARED_BYTES_MAX) return this.#copy(segments);
-    const key = segments.join();
-    const bytes = this.#shared.get(key) ?? this.#copy(segments);
-    this.#shared.set(key, bytes);
-    return bytes;
-  }
-
-  #copy(segments: readonly number[]): Uint8Array {
-    const start = this.#joined.length;
-    for (let i = 0; i < segments.length; i += 2) this.#joined.writeRaw(this.writer.view(segments[i], segments[i + 1]));
-    return this.#joined.view(start);
+  #takeOutput(client: Client): ClientOutput {
+    const { replySegments: segments } = client;
+    client.replySegments = [];
+    return segments.length === 2
+      ? { bytes: this.writer.view(segments[0], segments[1]) }
+      : { bytes: this.writer.view(), segments };
   }
 }

@@ -7,6 +7,7 @@ import { errorOf } from '../testing/single-member.ts';
 import type { TestClient } from '../testing/test-client.ts';
 
 const LARGE_BYTES = 500_000;
+const EPHEMERAL = 1;
 
 /** As many as reach 3 MiB. */
 const REPLIES_PER_STEP = 7;
@@ -119,4 +120,36 @@ test('a member with little memory allows shorter replies to multiRead', () => {
       ),
     );
   assert.deepEqual([errorOfReads(5), errorOfReads(6)], [ReplyCode.ok, ReplyCode.marshallingError]);
+});
+
+test('a flood of small replies does not keep a large read waiting', () => {
+  const { ensemble, other, herd } = start();
+  for (const client of herd.slice(0, 5)) for (let count = 0; count < 2000; count++) send.getData(client, '/small');
+  const large = send.getData(other, '/large');
+  ensemble.turn();
+  assert.equal(other.reply(large)?.error, ReplyCode.ok);
+});
+
+test('a client that leaves while its large read waits still ends its session at once', () => {
+  const { ensemble, other, herd, setFull } = start();
+  const [owner] = herd;
+  assert.ok(owner);
+  assert.equal(errorOf(ensemble, owner, send.create(owner, '/lock', { flags: EPHEMERAL })), ReplyCode.ok);
+  setFull(true);
+  send.getData(owner, '/large');
+  owner.request(OpCode.closeSession);
+  owner.disconnect();
+  ensemble.run();
+  assert.equal(errorOf(ensemble, other, send.exists(other, '/lock')), ReplyCode.noNode);
+});
+
+test('if a znode grows while a herd waits behind its writes, the clients for whose replies there is no memory are closed', () => {
+  const { ensemble, other, herd } = start({ waitingBytesMax: 10 * LARGE_BYTES });
+  send.setData(other, '/small', 'x'.repeat(LARGE_BYTES));
+  for (const client of herd) {
+    send.setData(client, '/large', '');
+    send.getData(client, '/small');
+  }
+  ensemble.run();
+  assert.equal(herd.filter(({ closeReason }) => closeReason?.includes('znodes grew')).length, herd.length - 10);
 });

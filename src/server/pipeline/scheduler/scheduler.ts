@@ -105,7 +105,7 @@ export class Scheduler {
     client.isBehind = false;
     const backlog = this.#backlogs.get(client);
     if (backlog === undefined) return this.#finishIfSubmitted(client);
-    if (this.#dropsAt(backlog.line, client)) leaveLine(backlog);
+    if (this.#dropsAt(backlog.line, client) || backlog.reason === 'largeReplies') leaveLine(backlog);
     if (backlog.line === undefined) this.#leaving.add(client);
   }
 

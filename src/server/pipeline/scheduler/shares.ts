@@ -101,7 +101,7 @@ export class Shares {
       case 'heavyWrites':
         return this.#heavyBytes >= this.#heavyBytesMax * factor || this.#outstanding >= this.#throttleMax;
       case 'largeReplies':
-        return this.#room.isFull;
+        return !this.#room.admitsLargeReply;
     }
   }
 
@@ -128,7 +128,7 @@ export class Shares {
 
   /** How soon time alone gives room at a limit. At the other limits, a reply does. */
   roomInMs(limit: Limit, { tenant, tokens }: Account): number {
-    if (limit === 'largeReplies') return this.#room.isFull ? Infinity : 1;
+    if (limit === 'largeReplies') return this.#room.isMemoryFull ? Infinity : 1;
     if (limit !== 'tenantRate') return limit === 'reads' ? 1 : Infinity;
     return Math.max(1, Math.ceil(((1 - tokens) * 1000) / (tenant?.record.limits.requestsPerSecond ?? Infinity)));
   }
@@ -168,6 +168,7 @@ export class Shares {
     if (replyBytes > 0) {
       account.reads++;
       account.replyBytes += replyBytes;
+      this.#room.noteRead(replyBytes);
     }
     if (readRequestType(frame) === OpCode.ping) return;
     client.lastReadBytes = replyBytes;

@@ -10,6 +10,7 @@ import { singleDisk } from '../../../state/storage/testing/test-disk.ts';
 import { TestStorage } from '../../../state/storage/testing/test-storage.ts';
 import type { Recovery, StorageOperation } from '../../../state/storage/types.ts';
 import type { LearnerConnection } from '../../zab/types.ts';
+import { framesOf } from '../connections/client-output.ts';
 import { createMember } from '../member.ts';
 import type { ClientId } from '../client-connection.ts';
 import type { Member, MemberInput, MemberOutput, StateSnapshot } from '../types.ts';
@@ -287,7 +288,7 @@ export class Ensemble {
   #handleOutput(node: Node, output: MemberOutput): void {
     switch (output.type) {
       case 'toClient':
-        node.clients.get(output.client)?.receive(output.bytes.slice());
+        node.clients.get(output.client)?.receive(framesOf(output).slice());
         if (node.pausedClients.has(output.client)) node.inbox.push({ type: 'clientDrained', client: output.client });
         break;
       case 'clientFlow':
