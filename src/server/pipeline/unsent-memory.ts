@@ -2,8 +2,8 @@ import type { CloseReason } from './client-connection.ts';
 import type { UnsentReplies } from './reply-flow.ts';
 
 /**
- * With more unsent bytes than this, a connection is closed. Its longest output of one step does not count, so a reply may have every
- * size. Only watch events get here, because requests wait while a client is behind.
+ * With more unsent bytes than this, a connection is closed. Its longest output of one step does not count, so the size of a reply
+ * has no limit. Only watch events get here, because requests wait while a client is behind.
  */
 const CONNECTION_BYTES_MAX = 64 * 1024 * 1024;
 

@@ -45,7 +45,7 @@ export class SendQueue {
     return this.#queuedBytes + this.#socket.writableLength;
   }
 
-  /** The longest {@link write} since the queue was empty. */
+  /** The most that one {@link write} has added since the queue was empty. */
   get longestWriteBytes(): number {
     return this.#longestWriteBytes;
   }
@@ -60,7 +60,7 @@ export class SendQueue {
     const isEmpty = this.#lastPage === undefined;
     const written = isEmpty ? this.#writer.tryWrite(frames) : 0;
     if (written === frames.length) return;
-    this.#longestWriteBytes = Math.max(isEmpty ? 0 : this.#longestWriteBytes, frames.length);
+    this.#longestWriteBytes = Math.max(isEmpty ? 0 : this.#longestWriteBytes, frames.length - written);
     this.#append(frames.subarray(written));
     this.resume();
   }
