@@ -79,12 +79,13 @@ describe('a herd of clients at a member with little memory', { skip: memoryLimit
     await atOnce(await startHerd(t), async (client) => void (await client.do({ op: 'multiRead', parts: [READ] })));
   });
 
-  it('gets an error for a multiRead whose reply would not fit', async (t) => {
+  it('gets replies to multiRead of a sixth of the memory, and an error for one that would not fit', async (t) => {
     const { bystander } = await startHerd(t);
     const multiRead = (count: number) =>
       bystander.request({ op: 'multiRead', parts: Array.from({ length: count }, () => READ) });
-    assert.equal((await multiRead(Math.floor(SMALL_MEMORY_BYTES / 8 / VALUE.length))).error, 0);
-    assert.equal((await multiRead(70)).error, MARSHALLING_ERROR);
+    const valuesInMemory = SMALL_MEMORY_BYTES / VALUE.length;
+    for (let round = 0; round < 5; round++) assert.equal((await multiRead(Math.floor(valuesInMemory / 6))).error, 0);
+    assert.equal((await multiRead(Math.ceil(valuesInMemory / 4) + 2)).error, MARSHALLING_ERROR);
   });
 
   it('asks for large values and receives none, while another client gets them', async (t) => {

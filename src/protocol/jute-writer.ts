@@ -49,6 +49,11 @@ export class JuteWriter {
     this.reset();
   }
 
+  /** Makes room for so many further bytes. A buffer that grows by doubling leaves as much garbage as it finally holds. */
+  expect(count: number): void {
+    if (this.#length + count > this.#bytes.length) this.#grow(this.#length + count);
+  }
+
   /** The written bytes, or a part of them, as a view. Valid until something is written after {@link reset}. */
   view(start = 0, end: number = this.#length): Uint8Array {
     return this.#bytes.subarray(start, end);

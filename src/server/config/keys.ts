@@ -91,7 +91,7 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
     'observerMaster.sizeLimit',
     'request.timeout',
   ],
-  'the reply to a multiRead has a fixed limit of 64 MiB, and the number of its operations has none': [
+  'the reply to a multiRead may have at most 64 MiB, and the number of its operations has no limit': [
     'multiRead.maxOps',
     'multiRead.maxResponseBytes',
   ],

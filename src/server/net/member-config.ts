@@ -28,6 +28,9 @@ const WAITING_FRAMES_MIN = 4;
 /** The same for replies that clients have not received. */
 const UNSENT_MEMORY_FRACTION = 1 / 16;
 
+/** The same for the reply to one multiRead. A member has at least two copies of it. */
+const REPLY_MEMORY_FRACTION = 1 / 4;
+
 /** The same for the recent transactions from which a learner catches up. */
 const HISTORY_MEMORY_FRACTION = 1 / 16;
 
@@ -83,6 +86,7 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
     snapshotEveryBytes: Math.min(config.snapshotEveryBytes, intervalBytesMax(readRetention(config).volumeBytes)),
     watchBytesMax: config.watchBytesMax ?? memoryBytes() * WATCH_MEMORY_FRACTION,
     ...clientMemory(config),
+    affordableReplyBytes: memoryBytes() * REPLY_MEMORY_FRACTION,
     sizeBytesMax:
       config.sizeBytesMax === 0 ? undefined : (config.sizeBytesMax ?? Math.floor(memoryBytes() * DATA_MEMORY_FRACTION)),
     logins: { ...config.logins, users: loadUsers(config, logger) },

@@ -41,6 +41,8 @@ export interface MemberConfig {
   readonly watchBytesMax?: number;
   /** The memory of the requests that wait, of all clients together. Unlimited if undefined. */
   readonly waitingBytesMax?: number;
+  /** Lowers the limit for the reply to a multiRead, if the member has little memory. */
+  readonly affordableReplyBytes?: number;
   /** Large reads wait while this much waits for full sockets, or for leases and earlier writes. Unlimited if undefined. */
   readonly unsentBytesMax?: number;
   /** As the leader, this member rejects writes that would raise {@link MemberStatus.sizeBytes} above this. Unlimited if undefined. */

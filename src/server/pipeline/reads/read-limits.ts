@@ -3,11 +3,11 @@ import type { MemberConfig } from '../member-config.ts';
 const MULTI_READ_BYTES_MAX = 64 * 1024 * 1024;
 
 /**
- * Maximum reply to a multiRead, without its longest result: whatever a single read returns, a multiRead returns too. A member has up to
- * three copies of a reply, so one with little memory allows less.
+ * Maximum reply to a multiRead, without its longest result: whatever a single read returns, a multiRead returns too. A member with
+ * little memory allows less.
  */
-export function multiReadBytesMax({ waitingBytesMax = Infinity }: MemberConfig): number {
-  return Math.min(MULTI_READ_BYTES_MAX, waitingBytesMax);
+export function multiReadBytesMax({ affordableReplyBytes = Infinity }: MemberConfig): number {
+  return Math.min(MULTI_READ_BYTES_MAX, affordableReplyBytes);
 }
 
 /** Cost of visiting a znode that is not part of the reply, in reply bytes that take as long to write. */

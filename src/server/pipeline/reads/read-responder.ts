@@ -11,7 +11,7 @@ import { writeWhoAmIResponse } from '../../../protocol/client/responses.ts';
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { OpCode, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
 import { markedZnode } from '../../../protocol/lifetime-marker.ts';
-import { writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
+import { STAT_BYTES, writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
 import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
 import { isAboveRoot } from '../auth/boundary.ts';
@@ -29,6 +29,9 @@ import type { WatchRequests } from './watch-requests.ts';
 
 /** Length prefix of each child name in a reply. */
 const STRING_LENGTH_BYTES = 4;
+
+/** The header, the length and the stat of a result of a multiRead. */
+const RESULT_OVERHEAD_BYTES = 9 + 4 + STAT_BYTES;
 
 /** Replies to reads from this member's database. Corresponds to ZooKeeper's FinalRequestProcessor. */
 export class ReadResponder implements ReadService {
@@ -215,7 +218,9 @@ export class ReadResponder implements ReadService {
       if (bytes - longestBytes > this.#keeperReads.multiReadBytesMax) return ReplyCode.marshallingError;
       results.push(result);
     }
-    writeMultiResponse(this.#begin(client, xid), results);
+    const writer = this.#begin(client, xid);
+    writer.expect(bytes + (results.length + 1) * RESULT_OVERHEAD_BYTES);
+    writeMultiResponse(writer, results);
     return this.#end();
   }
 

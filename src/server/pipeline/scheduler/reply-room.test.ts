@@ -107,7 +107,7 @@ test('replies that wait for a lease count too', () => {
 });
 
 test('a member with little memory allows shorter replies to multiRead', () => {
-  const { ensemble, other } = start({ waitingBytesMax: 4 * LARGE_BYTES });
+  const { ensemble, other } = start({ affordableReplyBytes: 4 * LARGE_BYTES });
   const read = { type: OpCode.getData, path: '/large', watch: false } as const;
   const errorOfReads = (length: number) =>
     errorOf(
