@@ -304,7 +304,7 @@ class Peer implements ZabPeer {
     else if (isLooking) this.#answerVote(from);
     if (!isLooking || !fromVoter || role instanceof Election) return;
     this.#earlyVotes.set(from, { sinceMs: nowMs, notification });
-    if (role instanceof Leader) role.voterStartedElection(from, notification.electionEpoch, notification.peerEpoch);
+    if (role instanceof Leader) role.voterStartedElection(from, notification);
     else if (role instanceof Learner && from === this.#context.vote.leader) {
       role.leaderStartedElection(notification.electionEpoch);
     }

@@ -64,6 +64,34 @@ test('a follower that has offered it gets one COMMIT for a batch, and one of Apa
   assert.deepEqual([commitsOf(11), commitsOf(12)], [['1.3'], ['1.1', '1.2', '1.3']]);
 });
 
+/** Server 2 of three, elected by server 1. The better vote of server 3 arrives too late. */
+function outvotedLeader(): PeerHarness {
+  const peer = new PeerHarness({ membership: threeVotersAndAnObserver, serverId: 2 });
+  peer.receiveVote(1, PeerState.looking, 2, 0, 0, 1);
+  peer.advance(200);
+  peer.receiveVote(3, PeerState.looking, 3, 0, 0, 1);
+  return peer;
+}
+
+test('a leader steps down after a tick if its voter has moved to a better server in the same round', () => {
+  const peer = outvotedLeader();
+  peer.receiveVote(1, PeerState.looking, 3, 0, 0, 1);
+  const stepsDownWithin = (ms: number) =>
+    hasLine(
+      peer.traceOf(() => peer.advance(ms)),
+      'too few of the voters that elected this server',
+    );
+  assert.deepEqual([stepsDownWithin(1999), stepsDownWithin(1)], [false, true]);
+});
+
+test('a better vote that comes too late does not end a leader whose voter connects', () => {
+  const peer = outvotedLeader();
+  peer.connectLearner(11, 1, 0);
+  peer.completeDiskWrites();
+  const lines = peer.traceOf(() => peer.advance(4000));
+  assert.ok(!hasLine(lines, 'starting a leader election'));
+});
+
 test('a leader disconnects a silent follower, and steps down without a quorum', () => {
   const peer = servingLeader();
   advanceHalfTicks(peer, 9, []);

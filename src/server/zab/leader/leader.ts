@@ -9,6 +9,7 @@ import { leaderInfoPacket, packet, upToDatePacket } from '../packets.ts';
 import { throwViolation } from '../protocol-violation.ts';
 import { QuorumSet } from '../quorum-tracker.ts';
 import type { Contact, LearnerConnection, LearnerStatus, Ticket } from '../types.ts';
+import { isBetterVote, type Vote } from '../vote.ts';
 import { Broadcast } from './broadcast.ts';
 import { LeadershipTransfer } from './leadership-transfer.ts';
 import type { LearnerHandler } from './learner-handler.ts';
@@ -43,7 +44,7 @@ export class Leader implements Role, LearnerMaster {
   readonly #isUnelected: boolean;
   #phase: Phase = 'discovery';
   #phaseDeadlineMs = 0;
-  /** When to step down if too few voters are connected. Set when a voter has started another election. */
+  /** When to step down if too few voters are connected. Set when a voter has given up on this leader. */
   #stepDownDeadlineMs = Number.POSITIVE_INFINITY;
   #nextPingMs = Number.POSITIVE_INFINITY;
   #halfTicks = 0;
@@ -134,18 +135,20 @@ export class Leader implements Role, LearnerMaster {
   /**
    * A voter has started an election, although this server was elected. This server steps down if it has no quorum of
    * voters one tick after it was elected, so that another one can lead.
-   * @param round The voter's election round. If it is newer than the one that elected this server, the voter has given
-   *   up on this leader. It may not send another vote for a while, so the check is scheduled.
-   * @param peerEpoch The current epoch of the server that it votes for.
+   * @param cast If it is from a newer round than the one that elected this server, or for a better server in that round, the
+   *   voter has given up on this leader. It may never send another vote, so the check is scheduled.
    */
-  voterStartedElection(voter: ServerId, round: number, peerEpoch: number): void {
-    this.#votedEpochs.set(voter, peerEpoch);
+  voterStartedElection(voter: ServerId, cast: Vote): void {
+    this.#votedEpochs.set(voter, cast.peerEpoch);
     const { nowMs, config, vote } = this.#context;
-    if (round > vote.electionEpoch) this.#broadcast.health.voterLeft(voter);
+    const isNewerRound = cast.electionEpoch > vote.electionEpoch;
+    if (isNewerRound) this.#broadcast.health.voterLeft(voter);
     if (this.#phase === 'broadcast') return;
     const deadlineMs = this.#startedAtMs + config.tickTimeMs;
+    const isOutvoted =
+      cast.electionEpoch === vote.electionEpoch && isBetterVote(this.#context.electionMemberships, cast, vote);
     if (nowMs >= deadlineMs) this.#stepDownWithoutQuorum();
-    else if (round > vote.electionEpoch) this.#stepDownDeadlineMs = deadlineMs;
+    else if (isNewerRound || isOutvoted) this.#stepDownDeadlineMs = deadlineMs;
   }
 
   #stepDownWithoutQuorum(): void {
