@@ -12,6 +12,16 @@ const races: readonly ExplainedTests[] = [
       'A race in the test: one thread holds a lock for 10 seconds, and another one must fail to get it within 10 seconds.',
   },
   {
+    tests: ['TestInterProcessMutex.testKilledSession'],
+    reason:
+      'A race in the test, also with Apache ZooKeeper: it fakes an expiry in the client while a thread sets its watch. That thread ' +
+      'can miss the event, and then waits without a watch in the new session.',
+  },
+  {
+    tests: ['TestInterProcessSemaphoreCluster.testKilledServerWithEnsembleProvider'],
+    reason: 'A race in the test, also with Apache ZooKeeper: a thread wakes the test before it counts its lease.',
+  },
+  {
     tests: [
       'TestReconfiguration.testAdd',
       'TestReconfiguration.testAddAndRemove',
