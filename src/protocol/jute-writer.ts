@@ -4,13 +4,18 @@ import { utf8LengthMax, writeUtf8 } from '../common/utf8.ts';
 const WORD = 0x1_0000_0000;
 
 /** A step with a client's full share of large values fits. New buffers in each such step would cause several full collections a second. */
-const RECYCLED_BYTES_MAX = 4 * 1024 * 1024;
+export const RECYCLED_BYTES_MAX = 4 * 1024 * 1024;
 
 /** The size of the buffer that replaces a released one. */
 const RESTART_BYTES = 64 * 1024;
 
 /** Up to this length, a loop is faster than a view and a call of `set`. */
 const LOOP_BYTES_MAX = 64;
+
+/** Whether a view is so long that `recycle` releases its buffer. Such a view stays valid, and needs no copy. */
+export function outlivesRecycling(view: Uint8Array): boolean {
+  return view.length > RECYCLED_BYTES_MAX;
+}
 
 /** Sets a 64-bit integer that is exact in a JavaScript number. */
 export function setExactLong(view: DataView, at: number, value: number): void {

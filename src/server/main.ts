@@ -161,7 +161,7 @@ async function main(): Promise<void> {
   logMissingInterfacesTo(logger);
   const memory = tuneMemory();
   const guard = guardMemory();
-  const checkMemory = (): void => void guard.check();
+  const checkMemory = (expectedBytes?: number): void => void guard.check(expectedBytes);
   const server = await ZooServer.start({
     config,
     own,

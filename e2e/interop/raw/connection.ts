@@ -1,5 +1,6 @@
 import { once } from 'node:events';
 import { connect, type Socket } from 'node:net';
+import { connect as connectTls } from 'node:tls';
 import { JuteReader, JuteWriter } from './jute.ts';
 import { readResult, requestFrame, type Operation, type Result } from './operations.ts';
 import { readWatchEvent, type WatchEvent } from './records.ts';
@@ -25,6 +26,8 @@ export interface ConnectOptions {
   /** Reconnects this session instead of creating a new one. */
   readonly session?: Pick<Session, 'id' | 'password'>;
   readonly lastZxidSeen?: bigint;
+  /** Connects with TLS, and trusts this certificate. */
+  readonly ca?: string | undefined;
 }
 
 /** A message from the server on an established connection. */
@@ -54,7 +57,9 @@ export class RawSocket {
   readonly socket: Socket;
   onFrame: (frame: Buffer) => void = () => undefined;
   onClose: () => void = () => undefined;
-  #received: Buffer = Buffer.alloc(0);
+  #chunks: Buffer[] = [];
+  /** Until the chunks are worth joining. */
+  #missingBytes = 0;
   #closed = false;
 
   private constructor(socket: Socket) {
@@ -68,9 +73,10 @@ export class RawSocket {
     });
   }
 
-  static async open(port: number): Promise<RawSocket> {
-    const socket = connect({ port, host: '127.0.0.1' });
-    await once(socket, 'connect');
+  static async open(port: number, ca?: string): Promise<RawSocket> {
+    const address = { port, host: '127.0.0.1' };
+    const socket = ca === undefined ? connect(address) : connectTls({ ...address, ca });
+    await once(socket, ca === undefined ? 'connect' : 'secureConnect');
     return new RawSocket(socket);
   }
 
@@ -84,13 +90,17 @@ export class RawSocket {
   }
 
   #receive(chunk: Buffer): void {
-    let rest = this.#received.length === 0 ? chunk : Buffer.concat([this.#received, chunk]);
+    this.#chunks.push(chunk);
+    this.#missingBytes -= chunk.length;
+    if (this.#missingBytes > 0) return;
+    let rest = this.#chunks.length === 1 ? chunk : Buffer.concat(this.#chunks);
     while (rest.length >= 4 && rest.length >= 4 + rest.readInt32BE(0)) {
       const end = 4 + rest.readInt32BE(0);
       this.onFrame(rest.subarray(4, end));
       rest = rest.subarray(end);
     }
-    this.#received = rest;
+    this.#chunks = rest.length === 0 ? [] : [rest];
+    this.#missingBytes = rest.length < 4 ? 0 : 4 + rest.readInt32BE(0) - rest.length;
   }
 }
 
@@ -120,7 +130,7 @@ export class RawConnection {
 
   /** Connects and requests a session. If the server rejects it, its `timeoutMs` is 0. @throws ConnectionClosed */
   static async open(options: ConnectOptions): Promise<RawConnection> {
-    const socket = await RawSocket.open(options.port);
+    const socket = await RawSocket.open(options.port, options.ca);
     const { promise, resolve, reject } = Promise.withResolvers<Buffer>();
     socket.onFrame = resolve;
     socket.onClose = () => reject(new ConnectionClosed());

@@ -4,7 +4,12 @@ import type { StateMeter } from './monitoring/state-meter.ts';
 import type { Recorder } from './recorder/recorder.ts';
 
 /** Says which part of the server hears of which event of its member. */
-export function jointObserver(meter: StateMeter, recorder: Recorder, audit: AuditLog | undefined): MemberObserver {
+export function jointObserver(
+  meter: StateMeter,
+  recorder: Recorder,
+  audit: AuditLog | undefined,
+  checkMemory?: (expectedBytes: number) => void,
+): MemberObserver {
   return {
     onCommitted: meter.onCommitted.bind(meter),
     onRequestDelayed: meter.onRequestDelayed.bind(meter),
@@ -19,6 +24,7 @@ export function jointObserver(meter: StateMeter, recorder: Recorder, audit: Audi
     clientDisconnected: recorder.clientDisconnected.bind(recorder),
     sessionEnding: recorder.sessionEnding.bind(recorder),
     requestSampled: recorder.requestSampled.bind(recorder),
+    ...(checkMemory && { longReplyExpected: checkMemory }),
     ...(audit && {
       writeCompleted: audit.writeCompleted.bind(audit),
       ephemeralsDeleted: audit.ephemeralsDeleted.bind(audit),

@@ -66,8 +66,8 @@ export interface ServerOptions {
   readonly podUid?: string | undefined;
   /** The first epoch of the ensemble's timeline, if it is known from elsewhere than the tree. */
   readonly timelineEpoch?: number;
-  /** Called during work that leaves much garbage while it blocks the event loop and its timers, such as loading the state. */
-  readonly checkMemory?: () => void;
+  /** Called before a large allocation, and during work that leaves much garbage while it blocks the event loop, such as loading the state. */
+  readonly checkMemory?: (expectedBytes?: number) => void;
   /** Called after a fatal error, such as a broken invariant or a failed disk. The process must exit immediately. */
   failed(error: unknown): void;
 }
@@ -152,7 +152,7 @@ export class ZooServer {
     this.#member = createMember(
       memberConfig(config, own, logger),
       random,
-      jointObserver(this.#stateMeter, this.#recorder, options.auditLog),
+      jointObserver(this.#stateMeter, this.#recorder, options.auditLog, options.checkMemory),
     );
     this.#storage = this.#openStorage();
     this.#clients = new ClientListener(

@@ -36,6 +36,15 @@ test('garbage is collected only in the last eighth of the memory', () => {
   assert.deepEqual(state.collections, [225, 225]);
 });
 
+test('garbage is collected before an allocation that would reach the last eighth', () => {
+  const { state, guard, allocate } = guarded(100);
+  allocate(60);
+  guard.check(64 * MIB);
+  assert.deepEqual(state.collections, []);
+  guard.check(65 * MIB);
+  assert.deepEqual(state.collections, [160]);
+});
+
 test('memory that is full of live data is not collected at each check, nor too late once that data is gone', () => {
   const { state, guard, allocate } = guarded(230);
   for (let count = 0; count < 10; count++) guard.check();

@@ -38,15 +38,16 @@ export class MemoryGuard {
 
   /**
    * Work that blocks the event loop must call this itself, about once for each MiB that it allocates.
+   * @param expectedBytes What the caller is about to allocate at once.
    * @returns the free bytes, or 0 if they are unknown.
    */
-  check(): number {
+  check(expectedBytes = 0): number {
     const usage = this.#usage();
     if (usage === undefined) return 0;
     const { bytes, bytesMax } = usage;
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
     const dueBytes = Math.max(bytesMax * UNGUARDED_SHARE, this.#lowestBytes + bytesMax * GROWTH_SHARE_MIN);
-    if (bytes <= dueBytes) return bytesMax - bytes;
+    if (bytes + expectedBytes <= dueBytes) return bytesMax - bytes;
     this.#release();
     this.#lowestBytes = this.#usage()?.bytes ?? bytes;
     return bytesMax - this.#lowestBytes;

@@ -2,6 +2,7 @@ import type { Socket } from 'node:net';
 import { BytePool } from '../../../common/byte-pool.ts';
 import { Fifo } from '../../../common/fifo.ts';
 import { int32At } from '../../../protocol/jute-reader.ts';
+import { outlivesRecycling } from '../../../protocol/jute-writer.ts';
 import { DirectWriter } from '../tcp/direct-io.ts';
 import { isEncrypted } from '../tcp/sockets.ts';
 
@@ -55,7 +56,7 @@ export class SendQueue {
     return this.#socket.writableNeedDrain;
   }
 
-  /** Takes complete frames. The caller may reuse their memory. */
+  /** Takes complete frames. The caller may reuse their memory, unless it {@link outlivesRecycling}. */
   write(frames: Uint8Array): void {
     const isEmpty = this.#lastPage === undefined;
     const written = isEmpty ? this.#writer.tryWrite(frames) : 0;
@@ -88,7 +89,7 @@ export class SendQueue {
   #append(bytes: Uint8Array): void {
     const page = this.#lastPage;
     if (page === undefined || page.end + bytes.length > page.bytes.length) {
-      this.#lastPage = { bytes: this.#copyToNewPage(bytes), start: 0, end: bytes.length, frameEnd: 0 };
+      this.#lastPage = { bytes: this.#newPage(bytes), start: 0, end: bytes.length, frameEnd: 0 };
       this.#pages.push(this.#lastPage);
     } else {
       page.bytes.set(bytes, page.end);
@@ -97,7 +98,8 @@ export class SendQueue {
     this.#queuedBytes += bytes.length;
   }
 
-  #copyToNewPage(bytes: Uint8Array): Uint8Array {
+  #newPage(bytes: Uint8Array): Uint8Array {
+    if (outlivesRecycling(bytes)) return bytes;
     if (this.unsentBytes === 0) return FIRST_PAGES.copy(bytes);
     const memory = new Uint8Array(this.isBlocked && bytes.length < PAGE_BYTES / 4 ? PAGE_BYTES : bytes.length);
     memory.set(bytes);

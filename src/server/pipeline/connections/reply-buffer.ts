@@ -1,10 +1,10 @@
 import { Fifo } from '../../../common/fifo.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 import { writeReplyHeader } from '../../../protocol/client/headers.ts';
-import { JuteWriter } from '../../../protocol/jute-writer.ts';
+import { JuteWriter, outlivesRecycling, RECYCLED_BYTES_MAX } from '../../../protocol/jute-writer.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { MemberOutput } from '../types.ts';
-import { framesOf, type ClientOutput } from './client-output.ts';
+import { framesOf, separateLongSegments, type ClientOutput } from './client-output.ts';
 import type { Client } from './client.ts';
 import type { SessionLeases } from './session-leases.ts';
 
@@ -42,6 +42,14 @@ export class ReplyBuffer {
 
   get withheldBytes(): number {
     return this.#withheldBytes;
+  }
+
+  /** Makes room for the next reply, which may be long. */
+  expect(bytes: number): void {
+    if (bytes <= RECYCLED_BYTES_MAX) return this.writer.expect(bytes);
+    this.#observer.longReplyExpected?.(bytes);
+    // Without room for the rest of the step, the buffer would grow again, and copy this reply.
+    this.writer.expect(bytes + RECYCLED_BYTES_MAX);
   }
 
   /** Begins a reply: writes the length prefix and the reply header. */
@@ -128,9 +136,11 @@ export class ReplyBuffer {
       this.#send(client, outputs);
     } else if (client.replySegments.length > 0) {
       const withheld = this.#withheld.get(client) ?? [];
-      const bytes = framesOf(this.#takeOutput(client)).slice();
-      withheld.push(bytes);
-      this.#withheldBytes += bytes.length;
+      for (const output of this.#takeOutputs(client)) {
+        const frames = framesOf(output);
+        withheld.push(outlivesRecycling(frames) ? frames : frames.slice());
+        this.#withheldBytes += frames.length;
+      }
       this.#withheld.set(client, withheld);
     }
   }
@@ -142,8 +152,8 @@ export class ReplyBuffer {
     // Only now, so that backpressure bounds the withheld replies too.
     client.replyBytes = 0;
     if (client.replySegments.length === 0) return;
-    const { bytes, segments } = this.#takeOutput(client);
-    outputs.push({ type: 'toClient', client: client.id, bytes, segments });
+    for (const { bytes, segments } of this.#takeOutputs(client))
+      outputs.push({ type: 'toClient', client: client.id, bytes, segments });
   }
 
   #takeWithheld(client: Client): readonly Uint8Array[] {
@@ -153,11 +163,11 @@ export class ReplyBuffer {
     return withheld;
   }
 
-  #takeOutput(client: Client): ClientOutput {
+  #takeOutputs(client: Client): ClientOutput[] {
     const { replySegments: segments } = client;
     client.replySegments = [];
     return segments.length === 2
-      ? { bytes: this.writer.view(segments[0], segments[1]) }
-      : { bytes: this.writer.view(), segments };
+      ? [{ bytes: this.writer.view(segments[0], segments[1]) }]
+      : separateLongSegments({ bytes: this.writer.view(), segments });
   }
 }

@@ -17,7 +17,7 @@ import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import type { Client } from '../connections/client.ts';
 import type { Dialect } from '../connections/dialect.ts';
 import type { MemberObserver } from '../member-observer.ts';
-import { VISITED_ZNODE_BYTES } from './read-limits.ts';
+import { namesBytes, RESULT_OVERHEAD_BYTES, VISITED_ZNODE_BYTES } from './read-limits.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
 const READ_FEATURES = KeeperFeature.filteredList | KeeperFeature.multiRead;
@@ -28,6 +28,13 @@ const API_VERSION = encodeUtf8('2');
 
 /** The body of a reply, or the {@link ReplyCode} with which the read fails. */
 export type ReadOutcome = Uint8Array | number;
+
+/** The body of a reply that may be too long for a copy. It must be written before the tree changes. */
+export interface LongBody {
+  /** An estimate. */
+  readonly bytes: number;
+  write(writer: JuteWriter): void;
+}
 
 /** Executes the reads of ClickHouse Keeper, including those with which ClickHouse discovers what a server supports. */
 export class KeeperReads {
@@ -67,42 +74,67 @@ export class KeeperReads {
     if (typeof znode === 'number') return znode;
     const writer = new JuteWriter();
     client.replyBytes += filterCost(read, znode);
-    writeResult(writer, read, znode);
+    writeResult(writer, applyFilter(read, znode));
     this.#observer.onRead?.(read.path, writer.length);
     return writer.view();
   }
 
   /** Unlike in ZooKeeper's reply, a failed read keeps its type and has no body. ClickHouse depends on this. */
-  multiRead(client: Client, reader: JuteReader, identities: readonly Identity[]): ReadOutcome {
-    const writer = new JuteWriter();
-    let [filterBytes, longestBytes] = [0, 0];
+  multiRead(client: Client, reader: JuteReader, identities: readonly Identity[]): LongBody | number {
+    const results: (Found | { readonly read: KeeperRead; readonly error: number })[] = [];
+    let [bytes, filterBytes, longestBytes] = [0, 0, 0];
     for (const read of readOperations(reader, readKeeperRead)) {
       const znode = this.#watchRequests.lookUp(client, read.type, read.path, read.watch, identities);
-      writeMultiHeader(writer, read.type, false, typeof znode === 'number' ? znode : ReplyCode.ok);
-      if (typeof znode === 'number') continue;
+      if (typeof znode === 'number') {
+        results.push({ read, error: znode });
+        continue;
+      }
+      const found = applyFilter(read, znode);
+      const added = contentBytes(found);
+      results.push(found);
+      bytes += added;
       filterBytes += filterCost(read, znode);
-      const start = writer.length;
-      writeResult(writer, read, znode);
-      longestBytes = Math.max(longestBytes, writer.length - start);
-      if (writer.length - longestBytes + filterBytes > this.multiReadBytesMax) {
+      longestBytes = Math.max(longestBytes, added);
+      if (bytes - longestBytes + filterBytes > this.multiReadBytesMax) {
         client.replyBytes += this.multiReadBytesMax;
         return ReplyCode.marshallingError;
       }
     }
     client.replyBytes += filterBytes;
-    writeMultiEnd(writer);
-    return writer.view();
+    const write = (writer: JuteWriter): void => {
+      for (const result of results) {
+        writeMultiHeader(writer, result.read.type, false, 'error' in result ? result.error : ReplyCode.ok);
+        if ('znode' in result) writeResult(writer, result);
+      }
+      writeMultiEnd(writer);
+    };
+    return { bytes: bytes + (results.length + 1) * RESULT_OVERHEAD_BYTES, write };
   }
 }
 
-function writeResult(writer: JuteWriter, read: KeeperRead, znode: Znode): void {
-  if (read.type === OpCode.getData) {
-    znode.writeData(writer);
-  } else if (read.type === OpCode.filteredList && read.filter !== 'all') {
-    writer.writeStrings(znode.children.ofKind(read.filter));
-  } else if (read.type !== OpCode.exists) {
-    znode.writeChildNames(writer);
-  }
+/** A read of an existing znode. */
+interface Found {
+  readonly read: KeeperRead;
+  readonly znode: Znode;
+  /** The children that have passed a filter. */
+  readonly names: readonly string[] | undefined;
+}
+
+function applyFilter(read: KeeperRead, znode: Znode): Found {
+  const isFiltered = read.type === OpCode.filteredList && read.filter !== 'all';
+  return { read, znode, names: isFiltered ? znode.children.ofKind(read.filter) : undefined };
+}
+
+function contentBytes({ read, znode, names }: Found): number {
+  if (read.type === OpCode.getData) return znode.dataLength;
+  if (read.type === OpCode.exists) return 0;
+  return names === undefined ? znode.childNamesBytes(Infinity) : namesBytes(names);
+}
+
+function writeResult(writer: JuteWriter, { read, znode, names }: Found): void {
+  if (read.type === OpCode.getData) znode.writeData(writer);
+  else if (names !== undefined) writer.writeStrings(names);
+  else if (read.type !== OpCode.exists) znode.writeChildNames(writer);
   if (read.type !== OpCode.getChildren) znode.writeStat(writer);
 }
 

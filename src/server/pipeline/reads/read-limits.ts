@@ -1,3 +1,4 @@
+import { STAT_BYTES } from '../../../protocol/record-codecs.ts';
 import type { MemberConfig } from '../member-config.ts';
 
 const MULTI_READ_BYTES_MAX = 64 * 1024 * 1024;
@@ -10,5 +11,13 @@ export function multiReadBytesMax({ affordableReplyBytes = Infinity }: MemberCon
   return Math.min(MULTI_READ_BYTES_MAX, affordableReplyBytes);
 }
 
+/** The header, the length and the stat of a result of a multiRead. */
+export const RESULT_OVERHEAD_BYTES = 9 + 4 + STAT_BYTES;
+
 /** Cost of visiting a znode that is not part of the reply, in reply bytes that take as long to write. */
 export const VISITED_ZNODE_BYTES = 16;
+
+/** The length of names in a reply, if they are ASCII. */
+export function namesBytes(names: readonly string[]): number {
+  return names.reduce((sum, name) => sum + Int32Array.BYTES_PER_ELEMENT + name.length, 0);
+}

@@ -11,7 +11,7 @@ import { writeWhoAmIResponse } from '../../../protocol/client/responses.ts';
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { OpCode, Perm, ReplyCode, SpecialXid } from '../../../protocol/opcodes.ts';
 import { markedZnode } from '../../../protocol/lifetime-marker.ts';
-import { STAT_BYTES, writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
+import { writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
 import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
 import { isAboveRoot } from '../auth/boundary.ts';
@@ -22,16 +22,10 @@ import type { ReadService } from '../connections/request-service.ts';
 import type { TenantConnections } from '../logins/tenant-connections.ts';
 import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
-import type { KeeperReads, ReadOutcome } from './keeper-reads.ts';
-import { VISITED_ZNODE_BYTES } from './read-limits.ts';
+import type { KeeperReads, LongBody, ReadOutcome } from './keeper-reads.ts';
+import { namesBytes, RESULT_OVERHEAD_BYTES, VISITED_ZNODE_BYTES } from './read-limits.ts';
 import { readTenantUsage } from './tenant-usage.ts';
 import type { WatchRequests } from './watch-requests.ts';
-
-/** Length prefix of each child name in a reply. */
-const STRING_LENGTH_BYTES = 4;
-
-/** The header, the length and the stat of a result of a multiRead. */
-const RESULT_OVERHEAD_BYTES = 9 + 4 + STAT_BYTES;
 
 /** Replies to reads from this member's database. Corresponds to ZooKeeper's FinalRequestProcessor. */
 export class ReadResponder implements ReadService {
@@ -112,7 +106,7 @@ export class ReadResponder implements ReadService {
         return this.#getAcl(client, xid, reader, identities);
       case OpCode.multiRead:
         if (client.dialect === 'zookeeper') return this.#multiRead(client, xid, reader, identities);
-        return this.#reply(client, xid, this.#keeperReads.multiRead(client, reader, identities));
+        return this.#replyLong(client, xid, this.#keeperReads.multiRead(client, reader, identities));
       case OpCode.filteredList:
         return this.#reply(client, xid, this.#keeperReads.filteredList(client, reader, identities));
       case OpCode.getEphemerals:
@@ -218,10 +212,10 @@ export class ReadResponder implements ReadService {
       if (bytes - longestBytes > this.#keeperReads.multiReadBytesMax) return ReplyCode.marshallingError;
       results.push(result);
     }
-    const writer = this.#begin(client, xid);
-    writer.expect(bytes + (results.length + 1) * RESULT_OVERHEAD_BYTES);
-    writeMultiResponse(writer, results);
-    return this.#end();
+    return this.#replyLong(client, xid, {
+      bytes: bytes + (results.length + 1) * RESULT_OVERHEAD_BYTES,
+      write: (writer) => writeMultiResponse(writer, results),
+    });
   }
 
   /** Returns undefined if the operation is not a read. */
@@ -287,6 +281,13 @@ export class ReadResponder implements ReadService {
     return this.#end();
   }
 
+  #replyLong(client: Client, xid: number, outcome: LongBody | number): number {
+    if (typeof outcome === 'number') return outcome;
+    this.#replies.expect(outcome.bytes);
+    outcome.write(this.#begin(client, xid));
+    return this.#end();
+  }
+
   #replyHeader(client: Client, xid: number): number {
     this.#replies.replyHeader(client, xid, this.#database.lastZxid, ReplyCode.ok);
     return ReplyCode.ok;
@@ -306,5 +307,5 @@ export class ReadResponder implements ReadService {
 function resultBytes(result: MultiResult): number {
   if (result.type === OpCode.getData) return result.data?.length ?? 0;
   if (result.type !== OpCode.getChildren) return 0;
-  return result.children.reduce((sum, name) => sum + STRING_LENGTH_BYTES + name.length, 0);
+  return namesBytes(result.children);
 }
