@@ -1,10 +1,13 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { until } from '../../src/common/testing/until.ts';
+import { CertificateAuthority } from '../support/certificates.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { MemoryLimit, memoryLimitError, SMALL_MEMORY_BYTES } from '../support/lab/memory-limit.ts';
-import type { Member } from '../support/member.ts';
+import type { Member, Settings } from '../support/member.ts';
 import { ConnectionClosed, RawConnection } from './raw/connection.ts';
 import { requestFrame } from './raw/operations.ts';
 import { worldAll } from './raw/records.ts';
@@ -26,25 +29,42 @@ interface Herd {
   readonly open: () => Promise<RawConnection>;
 }
 
-async function startHerd(t: TestContext): Promise<Herd> {
+function offerTls(directory: string): { ca: string; settings: Settings } {
+  const authority = new CertificateAuthority('herds');
+  const { certificate, key } = authority.serverCertificate('localhost', '127.0.0.1');
+  const keyStore = join(directory, 'key-store.pem');
+  writeFileSync(keyStore, key + certificate);
+  return {
+    ca: authority.certificate,
+    settings: { 'client.portUnification': true, 'ssl.keyStore.location': keyStore, 'ssl.clientAuth': 'none' },
+  };
+}
+
+async function startHerd(t: TestContext, { hasTls = false, size = CLIENTS } = {}): Promise<Herd> {
   const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', size: 1 });
   const limit = new MemoryLimit(SMALL_MEMORY_BYTES);
   t.after(async () => {
     await ensemble.stop();
     limit.remove();
   });
-  const settings = { ...ensemble.member(1).spec.settings, tickTime: 2000 };
+  const tls = hasTls ? offerTls(ensemble.directory) : undefined;
+  const settings = {
+    ...ensemble.member(1).spec.settings,
+    ...tls?.settings,
+    tickTime: 2000,
+    clickHouseKeeperEnabled: true,
+  };
   ensemble.redefine(1, { launcher: limit.launcher, settings });
   await ensemble.startAll();
   const member = ensemble.member(1);
   const open = async () => {
-    const connection = await RawConnection.open({ port: member.clientPort, timeoutMs: 40_000 });
+    const connection = await RawConnection.open({ port: member.clientPort, timeoutMs: 40_000, ca: tls?.ca });
     t.after(() => connection.drop());
     return connection;
   };
   const bystander = await open();
   await bystander.do({ op: 'create', path: '/large', data: VALUE, acl: worldAll, flags: 0 });
-  return { member, bystander, open, herd: await Promise.all(Array.from({ length: CLIENTS }, open)) };
+  return { member, bystander, open, herd: await Promise.all(Array.from({ length: size }, open)) };
 }
 
 /** Their requests wait in the kernel, and the server finds all of them in one turn. */
@@ -79,14 +99,39 @@ describe('a herd of clients at a member with little memory', { skip: memoryLimit
     await atOnce(await startHerd(t), async (client) => void (await client.do({ op: 'multiRead', parts: [READ] })));
   });
 
-  it('gets replies to multiRead of a sixth of the memory, and an error for one that would not fit', async (t) => {
-    const { bystander } = await startHerd(t);
-    const multiRead = (count: number) =>
-      bystander.request({ op: 'multiRead', parts: Array.from({ length: count }, () => READ) });
-    const valuesInMemory = SMALL_MEMORY_BYTES / VALUE.length;
-    for (let round = 0; round < 5; round++) assert.equal((await multiRead(Math.floor(valuesInMemory / 6))).error, 0);
-    assert.equal((await multiRead(Math.ceil(valuesInMemory / 4) + 2)).error, MARSHALLING_ERROR);
+  it('reads it with TLS', async (t) => {
+    const herd = await startHerd(t, { hasTls: true });
+    for (let round = 0; round < 2; round++) await atOnce(herd, assertReads);
   });
+
+  it('writes it with TLS, one client after the other', async (t) => {
+    const { herd, bystander } = await startHerd(t, { hasTls: true });
+    for (const client of herd) await client.do(WRITE);
+    await assertReads(bystander);
+  });
+
+  for (const dialect of ['ZooKeeper', 'ClickHouse Keeper']) {
+    it(`gets replies of a quarter of the memory to the multiRead of ${dialect}, and an error for a longer one`, async (t) => {
+      const herd = await startHerd(t, { size: 4 });
+      for (const client of dialect === 'ZooKeeper' ? [] : [herd.bystander, ...herd.herd])
+        await client.do({ op: 'getData', path: '/keeper/feature_flags', watch: false });
+      const countMax = Math.floor(SMALL_MEMORY_BYTES / 4 / VALUE.length);
+      const multiRead = (client: RawConnection, count: number) =>
+        client.request({ op: 'multiRead', parts: Array.from({ length: count }, () => READ) });
+      for (let round = 0; round < 10; round++) {
+        await atOnce(herd, async (client) => {
+          // The pings put the replies to other clients between those to one client.
+          const [, { error }] = await Promise.all([
+            client.do({ op: 'ping' }),
+            multiRead(client, countMax),
+            client.do({ op: 'ping' }),
+          ]);
+          assert.equal(error, 0);
+        });
+      }
+      assert.equal((await multiRead(herd.bystander, countMax + 3)).error, MARSHALLING_ERROR);
+    });
+  }
 
   it('asks for large values and receives none, while another client gets them', async (t) => {
     const { herd, bystander } = await startHerd(t);

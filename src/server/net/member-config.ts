@@ -28,7 +28,10 @@ const WAITING_FRAMES_MIN = 4;
 /** The same for replies that clients have not received. */
 const UNSENT_MEMORY_FRACTION = 1 / 16;
 
-/** The same for the reply to one multiRead. A member has at least two copies of it. */
+/** The same for events and replies that wait for leases. Large reads stop at the previous fraction, so that only events get here. */
+const WITHHELD_MEMORY_FRACTION = 1 / 8;
+
+/** The same for the reply to one multiRead. A member can hold two of them. */
 const REPLY_MEMORY_FRACTION = 1 / 4;
 
 /** The same for the recent transactions from which a learner catches up. */
@@ -86,6 +89,7 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
     snapshotEveryBytes: Math.min(config.snapshotEveryBytes, intervalBytesMax(readRetention(config).volumeBytes)),
     watchBytesMax: config.watchBytesMax ?? memoryBytes() * WATCH_MEMORY_FRACTION,
     ...clientMemory(config),
+    withheldBytesMax: Math.floor(memoryBytes() * WITHHELD_MEMORY_FRACTION),
     affordableReplyBytes: memoryBytes() * REPLY_MEMORY_FRACTION,
     sizeBytesMax:
       config.sizeBytesMax === 0 ? undefined : (config.sizeBytesMax ?? Math.floor(memoryBytes() * DATA_MEMORY_FRACTION)),

@@ -42,6 +42,7 @@ export type CloseCode =
   | 'tooManyConnect'
   | 'tooManyLargeRequests'
   | 'tooManyWaitingRequests'
+  | 'tooManyWithheldEvents'
   | 'requestOverdue';
 
 export interface CloseReason {

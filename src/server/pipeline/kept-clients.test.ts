@@ -11,6 +11,7 @@ import type { TestClient } from './testing/test-client.ts';
 /** The greatest id leads. With equal logs, the next one succeeds it. */
 const [FOLLOWER, SUCCESSOR, LEADER] = [1, 2, 3];
 const SEQUENTIAL = { flags: CreateMode.persistentSequential };
+const RECURSIVE = 1;
 const LOST_QUORUM = /has lost its quorum/;
 
 function start(size = 3, config: EnsembleConfig = {}): Ensemble {
@@ -92,6 +93,30 @@ test('a write that was only logged takes effect once, and clients learn of it wh
     [EventType.nodeChildrenChanged, 'pong'],
   );
   assert.deepEqual(created(ensemble), ['a0000000000']);
+});
+
+test('if the withheld events exceed their memory, the clients with the most are closed, and the others get all', () => {
+  const ensemble = start(3, { withheldBytesMax: 50_000 });
+  const writer = ensemble.connectClient(SUCCESSOR);
+  const herd = Array.from({ length: 10 }, () => ensemble.connectClient(SUCCESSOR));
+  const modest = ensemble.connectClient(SUCCESSOR);
+  for (const client of herd) send.watch(client, OpCode.addWatch, '/', RECURSIVE);
+  send.getChildren(modest, '/', true);
+  const createTwenty = () => Array.from({ length: 20 }, () => send.create(writer, `/${'x'.repeat(1000)}`, SEQUENTIAL));
+  createTwenty();
+  ensemble.run();
+  assert.deepEqual(new Set(herd.map(({ events }) => events.length)), new Set([20]), 'with leases, there is no limit');
+
+  send.getChildren(modest, '/', true);
+  const xids = createTwenty();
+  proposeOnly(ensemble);
+  replaceLeader(ensemble);
+  assert.deepEqual(outcomes(writer).slice(20), allOk(xids));
+  assert.deepEqual([modest.events.length, modest.closeReason], [2, undefined]);
+  // The writer and each watcher wait for about 21 kB.
+  const closed = herd.filter(({ closeReason }) => closeReason?.includes('exceed 50000 bytes'));
+  assert.equal(closed.length, 8);
+  for (const client of herd) assert.equal(client.events.length, closed.includes(client) ? 20 : 40);
 });
 
 test('clients learn nothing of an entry that the next leader discards', () => {

@@ -319,6 +319,7 @@ class ZabMember implements Member {
       this.#clients.renewLeases();
       for (const input of this.#deferredZabInputs.splice(0)) this.#stepZab(input);
       this.#role.leader?.finishStep((input) => this.#stepZab(input));
+      this.#clients.closeOverflowing();
     } while (
       this.#deferredZabInputs.length > 0 ||
       this.#role.leader?.hasUnfinishedWork === true ||

@@ -16,7 +16,7 @@ type RequestType =
 /** Reply bytes that a client may cause in one step. Without this limit, a packet of 64 KiB could request gigabytes. */
 export const REPLY_BYTES_PER_STEP = 1024 * 1024;
 
-/** The memory of a request that waits, besides its bytes. */
+/** The memory of a request or a reply that waits, besides its bytes. */
 export const FRAME_OVERHEAD_BYTES = 256;
 
 /** Reads that may wait behind one write. When the write completes, all of them are answered before the next write. */

@@ -31,6 +31,9 @@ const BACKLOG_BYTES_MAX = 2_000;
 /** A few replies, so that one slow reader makes the lists of other clients wait on half of the members. */
 const UNSENT_BYTES_MAX = 300;
 
+/** A few frames, so that a third of the members close clients while leases are late. */
+const WITHHELD_BYTES_MAX = 1_000;
+
 /** Most elections are shorter, and most partitions longer. */
 const READ_ONLY_AFTER_MS = 500;
 
@@ -84,6 +87,7 @@ export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMembe
     },
     outstandingRequestsMax: 1_000,
     unsentBytesMax: 2 ** 25,
+    withheldBytesMax: 2 ** 26,
     snapshotEveryTransactions: 100_000,
     readOnlyAfterMs: undefined,
   };
@@ -127,6 +131,7 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
     watchBytesMax: 2 ** 26,
     waitingBytesMax: 2 ** 26,
     unsentBytesMax: serverId % 2 === 0 ? UNSENT_BYTES_MAX : 2 ** 25,
+    withheldBytesMax: serverId % 3 === 0 ? WITHHELD_BYTES_MAX : 2 ** 26,
     extendedTypesEnabled: true,
     enforceQuota: true,
     readOnlyAfterMs: READ_ONLY_AFTER_MS,

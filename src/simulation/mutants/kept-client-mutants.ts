@@ -43,6 +43,13 @@ export const KEPT_CLIENT_MUTANTS: readonly Mutant[] = [
     replacements: [replace(KEPT, 'this.#replies.withholdAll(outputs);', '')],
   },
   {
+    name: 'kept clients: their events are withheld without a limit',
+    killedBy: keptTest(
+      'if the withheld events exceed their memory, the clients with the most are closed, and the others get all',
+    ),
+    replacements: [replace(MEMBER, 'this.#clients.closeOverflowing();', '')],
+  },
+  {
     name: 'kept clients: they stay although the log is truncated',
     killedBy: DISCARDED,
     replacements: [

@@ -34,6 +34,7 @@ const CAUSES: Readonly<Partial<Record<CloseCode, SessionEndCause>>> = {
   sessionMoved: 'clientGone',
   quorumLost: 'memberCutOff',
   sick: 'memberCutOff',
+  tooManyWithheldEvents: 'memberCutOff',
   stopping: 'memberCutOff',
 };
 

@@ -297,6 +297,17 @@ export class Clients {
     this.#timeouts.closeSilent(this.#scheduler);
   }
 
+  /** Closes the clients whose events can neither be sent yet nor be kept. */
+  closeOverflowing(): void {
+    const { withheldBytesMax = Infinity } = this.#config;
+    for (const client of this.#replies.overflowing(withheldBytesMax)) {
+      const text =
+        `the events that wait for an answer of the leader exceed ${withheldBytesMax} bytes, and this client has the most; ` +
+        'watch fewer znodes, or raise the memory of the server';
+      this.close(client, { code: 'tooManyWithheldEvents', text });
+    }
+  }
+
   /** Asks the leader for the leases that are due. */
   renewLeases(): void {
     this.#leases.renewIfDue(this.#retryWithheld);

@@ -3,6 +3,7 @@ import type { Zxid } from '../../../common/zxid.ts';
 import { writeReplyHeader } from '../../../protocol/client/headers.ts';
 import { JuteWriter, outlivesRecycling, RECYCLED_BYTES_MAX } from '../../../protocol/jute-writer.ts';
 import type { MemberObserver } from '../member-observer.ts';
+import { FRAME_OVERHEAD_BYTES } from '../request-types.ts';
 import type { MemberOutput } from '../types.ts';
 import { framesOf, separateLongSegments, type ClientOutput } from './client-output.ts';
 import type { Client } from './client.ts';
@@ -10,6 +11,8 @@ import type { SessionLeases } from './session-leases.ts';
 
 /** The size of the prefix of a frame. */
 const LENGTH_BYTES = 4;
+
+const NO_CLIENTS: readonly Client[] = [];
 
 /**
  * Collects the replies and events of one step in a single buffer. Each client has a list of its parts of the buffer,
@@ -24,6 +27,8 @@ export class ReplyBuffer {
   readonly #pendingClients = new Fifo<Client>();
   readonly #withheld = new Map<Client, Uint8Array[]>();
   #withheldBytes = 0;
+  /** The frames of this step, counted once for each client that gets them. */
+  #stepBytes = 0;
   /** Between {@link withholdAll} and {@link endWithholdingAll}. */
   #withholdsAll = false;
   readonly #leases: SessionLeases;
@@ -88,6 +93,7 @@ export class ReplyBuffer {
     else segments.push(start, end);
     client.framesSent++;
     client.replyBytes += end - start;
+    this.#stepBytes += end - start;
     this.#framesSent++;
   }
 
@@ -97,8 +103,7 @@ export class ReplyBuffer {
    * @param isRejection Whether they end with an error that needs no lease.
    */
   flushLast(client: Client, outputs: MemberOutput[], isRejection: boolean): void {
-    if (isRejection && !this.#withholdsAll) this.#send(client, outputs);
-    else this.#flushClient(client, outputs);
+    if (isRejection ? !this.#withholdsAll : this.#mayAnswer(client)) this.#send(client, outputs);
   }
 
   /** Drops the output of a closed connection. */
@@ -109,7 +114,7 @@ export class ReplyBuffer {
 
   /** Sends what is written so far, and withholds all further frames. */
   withholdAll(outputs: MemberOutput[]): void {
-    for (const client of this.#pendingClients.toArray()) this.#flushClient(client, outputs);
+    for (const client of this.#pendingClients.toArray()) if (this.#mayAnswer(client)) this.#send(client, outputs);
     this.#withholdsAll = true;
   }
 
@@ -123,23 +128,51 @@ export class ReplyBuffer {
     for (const client of this.#withheld.keys()) this.#pendingClients.push(client);
   }
 
+  /**
+   * The clients whose output does not fit into the memory for withheld frames, because each needs its own copy of an event. Those with the
+   * least output stay. The last of them may exceed the limit, so that a single reply can have any size.
+   */
+  overflowing(withheldBytesMax: number): readonly Client[] {
+    if (this.#withheldBytes + this.#stepBytes <= withheldBytesMax) return NO_CLIENTS;
+    const waiting = [...new Set([...this.#withheld.keys(), ...this.#pendingClients.toArray()])]
+      .filter((client) => client.phase !== 'closed' && !this.#mayAnswer(client))
+      .map((client) => ({ client, bytes: this.#unsentBytesOf(client) }))
+      .sort((a, b) => a.bytes - b.bytes);
+    let keptBytes = 0;
+    return waiting.flatMap(({ client, bytes }) => {
+      if (keptBytes > withheldBytesMax) return [client];
+      keptBytes += bytes;
+      return [];
+    });
+  }
+
   /** Ends the step: emits the output of each client with replies. */
   flush(outputs: MemberOutput[]): void {
     for (let client = this.#pendingClients.shift(); client !== undefined; client = this.#pendingClients.shift()) {
       this.#flushClient(client, outputs);
     }
     this.writer.recycle();
+    this.#stepBytes = 0;
+  }
+
+  #mayAnswer(client: Client): boolean {
+    return !this.#withholdsAll && this.#leases.mayAnswer(client);
+  }
+
+  #unsentBytesOf(client: Client): number {
+    const stepBytes = client.replySegments.reduce((sum, offset, at) => sum + (at % 2 === 0 ? -offset : offset), 0);
+    return (this.#withheld.get(client) ?? []).reduce((sum, frames) => sum + memoryBytesOf(frames), stepBytes);
   }
 
   #flushClient(client: Client, outputs: MemberOutput[]): void {
-    if (!this.#withholdsAll && this.#leases.mayAnswer(client)) {
+    if (this.#mayAnswer(client)) {
       this.#send(client, outputs);
     } else if (client.replySegments.length > 0) {
       const withheld = this.#withheld.get(client) ?? [];
       for (const output of this.#takeOutputs(client)) {
         const frames = framesOf(output);
         withheld.push(outlivesRecycling(frames) ? frames : frames.slice());
-        this.#withheldBytes += frames.length;
+        this.#withheldBytes += memoryBytesOf(frames);
       }
       this.#withheld.set(client, withheld);
     }
@@ -159,7 +192,7 @@ export class ReplyBuffer {
   #takeWithheld(client: Client): readonly Uint8Array[] {
     const withheld = this.#withheld.get(client) ?? [];
     this.#withheld.delete(client);
-    for (const { length } of withheld) this.#withheldBytes -= length;
+    for (const frames of withheld) this.#withheldBytes -= memoryBytesOf(frames);
     return withheld;
   }
 
@@ -170,4 +203,8 @@ export class ReplyBuffer {
       ? [{ bytes: this.writer.view(segments[0], segments[1]) }]
       : separateLongSegments({ bytes: this.writer.view(), segments });
   }
+}
+
+function memoryBytesOf(frames: Uint8Array): number {
+  return frames.length + FRAME_OVERHEAD_BYTES;
 }
