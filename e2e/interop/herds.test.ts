@@ -100,7 +100,7 @@ describe('a herd of clients at a member with little memory', { skip: memoryLimit
   });
 
   it('reads it with TLS', async (t) => {
-    const herd = await startHerd(t, { hasTls: true });
+    const herd = await startHerd(t, { hasTls: true, size: 1.5 * CLIENTS });
     for (let round = 0; round < 2; round++) await atOnce(herd, assertReads);
   });
 

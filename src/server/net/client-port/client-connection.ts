@@ -38,6 +38,8 @@ export interface ConnectionEvents {
 export interface SharedMemory {
   readonly requests: RequestMemory;
   readonly unsent: UnsentMemory;
+  /** What each connection may keep for its encrypted replies. */
+  readonly tlsBufferBytes: () => number;
 }
 
 /** How long a closed connection waits for the client to read the last responses. */
@@ -89,7 +91,7 @@ export class ClientConnection {
     this.isEncrypted = isEncrypted(socket);
     this.security = security;
     this.#socket = socket;
-    this.#queue = new SendQueue(socket);
+    this.#queue = new SendQueue(socket, memory.tlsBufferBytes);
     this.#memory = memory;
     this.#events = events;
     socket.setNoDelay(true);

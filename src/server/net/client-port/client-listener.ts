@@ -104,6 +104,7 @@ export class ClientListener implements ConnectionsView {
         changed: (isFull) => events.socketsFull(isFull),
         overflowed: () => events.overflowed(),
       }),
+      tlsBufferBytes: () => limits.unsentBytesMax / this.#connections.size,
     };
   }
 

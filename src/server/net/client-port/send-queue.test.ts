@@ -5,7 +5,7 @@ import { test } from 'node:test';
 import { SendQueue } from './send-queue.ts';
 
 /** A connection with TLS whose client reads nothing until `read` is called, which returns all pieces. */
-function stalledClient() {
+function stalledClient(affordableBytes = Infinity) {
   const pieces: Buffer[] = [];
   const waiting: (() => void)[] = [];
   const stream = new Writable({
@@ -14,7 +14,7 @@ function stalledClient() {
       waiting.push(done);
     },
   });
-  const queue = new SendQueue(Object.assign(stream, { encrypted: true }) as unknown as Socket);
+  const queue = new SendQueue(Object.assign(stream, { encrypted: true }) as unknown as Socket, () => affordableBytes);
   stream.on('drain', () => queue.resume());
   const read = () => {
     while (waiting.length > 0) waiting.shift()?.();
@@ -23,8 +23,8 @@ function stalledClient() {
   return { queue, read };
 }
 
-function frame(filler: number): Buffer {
-  const bytes = Buffer.alloc(200, filler);
+function frame(filler: number, length = 200): Buffer {
+  const bytes = Buffer.alloc(length, filler);
   bytes.writeInt32BE(bytes.length - 4);
   return bytes;
 }
@@ -46,4 +46,15 @@ test('stalled clients get their own frames, and only the first of each shares it
     first.filter(({ buffer }) => others.has(buffer)),
     [frame(0)],
   );
+});
+
+test('a long frame leaves in pieces of as many records as the member can afford, from one to eight', () => {
+  const longestKib = [0, 50_000, Infinity].map((affordableBytes) => {
+    const { queue, read } = stalledClient(affordableBytes);
+    queue.write(frame(1, 300_000));
+    const pieces = read();
+    assert.ok(Buffer.concat(pieces).equals(frame(1, 300_000)));
+    return Math.max(...pieces.map(({ length }) => length)) / 1024;
+  });
+  assert.deepEqual(longestKib, [16, 48, 128]);
 });

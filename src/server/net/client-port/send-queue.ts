@@ -9,6 +9,9 @@ import { isEncrypted } from '../tcp/sockets.ts';
 /** The stream gets at most this much at once, so that its event `drain` also shows the progress of a long reply. */
 const PIECE_BYTES = 128 * 1024;
 
+/** The longest record of TLS (RFC 8446, section 5.1). */
+const TLS_RECORD_BYTES = 16 * 1024;
+
 /** Short frames that wait share pages of this size. An array for each watch event would take several times its bytes. */
 const PAGE_BYTES = 16 * 1024;
 
@@ -29,13 +32,16 @@ export class SendQueue {
   readonly #socket: Socket;
   readonly #writer: DirectWriter;
   readonly #isEncrypted: boolean;
+  readonly #affordableBytes: () => number;
   readonly #pages = new Fifo<Page>();
   #lastPage: Page | undefined;
   #queuedBytes = 0;
   #longestWriteBytes = 0;
 
-  constructor(socket: Socket) {
+  /** @param affordableBytes The memory for the buffer of one connection with TLS. */
+  constructor(socket: Socket, affordableBytes: () => number) {
     this.#socket = socket;
+    this.#affordableBytes = affordableBytes;
     this.#writer = new DirectWriter(socket);
     this.#isEncrypted = isEncrypted(socket);
     // Node would join queued writes into one TLS record, see #pieceEnd.
@@ -112,8 +118,17 @@ export class SendQueue {
    */
   #pieceEnd(page: Page): number {
     const { bytes, start } = page;
-    if (this.#isEncrypted && start === page.frameEnd)
-      page.frameEnd += Int32Array.BYTES_PER_ELEMENT + int32At(bytes, start);
-    return Math.min(start + PIECE_BYTES, this.#isEncrypted ? page.frameEnd : page.end);
+    if (!this.#isEncrypted) return Math.min(start + PIECE_BYTES, page.end);
+    if (start === page.frameEnd) page.frameEnd += Int32Array.BYTES_PER_ELEMENT + int32At(bytes, start);
+    return Math.min(start + this.#tlsPieceBytes(), page.frameEnd);
+  }
+
+  /**
+   * Node keeps a buffer for the longest piece until the connection ends (`NodeBIO`). But each piece takes a turn of the event loop, so
+   * they are short only if the connections are many.
+   */
+  #tlsPieceBytes(): number {
+    const records = Math.max(Math.floor(this.#affordableBytes() / TLS_RECORD_BYTES), 1);
+    return Math.min(records * TLS_RECORD_BYTES, PIECE_BYTES);
   }
 }
