@@ -11,6 +11,14 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: 'a leader waits for initLimit although its voter has chosen a better server',
+    killedBy: {
+      file: 'server/zab/leader/leader.test.ts',
+      name: 'a leader steps down after a tick if its voter has moved to a better server in the same round',
+    },
+    replacements: [replace('server/zab/leader/leader.ts', 'isNewerRound || isOutvoted', 'isNewerRound')],
+  },
+  {
     name: 'the election ignores the last zxid of a vote',
     killedBy: 'rotating majorities',
     replacements: [
