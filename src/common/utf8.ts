@@ -92,3 +92,8 @@ export function decodeTextFile(bytes: Uint8Array): string {
   const encoding = { fffe: 'utf-16le', feff: 'utf-16be' }[bytes.subarray(0, 2).toHex()] ?? 'utf-8';
   return new host.TextDecoder(encoding, { ignoreBOM: true }).decode(bytes);
 }
+
+/** The exact number of bytes of a text. */
+export function utf8Length(text: string): number {
+  return /^\p{ASCII}*$/u.test(text) ? text.length : encodeUtf8(text).length;
+}

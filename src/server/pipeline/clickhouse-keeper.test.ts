@@ -122,6 +122,21 @@ test('the reply to a multiRead is limited', () => {
   assert.equal(call(keeper.multi(reads, OpCode.multiRead)).error, marshallingError);
 });
 
+test('the limit of a multiRead counts the bytes of names, with and without a filter', () => {
+  const { client, call } = start({ affordableReplyBytes: 10_000 });
+  send.create(client, `/a/${'名'.repeat(1000)}`);
+  for (const filter of [0, 1]) {
+    const errorWith = (count: number) =>
+      call(
+        keeper.multi(
+          Array.from({ length: count }, () => keeper.filteredList('/a', filter)),
+          OpCode.multiRead,
+        ),
+      ).error;
+    assert.deepEqual([errorWith(4), errorWith(5)], [ok, marshallingError]);
+  }
+});
+
 test('writes that fail or have nothing to do change nothing and trigger no watch', () => {
   const { client, call, list } = start();
   const persistentRecursive = 1;

@@ -1,4 +1,4 @@
-import { encodeUtf8 } from '../../../common/utf8.ts';
+import { encodeUtf8, utf8Length } from '../../../common/utf8.ts';
 import type { Znode } from '../../../state/database/types.ts';
 import { writeMultiEnd, writeMultiHeader } from '../../../protocol/client/headers.ts';
 import {
@@ -17,7 +17,7 @@ import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import type { Client } from '../connections/client.ts';
 import type { Dialect } from '../connections/dialect.ts';
 import type { MemberObserver } from '../member-observer.ts';
-import { namesBytes, RESULT_OVERHEAD_BYTES, VISITED_ZNODE_BYTES } from './read-limits.ts';
+import { RESULT_OVERHEAD_BYTES, STRING_LENGTH_BYTES, VISITED_ZNODE_BYTES } from './read-limits.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
 const READ_FEATURES = KeeperFeature.filteredList | KeeperFeature.multiRead;
@@ -128,7 +128,8 @@ function applyFilter(read: KeeperRead, znode: Znode): Found {
 function contentBytes({ read, znode, names }: Found): number {
   if (read.type === OpCode.getData) return znode.dataLength;
   if (read.type === OpCode.exists) return 0;
-  return names === undefined ? znode.childNamesBytes(Infinity) : namesBytes(names);
+  if (names === undefined) return znode.childNamesBytes(Infinity);
+  return names.reduce((sum, name) => sum + STRING_LENGTH_BYTES + utf8Length(name), 0);
 }
 
 function writeResult(writer: JuteWriter, { read, znode, names }: Found): void {

@@ -17,7 +17,5 @@ export const RESULT_OVERHEAD_BYTES = 9 + 4 + STAT_BYTES;
 /** Cost of visiting a znode that is not part of the reply, in reply bytes that take as long to write. */
 export const VISITED_ZNODE_BYTES = 16;
 
-/** The length of names in a reply, if they are ASCII. */
-export function namesBytes(names: readonly string[]): number {
-  return names.reduce((sum, name) => sum + Int32Array.BYTES_PER_ELEMENT + name.length, 0);
-}
+/** Length prefix of each child name in a reply. */
+export const STRING_LENGTH_BYTES = 4;

@@ -23,7 +23,7 @@ import type { TenantConnections } from '../logins/tenant-connections.ts';
 import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { KeeperReads, LongBody, ReadOutcome } from './keeper-reads.ts';
-import { namesBytes, RESULT_OVERHEAD_BYTES, VISITED_ZNODE_BYTES } from './read-limits.ts';
+import { RESULT_OVERHEAD_BYTES, STRING_LENGTH_BYTES, VISITED_ZNODE_BYTES } from './read-limits.ts';
 import { readTenantUsage } from './tenant-usage.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
@@ -307,5 +307,5 @@ export class ReadResponder implements ReadService {
 function resultBytes(result: MultiResult): number {
   if (result.type === OpCode.getData) return result.data?.length ?? 0;
   if (result.type !== OpCode.getChildren) return 0;
-  return namesBytes(result.children);
+  return result.children.reduce((sum, name) => sum + STRING_LENGTH_BYTES + name.length, 0);
 }
