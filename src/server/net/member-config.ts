@@ -28,7 +28,7 @@ const WAITING_FRAMES_MIN = 4;
 /** The same for replies that clients have not received. */
 const UNSENT_MEMORY_FRACTION = 1 / 16;
 
-/** The same for events and replies that wait for leases. Large reads stop at the previous fraction, so that only events get here. */
+/** The same for watch events that wait for leases. */
 const WITHHELD_MEMORY_FRACTION = 1 / 8;
 
 /** The same for the reply to one multiRead. A member can hold two of them. */

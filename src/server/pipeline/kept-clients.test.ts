@@ -113,10 +113,23 @@ test('if the withheld events exceed their memory, the clients with the most are 
   replaceLeader(ensemble);
   assert.deepEqual(outcomes(writer).slice(20), allOk(xids));
   assert.deepEqual([modest.events.length, modest.closeReason], [2, undefined]);
-  // The writer and each watcher wait for about 21 kB.
+  // Each watcher waits for about 21 kB.
   const closed = herd.filter(({ closeReason }) => closeReason?.includes('exceed 50000 bytes'));
   assert.equal(closed.length, 8);
   for (const client of herd) assert.equal(client.events.length, closed.includes(client) ? 20 : 40);
+});
+
+test('a single watcher is closed too if its withheld events exceed their memory, but replies do not count', () => {
+  const ensemble = start(3, { withheldBytesMax: 10_000 });
+  const [writer, watcher] = [ensemble.connectClient(SUCCESSOR), ensemble.connectClient(SUCCESSOR)];
+  send.watch(watcher, OpCode.addWatch, '/', RECURSIVE);
+  ensemble.run();
+  const xids = Array.from({ length: 20 }, () => send.create(writer, `/${'x'.repeat(1000)}`, SEQUENTIAL));
+  proposeOnly(ensemble);
+  replaceLeader(ensemble);
+  assert.deepEqual(outcomes(writer), allOk(xids));
+  assert.match(watcher.closeReason ?? '', /exceed 10000 bytes/);
+  assert.deepEqual(watcher.events, []);
 });
 
 test('clients learn nothing of an entry that the next leader discards', () => {

@@ -45,7 +45,7 @@ export interface MemberConfig {
   readonly affordableReplyBytes?: number;
   /** Large reads wait while this much waits for full sockets, or for leases and earlier writes. Unlimited if undefined. */
   readonly unsentBytesMax?: number;
-  /** The memory of the events and replies that wait for leases, or for the end of an election. Unlimited if undefined. */
+  /** The memory of the watch events that wait for leases, or for the end of an election. Unlimited if undefined. */
   readonly withheldBytesMax?: number;
   /** As the leader, this member rejects writes that would raise {@link MemberStatus.sizeBytes} above this. Unlimited if undefined. */
   readonly sizeBytesMax?: number | undefined;

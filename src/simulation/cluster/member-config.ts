@@ -31,8 +31,8 @@ const BACKLOG_BYTES_MAX = 2_000;
 /** A few replies, so that one slow reader makes the lists of other clients wait on half of the members. */
 const UNSENT_BYTES_MAX = 300;
 
-/** A few frames, so that a third of the members close clients while leases are late. */
-const WITHHELD_BYTES_MAX = 1_000;
+/** A few events, so that a third of the members close clients while leases are late. */
+const WITHHELD_BYTES_MAX = 500;
 
 /** Most elections are shorter, and most partitions longer. */
 const READ_ONLY_AFTER_MS = 500;

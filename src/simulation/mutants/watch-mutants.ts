@@ -41,7 +41,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/reads/watch-events.ts',
-        'this.#replies.sendFrame(client, start, end);',
+        'this.#replies.sendEvent(client, start, end);',
         'this.#replies.late.push([client, start, end]);',
       ),
       replace(
@@ -52,7 +52,7 @@ export const WATCH_MUTANTS: readonly Mutant[] = [
       replace(
         'server/pipeline/connections/reply-buffer.ts',
         'flush(outputs: MemberOutput[]): void {',
-        'flush(outputs: MemberOutput[]): void { for (const each of this.late.splice(0)) this.sendFrame(...each);',
+        'flush(outputs: MemberOutput[]): void { for (const each of this.late.splice(0)) this.sendEvent(...each);',
       ),
     ],
   },

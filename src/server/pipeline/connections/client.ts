@@ -80,6 +80,8 @@ export class Client implements Expirable {
    * Bytes of replies and events that are written and not sent. Expensive work with a short reply counts as bytes too.
    */
   replyBytes = 0;
+  /** The memory of its events that are written and not sent. */
+  unsentEventBytes = 0;
   account: Account;
   /** The reply to its last request, if that was answered at once. */
   lastReadBytes = 0;

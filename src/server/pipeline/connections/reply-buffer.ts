@@ -27,8 +27,8 @@ export class ReplyBuffer {
   readonly #pendingClients = new Fifo<Client>();
   readonly #withheld = new Map<Client, Uint8Array[]>();
   #withheldBytes = 0;
-  /** The frames of this step, counted once for each client that gets them. */
-  #stepBytes = 0;
+  /** The sum of {@link Client.unsentEventBytes}. */
+  #eventBytes = 0;
   /** Between {@link withholdAll} and {@link endWithholdingAll}. */
   #withholdsAll = false;
   readonly #leases: SessionLeases;
@@ -75,7 +75,7 @@ export class ReplyBuffer {
   end(): void {
     this.writer.endLength(this.#start);
     this.#observer.onReply?.(this.writer.length - this.#start - LENGTH_BYTES);
-    if (this.#client !== undefined) this.sendFrame(this.#client, this.#start, this.writer.length);
+    if (this.#client !== undefined) this.#sendFrame(this.#client, this.#start, this.writer.length);
   }
 
   /** Writes a reply without a body. */
@@ -84,8 +84,13 @@ export class ReplyBuffer {
     this.end();
   }
 
-  /** Sends the frame at `[start, end)` of the buffer to a client. Several clients can share a frame. */
-  sendFrame(client: Client, start: number, end: number): void {
+  /** Sends the event at `[start, end)` of the buffer to a client. Several clients can share it. */
+  sendEvent(client: Client, start: number, end: number): void {
+    this.#countEventBytes(client, end - start);
+    this.#sendFrame(client, start, end);
+  }
+
+  #sendFrame(client: Client, start: number, end: number): void {
     const { replySegments: segments } = client;
     const last = segments.length - 1;
     if (last < 0) this.#pendingClients.push(client);
@@ -93,7 +98,6 @@ export class ReplyBuffer {
     else segments.push(start, end);
     client.framesSent++;
     client.replyBytes += end - start;
-    this.#stepBytes += end - start;
     this.#framesSent++;
   }
 
@@ -109,6 +113,7 @@ export class ReplyBuffer {
   /** Drops the output of a closed connection. */
   remove(client: Client): void {
     client.replySegments.length = 0;
+    this.#countEventBytes(client, -client.unsentEventBytes);
     this.#takeWithheld(client);
   }
 
@@ -128,22 +133,14 @@ export class ReplyBuffer {
     for (const client of this.#withheld.keys()) this.#pendingClients.push(client);
   }
 
-  /**
-   * The clients whose output does not fit into the memory for withheld frames, because each needs its own copy of an event. Those with the
-   * least output stay. The last of them may exceed the limit, so that a single reply can have any size.
-   */
-  overflowing(withheldBytesMax: number): readonly Client[] {
-    if (this.#withheldBytes + this.#stepBytes <= withheldBytesMax) return NO_CLIENTS;
-    const waiting = [...new Set([...this.#withheld.keys(), ...this.#pendingClients.toArray()])]
-      .filter((client) => client.phase !== 'closed' && !this.#mayAnswer(client))
-      .map((client) => ({ client, bytes: this.#unsentBytesOf(client) }))
-      .sort((a, b) => a.bytes - b.bytes);
-    let keptBytes = 0;
-    return waiting.flatMap(({ client, bytes }) => {
-      if (keptBytes > withheldBytesMax) return [client];
-      keptBytes += bytes;
-      return [];
-    });
+  /** The clients whose events must be withheld and do not fit, because each client needs a copy. Those with the fewest bytes stay. */
+  overflowing(eventBytesMax: number): readonly Client[] {
+    if (this.#eventBytes <= eventBytesMax) return NO_CLIENTS;
+    let bytes = 0;
+    return [...new Set([...this.#withheld.keys(), ...this.#pendingClients.toArray()])]
+      .filter((client) => !this.#mayAnswer(client))
+      .sort((a, b) => a.unsentEventBytes - b.unsentEventBytes)
+      .filter(({ unsentEventBytes }) => (bytes += unsentEventBytes) > eventBytesMax);
   }
 
   /** Ends the step: emits the output of each client with replies. */
@@ -152,16 +149,15 @@ export class ReplyBuffer {
       this.#flushClient(client, outputs);
     }
     this.writer.recycle();
-    this.#stepBytes = 0;
   }
 
   #mayAnswer(client: Client): boolean {
     return !this.#withholdsAll && this.#leases.mayAnswer(client);
   }
 
-  #unsentBytesOf(client: Client): number {
-    const stepBytes = client.replySegments.reduce((sum, offset, at) => sum + (at % 2 === 0 ? -offset : offset), 0);
-    return (this.#withheld.get(client) ?? []).reduce((sum, frames) => sum + memoryBytesOf(frames), stepBytes);
+  #countEventBytes(client: Client, addedBytes: number): void {
+    client.unsentEventBytes += addedBytes;
+    this.#eventBytes += addedBytes;
   }
 
   #flushClient(client: Client, outputs: MemberOutput[]): void {
@@ -172,8 +168,10 @@ export class ReplyBuffer {
       for (const output of this.#takeOutputs(client)) {
         const frames = framesOf(output);
         withheld.push(outlivesRecycling(frames) ? frames : frames.slice());
-        this.#withheldBytes += memoryBytesOf(frames);
+        this.#withheldBytes += frames.length;
       }
+      // The copy of one short event takes several times its bytes.
+      if (client.unsentEventBytes > 0) this.#countEventBytes(client, FRAME_OVERHEAD_BYTES);
       this.#withheld.set(client, withheld);
     }
   }
@@ -184,6 +182,7 @@ export class ReplyBuffer {
     }
     // Only now, so that backpressure bounds the withheld replies too.
     client.replyBytes = 0;
+    this.#countEventBytes(client, -client.unsentEventBytes);
     if (client.replySegments.length === 0) return;
     for (const { bytes, segments } of this.#takeOutputs(client))
       outputs.push({ type: 'toClient', client: client.id, bytes, segments });
@@ -192,7 +191,7 @@ export class ReplyBuffer {
   #takeWithheld(client: Client): readonly Uint8Array[] {
     const withheld = this.#withheld.get(client) ?? [];
     this.#withheld.delete(client);
-    for (const frames of withheld) this.#withheldBytes -= memoryBytesOf(frames);
+    for (const { length } of withheld) this.#withheldBytes -= length;
     return withheld;
   }
 
@@ -203,8 +202,4 @@ export class ReplyBuffer {
       ? [{ bytes: this.writer.view(segments[0], segments[1]) }]
       : separateLongSegments({ bytes: this.writer.view(), segments });
   }
-}
-
-function memoryBytesOf(frames: Uint8Array): number {
-  return frames.length + FRAME_OVERHEAD_BYTES;
 }

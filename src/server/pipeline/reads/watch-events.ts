@@ -40,7 +40,7 @@ export class WatchEvents {
       const client = this.#clients.get(watcher);
       if (client === undefined || !this.#access.allows(acl, Perm.read, client.identities)) continue;
       if (hasTenants && !boundary.mayWatch(client, event.path)) continue;
-      this.#replies.sendFrame(client, start, end);
+      this.#replies.sendEvent(client, start, end);
       notified++;
     }
     this.#observer.onWatchEvent?.(event.type, notified, end - start);
