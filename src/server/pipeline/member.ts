@@ -124,6 +124,8 @@ class ZabMember implements Member {
   }
 
   #handleInputs(inputs: readonly MemberInput[]): void {
+    // Before all others, because no reply of this step has reached a socket yet.
+    for (const input of inputs) if (input.type === 'socketsFull') this.#clients.replyRoom.areSocketsFull = input.isFull;
     for (const input of inputs) if (!this.#gate.hold(input)) this.#handleInput(input);
     this.#gate.noteContact(this.#zab?.contact());
     for (let next = this.#gate.release(); next; next = this.#gate.release()) this.#handleInput(next);
@@ -146,7 +148,6 @@ class ZabMember implements Member {
         this.#clients.handleInput(input);
         break;
       case 'socketsFull':
-        this.#clients.replyRoom.areSocketsFull = input.isFull;
         break;
       case 'leaderSnapshot':
         this.#receiveSnapshot(input.bytes, input.end);

@@ -153,3 +153,11 @@ test('if a znode grows while a herd waits behind its writes, the clients for who
   ensemble.run();
   assert.equal(herd.filter(({ closeReason }) => closeReason?.includes('znodes grew')).length, herd.length - 10);
 });
+
+test('full sockets hold back the large reads of the whole step in which the member learns of them', () => {
+  const { ensemble, herd, replies, setFull } = start();
+  herd.forEach(LARGE_READS.multiRead);
+  setFull(true);
+  ensemble.run();
+  assert.equal(replies(), 0);
+});
