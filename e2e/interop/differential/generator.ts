@@ -219,8 +219,11 @@ export class Generator {
       case 'create':
       case 'create2':
         return { op, ...this.#creation(this.#createFlags()) };
-      case 'createContainer':
-        return { op, ...this.#creation(this.#random.chance(0.8) ? 4 : this.#createFlags()) };
+      case 'createContainer': {
+        const flags = this.#random.chance(0.8) ? 4 : this.#createFlags();
+        // With an ephemeral flag, Apache ZooKeeper rejects children of the container, but only until it has committed the container.
+        return { op, ...this.#creation(flags === 1 || flags === 3 ? flags - 1 : flags) };
+      }
       case 'createTTL':
         // Zabkeeper rejects other flags. Apache ZooKeeper ignores the TTL then, or exits.
         return { op, ...this.#creation(this.#random.pick([5, 6])), ttlMs: this.#random.pick(ttlsMs) };
