@@ -148,6 +148,7 @@ class ZabMember implements Member {
         this.#clients.handleInput(input);
         break;
       case 'socketsFull':
+        // Already applied, at the start of the step.
         break;
       case 'leaderSnapshot':
         this.#receiveSnapshot(input.bytes, input.end);

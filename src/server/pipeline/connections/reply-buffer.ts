@@ -16,7 +16,7 @@ const NO_CLIENTS: readonly Client[] = [];
 
 /**
  * Collects the replies and events of one step in a single buffer. Each client has a list of its parts of the buffer,
- * and gets them as one output when the step ends. A hundred replies to a client cost one socket write, and an event for
+ * and gets them when the step ends, as one output unless a part has several MiB. A hundred replies to a client cost one socket write, and an event for
  * ten thousand clients is serialized once. The output of a client without a lease is withheld.
  */
 export class ReplyBuffer {
