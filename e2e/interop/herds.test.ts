@@ -1,8 +1,9 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../src/common/testing/until.ts';
 import { CertificateAuthority } from '../support/certificates.ts';
 import { Ensemble } from '../support/ensemble.ts';
@@ -21,8 +22,10 @@ const READ = { op: 'getData', path: '/large', watch: false } as const;
 const WRITE = { op: 'setData', path: '/large', data: VALUE, version: -1 } as const;
 
 const MARSHALLING_ERROR = -5;
+const PERSISTENT_CHILDREN = 1;
 
 interface Herd {
+  readonly ensemble: Ensemble;
   readonly member: Member;
   readonly herd: readonly RawConnection[];
   readonly bystander: RawConnection;
@@ -40,8 +43,11 @@ function offerTls(directory: string): { ca: string; settings: Settings } {
   };
 }
 
-async function startHerd(t: TestContext, { hasTls = false, size = CLIENTS } = {}): Promise<Herd> {
-  const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', size: 1 });
+async function startHerd(
+  t: TestContext,
+  { hasTls = false, size = CLIENTS, voters = 1, timeoutMs = 40_000 } = {},
+): Promise<Herd> {
+  const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', size: voters });
   const limit = new MemoryLimit(SMALL_MEMORY_BYTES);
   t.after(async () => {
     await ensemble.stop();
@@ -58,13 +64,13 @@ async function startHerd(t: TestContext, { hasTls = false, size = CLIENTS } = {}
   await ensemble.startAll();
   const member = ensemble.member(1);
   const open = async () => {
-    const connection = await RawConnection.open({ port: member.clientPort, timeoutMs: 40_000, ca: tls?.ca });
+    const connection = await RawConnection.open({ port: member.clientPort, timeoutMs, ca: tls?.ca });
     t.after(() => connection.drop());
     return connection;
   };
   const bystander = await open();
   await bystander.do({ op: 'create', path: '/large', data: VALUE, acl: worldAll, flags: 0 });
-  return { member, bystander, open, herd: await Promise.all(Array.from({ length: size }, open)) };
+  return { ensemble, member, bystander, open, herd: await Promise.all(Array.from({ length: size }, open)) };
 }
 
 /** Their requests wait in the kernel, and the server finds all of them in one turn. */
@@ -111,10 +117,15 @@ describe('a herd of clients at a member with little memory', { skip: memoryLimit
   });
 
   for (const dialect of ['ZooKeeper', 'ClickHouse Keeper']) {
-    it(`gets replies of a quarter of the memory to the multiRead of ${dialect}, and an error for a longer one`, async (t) => {
+    const startReaders = async (t: TestContext) => {
       const herd = await startHerd(t, { size: 4 });
       for (const client of dialect === 'ZooKeeper' ? [] : [herd.bystander, ...herd.herd])
         await client.do({ op: 'getData', path: '/keeper/feature_flags', watch: false });
+      return herd;
+    };
+
+    it(`gets replies of a quarter of the memory to the multiRead of ${dialect}, and an error for a longer one`, async (t) => {
+      const herd = await startReaders(t);
       const countMax = Math.floor(SMALL_MEMORY_BYTES / 4 / VALUE.length);
       const multiRead = (client: RawConnection, count: number) =>
         client.request({ op: 'multiRead', parts: Array.from({ length: count }, () => READ) });
@@ -130,6 +141,28 @@ describe('a herd of clients at a member with little memory', { skip: memoryLimit
         });
       }
       assert.equal((await multiRead(herd.bystander, countMax + 3)).error, MARSHALLING_ERROR);
+    });
+
+    it(`gets millions of short names in one multiRead of ${dialect}, and an error for more`, async (t) => {
+      const { bystander } = await startReaders(t);
+      const names = Array.from({ length: 10_000 }, (_, index) => String(index).padStart(6, 'c'));
+      const creations = names.map(
+        (name) => ({ op: 'create', path: `/large/${name}`, data: null, acl: worldAll, flags: 0 }) as const,
+      );
+      await bystander.do({ op: 'multi', parts: creations });
+      const list =
+        dialect === 'ZooKeeper'
+          ? ({ op: 'getChildren', path: '/large', watch: false } as const)
+          : ({ op: 'filteredList', path: '/large', watch: false, filter: PERSISTENT_CHILDREN } as const);
+      const multiRead = (count: number) =>
+        bystander.request({ op: 'multiRead', parts: Array.from({ length: count }, () => list) });
+      const countMax = Math.floor(SMALL_MEMORY_BYTES / 4 / (names.length * (4 + 6)));
+      // The limit of Keeper's dialect also counts the children that a filter visits.
+      const count = dialect === 'ZooKeeper' ? countMax : Math.floor(countMax / 3);
+      const { result } = await multiRead(count);
+      assert.equal(result?.parts?.length, count);
+      assert.deepEqual(result.parts.at(-1)?.children, names);
+      assert.equal((await multiRead(countMax + 3)).error, MARSHALLING_ERROR);
     });
   }
 
@@ -155,6 +188,37 @@ describe('a herd of clients at a member with little memory', { skip: memoryLimit
       Array.from({ length: 1000 }, () => bystander.do({ op: 'setData', path, data: null, version: -1 })),
     );
     await assertReads(bystander);
+  });
+
+  it('gets a burst of watch events while the leader does not renew its leases', async (t) => {
+    const timeoutMs = 18_000;
+    const { ensemble, member, herd, bystander } = await startHerd(t, { voters: 3, timeoutMs });
+    const leader = await ensemble.leader();
+    assert.notEqual(leader, member);
+    const writer = await RawConnection.open({ port: leader.clientPort });
+    t.after(() => writer.drop());
+    const path = `/${'x'.repeat(10_000)}`;
+    const parts = Array.from({ length: 60 }, () => ({ op: 'setData', path, data: null, version: -1 }) as const);
+    await bystander.do({ op: 'create', path, data: null, acl: worldAll, flags: 0 });
+    await Promise.all(herd.map((client) => client.do({ op: 'addWatch', path, mode: 0 })));
+    // Nothing shows the end of a lease. It lasts a third of the timeout, and a little more.
+    await delay(timeoutMs / 3 + 1000);
+
+    await member.signal('SIGSTOP', { untilExit: false });
+    const pings = Promise.all(herd.map((client) => client.do({ op: 'ping' }).catch(ignoreClosed)));
+    await writer.do({ op: 'multi', parts });
+    // The leader has sent the COMMIT before it answers a further request.
+    await writer.do({ op: 'ping' });
+    await leader.signal('SIGSTOP', { untilExit: false });
+    await member.signal('SIGCONT', { untilExit: false });
+    await until('the member closes a connection', () => herd.some(({ isClosed }) => isClosed));
+    await leader.signal('SIGCONT', { untilExit: false });
+
+    await pings;
+    const kept = herd.filter(({ isClosed }) => !isClosed);
+    assert.notEqual(kept.length, 0);
+    await until('the others have all events', () => kept.every(({ events }) => events.length === parts.length));
+    assert.match(readFileSync(member.logFile, 'utf8'), /tooManyWithheldEvents/);
   });
 
   it('writes large values at once', async (t) => {

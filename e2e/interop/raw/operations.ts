@@ -51,16 +51,20 @@ export type MultiPart =
   | { op: 'removeRecursive'; path: string; limit: number }
   | { op: 'setData'; path: string; data: Uint8Array | null; version: number };
 
+/** An operation that a multiRead of ClickHouse Keeper may contain. Apache ZooKeeper allows only getData and getChildren. */
+type Read =
+  | { op: 'exists' | 'getData' | 'getChildren' | 'getChildren2'; path: string; watch: boolean }
+  | { op: 'filteredList'; path: string; watch: boolean; filter: number };
+
 export type Operation =
   | MultiPart
-  | { op: 'exists' | 'getData' | 'getChildren' | 'getChildren2'; path: string; watch: boolean }
-  | { op: 'filteredList'; path: string; watch: boolean; filter: number }
+  | Read
   | { op: 'getACL' | 'sync' | 'getEphemerals' | 'getAllChildrenNumber'; path: string }
   | { op: 'setACL'; path: string; acl: readonly Acl[] | null; version: number }
   | { op: 'addWatch' | 'checkWatches' | 'removeWatches'; path: string; mode: number }
   | { op: 'reconfig'; joining: string | null; leaving: string | null; newMembers: string | null; configVersion: bigint }
   | { op: 'multi'; parts: readonly MultiPart[] }
-  | { op: 'multiRead'; parts: readonly { op: 'getData' | 'getChildren'; path: string; watch: false }[] }
+  | { op: 'multiRead'; parts: readonly Read[] }
   | { op: 'sasl'; token: Uint8Array }
   | { op: 'auth'; scheme: string; auth: Uint8Array }
   | {
@@ -233,6 +237,7 @@ const resultOfType: ReadonlyMap<number, Operation['op']> = new Map(
       'setData',
       'getData',
       'getChildren',
+      'filteredList',
       'check',
       'checkNotExists',
       'createIfNotExists',

@@ -12,7 +12,7 @@ import { MemberRole, type MemberRoleDependencies } from './member-role.ts';
 import type { MemberObserver } from './member-observer.ts';
 import { ReadOnlyMode } from './read-only-mode.ts';
 import { KeeperReads } from './reads/keeper-reads.ts';
-import { multiReadBytesMax } from './reads/read-limits.ts';
+import { MultiReads } from './reads/multi-reads.ts';
 import { ReadResponder } from './reads/read-responder.ts';
 import { WatchEvents } from './reads/watch-events.ts';
 import { WatchQuota } from './reads/watch-quota.ts';
@@ -56,7 +56,8 @@ export function createMemberParts(
     access,
     replies,
     watchRequests,
-    new KeeperReads(watchRequests, () => role.offeredDialect, observer, multiReadBytesMax(config)),
+    new KeeperReads(watchRequests, () => role.offeredDialect, observer),
+    new MultiReads(watchRequests, config.affordableReplyBytes),
     () => clients.tenants,
     (client, reason) => clients.close(client, reason),
     observer,

@@ -1,6 +1,7 @@
 import type { TenantRecord } from '../../common/tenants.ts';
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
+import type { ChildFilter } from '../../protocol/client/keeper.ts';
 import type { JuteWriter } from '../../protocol/jute-writer.ts';
 import type { Acl, Identity, Stat } from '../../protocol/records.ts';
 import type { Txn, TxnHeader } from '../../protocol/transactions.ts';
@@ -123,10 +124,10 @@ export interface Znode {
   writeData(writer: JuteWriter): void;
   /** Writes the same as `stat` in the encoding of replies, without creating an object. */
   writeStat(writer: JuteWriter): void;
-  /** Writes the names of the children in the encoding of replies, without creating strings. */
-  writeChildNames(writer: JuteWriter): void;
+  /** Writes the names of the children in the encoding of replies, without creating strings. Container and TTL znodes count as persistent. */
+  writeChildNames(writer: JuteWriter, filter?: ChildFilter): void;
   /** The length of those names in a reply, up to `bytesMax`. */
-  childNamesBytes(bytesMax: number): number;
+  childNamesBytes(bytesMax: number, filter?: ChildFilter): number;
 }
 
 /** The names of a znode's children, in the order of their creation. */
@@ -135,8 +136,6 @@ export interface ZnodeChildren extends Iterable<string> {
   has(name: string): boolean;
   /** Those that follow a child; none if it does not exist. Takes no time for those before it. */
   after(name: string): Generator<string>;
-  /** Container and TTL znodes count as persistent. */
-  ofKind(kind: 'persistent' | 'ephemeral'): string[];
 }
 
 export interface ChildListSize {

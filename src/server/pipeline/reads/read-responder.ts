@@ -1,11 +1,5 @@
 import { unreachable } from '../../../common/errors.ts';
 import type { Database } from '../../../state/database/types.ts';
-import {
-  readMultiRequest,
-  writeMultiResponse,
-  type MultiOperation,
-  type MultiResult,
-} from '../../../protocol/client/multi.ts';
 import * as requests from '../../../protocol/client/requests.ts';
 import { writeWhoAmIResponse } from '../../../protocol/client/responses.ts';
 import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
@@ -22,8 +16,9 @@ import type { ReadService } from '../connections/request-service.ts';
 import type { TenantConnections } from '../logins/tenant-connections.ts';
 import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
-import type { KeeperReads, LongBody, ReadOutcome } from './keeper-reads.ts';
-import { RESULT_OVERHEAD_BYTES, STRING_LENGTH_BYTES, VISITED_ZNODE_BYTES } from './read-limits.ts';
+import type { KeeperReads, ReadOutcome } from './keeper-reads.ts';
+import type { MultiReads } from './multi-reads.ts';
+import { VISITED_ZNODE_BYTES } from './read-results.ts';
 import { readTenantUsage } from './tenant-usage.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
@@ -34,6 +29,7 @@ export class ReadResponder implements ReadService {
   readonly #replies: ReplyBuffer;
   readonly #watchRequests: WatchRequests;
   readonly #keeperReads: KeeperReads;
+  readonly #multiReads: MultiReads;
   readonly #tenants: () => TenantConnections;
   readonly #close: CloseClient;
   readonly #observer: MemberObserver;
@@ -44,6 +40,7 @@ export class ReadResponder implements ReadService {
     replies: ReplyBuffer,
     watchRequests: WatchRequests,
     keeperReads: KeeperReads,
+    multiReads: MultiReads,
     tenants: () => TenantConnections,
     close: CloseClient,
     observer: MemberObserver,
@@ -53,6 +50,7 @@ export class ReadResponder implements ReadService {
     this.#replies = replies;
     this.#watchRequests = watchRequests;
     this.#keeperReads = keeperReads;
+    this.#multiReads = multiReads;
     this.#tenants = tenants;
     this.#close = close;
     this.#observer = observer;
@@ -105,8 +103,7 @@ export class ReadResponder implements ReadService {
       case OpCode.getACL:
         return this.#getAcl(client, xid, reader, identities);
       case OpCode.multiRead:
-        if (client.dialect === 'zookeeper') return this.#multiRead(client, xid, reader, identities);
-        return this.#replyLong(client, xid, this.#keeperReads.multiRead(client, reader, identities));
+        return this.#multiRead(client, xid, reader, identities);
       case OpCode.filteredList:
         return this.#reply(client, xid, this.#keeperReads.filteredList(client, reader, identities));
       case OpCode.getEphemerals:
@@ -201,32 +198,11 @@ export class ReadResponder implements ReadService {
   }
 
   #multiRead(client: Client, xid: number, reader: JuteReader, identities: readonly Identity[]): number {
-    const results: MultiResult[] = [];
-    let [bytes, longestBytes] = [0, 0];
-    for (const operation of readMultiRequest(reader)) {
-      const result = this.#executeRead(client, operation, identities);
-      if (result === undefined) return ReplyCode.marshallingError;
-      const added = resultBytes(result);
-      bytes += added;
-      longestBytes = Math.max(longestBytes, added);
-      if (bytes - longestBytes > this.#keeperReads.multiReadBytesMax) return ReplyCode.marshallingError;
-      results.push(result);
-    }
-    return this.#replyLong(client, xid, {
-      bytes: bytes + (results.length + 1) * RESULT_OVERHEAD_BYTES,
-      write: (writer) => writeMultiResponse(writer, results),
-    });
-  }
-
-  /** Returns undefined if the operation is not a read. */
-  #executeRead(client: Client, operation: MultiOperation, identities: readonly Identity[]): MultiResult | undefined {
-    if (operation.type !== OpCode.getData && operation.type !== OpCode.getChildren) return undefined;
-    const { type, path, watch } = operation;
-    const znode = this.#watchRequests.lookUp(client, type, path, watch, identities);
-    if (typeof znode === 'number') return { type: OpCode.error, error: znode };
-    return type === OpCode.getData
-      ? { type, data: znode.data, stat: znode.stat }
-      : { type, children: [...znode.children] };
+    const body = this.#multiReads.execute(client, reader, identities);
+    if (typeof body === 'number') return body;
+    this.#replies.expect(body.bytes);
+    body.write(this.#begin(client, xid));
+    return this.#end();
   }
 
   #getEphemerals(client: Client, xid: number, reader: JuteReader): number {
@@ -281,13 +257,6 @@ export class ReadResponder implements ReadService {
     return this.#end();
   }
 
-  #replyLong(client: Client, xid: number, outcome: LongBody | number): number {
-    if (typeof outcome === 'number') return outcome;
-    this.#replies.expect(outcome.bytes);
-    outcome.write(this.#begin(client, xid));
-    return this.#end();
-  }
-
   #replyHeader(client: Client, xid: number): number {
     this.#replies.replyHeader(client, xid, this.#database.lastZxid, ReplyCode.ok);
     return ReplyCode.ok;
@@ -302,10 +271,4 @@ export class ReadResponder implements ReadService {
     this.#replies.end();
     return ReplyCode.ok;
   }
-}
-
-function resultBytes(result: MultiResult): number {
-  if (result.type === OpCode.getData) return result.data?.length ?? 0;
-  if (result.type !== OpCode.getChildren) return 0;
-  return result.children.reduce((sum, name) => sum + STRING_LENGTH_BYTES + name.length, 0);
 }

@@ -1,5 +1,7 @@
+import type { ChildFilter } from '../../../protocol/client/keeper.ts';
 import type { JuteWriter } from '../../../protocol/jute-writer.ts';
 import type { BlockStore } from '../memory/block-store.ts';
+import { ownerKind } from './ephemeral-owner.ts';
 import { IntField, NO_NODE, type NodeId, type NodeRecords } from './node-records.ts';
 
 /** A shorter list is encoded about as fast as it is looked up. */
@@ -59,35 +61,60 @@ export class ChildLists {
   }
 
   /** Writes the number of children and their names. */
-  write(parent: NodeId, writer: JuteWriter): void {
+  write(parent: NodeId, writer: JuteWriter, filter: ChildFilter): void {
     const records = this.#records;
-    const count = records.int(parent, IntField.childCount);
+    const count = this.#count(parent, filter);
     writer.writeInt(count);
-    const cached = this.#lists.get(parent)?.names;
+    const cached = this.#cached(parent, filter);
     if (cached !== undefined) return writer.writeRaw(cached);
     const start = writer.length;
-    for (
-      let id = records.int(parent, IntField.firstChild);
-      id !== NO_NODE;
-      id = records.int(id, IntField.nextSibling)
-    ) {
+    for (let id = this.#first(parent, filter); id !== NO_NODE; id = this.#next(id, filter)) {
       const block = records.int(id, IntField.nameBlock);
       writer.writeRange(this.#blocks.memory(block), this.#blocks.offset(block), records.int(id, IntField.nameLength));
     }
-    if (count >= CACHED_CHILDREN_MIN) this.#keep(parent, writer.view(start));
+    if (filter === 'all' && count >= CACHED_CHILDREN_MIN) this.#keep(parent, writer.view(start));
   }
 
   /** The length of the names in a reply, up to `bytesMax`. */
-  namesBytes(parent: NodeId, bytesMax: number): number {
-    const cached = this.#lists.get(parent)?.names;
+  namesBytes(parent: NodeId, bytesMax: number, filter: ChildFilter = 'all'): number {
+    const cached = this.#cached(parent, filter);
     if (cached !== undefined) return Math.min(cached.length, bytesMax);
-    const records = this.#records;
     let bytes = 0;
-    let id = records.int(parent, IntField.firstChild);
-    for (; id !== NO_NODE && bytes < bytesMax; id = records.int(id, IntField.nextSibling)) {
-      bytes += Int32Array.BYTES_PER_ELEMENT + records.int(id, IntField.nameLength);
+    for (let id = this.#first(parent, filter); id !== NO_NODE && bytes < bytesMax; id = this.#next(id, filter)) {
+      bytes += Int32Array.BYTES_PER_ELEMENT + this.#records.int(id, IntField.nameLength);
     }
     return Math.min(bytes, bytesMax);
+  }
+
+  #cached(parent: NodeId, filter: ChildFilter): Uint8Array | undefined {
+    return filter === 'all' ? this.#lists.get(parent)?.names : undefined;
+  }
+
+  #count(parent: NodeId, filter: ChildFilter): number {
+    if (filter === 'all') return this.#records.int(parent, IntField.childCount);
+    let count = 0;
+    for (let id = this.#first(parent, filter); id !== NO_NODE; id = this.#next(id, filter)) count++;
+    return count;
+  }
+
+  #first(parent: NodeId, filter: ChildFilter): NodeId {
+    return this.#passingFrom(this.#records.int(parent, IntField.firstChild), filter);
+  }
+
+  #next(child: NodeId, filter: ChildFilter): NodeId {
+    return this.#passingFrom(this.#records.int(child, IntField.nextSibling), filter);
+  }
+
+  /** This child or the first of its later siblings that passes the filter. */
+  #passingFrom(child: NodeId, filter: ChildFilter): NodeId {
+    if (filter === 'all') return child;
+    const records = this.#records;
+    let id = child;
+    for (; id !== NO_NODE; id = records.int(id, IntField.nextSibling)) {
+      const owner = ownerKind(records.int(id, IntField.ownerHigh), records.int(id, IntField.ownerLow));
+      if ((owner === 'session') === (filter === 'ephemeral')) break;
+    }
+    return id;
   }
 
   #keep(parent: NodeId, names: Uint8Array): void {

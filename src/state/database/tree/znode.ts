@@ -1,5 +1,6 @@
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
+import type { ChildFilter } from '../../../protocol/client/keeper.ts';
 import { setExactLong, type JuteWriter } from '../../../protocol/jute-writer.ts';
 import { STAT_BYTES } from '../../../protocol/record-codecs.ts';
 import type { Acl, Stat } from '../../../protocol/records.ts';
@@ -83,16 +84,6 @@ export class TreeZnode implements Znode, ZnodeChildren {
     return this.#namesFrom(child === NO_NODE ? NO_NODE : this.#tree.records.int(child, IntField.nextSibling));
   }
 
-  ofKind(kind: 'persistent' | 'ephemeral'): string[] {
-    const { records, paths } = this.#tree;
-    const names: string[] = [];
-    for (let id = this.#int(IntField.firstChild); id !== NO_NODE; id = records.int(id, IntField.nextSibling)) {
-      const owner = ownerKind(records.int(id, IntField.ownerHigh), records.int(id, IntField.ownerLow));
-      if ((owner === 'session') === (kind === 'ephemeral')) names.push(paths.nameOf(id));
-    }
-    return names;
-  }
-
   [Symbol.iterator](): Generator<string> {
     return this.#namesFrom(this.#int(IntField.firstChild));
   }
@@ -120,12 +111,12 @@ export class TreeZnode implements Znode, ZnodeChildren {
     setExactLong(view, at + 60, stat.pzxid);
   }
 
-  writeChildNames(writer: JuteWriter): void {
-    this.#tree.childLists.write(this.#id, writer);
+  writeChildNames(writer: JuteWriter, filter: ChildFilter = 'all'): void {
+    this.#tree.childLists.write(this.#id, writer, filter);
   }
 
-  childNamesBytes(bytesMax: number): number {
-    return this.#tree.childLists.namesBytes(this.#id, bytesMax);
+  childNamesBytes(bytesMax: number, filter: ChildFilter = 'all'): number {
+    return this.#tree.childLists.namesBytes(this.#id, bytesMax, filter);
   }
 
   #child(name: string): NodeId {
