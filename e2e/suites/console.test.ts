@@ -22,6 +22,8 @@ import { S3Server } from './support/s3-server.ts';
 const cluster = new ClusterUnderTest('e2e-console', 'example');
 const { namespace } = cluster;
 const inNamespace = (...args: string[]): Promise<string> => kubectl(['-n', namespace, ...args]);
+const setFinalizers = (pod: string, finalizers: string[] | null): Promise<string> =>
+  inNamespace('patch', 'pod', pod, '--type=merge', `--patch=${JSON.stringify({ metadata: { finalizers } })}`);
 const plugin = (...options: string[]): Command => ({
   program: process.execPath,
   args: [PLUGIN, ...kubectlCommand(['-n', namespace]).args, ...options, 'console'],
@@ -93,8 +95,17 @@ test('it recovers from a lost port-forward and from a deleted pod', async () => 
   await ui.shows(/Unreachable .*No member answers/);
   process.kill(proxy, 'SIGKILL');
   await ui.shows(/3 of 3 members serve/);
+  // The next pod could otherwise serve before the console has asked again.
+  await setFinalizers('example-2', ['zabkeeper.dev/e2e']);
   await inNamespace('delete', 'pod', 'example-2', '--wait=false');
-  await ui.shows(/example-2 (leader|follower) (looking|unreachable).*example-2 unreachable /, ui.card('Role changes'));
+  try {
+    await ui.shows(
+      /example-2 (leader|follower) (looking|unreachable).*example-2 unreachable /,
+      ui.card('Role changes'),
+    );
+  } finally {
+    await setFinalizers('example-2', null);
+  }
   await cluster.waitUntilReady();
   await ui.shows(/3 of 3 members serve/);
 });
