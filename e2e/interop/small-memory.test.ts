@@ -11,17 +11,19 @@ import { MemoryLimit, memoryLimitError, SMALL_MEMORY_BYTES } from '../support/la
 import type { Member } from '../support/member.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
-import { RawConnection } from './raw/connection.ts';
+import { waitFor } from '../support/wait-for.ts';
+import { ConnectionClosed, RawConnection } from './raw/connection.ts';
 import { worldAll } from './raw/records.ts';
 
 const MIB = 1024 * 1024;
 /** What the sizing guide allows, including the large values. */
 const DATA_BYTES = SMALL_MEMORY_BYTES / 5;
 const VALUE_BYTES = 900_000;
+const QUOTA_EXCEEDED = -125;
 const PATHS = ['/a', '/b', '/c', '/d', '/e', '/f'];
 
 /** Three members with TLS between them, each with its own memory limit. Member 1 is on the disk, if there is one. */
-async function startFilled(t: TestContext, disk?: LoopDisk) {
+async function start(t: TestContext, disk?: LoopDisk) {
   const ensemble = await Ensemble.prepare({ kind: 'zabkeeper' });
   const limits = ensemble.members.map(() => new MemoryLimit(SMALL_MEMORY_BYTES));
   t.after(async () => {
@@ -36,6 +38,11 @@ async function startFilled(t: TestContext, disk?: LoopDisk) {
   }
   await disk?.hold(ensemble.member(1));
   await ensemble.startAll();
+  return ensemble;
+}
+
+async function startFilled(t: TestContext, disk?: LoopDisk) {
+  const ensemble = await start(t, disk);
   await fill(ensemble.member(2));
   return ensemble;
 }
@@ -87,6 +94,40 @@ async function assertAllHave(ensemble: Ensemble, value: Buffer): Promise<void> {
   }
 }
 
+/** The sessions take turns, until the ensemble has no room for further znodes. Returns their number. */
+async function fillWithEphemerals(owners: readonly RawConnection[], parent: string): Promise<number> {
+  const length = Math.min(1000, Math.floor(100_000 / parent.length));
+  await owners[0]?.do({ op: 'create', path: parent, data: null, acl: worldAll, flags: 0 });
+  for (let count = 0; ; count += length) {
+    const parts = Array.from(
+      { length },
+      (_, at) => ({ op: 'create', path: `${parent}/${count + at}`, data: null, acl: worldAll, flags: 1 }) as const,
+    );
+    const reply = await owners[(count / length) % owners.length]?.do({ op: 'multi', parts });
+    if (reply?.parts?.some(({ error }) => error === QUOTA_EXCEEDED)) return count;
+  }
+}
+
+async function untilEmptyAtAll({ members }: Ensemble, parent: string): Promise<void> {
+  for (const member of members) {
+    await waitFor(
+      `member ${member.spec.id} has no ephemeral znode`,
+      async () => {
+        for (const { isRunning, spec } of members) assert.ok(isRunning, `member ${spec.id} was killed`);
+        const reader = await RawConnection.open({ port: member.clientPort });
+        const { stat } = await reader.do({ op: 'exists', path: parent, watch: false });
+        await reader.close();
+        return stat?.numChildren === 0;
+      },
+      { timeoutMs: 90_000, intervalMs: 200 },
+    );
+  }
+}
+
+function ignoreClosed(error: unknown): undefined {
+  if (!(error instanceof ConnectionClosed)) throw error;
+}
+
 // Only a file system on a loop device can be frozen without harm to the machine. The report names what is missing.
 const lacksLoopDevice = await mountError();
 
@@ -99,6 +140,29 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
     await ensemble.startAll();
     await assertAllHave(ensemble, value);
   });
+
+  for (const [paths, parent] of Object.entries({ short: '/p', long: `/${'p'.repeat(5000)}` })) {
+    for (const sessions of [1, 400]) {
+      it(`end silent sessions, ${sessions} in all, whose ephemeral znodes with ${paths} paths fill the tree`, async (t) => {
+        const ensemble = await start(t);
+        const { clientPort: port } = await ensemble.leader();
+        const owners = await Promise.all(
+          Array.from({ length: sessions }, () => RawConnection.open({ port, timeoutMs: 10_000 })),
+        );
+        const ping = () => owners.forEach((owner) => void owner.do({ op: 'ping' }).catch(ignoreClosed));
+        const pings = setInterval(ping, 1000);
+        t.after(() => clearInterval(pings));
+        const count = await fillWithEphemerals(owners, parent);
+        assert.ok(count * (parent.length + 120) > SMALL_MEMORY_BYTES / 5, `${count} znodes`);
+        if (sessions === 1) {
+          const listed = await owners[0]?.do({ op: 'getEphemerals', path: '/' });
+          assert.equal(listed?.children?.length, count);
+        }
+        await Promise.all(owners.map((owner) => owner.drop()));
+        await untilEmptyAtAll(ensemble, parent);
+      });
+    }
+  }
 
   it('are restored from an archive of large writes, within the same limit', async (t) => {
     const settings = { ...archivedSettings, 'admin.enableServer': true };

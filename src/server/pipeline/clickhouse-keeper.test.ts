@@ -244,6 +244,14 @@ test('the deletes of one request must fit into jute.maxbuffer together, counted 
   assert.deepEqual(list('/'), ['zookeeper']);
 });
 
+test('removeRecursive does not count a znode that the outstanding end of its session deletes', () => {
+  const { ensemble, client } = start();
+  const other = discover(ensemble, ensemble.connectClient(1));
+  client.request(OpCode.closeSession);
+  assert.equal(other.call(keeper.removeRecursive('/a', 3)).error, ok);
+  assert.deepEqual(other.list('/'), ['zookeeper']);
+});
+
 test('malformed requests fail, and the session continues', () => {
   const { call } = start();
   const read = keeper.filteredList('/a', 0);

@@ -14,7 +14,7 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
       ),
       replace(
         'server/pipeline/prepare/preparer.ts',
-        'if (record.childCount > 0) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
+        'if (this.changes.hasChildren(record)) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
         'if (isEphemeralOwner',
       ),
     ],
@@ -31,7 +31,7 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
       replace('server/pipeline/services/leader-service.ts', 'if (this.#preparer.changes.has(path)) continue;', ''),
       replace(
         'server/pipeline/prepare/preparer.ts',
-        'if (record.childCount > 0) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
+        'if (this.changes.hasChildren(record)) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
         'if (isEphemeralOwner',
       ),
     ],
@@ -58,7 +58,7 @@ export const EXPIRY_MUTANTS: readonly Mutant[] = [
       ),
       replace(
         'server/pipeline/prepare/preparer.ts',
-        'if (record.childCount > 0) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
+        'if (this.changes.hasChildren(record)) return ReplyCode.notEmpty;\n    if (isEphemeralOwner',
         'if (isEphemeralOwner',
       ),
     ],

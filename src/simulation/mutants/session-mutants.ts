@@ -105,14 +105,24 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/prepare/outstanding-changes.ts',
-        'for (const path of this.#pendingEphemerals.get(session) ?? []) paths.add(path);',
-        'for (const created of this.#pendingEphemerals.values()) for (const path of created) paths.add(path);',
+        'yield* this.#pendingEphemerals.get(session) ?? [];',
+        'for (const created of this.#pendingEphemerals.values()) yield* created;',
       ),
       replace(
         'server/pipeline/prepare/outstanding-changes.ts',
-        '(record.exists && record.ephemeralOwner === session)',
-        '(record.exists && record.ephemeralOwner !== 0n)',
+        'record?.ephemeralOwner !== session',
+        '!record?.ephemeralOwner',
       ),
+    ],
+  },
+  {
+    name: 'a write finds an ephemeral znode that the outstanding end of its session deletes',
+    killedBy: {
+      file: 'server/pipeline/prepare/ending-sessions.test.ts',
+      name: 'the znodes of an ending session are gone without a record for each, also if they are too many for a list',
+    },
+    replacements: [
+      replace('server/pipeline/prepare/ending-sessions.ts', 'this.#latestZxids.set(end.session, end.zxid);', ''),
     ],
   },
   {

@@ -103,14 +103,14 @@ export class KeeperWrites {
     // The loop also visits the paths that it appends.
     for (const path of paths) {
       if (this.#denies(path, Perm.delete)) return ReplyCode.noAuth;
-      const childCount = this.#changes.get(path)?.childCount ?? 0;
-      if (paths.length + childCount > znodesMax) return ReplyCode.notEmpty;
-      if (childCount === 0) continue;
+      if (paths.length > znodesMax) return ReplyCode.notEmpty;
+      if (this.#changes.get(path)?.childCountMax === 0) continue;
       for (const child of this.#changes.possibleChildren(path)) {
         // Children with an outstanding delete count too, so that the limit also bounds the time of the search.
         this.#spareBytes -= DELETE_OVERHEAD_BYTES + encodeUtf8(child).length;
         if (this.#spareBytes < 0) return ReplyCode.notEmpty;
         if (this.#changes.get(child) !== undefined) paths.push(child);
+        if (paths.length > znodesMax) return ReplyCode.notEmpty;
       }
     }
     return paths;

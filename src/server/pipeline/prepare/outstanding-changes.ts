@@ -4,6 +4,7 @@ import type { Zxid } from '../../../common/zxid.ts';
 import type { Database } from '../../../state/database/types.ts';
 import type { Acl } from '../../../protocol/records.ts';
 import { ChildIndex } from './child-index.ts';
+import { EndingSessions } from './ending-sessions.ts';
 import { OutstandingQuotaUsage } from './outstanding-quota-usage.ts';
 import { PathTable } from './path-table.ts';
 
@@ -22,7 +23,8 @@ export interface ChangeRecord {
   aversion: number;
   /** The stored value: 0, a session id, or the marker of a container or TTL znode. */
   ephemeralOwner: SessionId;
-  childCount: number;
+  /** May include ephemeral children whose session ends. See {@link OutstandingChanges.hasChildren}. */
+  childCountMax: number;
   /** In bytes. */
   dataLength: number;
   acl: readonly Acl[];
@@ -38,7 +40,7 @@ interface Change {
  * changes.
  *
  * There is one record for each changed path, with its newest state. It is removed when the last proposal that changes
- * the path has been applied.
+ * the path has been applied. The end of a session changes no record.
  */
 export class OutstandingChanges {
   /** What the changes add to the usage of quotas. */
@@ -46,6 +48,7 @@ export class OutstandingChanges {
   readonly #database: Database;
   readonly #records: PathTable<ChangeRecord>;
   readonly #changes = new Fifo<Change>();
+  readonly #endingSessions = new EndingSessions();
   /**
    * Ephemeral znodes created by outstanding proposals, by session. closeSession must delete them although the database
    * does not contain them yet.
@@ -74,9 +77,11 @@ export class OutstandingChanges {
    */
   get(path: string): ChangeRecord | undefined {
     const record = this.#records.get(path);
-    if (record !== undefined) return record.exists ? record : undefined;
+    if (record !== undefined) return this.#isAlive(record) ? record : undefined;
     const znode = this.#database.znode(path);
     if (znode === undefined) return undefined;
+    const ephemeralOwner = znode.storedEphemeralOwner;
+    if (this.#endingSessions.deletes(ephemeralOwner, 0)) return undefined;
     return {
       path,
       zxid: 0,
@@ -84,8 +89,8 @@ export class OutstandingChanges {
       version: znode.version,
       cversion: znode.storedCversion,
       aversion: znode.aversion,
-      ephemeralOwner: znode.storedEphemeralOwner,
-      childCount: znode.children.size,
+      ephemeralOwner,
+      childCountMax: znode.children.size,
       dataLength: znode.dataLength,
       acl: znode.acl,
     };
@@ -104,7 +109,14 @@ export class OutstandingChanges {
     yield* this.#childIndex.childrenOf(path);
   }
 
-  /** True if an outstanding proposal changes the znode. */
+  /** Whether a znode other than the root will have children. */
+  hasChildren({ path, childCountMax }: ChangeRecord): boolean {
+    if (childCountMax === 0) return false;
+    for (const child of this.possibleChildren(path)) if (this.get(child) !== undefined) return true;
+    return false;
+  }
+
+  /** True if an outstanding proposal other than the end of a session changes the znode. */
   has(path: string): boolean {
     return this.#records.has(path);
   }
@@ -130,12 +142,13 @@ export class OutstandingChanges {
   recordCreate(path: string, zxid: Zxid, ephemeralOwner: SessionId, acl: readonly Acl[], dataLength: number): void {
     const record = this.#records.get(path) ?? missingRecord(path);
     this.recordChange(record, zxid);
+    this.#untrackEphemeral(record);
     record.exists = true;
     record.version = 0;
     record.cversion = 0;
     record.aversion = 0;
     record.ephemeralOwner = ephemeralOwner;
-    record.childCount = 0;
+    record.childCountMax = 0;
     record.dataLength = dataLength;
     record.acl = acl;
     this.#trackEphemeral(record);
@@ -153,7 +166,7 @@ export class OutstandingChanges {
   /** Registers that the proposal `zxid` deletes a znode. */
   recordDelete(record: ChangeRecord, parent: ChangeRecord, zxid: Zxid): void {
     this.recordChange(parent, zxid);
-    parent.childCount--;
+    parent.childCountMax--;
     this.recordChange(record, zxid);
     this.#untrackEphemeral(record);
     record.exists = false;
@@ -161,21 +174,32 @@ export class OutstandingChanges {
     this.quotaUsage.add(record.path, zxid, { znodes: -1, bytes: -record.dataLength });
   }
 
-  /** Returns the paths of the ephemeral znodes that the session owns after all outstanding proposals. */
-  ephemerals(session: SessionId): string[] {
-    const paths = new Set(this.#database.ephemerals(session));
-    for (const path of this.#pendingEphemerals.get(session) ?? []) paths.add(path);
-    const alive: string[] = [];
-    for (const path of paths) {
-      const record = this.#records.get(path);
-      if (record === undefined || (record.exists && record.ephemeralOwner === session)) alive.push(path);
+  /**
+   * Registers that the proposal `zxid` ends a session. Returns the paths of its ephemeral znodes, or null if they are too many for a
+   * list. Quotas count the deletion of the unlisted ones only when the proposal is applied.
+   */
+  recordSessionEnd(session: SessionId, zxid: Zxid): string[] | null {
+    const paths = new Set<string>();
+    let listLength = 0;
+    for (const path of this.#possibleEphemerals(session)) {
+      const record = this.get(path);
+      if (record?.ephemeralOwner !== session || paths.has(path)) continue;
+      listLength += path.length;
+      if (listLength > this.#endingSessions.listLengthMax) {
+        this.#endingSessions.add({ session, zxid, listLength: 0 });
+        return null;
+      }
+      paths.add(path);
+      this.quotaUsage.add(path, zxid, { znodes: -1, bytes: -record.dataLength });
     }
-    return alive;
+    if (paths.size > 0) this.#endingSessions.add({ session, zxid, listLength });
+    return [...paths];
   }
 
   /** Removes the changes of all proposals up to `zxid`: the database contains them now. */
   discardApplied(zxid: Zxid): void {
     this.quotaUsage.discardApplied(zxid);
+    this.#endingSessions.discardApplied(zxid);
     const changes = this.#changes;
     for (let change = changes.peek(); change !== undefined && change.zxid <= zxid; change = changes.peek()) {
       changes.shift();
@@ -213,6 +237,16 @@ export class OutstandingChanges {
     }
   }
 
+  #isAlive({ exists, ephemeralOwner, zxid }: ChangeRecord): boolean {
+    return exists && !this.#endingSessions.deletes(ephemeralOwner, zxid);
+  }
+
+  /** The paths at which a session may own a znode after all outstanding proposals. One path can occur twice. */
+  *#possibleEphemerals(session: SessionId): Generator<string> {
+    if (!this.#endingSessions.deletes(session, 0)) yield* this.#database.ephemerals(session);
+    yield* this.#pendingEphemerals.get(session) ?? [];
+  }
+
   #discard(record: ChangeRecord): void {
     this.#remove(record.path);
     this.#untrackEphemeral(record);
@@ -248,7 +282,7 @@ function missingRecord(path: string): ChangeRecord {
     cversion: 0,
     aversion: 0,
     ephemeralOwner: 0n,
-    childCount: 0,
+    childCountMax: 0,
     dataLength: 0,
     acl: [],
   };

@@ -64,7 +64,7 @@ export function prepareCreate(
   const parentCVersion = isRaised ? marked : (parentRecord.cversion + 1) | 0;
   changes.recordChange(parentRecord, context.zxid);
   parentRecord.cversion = parentCVersion;
-  parentRecord.childCount++;
+  parentRecord.childCountMax++;
   const ephemeral = isEphemeral(flags);
   changes.recordCreate(path, context.zxid, storedOwner(request, ephemeral ? context.sessionId : 0n), acl, dataLength);
 

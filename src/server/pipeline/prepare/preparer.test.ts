@@ -21,7 +21,7 @@ const event = fc.record({
   session: fc.constantFrom(...SESSIONS),
   /** The operations of one multi. */
   operations: fc.array(anyOperation, { minLength: 1, maxLength: 4 }),
-  closes: fc.nat(15).map((luck) => luck === 0),
+  closes: fc.nat(5).map((luck) => luck === 0),
   /** Maximum number of outstanding proposals when the next request is prepared. */
   lag: fc.nat(LAG_MAX),
 });
@@ -98,7 +98,7 @@ function withSortedPaths(txn: Txn): Txn {
 
 test('a request becomes the same transaction, however many earlier proposals are not applied yet', () => {
   fc.assert(
-    fc.property(fc.array(event, { maxLength: 40 }), (events) => {
+    fc.property(fc.array(event, { maxLength: 40, size: 'max' }), (events) => {
       const [prompt, late] = [new Leader(), new Leader()];
       for (const [i, next] of events.entries()) {
         const zxid = 2 ** 32 + i + 1;
@@ -107,6 +107,6 @@ test('a request becomes the same transaction, however many earlier proposals are
         late.apply(next.lag);
       }
     }),
-    { numRuns: 500 },
+    { numRuns: 2000 },
   );
 });

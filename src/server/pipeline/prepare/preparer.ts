@@ -34,13 +34,6 @@ import { SpaceLimits } from './space-limits.ts';
 import { TABLE_ACCESS, TenantWrites } from './tenant-writes.ts';
 
 /**
- * Maximum length of all paths in a closeSession transaction, in characters. With more, the transaction has no list,
- * which means all ephemerals of the session. Otherwise the packet could exceed what a learner accepts, and no leader
- * could ever close the session.
- */
-const CLOSE_SESSION_PATHS_LENGTH_MAX = 256 * 1024;
-
-/**
  * Maximum length of all ACLs in a multi, in characters. An `auth` entry of a few bytes expands to all identities of the
  * client.
  */
@@ -103,17 +96,8 @@ export class Preparer {
    * Returns the transaction that closes a session and deletes its ephemeral znodes. Later requests of the session fail.
    */
   prepareCloseSession(sessionId: SessionId, zxid: Zxid): Txn {
-    const paths = this.changes.ephemerals(sessionId);
-    for (const path of paths) {
-      const record = this.changes.get(path);
-      const parent = parentForDelete(path);
-      const parentRecord = parent === undefined ? undefined : this.changes.get(parent);
-      if (record === undefined || parentRecord === undefined) continue;
-      this.changes.recordDelete(record, parentRecord, zxid);
-    }
     this.#sessions.setClosing(sessionId);
-    const length = paths.reduce((sum, path) => sum + path.length, 0);
-    return { type: OpCode.closeSession, paths: length > CLOSE_SESSION_PATHS_LENGTH_MAX ? null : paths };
+    return { type: OpCode.closeSession, paths: this.changes.recordSessionEnd(sessionId, zxid) };
   }
 
   #prepare(request: WriteRequest, owner: SessionOwner, zxid: Zxid, nowMs: number): Prepared {
@@ -198,7 +182,7 @@ export class Preparer {
     const record = this.changes.get(path);
     if (record === undefined) return ReplyCode.noNode;
     if (!versionMatches(record.version, request.version)) return ReplyCode.badVersion;
-    if (record.childCount > 0) return ReplyCode.notEmpty;
+    if (this.changes.hasChildren(record)) return ReplyCode.notEmpty;
     const tableCode = this.#tenantWrites.checkDelete(record, context);
     if (tableCode !== ReplyCode.ok) return tableCode;
     this.changes.recordDelete(record, parentRecord, context.zxid);
@@ -210,7 +194,7 @@ export class Preparer {
     if (parent === undefined) return ReplyCode.badArguments;
     const record = this.changes.get(path);
     if (record === undefined) return ReplyCode.noNode;
-    if (record.childCount > 0) return ReplyCode.notEmpty;
+    if (this.changes.hasChildren(record)) return ReplyCode.notEmpty;
     if (isEphemeralOwner(record.ephemeralOwner, this.#settings)) return ReplyCode.badVersion;
     const parentRecord = this.changes.get(parent);
     if (parentRecord === undefined) return ReplyCode.noNode;

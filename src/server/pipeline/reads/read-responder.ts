@@ -1,4 +1,5 @@
 import { unreachable } from '../../../common/errors.ts';
+import { utf8Length } from '../../../common/utf8.ts';
 import type { Database } from '../../../state/database/types.ts';
 import * as requests from '../../../protocol/client/requests.ts';
 import { writeWhoAmIResponse } from '../../../protocol/client/responses.ts';
@@ -21,6 +22,8 @@ import type { MultiReads } from './multi-reads.ts';
 import { VISITED_ZNODE_BYTES } from './read-results.ts';
 import { readTenantUsage } from './tenant-usage.ts';
 import type { WatchRequests } from './watch-requests.ts';
+
+const STRING_LENGTH_BYTES = 4;
 
 /** Replies to reads from this member's database. Corresponds to ZooKeeper's FinalRequestProcessor. */
 export class ReadResponder implements ReadService {
@@ -208,12 +211,21 @@ export class ReadResponder implements ReadService {
   #getEphemerals(client: Client, xid: number, reader: JuteReader): number {
     const prefix = reader.readString();
     const matchesAll = prefix.trim() === '' || prefix.trim() === '/';
-    const paths: string[] = [];
-    for (const path of this.#database.ephemerals(client.sessionId)) {
-      client.replyBytes += VISITED_ZNODE_BYTES;
-      if (matchesAll || path.startsWith(prefix)) paths.push(path);
-    }
-    this.#begin(client, xid).writeStrings(paths);
+    const forEachMatch = (visit: (path: string) => void): void => {
+      for (const path of this.#database.ephemerals(client.sessionId))
+        if (matchesAll || path.startsWith(prefix)) visit(path);
+    };
+    client.replyBytes += this.#database.ephemeralCountOf(client.sessionId) * VISITED_ZNODE_BYTES;
+    // The paths may fill the tree's share of the memory, so they are built twice instead of kept.
+    let [count, bytes] = [0, 0];
+    forEachMatch((path) => {
+      count++;
+      bytes += STRING_LENGTH_BYTES + utf8Length(path);
+    });
+    this.#replies.expect(bytes);
+    const writer = this.#begin(client, xid);
+    writer.writeInt(count);
+    forEachMatch((path) => writer.writeString(path));
     return this.#end();
   }
 
