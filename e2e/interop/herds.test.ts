@@ -23,6 +23,7 @@ const WRITE = { op: 'setData', path: '/large', data: VALUE, version: -1 } as con
 
 const MARSHALLING_ERROR = -5;
 const PERSISTENT_CHILDREN = 1;
+const PERSISTENT_RECURSIVE = 1;
 
 interface Herd {
   readonly ensemble: Ensemble;
@@ -188,6 +189,23 @@ describe('a herd of clients at a member with little memory', { skip: memoryLimit
       Array.from({ length: 1000 }, () => bystander.do({ op: 'setData', path, data: null, version: -1 })),
     );
     await assertReads(bystander);
+  });
+
+  it('watches a session end whose ephemeral znodes are as many as the sizing guide allows', async (t) => {
+    const { bystander, open } = await startHerd(t, { size: 0 });
+    const owner = await open();
+    const count = Math.floor(SMALL_MEMORY_BYTES / 5 / 110 / 1000) * 1000;
+    for (let first = 0; first < count; first += 1000) {
+      const parts = Array.from(
+        { length: 1000 },
+        (_, at) => ({ op: 'create', path: `/${first + at}`, data: null, acl: worldAll, flags: 1 }) as const,
+      );
+      await owner.do({ op: 'multi', parts });
+    }
+    await bystander.do({ op: 'addWatch', path: '/', mode: PERSISTENT_RECURSIVE });
+    await owner.close();
+    await bystander.do({ op: 'sync', path: '/' });
+    assert.equal(bystander.events.length, count);
   });
 
   it('gets a burst of watch events while the leader does not renew its leases', async (t) => {

@@ -2,6 +2,7 @@ import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { setTimeout as delay } from 'node:timers/promises';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
 import { operatorSetup } from '../bench/setups.ts';
 import { archivedSettings, Archiver } from '../support/archiver.ts';
@@ -140,6 +141,31 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
     await ensemble.startAll();
     await assertAllHave(ensemble, value);
   });
+
+  for (const where of ['the leader', 'each member']) {
+    it(`survive a client of ${where} that sends many multis of the shortest writes`, async (t) => {
+      const ensemble = await startFilled(t);
+      const members = where === 'the leader' ? [await ensemble.leader()] : ensemble.members;
+      const clients = await Promise.all(members.map(({ clientPort }) => RawConnection.open({ port: clientPort })));
+      t.after(() => Promise.all(clients.map((client) => client.drop())));
+      const parts = Array.from(
+        { length: 43_000 },
+        () => ({ op: 'setData', path: '/a', data: null, version: -1 }) as const,
+      );
+      // A client that has been alone for five seconds has higher limits.
+      await delay(5500);
+      await Promise.all(
+        clients.flatMap((client) => Array.from({ length: 10 }, () => client.do({ op: 'multi', parts }))),
+      );
+      for (const { clientPort } of ensemble.members) {
+        const reader = await RawConnection.open({ port: clientPort });
+        await reader.do({ op: 'sync', path: '/' });
+        const { stat } = await reader.do({ op: 'exists', path: '/a', watch: false });
+        await reader.close();
+        assert.equal(stat?.version, clients.length * 10 * parts.length);
+      }
+    });
+  }
 
   for (const [paths, parent] of Object.entries({ short: '/p', long: `/${'p'.repeat(5000)}` })) {
     for (const sessions of [1, 400]) {

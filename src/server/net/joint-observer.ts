@@ -24,7 +24,7 @@ export function jointObserver(
     clientDisconnected: recorder.clientDisconnected.bind(recorder),
     sessionEnding: recorder.sessionEnding.bind(recorder),
     requestSampled: recorder.requestSampled.bind(recorder),
-    ...(checkMemory && { longReplyExpected: checkMemory }),
+    ...(checkMemory && { allocationExpected: checkMemory }),
     ...(audit && {
       writeCompleted: audit.writeCompleted.bind(audit),
       ephemeralsDeleted: audit.ephemeralsDeleted.bind(audit),

@@ -34,6 +34,8 @@ const WITHHELD_MEMORY_FRACTION = 1 / 8;
 /** The same for the reply to one multiRead. A member can hold two of them. */
 const REPLY_MEMORY_FRACTION = 1 / 4;
 
+/** The same for the heavy writes in progress. On the leader, a multi of short operations takes many times its size. */
+const HEAVY_MEMORY_FRACTION = 1 / 128;
 /** The same for the recent transactions from which a learner catches up. */
 const HISTORY_MEMORY_FRACTION = 1 / 16;
 
@@ -90,6 +92,7 @@ export function memberConfig(config: ZooConfig, own: OwnServer, logger: Logger):
     watchBytesMax: config.watchBytesMax ?? memoryBytes() * WATCH_MEMORY_FRACTION,
     ...clientMemory(config),
     withheldBytesMax: Math.floor(memoryBytes() * WITHHELD_MEMORY_FRACTION),
+    affordableHeavyBytes: memoryBytes() * HEAVY_MEMORY_FRACTION,
     affordableReplyBytes: memoryBytes() * REPLY_MEMORY_FRACTION,
     sizeBytesMax:
       config.sizeBytesMax === 0 ? undefined : (config.sizeBytesMax ?? Math.floor(memoryBytes() * DATA_MEMORY_FRACTION)),

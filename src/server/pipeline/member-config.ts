@@ -43,6 +43,8 @@ export interface MemberConfig {
   readonly waitingBytesMax?: number;
   /** Lowers the limit for the reply to a multiRead, if the member has little memory. */
   readonly affordableReplyBytes?: number;
+  /** The same for the heavy writes of a client that is alone. */
+  readonly affordableHeavyBytes?: number;
   /** Large reads wait while this much waits for full sockets, or for leases and earlier writes. Unlimited if undefined. */
   readonly unsentBytesMax?: number;
   /** The memory of the watch events that wait for leases, or for the end of an election. Unlimited if undefined. */

@@ -75,7 +75,7 @@ export function createMemberParts(
   const keptClients = new KeptClients(clients, replies, database, step);
   const shared = { config, step, database, clients, keptClients, snapshots, digests, treeCheck };
   const tags = new RequestTags(config.zab.serverId, random);
-  const role: MemberRole = new MemberRole({ ...shared, access, tags, ...callbacks });
+  const role: MemberRole = new MemberRole({ ...shared, access, replies, tags, ...callbacks });
   return {
     ...shared,
     replies,

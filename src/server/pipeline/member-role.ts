@@ -23,11 +23,18 @@ import { isClaim, isClaimRejected } from './services/session-claims.ts';
 import { LocalSessions } from './sessions/local-sessions.ts';
 import { SessionOrigins } from './sessions/session-origins.ts';
 import type { SnapshotSchedule } from './snapshots/snapshot-schedule.ts';
+import type { ReplyBuffer } from './connections/reply-buffer.ts';
 import type { Step } from './step.ts';
 import { TenantSupport } from './tenant-support.ts';
 import type { TreeCheck } from './tree-check/tree-check.ts';
 import type { MemberConfig } from './member-config.ts';
 import type { MemberObserver } from './member-observer.ts';
+
+/** The result, the reply and the events of one change of a znode take about this much memory, however short its request is. */
+const CHANGE_BYTES = 512;
+const ANNOUNCED_CHANGES_MIN = 2048;
+/** A watch event with a path of up to 100 bytes. */
+const EVENT_BYTES = 132;
 
 /** The parts of a member that its role uses. */
 export interface MemberRoleDependencies {
@@ -35,6 +42,7 @@ export interface MemberRoleDependencies {
   readonly database: Database;
   readonly access: Access;
   readonly clients: Clients;
+  readonly replies: ReplyBuffer;
   readonly keptClients: KeptClients;
   readonly step: Step;
   readonly snapshots: SnapshotSchedule;
@@ -131,6 +139,7 @@ export class MemberRole {
     const hasClients = isServed || keptClients.areWaiting;
     const ephemerals = hasClients ? this.#endingEphemerals(header) : [];
     const framesBefore = clients.framesSent;
+    this.#announceAllocation(header, txn);
     const result = database.apply(header, txn);
     snapshots.countTransaction(entry.bytes.length);
     this.#tenants.update();
@@ -148,6 +157,17 @@ export class MemberRole {
     if (ephemerals.length > 0)
       keptClients.whenCommitted(() => observer.ephemeralsDeleted?.(header.sessionId, ephemerals));
     if (header.type === OpCode.closeSession) clients.handleSessionClosed(header.sessionId);
+  }
+
+  /** One step can apply several long transactions, and the garbage of each can be many times its size. */
+  #announceAllocation({ sessionId }: TxnHeader, txn: Txn): void {
+    const { database, replies, step } = this.#dependencies;
+    const parts = txn.type === OpCode.multi ? txn.parts.length : 1;
+    const changes = txn.type === OpCode.closeSession ? database.ephemeralCountOf(sessionId) : parts;
+    if (changes < ANNOUNCED_CHANGES_MIN) return;
+    step.observer.allocationExpected?.(changes * CHANGE_BYTES);
+    // Room that no event fills is never touched, and so takes no memory.
+    if (txn.type === OpCode.closeSession && database.watches.count > 0) replies.expect(changes * EVENT_BYTES);
   }
 
   #reportEnding(header: TxnHeader): void {

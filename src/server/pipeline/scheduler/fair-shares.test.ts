@@ -58,6 +58,15 @@ function countBefore(client: TestClient, xids: readonly number[], zxid: number):
   return xids.filter((xid) => zxidOf(client, xid) < zxid).length;
 }
 
+test('on a member with little memory, a client that is alone has fewer heavy writes in progress', () => {
+  const { ensemble, greedy, admitted } = start({ affordableHeavyBytes: 10 * LARGE.length });
+  ensemble.advance(5000);
+  assert.equal(
+    admitted(() => flood(greedy, 200, LARGE)),
+    10,
+  );
+});
+
 for (const [what, data, share] of [
   ['small', '', 20],
   ['large', LARGE, 5],

@@ -42,6 +42,7 @@ export class Shares {
   readonly #outstandingMax: number;
   readonly #throttleMax: number;
   readonly #heavyBytesMax: number;
+  readonly #affordableHeavyBytes: number;
   readonly #lightBytesMax: number;
   readonly #replyBytesMax: number;
   readonly #accounts = new Map<string, Account>();
@@ -64,6 +65,7 @@ export class Shares {
     this.#outstandingMax = config.outstandingRequestsMax;
     this.#throttleMax = config.requestThrottle?.outstandingMax ?? Infinity;
     this.#heavyBytesMax = config.heavyBytesMax ?? HEAVY_BYTES_MAX;
+    this.#affordableHeavyBytes = config.affordableHeavyBytes ?? Infinity;
     this.#lightBytesMax = Math.floor(this.#heavyBytesMax / LIGHT_WRITES_IN_LIMIT);
     this.#replyBytesMax = config.replyBytesPerStep ?? REPLY_BYTES_PER_STEP;
   }
@@ -98,8 +100,10 @@ export class Shares {
       }
       case 'requestThrottle':
         return this.#outstanding >= this.#throttleMax;
-      case 'heavyWrites':
-        return this.#heavyBytes >= this.#heavyBytesMax * factor || this.#outstanding >= this.#throttleMax;
+      case 'heavyWrites': {
+        const bytesMax = Math.min(this.#heavyBytesMax * factor, this.#affordableHeavyBytes);
+        return this.#heavyBytes >= bytesMax || this.#outstanding >= this.#throttleMax;
+      }
       case 'largeReplies':
         return !this.#room.admitsLargeReply;
     }
