@@ -114,7 +114,8 @@ const IGNORED: Readonly<Record<string, readonly string[]>> = {
   'a running server cannot restore a snapshot, use zabctl restore instead': ['admin.restore.enabled'],
   'this server always reloads certificates when their files change': ['sslQuorumReloadCertFiles', 'client.certReload'],
   'this server always uses TCP keepalive': ['tcpKeepAlive', 'clientTcpKeepAlive'],
-  'this server always logs the ephemeral znodes that a closing session deletes': ['closeSessionTxn.enabled'],
+  'this server logs the ephemeral znodes that a closing session deletes, unless their paths exceed 262,144 characters':
+    ['closeSessionTxn.enabled'],
   'this server always writes the audit log as JSON lines to stdout': ['audit.impl.class'],
   'the leader always serves clients': ['leaderServes'],
   'the leader checks the ACL of every write, so an earlier check changes no answer': ['enableEagerACLCheck'],

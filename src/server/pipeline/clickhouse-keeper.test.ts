@@ -245,7 +245,7 @@ test('the deletes of one request must fit into jute.maxbuffer together, counted 
 });
 
 test('removeRecursive does not count a znode that the outstanding end of its session deletes', () => {
-  const { ensemble, client } = start();
+  const { ensemble, client } = start({ closeSessionPathsLengthMax: 1 });
   const other = discover(ensemble, ensemble.connectClient(1));
   client.request(OpCode.closeSession);
   assert.equal(other.call(keeper.removeRecursive('/a', 3)).error, ok);

@@ -88,6 +88,8 @@ export interface MemberConfig {
   readonly replyBytesPerStep?: number;
   /** For tests and simulation runs. Default: `HEAVY_BYTES_MAX`. */
   readonly heavyBytesMax?: number;
+  /** For tests and simulation runs. Default: `CLOSE_SESSION_PATHS_LENGTH_MAX`. */
+  readonly closeSessionPathsLengthMax?: number | undefined;
   /** Default: `DEFAULT_BATCH_DELAY`. */
   readonly batchDelay?: BatchDelay;
   /** Whether to maintain a digest of the data tree (`digest.enabled`). See {@link Member.digests}. */

@@ -34,6 +34,9 @@ const UNSENT_BYTES_MAX = 300;
 /** A few events, so that a third of the members close clients while leases are late. */
 const WITHHELD_BYTES_MAX = 500;
 
+/** One path, so that half of the leaders end most sessions without a list. */
+const CLOSE_SESSION_PATHS_LENGTH_MAX = 30;
+
 /** Most elections are shorter, and most partitions longer. */
 const READ_ONLY_AFTER_MS = 500;
 
@@ -88,6 +91,7 @@ export function withDefaultLimits(config: SimulatedMemberConfig): SimulatedMembe
     outstandingRequestsMax: 1_000,
     unsentBytesMax: 2 ** 25,
     withheldBytesMax: 2 ** 26,
+    closeSessionPathsLengthMax: undefined,
     snapshotEveryTransactions: 100_000,
     readOnlyAfterMs: undefined,
   };
@@ -132,6 +136,7 @@ export function memberConfig(serverId: ServerId, zxidsPerEpoch: number, random: 
     waitingBytesMax: 2 ** 26,
     unsentBytesMax: serverId % 2 === 0 ? UNSENT_BYTES_MAX : 2 ** 25,
     withheldBytesMax: serverId % 3 === 0 ? WITHHELD_BYTES_MAX : 2 ** 26,
+    closeSessionPathsLengthMax: serverId % 2 === 0 ? CLOSE_SESSION_PATHS_LENGTH_MAX : undefined,
     extendedTypesEnabled: true,
     enforceQuota: true,
     readOnlyAfterMs: READ_ONLY_AFTER_MS,

@@ -105,13 +105,13 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/prepare/outstanding-changes.ts',
-        'yield* this.#pendingEphemerals.get(session) ?? [];',
-        'for (const created of this.#pendingEphemerals.values()) yield* created;',
+        '[stored, this.#pendingEphemerals.get(session) ?? []]',
+        '[stored, ...this.#pendingEphemerals.values()]',
       ),
       replace(
         'server/pipeline/prepare/outstanding-changes.ts',
-        'record?.ephemeralOwner !== session',
-        '!record?.ephemeralOwner',
+        'this.get(path)?.ephemeralOwner !== session',
+        '!this.get(path)?.ephemeralOwner',
       ),
     ],
   },
@@ -119,10 +119,14 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     name: 'a write finds an ephemeral znode that the outstanding end of its session deletes',
     killedBy: {
       file: 'server/pipeline/prepare/ending-sessions.test.ts',
-      name: 'the znodes of an ending session are gone without a record for each, also if they are too many for a list',
+      name: 'znodes that are too many for a list are gone without a record for each',
     },
     replacements: [
-      replace('server/pipeline/prepare/ending-sessions.ts', 'this.#latestZxids.set(end.session, end.zxid);', ''),
+      replace(
+        'server/pipeline/prepare/ending-sessions.ts',
+        'if (paths === null) this.#unlistedZxids.set(session, zxid);',
+        '',
+      ),
     ],
   },
   {

@@ -2,52 +2,54 @@ import { Fifo } from '../../../common/fifo.ts';
 import type { SessionId } from '../../../common/types.ts';
 import type { Zxid } from '../../../common/zxid.ts';
 
-/**
- * The most characters in the paths of one closeSession transaction. With more, the transaction has no list, which means all
- * ephemerals of the session. Otherwise the packet could exceed what a learner accepts, and no leader could ever close the session.
- */
-const LIST_LENGTH_MAX = 256 * 1024;
+/** The memory of the lists and records of all outstanding ends, from which on no further session expires. */
+const LISTED_BYTES_MAX = 4 * 1024 * 1024;
 
-/** The same for all outstanding closeSession transactions. Hundreds of sessions can end at once, and their paths may fill the tree. */
-const LISTS_LENGTH_MAX = 4 * LIST_LENGTH_MAX;
+/** The memory of one listed znode, without its path. */
+const RECORD_BYTES = 300;
 
 interface SessionEnd {
   readonly session: SessionId;
   readonly zxid: Zxid;
-  readonly listLength: number;
+  readonly listedBytes: number;
 }
 
 /**
- * The outstanding closeSession transactions that delete znodes. One entry stands for all znodes of a session. A record for each of them
- * could take more memory than the leader has, and each later leader would then die of the same session.
+ * The outstanding closeSession transactions. Ephemeral znodes may fill the tree, and a record for each would take more memory than the
+ * leader has. Each later leader would then die of the same sessions. So the listed znodes have a limit, and the others have no records.
  */
 export class EndingSessions {
   readonly #ends = new Fifo<SessionEnd>();
-  /** A session can be closed twice, for example by its client and by its expiry. */
-  readonly #latestZxids = new Map<SessionId, Zxid>();
-  #listsLength = 0;
+  /** The latest end without a list, by session. A session can be closed twice, for example by its client and by its expiry. */
+  readonly #unlistedZxids = new Map<SessionId, Zxid>();
+  #listedBytes = 0;
 
-  /** The most characters that the next transaction may list. */
-  get listLengthMax(): number {
-    return Math.min(LIST_LENGTH_MAX, LISTS_LENGTH_MAX - this.#listsLength);
+  get isFull(): boolean {
+    return this.#listedBytes >= LISTED_BYTES_MAX;
   }
 
-  add(end: SessionEnd): void {
-    this.#ends.push(end);
-    this.#latestZxids.set(end.session, end.zxid);
-    this.#listsLength += end.listLength;
+  get hasUnlisted(): boolean {
+    return this.#unlistedZxids.size > 0;
   }
 
-  /** Whether one of the transactions deletes a znode of this owner that was last changed at `changedZxid`. */
+  /** @param paths As in the transaction. */
+  add(session: SessionId, zxid: Zxid, paths: readonly string[] | null): void {
+    const listedBytes = paths?.reduce((sum, { length }) => sum + RECORD_BYTES + length, 0) ?? 0;
+    this.#ends.push({ session, zxid, listedBytes });
+    this.#listedBytes += listedBytes;
+    if (paths === null) this.#unlistedZxids.set(session, zxid);
+  }
+
+  /** Whether a transaction without a list deletes a znode of this owner that was last changed at `changedZxid`. */
   deletes(owner: SessionId, changedZxid: Zxid): boolean {
-    return this.#latestZxids.size > 0 && changedZxid < (this.#latestZxids.get(owner) ?? 0);
+    return this.hasUnlisted && changedZxid < (this.#unlistedZxids.get(owner) ?? 0);
   }
 
   discardApplied(zxid: Zxid): void {
     for (let end = this.#ends.peek(); end !== undefined && end.zxid <= zxid; end = this.#ends.peek()) {
       this.#ends.shift();
-      this.#listsLength -= end.listLength;
-      if (this.#latestZxids.get(end.session) === end.zxid) this.#latestZxids.delete(end.session);
+      this.#listedBytes -= end.listedBytes;
+      if (this.#unlistedZxids.get(end.session) === end.zxid) this.#unlistedZxids.delete(end.session);
     }
   }
 }

@@ -104,7 +104,8 @@ export class KeeperWrites {
     for (const path of paths) {
       if (this.#denies(path, Perm.delete)) return ReplyCode.noAuth;
       if (paths.length > znodesMax) return ReplyCode.notEmpty;
-      if (this.#changes.get(path)?.childCountMax === 0) continue;
+      const record = this.#changes.get(path);
+      if (record === undefined || !this.#changes.hasChildren(record)) continue;
       for (const child of this.#changes.possibleChildren(path)) {
         // Children with an outstanding delete count too, so that the limit also bounds the time of the search.
         this.#spareBytes -= DELETE_OVERHEAD_BYTES + encodeUtf8(child).length;

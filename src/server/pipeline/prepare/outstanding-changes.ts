@@ -7,6 +7,7 @@ import { ChildIndex } from './child-index.ts';
 import { EndingSessions } from './ending-sessions.ts';
 import { OutstandingQuotaUsage } from './outstanding-quota-usage.ts';
 import { PathTable } from './path-table.ts';
+import { parentForDelete, parentPath } from './paths.ts';
 
 /**
  * The state of a znode after all outstanding proposals, as far as preparing a request needs it. Corresponds to
@@ -23,7 +24,7 @@ export interface ChangeRecord {
   aversion: number;
   /** The stored value: 0, a session id, or the marker of a container or TTL znode. */
   ephemeralOwner: SessionId;
-  /** May include ephemeral children whose session ends. See {@link OutstandingChanges.hasChildren}. */
+  /** May include children that the end of a session without a list deletes. See {@link OutstandingChanges.hasChildren}. */
   childCountMax: number;
   /** In bytes. */
   dataLength: number;
@@ -40,7 +41,7 @@ interface Change {
  * changes.
  *
  * There is one record for each changed path, with its newest state. It is removed when the last proposal that changes
- * the path has been applied. The end of a session changes no record.
+ * the path has been applied. The end of a session without a list of paths changes no record.
  */
 export class OutstandingChanges {
   /** What the changes add to the usage of quotas. */
@@ -64,11 +65,20 @@ export class OutstandingChanges {
    * other writes do not pay for it.
    */
   #childIndex: ChildIndex | undefined;
+  /** False from the end of a session without a list, until no record is left that could count its znodes. */
+  #areChildCountsExact = true;
+  /** What {@link hasChildren} has found last. The search can pass millions of deleted siblings. */
+  #foundChild = '';
 
   constructor(database: Database) {
     this.#database = database;
     this.#records = new PathTable(database.hashSeed);
     this.quotaUsage = new OutstandingQuotaUsage(database);
+  }
+
+  /** Whether the ends of sessions take so much memory that further expiries must wait for a commit. */
+  get hasManyEndingSessions(): boolean {
+    return this.#endingSessions.isFull;
   }
 
   /**
@@ -111,12 +121,17 @@ export class OutstandingChanges {
 
   /** Whether a znode other than the root will have children. */
   hasChildren({ path, childCountMax }: ChangeRecord): boolean {
-    if (childCountMax === 0) return false;
-    for (const child of this.possibleChildren(path)) if (this.get(child) !== undefined) return true;
+    if (childCountMax === 0 || this.#areChildCountsExact) return childCountMax > 0;
+    if (parentPath(this.#foundChild) === path && this.get(this.#foundChild) !== undefined) return true;
+    for (const child of this.possibleChildren(path)) {
+      if (this.get(child) === undefined) continue;
+      this.#foundChild = child;
+      return true;
+    }
     return false;
   }
 
-  /** True if an outstanding proposal other than the end of a session changes the znode. */
+  /** True if the znode has a record. */
   has(path: string): boolean {
     return this.#records.has(path);
   }
@@ -175,25 +190,19 @@ export class OutstandingChanges {
   }
 
   /**
-   * Registers that the proposal `zxid` ends a session. Returns the paths of its ephemeral znodes, or null if they are too many for a
-   * list. Quotas count the deletion of the unlisted ones only when the proposal is applied.
+   * Registers that the proposal `zxid` ends a session. Returns the paths of its ephemeral znodes, or null if they have more than
+   * `listLengthMax` characters. In that case, quotas count the deletions only when the proposal is applied.
    */
-  recordSessionEnd(session: SessionId, zxid: Zxid): string[] | null {
-    const paths = new Set<string>();
-    let listLength = 0;
-    for (const path of this.#possibleEphemerals(session)) {
-      const record = this.get(path);
-      if (record?.ephemeralOwner !== session || paths.has(path)) continue;
-      listLength += path.length;
-      if (listLength > this.#endingSessions.listLengthMax) {
-        this.#endingSessions.add({ session, zxid, listLength: 0 });
-        return null;
-      }
-      paths.add(path);
-      this.quotaUsage.add(path, zxid, { znodes: -1, bytes: -record.dataLength });
+  recordSessionEnd(session: SessionId, zxid: Zxid, listLengthMax: number): string[] | null {
+    const paths = this.#ephemerals(session, listLengthMax);
+    for (const path of paths ?? []) {
+      const parent = parentForDelete(path);
+      const [record, parentRecord] = [this.get(path), parent === undefined ? undefined : this.get(parent)];
+      if (record !== undefined && parentRecord !== undefined) this.recordDelete(record, parentRecord, zxid);
     }
-    if (paths.size > 0) this.#endingSessions.add({ session, zxid, listLength });
-    return [...paths];
+    this.#endingSessions.add(session, zxid, paths);
+    if (paths === null) this.#areChildCountsExact = false;
+    return paths;
   }
 
   /** Removes the changes of all proposals up to `zxid`: the database contains them now. */
@@ -206,6 +215,7 @@ export class OutstandingChanges {
       const { record } = change;
       if (record.zxid === change.zxid && this.#records.get(record.path) === record) this.#discard(record);
     }
+    this.#areChildCountsExact ||= this.#records.size === 0 && !this.#endingSessions.hasUnlisted;
   }
 
   /** Starts to keep copies of changed records, until {@link commitMulti} or {@link rollbackMulti}. */
@@ -241,10 +251,19 @@ export class OutstandingChanges {
     return exists && !this.#endingSessions.deletes(ephemeralOwner, zxid);
   }
 
-  /** The paths at which a session may own a znode after all outstanding proposals. One path can occur twice. */
-  *#possibleEphemerals(session: SessionId): Generator<string> {
-    if (!this.#endingSessions.deletes(session, 0)) yield* this.#database.ephemerals(session);
-    yield* this.#pendingEphemerals.get(session) ?? [];
+  /** The paths of the znodes that a session owns after all outstanding proposals; null if they have more characters than this. */
+  #ephemerals(session: SessionId, lengthMax: number): string[] | null {
+    const stored = this.#endingSessions.deletes(session, 0) ? [] : this.#database.ephemerals(session);
+    const paths = new Set<string>();
+    let length = 0;
+    for (const candidates of [stored, this.#pendingEphemerals.get(session) ?? []]) {
+      for (const path of candidates) {
+        if (paths.has(path) || this.get(path)?.ephemeralOwner !== session) continue;
+        if ((length += path.length) > lengthMax) return null;
+        paths.add(path);
+      }
+    }
+    return [...paths];
   }
 
   #discard(record: ChangeRecord): void {

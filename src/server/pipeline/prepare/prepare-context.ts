@@ -38,6 +38,7 @@ export interface ReconfigContext {
 export interface PrepareSettings extends QuotaSettings, SpaceSettings {
   /** Whether clients may create TTL znodes (`zookeeper.extendedTypesEnabled`). */
   readonly extendedTypesEnabled: boolean;
+  readonly closeSessionPathsLengthMax?: number | undefined;
   /** `jute.maxbuffer`. Members of Apache ZooKeeper cannot read a transaction that is much larger. */
   readonly maxFrameBytes: number;
   /** Undefined if reconfiguration is disabled (`reconfigEnabled=false`). */

@@ -33,11 +33,13 @@ class Leader {
   readonly #preparer: Preparer;
   readonly #underWay: { readonly header: TxnHeader; readonly txn: Txn }[] = [];
 
-  constructor() {
+  constructor(hasLists: boolean) {
     const settings = {
+      closeSessionPathsLengthMax: hasLists ? undefined : 2,
       extendedTypesEnabled: false,
       maxFrameBytes: 0xfffff,
-      enforceQuota: true,
+      // Quotas count the deletions without a list only when they are applied.
+      enforceQuota: hasLists,
       onQuotaExceeded: () => undefined,
       canCreateTenant: () => false,
       onDataFull: () => undefined,
@@ -98,8 +100,8 @@ function withSortedPaths(txn: Txn): Txn {
 
 test('a request becomes the same transaction, however many earlier proposals are not applied yet', () => {
   fc.assert(
-    fc.property(fc.array(event, { maxLength: 40, size: 'max' }), (events) => {
-      const [prompt, late] = [new Leader(), new Leader()];
+    fc.property(fc.array(event, { maxLength: 40, size: 'max' }), fc.boolean(), (events, hasLists) => {
+      const [prompt, late] = [new Leader(hasLists), new Leader(hasLists)];
       for (const [i, next] of events.entries()) {
         const zxid = 2 ** 32 + i + 1;
         assert.deepEqual(withSortedPaths(late.propose(zxid, next)), withSortedPaths(prompt.propose(zxid, next)));
@@ -107,6 +109,6 @@ test('a request becomes the same transaction, however many earlier proposals are
         late.apply(next.lag);
       }
     }),
-    { numRuns: 2000 },
+    { numRuns: 4000 },
   );
 });

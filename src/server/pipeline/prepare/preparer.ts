@@ -34,6 +34,13 @@ import { SpaceLimits } from './space-limits.ts';
 import { TABLE_ACCESS, TenantWrites } from './tenant-writes.ts';
 
 /**
+ * Maximum length of all paths in a closeSession transaction, in characters. With more, the transaction has no list,
+ * which means all ephemerals of the session. Otherwise the packet could exceed what a learner accepts, and no leader
+ * could ever close the session.
+ */
+const CLOSE_SESSION_PATHS_LENGTH_MAX = 256 * 1024;
+
+/**
  * Maximum length of all ACLs in a multi, in characters. An `auth` entry of a few bytes expands to all identities of the
  * client.
  */
@@ -97,7 +104,8 @@ export class Preparer {
    */
   prepareCloseSession(sessionId: SessionId, zxid: Zxid): Txn {
     this.#sessions.setClosing(sessionId);
-    return { type: OpCode.closeSession, paths: this.changes.recordSessionEnd(sessionId, zxid) };
+    const lengthMax = this.#settings.closeSessionPathsLengthMax ?? CLOSE_SESSION_PATHS_LENGTH_MAX;
+    return { type: OpCode.closeSession, paths: this.changes.recordSessionEnd(sessionId, zxid, lengthMax) };
   }
 
   #prepare(request: WriteRequest, owner: SessionOwner, zxid: Zxid, nowMs: number): Prepared {

@@ -124,6 +124,7 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
     this.#preparer = new Preparer(database, this.#sessions, access, {
       extendedTypesEnabled,
       maxFrameBytes,
+      closeSessionPathsLengthMax: config.closeSessionPathsLengthMax,
       ...ensemble,
       ...reportedSpace(sizeBytesMax, clients.tenants, step),
       enforceQuota,
@@ -321,7 +322,9 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
     if (this.#isTransferringLeadership) return Infinity;
     const expiryMs = this.#sessions.nextDeadlineMs();
     return Math.min(
-      this.#isAskingQuorum ? Infinity : Math.max(expiryMs, this.#expiryPausedUntilMs),
+      this.#isAskingQuorum || this.#preparer.changes.hasManyEndingSessions
+        ? Infinity
+        : Math.max(expiryMs, this.#expiryPausedUntilMs),
       this.#containerReaper.nextCheckMs,
       this.#batch.deadlineMs,
     );
@@ -407,15 +410,18 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
       });
       return;
     }
-    const expired = this.#sessions.takeExpired(this.#heardUntilMs, EXPIRED_SESSIONS_PER_STEP_MAX);
-    if (expired.length === 0) return;
-    this.#step.counts.sessionsExpired += expired.length;
-    const sessions = expired.slice(0, LOGGED_SESSIONS_MAX).map(({ id }) => formatSessionId(id));
-    this.#step.log('info', 'sessions expired', { count: expired.length, sessions });
-    for (const session of expired) {
+    const expired: SessionId[] = [];
+    while (expired.length < EXPIRED_SESSIONS_PER_STEP_MAX && !this.#preparer.changes.hasManyEndingSessions) {
+      const [session] = this.#sessions.takeExpired(this.#heardUntilMs, 1);
+      if (session === undefined) break;
+      expired.push(session.id);
       const zxid = this.#nextZxid();
       this.#appendProposal(session.id, 0, zxid, this.#preparer.prepareCloseSession(session.id, zxid), undefined);
     }
+    if (expired.length === 0) return;
+    this.#step.counts.sessionsExpired += expired.length;
+    const sessions = expired.slice(0, LOGGED_SESSIONS_MAX).map((id) => formatSessionId(id));
+    this.#step.log('info', 'sessions expired', { count: expired.length, sessions });
   }
 
   #deleteExpiredNodes(): void {

@@ -59,6 +59,8 @@ export class ExpiryQueue<T extends Expirable> {
           bucket.delete(item);
           this.#size--;
           expired.push(item);
+        } else {
+          return expired;
         }
       }
       if (bucket.size === 0) this.#buckets.delete(bucketMs);
