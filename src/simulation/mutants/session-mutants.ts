@@ -105,13 +105,13 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/prepare/outstanding-changes.ts',
-        '[stored, this.#pendingEphemerals.get(session) ?? []]',
+        '[stored, pending ?? []]',
         '[stored, ...this.#pendingEphemerals.values()]',
       ),
       replace(
         'server/pipeline/prepare/outstanding-changes.ts',
-        'this.get(path)?.ephemeralOwner !== session',
-        '!this.get(path)?.ephemeralOwner',
+        'record?.ephemeralOwner === session',
+        'record?.ephemeralOwner',
       ),
     ],
   },

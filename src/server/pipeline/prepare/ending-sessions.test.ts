@@ -32,6 +32,7 @@ const pathOf = (session: bigint, child: number) => `/${session}/${String(child).
 test('znodes that are too many for a list are gone without a record for each', () => {
   const { changes, hasChildren, zxid } = start([300, 2, 1]);
   assert.equal(changes.recordSessionEnd(1n, zxid, 2000), null);
+  assert.equal(changes.hasManyEndingSessions, true);
   assert.deepEqual(changes.recordSessionEnd(2n, zxid + 1, 2000), [pathOf(2n, 0), pathOf(2n, 1)]);
   for (const path of [pathOf(1n, 0), pathOf(1n, 299)])
     assert.deepEqual([changes.get(path), changes.has(path)], [undefined, false]);

@@ -24,8 +24,9 @@ export class EndingSessions {
   readonly #unlistedZxids = new Map<SessionId, Zxid>();
   #listedBytes = 0;
 
+  /** An end without a list takes little memory, but several of them in one step would take too long. */
   get isFull(): boolean {
-    return this.#listedBytes >= LISTED_BYTES_MAX;
+    return this.#listedBytes >= LISTED_BYTES_MAX || this.hasUnlisted;
   }
 
   get hasUnlisted(): boolean {

@@ -76,7 +76,7 @@ export class OutstandingChanges {
     this.quotaUsage = new OutstandingQuotaUsage(database);
   }
 
-  /** Whether the ends of sessions take so much memory that further expiries must wait for a commit. */
+  /** Whether the ends of sessions take so much memory or time that further expiries must wait for a commit. */
   get hasManyEndingSessions(): boolean {
     return this.#endingSessions.isFull;
   }
@@ -189,19 +189,25 @@ export class OutstandingChanges {
     this.quotaUsage.add(record.path, zxid, { znodes: -1, bytes: -record.dataLength });
   }
 
-  /**
-   * Registers that the proposal `zxid` ends a session. Returns the paths of its ephemeral znodes, or null if they have more than
-   * `listLengthMax` characters. In that case, quotas count the deletions only when the proposal is applied.
-   */
+  /** Registers that the proposal `zxid` ends a session. Returns the paths of its znodes, or null if they have more characters than this. */
   recordSessionEnd(session: SessionId, zxid: Zxid, listLengthMax: number): string[] | null {
-    const paths = this.#ephemerals(session, listLengthMax);
-    for (const path of paths ?? []) {
-      const parent = parentForDelete(path);
-      const [record, parentRecord] = [this.get(path), parent === undefined ? undefined : this.get(parent)];
-      if (record !== undefined && parentRecord !== undefined) this.recordDelete(record, parentRecord, zxid);
+    const records: ChangeRecord[] = [];
+    let length = 0;
+    for (const record of this.#ephemerals(session)) {
+      records.push(record);
+      if ((length += record.path.length) <= listLengthMax) continue;
+      this.quotaUsage.addDeletions(this.#ephemerals(session), zxid);
+      this.#endingSessions.add(session, zxid, null);
+      this.#areChildCountsExact = false;
+      return null;
     }
+    for (const record of records) {
+      const parent = parentForDelete(record.path);
+      const parentRecord = parent === undefined ? undefined : this.get(parent);
+      if (parentRecord !== undefined) this.recordDelete(record, parentRecord, zxid);
+    }
+    const paths = records.map(({ path }) => path);
     this.#endingSessions.add(session, zxid, paths);
-    if (paths === null) this.#areChildCountsExact = false;
     return paths;
   }
 
@@ -251,19 +257,16 @@ export class OutstandingChanges {
     return exists && !this.#endingSessions.deletes(ephemeralOwner, zxid);
   }
 
-  /** The paths of the znodes that a session owns after all outstanding proposals; null if they have more characters than this. */
-  #ephemerals(session: SessionId, lengthMax: number): string[] | null {
+  /** The znodes that a session owns after all outstanding proposals. */
+  *#ephemerals(session: SessionId): Generator<ChangeRecord> {
     const stored = this.#endingSessions.deletes(session, 0) ? [] : this.#database.ephemerals(session);
-    const paths = new Set<string>();
-    let length = 0;
-    for (const candidates of [stored, this.#pendingEphemerals.get(session) ?? []]) {
-      for (const path of candidates) {
-        if (paths.has(path) || this.get(path)?.ephemeralOwner !== session) continue;
-        if ((length += path.length) > lengthMax) return null;
-        paths.add(path);
+    const pending = this.#pendingEphemerals.get(session);
+    for (const paths of [stored, pending ?? []]) {
+      for (const path of paths) {
+        const record = paths === stored && pending?.has(path) === true ? undefined : this.get(path);
+        if (record?.ephemeralOwner === session) yield record;
       }
     }
-    return [...paths];
   }
 
   #discard(record: ChangeRecord): void {

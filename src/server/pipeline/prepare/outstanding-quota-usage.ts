@@ -9,6 +9,9 @@ interface UsageChange extends QuotaAmount {
 
 const NOTHING: QuotaAmount = { znodes: 0, bytes: 0 };
 
+/** Counting more would stall the leader until it is replaced, and then the next one. The rest counts when the proposal is applied. */
+const COUNTED_DELETIONS_MAX = 100_000;
+
 /**
  * What the proposals that are not applied yet add to the usage of each quota. Without it, a client that does not wait
  * for replies could exceed a hard limit.
@@ -37,6 +40,22 @@ export class OutstandingQuotaUsage {
     this.#addToTotal(change, 1);
     if (this.#changesOfMulti === undefined) this.#changes.push(change);
     else this.#changesOfMulti.push(change);
+  }
+
+  /** Like {@link add} for each deleted znode, but keeps only one change for each quota. */
+  addDeletions(deleted: Iterable<{ readonly path: string; readonly dataLength: number }>, zxid: Zxid): void {
+    const [anyQuota] = this.#database.quotas();
+    if (anyQuota === undefined) return;
+    const sums = new Map<string, QuotaAmount>();
+    let count = 0;
+    for (const { path, dataLength } of deleted) {
+      if (++count > COUNTED_DELETIONS_MAX) break;
+      const quotaPath = this.#database.quotaPath(path);
+      if (quotaPath === undefined) continue;
+      const { znodes, bytes } = sums.get(quotaPath) ?? NOTHING;
+      sums.set(quotaPath, { znodes: znodes - 1, bytes: bytes - dataLength });
+    }
+    for (const [quotaPath, sum] of sums) this.add(quotaPath, zxid, sum);
   }
 
   /** Removes the changes of all proposals up to `zxid`: the usage in the database contains them now. */

@@ -38,8 +38,7 @@ class Leader {
       closeSessionPathsLengthMax: hasLists ? undefined : 2,
       extendedTypesEnabled: false,
       maxFrameBytes: 0xfffff,
-      // Quotas count the deletions without a list only when they are applied.
-      enforceQuota: hasLists,
+      enforceQuota: true,
       onQuotaExceeded: () => undefined,
       canCreateTenant: () => false,
       onDataFull: () => undefined,
