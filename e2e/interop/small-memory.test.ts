@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -154,15 +155,23 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
       );
       // A client that has been alone for five seconds has higher limits.
       await delay(5500);
-      await Promise.all(
-        clients.flatMap((client) => Array.from({ length: 10 }, () => client.do({ op: 'multi', parts }))),
+      const results = await Promise.all(
+        clients.flatMap((client) =>
+          Array.from({ length: 10 }, () => client.do({ op: 'multi', parts }).catch(ignoreClosed)),
+        ),
       );
+      for (const { isRunning, spec } of ensemble.members) assert.ok(isRunning, `member ${spec.id} was killed`);
+      // The members share the cores, and one that gets too little of them sheds its clients.
+      for (const [at, { logFile }] of members.entries())
+        if (clients[at]?.isClosed) assert.match(readFileSync(logFile, 'utf8'), /"cause":"slowReplies"/);
       for (const { clientPort } of ensemble.members) {
-        const reader = await RawConnection.open({ port: clientPort });
+        const reader = await waitFor('the member accepts a client', () => RawConnection.open({ port: clientPort }));
         await reader.do({ op: 'sync', path: '/' });
         const { stat } = await reader.do({ op: 'exists', path: '/a', watch: false });
         await reader.close();
-        assert.equal(stat?.version, clients.length * 10 * parts.length);
+        const applied = (stat?.version ?? 0) / parts.length;
+        assert.ok(Number.isInteger(applied) && applied <= results.length, `${applied} multis are applied`);
+        assert.ok(applied >= results.filter(Boolean).length, `only ${applied} multis are applied`);
       }
     });
   }
