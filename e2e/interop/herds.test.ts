@@ -9,7 +9,7 @@ import { CertificateAuthority } from '../support/certificates.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { MemoryLimit, memoryLimitError, SMALL_MEMORY_BYTES } from '../support/lab/memory-limit.ts';
 import type { Member, Settings } from '../support/member.ts';
-import { ConnectionClosed, RawConnection } from './raw/connection.ts';
+import { ignoreClosed, RawConnection } from './raw/connection.ts';
 import { requestFrame } from './raw/operations.ts';
 import { worldAll } from './raw/records.ts';
 
@@ -85,10 +85,6 @@ async function atOnce<T>({ member, herd }: Herd, send: (client: RawConnection) =
 async function assertReads(client: RawConnection): Promise<void> {
   const { data } = await client.do(READ);
   assert.ok(VALUE.equals(data as Buffer));
-}
-
-function ignoreClosed(error: unknown): undefined {
-  if (!(error instanceof ConnectionClosed)) throw error;
 }
 
 describe('a herd of clients at a member with little memory', { skip: memoryLimitError(), timeout: 600_000 }, () => {

@@ -14,7 +14,7 @@ import type { Member } from '../support/member.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
-import { ConnectionClosed, RawConnection } from './raw/connection.ts';
+import { ignoreClosed, RawConnection } from './raw/connection.ts';
 import { worldAll } from './raw/records.ts';
 
 const MIB = 1024 * 1024;
@@ -126,10 +126,6 @@ async function untilEmptyAtAll({ members }: Ensemble, parent: string): Promise<v
   }
 }
 
-function ignoreClosed(error: unknown): undefined {
-  if (!(error instanceof ConnectionClosed)) throw error;
-}
-
 // Only a file system on a loop device can be frozen without harm to the machine. The report names what is missing.
 const lacksLoopDevice = await mountError();
 
@@ -153,7 +149,7 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
         { length: 43_000 },
         () => ({ op: 'setData', path: '/a', data: null, version: -1 }) as const,
       );
-      // A client that has been alone for five seconds has higher limits.
+      // A client that has been alone for five seconds has higher limits. A request that asks for this would end it.
       await delay(5500);
       const results = await Promise.all(
         clients.flatMap((client) =>

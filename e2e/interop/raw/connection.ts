@@ -42,6 +42,11 @@ export class ConnectionClosed extends Error {
   }
 }
 
+/** For `catch`, where the server may close the connection. */
+export function ignoreClosed(error: unknown): undefined {
+  if (!(error instanceof ConnectionClosed)) throw error;
+}
+
 const watchEventXid = -1;
 const fixedXids: Partial<Record<Operation['op'], number>> = { ping: -2, auth: -4, setWatches: -8 };
 
