@@ -60,6 +60,8 @@ export class Network {
   lastSlowArrivalMs = 0;
   /** By port: how long an attempt to connect waits in a partition, as in TCP. Attempts at other ports fail at once. */
   readonly connectTimeoutsMs = new Map<string, number>();
+  /** If set, the next transfer of a snapshot breaks off, and its sender then calls this. */
+  onSnapshotBroken: ((sender: ServerId) => void) | undefined;
   private readonly scheduler: Scheduler;
   private readonly random: SeededRandom;
   private readonly acceptors = new Map<string, (from: Host, stream: Stream) => StreamHandler>();
@@ -130,6 +132,7 @@ export class Network {
   /** Ends all partitions, additional delays and losses. */
   reset(): void {
     this.heal();
+    this.onSnapshotBroken = undefined;
     this.losses.clear();
     this.extraDelaysMs.clear();
   }

@@ -267,7 +267,7 @@ export class SimulatedServer {
         for (const connection of output.connections) this.sendProposals(this.learners.get(connection), output.batch);
         return;
       case 'sendSnapshot':
-        this.sendSnapshot(this.learners.get(output.connection), output.source);
+        this.sendSnapshot(output.connection, output.source);
         return;
       case 'closeLearner':
         this.learners.get(output.connection)?.close();
@@ -355,13 +355,26 @@ export class SimulatedServer {
     }
   }
 
-  private sendSnapshot(stream: Stream | undefined, source: StateSnapshot): void {
+  private sendSnapshot(connection: number, source: StateSnapshot): void {
+    const stream = this.learners.get(connection);
     if (stream === undefined) return;
+    const { network, random } = this.dependencies;
+    const { onSnapshotBroken } = network;
     let bytes = source.next(SNAPSHOT_CHUNK_BYTES);
     for (; bytes !== undefined; bytes = source.next(SNAPSHOT_CHUNK_BYTES)) {
+      if (onSnapshotBroken !== undefined && random.chance(0.3)) break;
       stream.send({ snapshot: bytes, end: false } satisfies SnapshotChunk);
     }
-    stream.send({ snapshot: new Uint8Array(0), end: true } satisfies SnapshotChunk);
+    if (onSnapshotBroken === undefined) {
+      stream.send({ snapshot: new Uint8Array(0), end: true } satisfies SnapshotChunk);
+      return;
+    }
+    network.onSnapshotBroken = undefined;
+    source.close();
+    stream.close();
+    this.learners.delete(connection);
+    this.enqueue({ type: 'learnerClosed', connection });
+    onSnapshotBroken(this.id);
   }
 
   private recordTreeComparison(): void {
@@ -387,13 +400,21 @@ export class SimulatedServer {
   private recover(): Recovery {
     this.commitRecorder.reset();
     const { recovery } = this.member;
+    let lastZxid = 0;
     return this.dependencies.storage.recover({
-      begin: () => recovery.begin(),
+      begin: () => {
+        lastZxid = 0;
+        recovery.begin();
+      },
       snapshotChunk: (bytes) => recovery.snapshotChunk(bytes),
-      snapshotEnd: (zxid, digest) => recovery.snapshotEnd(zxid, digest),
+      snapshotEnd: (zxid, digest) => {
+        recovery.snapshotEnd(zxid, digest);
+        lastZxid = zxid;
+      },
       entry: (entry) => {
-        this.commitRecorder.applied(entry, this.member.status().lastZxid);
+        this.commitRecorder.applied(entry, lastZxid);
         recovery.entry(entry);
+        lastZxid = entry.zxid;
       },
     });
   }

@@ -15,6 +15,7 @@ export type Fault =
   | 'power failure'
   | 'crash during write'
   | 'crashes during catch-up'
+  | 'broken snapshot'
   | 'disk failure'
   | 'slow disk'
   | 'stalled disk'
@@ -61,6 +62,7 @@ export class Nemesis extends FaultInjector {
     'power failure': () => this.crashAll(),
     'crash during write': () => this.crashDuringWrite(this.pickServer()),
     'crashes during catch-up': () => this.crashDuringCatchUp(),
+    'broken snapshot': () => this.breakSnapshot(),
     'disk failure': () => this.failDisk(this.pickServer()),
     'slow disk': () => this.slowDisk(this.pickServer()),
     'stalled disk': () => this.stallDisk(this.pickServer()),
@@ -211,6 +213,22 @@ export class Nemesis extends FaultInjector {
       atMs += this.random.between(200, 1_500);
     }
     this.later(atMs, () => this.restart(server));
+  }
+
+  /** Keeps a server down until it needs a snapshot, which then breaks off. Often the server must then do without that leader. */
+  private breakSnapshot(): void {
+    const server = this.pickServer();
+    this.log(`server ${server} is down for a while`);
+    this.cluster.crash(server, this.random.chance(0.5));
+    this.later(this.random.between(500, 5_000), () => {
+      this.restart(server);
+      this.cluster.network.onSnapshotBroken = (leader) => {
+        this.log(`a snapshot from server ${leader} breaks off`);
+        const dice = this.random.next();
+        if (dice < 0.4) this.later(0, () => this.crash(leader));
+        else if (dice < 0.7) this.later(0, () => this.isolate(server));
+      };
+    });
   }
 
   /**
