@@ -16,6 +16,7 @@ import { nodeCommand } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { ignoreClosed, RawConnection } from './raw/connection.ts';
 import { worldAll } from './raw/records.ts';
+import { SyncModeDetector } from './support/sync-mode.ts';
 
 const MIB = 1024 * 1024;
 /** What the sizing guide allows, including the large values. */
@@ -194,6 +195,28 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
       });
     }
   }
+
+  it('receive a snapshot while ephemeral znodes with short paths fill the tree', async (t) => {
+    const ensemble = await start(t);
+    const owner = await RawConnection.open({ port: (await ensemble.leader()).clientPort, timeoutMs: 40_000 });
+    const pings = setInterval(() => void owner.do({ op: 'ping' }).catch(ignoreClosed), 1000);
+    t.after(() => (clearInterval(pings), owner.drop()));
+    const data = randomBytes(50_000);
+    await owner.do({ op: 'create', path: '/value', data, acl: worldAll, flags: 0 });
+    const count = await fillWithEphemerals([owner], '/p');
+    const [follower] = await ensemble.followers();
+    assert.ok(follower);
+    await follower.kill();
+    for (let left = 1000; left > 0; left--) await owner.do({ op: 'setData', path: '/value', data, version: -1 });
+    const syncMode = await SyncModeDetector.create(ensemble.members, follower);
+    await follower.start();
+    await follower.untilServing(90_000);
+    assert.equal(await syncMode.detect(), 'SNAP');
+    const reader = await RawConnection.open({ port: follower.clientPort });
+    const { stat } = await reader.do({ op: 'exists', path: '/p', watch: false });
+    await reader.close();
+    assert.equal(stat?.numChildren, count);
+  });
 
   it('are restored from an archive of large writes, within the same limit', async (t) => {
     const settings = { ...archivedSettings, 'admin.enableServer': true };

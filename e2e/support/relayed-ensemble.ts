@@ -11,6 +11,7 @@ export class RelayedEnsemble {
   readonly #sockets = new Map<Socket, string>();
   readonly #held = new Set<string>();
   readonly #passed: Buffer[] = [];
+  #holdsAfter: string | undefined;
 
   private constructor(ensemble: Ensemble) {
     this.ensemble = ensemble;
@@ -37,6 +38,11 @@ export class RelayedEnsemble {
     for (const [socket, direction] of this.#sockets) if (this.#held.has(direction)) socket.pause();
   }
 
+  /** Holds each direction once this text has passed in it. */
+  holdAfter(text: string): void {
+    this.#holdsAfter = text;
+  }
+
   cutOff(member: Member): void {
     for (const other of this.ensemble.members) {
       this.hold(member, other);
@@ -51,6 +57,7 @@ export class RelayedEnsemble {
 
   release(): void {
     this.#held.clear();
+    this.#holdsAfter = undefined;
     for (const socket of this.#sockets.keys()) socket.resume();
   }
 
@@ -76,6 +83,7 @@ export class RelayedEnsemble {
     source.on('data', (chunk: Buffer) => {
       this.#passed.push(chunk);
       target.write(chunk);
+      if (this.#holdsAfter !== undefined && chunk.includes(this.#holdsAfter)) source.pause();
     });
     source.on('error', () => undefined); // followed by 'close'
     source.on('close', () => target.end());

@@ -38,7 +38,7 @@ export class SyncModeDetector {
     const logs = (await Promise.all(this.#members.map(readLog))).map((log, i) => log.slice(this.#offsets[i]));
     // The leader of Apache ZooKeeper does not log most truncations, but the learner does.
     const learnerLog = logs[this.#members.indexOf(this.#learner)] ?? '';
-    if (/truncated the log|Truncating log/.test(learnerLog)) return 'TRUNC';
+    if (/truncating the log|Truncating log/.test(learnerLog)) return 'TRUNC';
     const lines = logs.flatMap((log) => log.split('\n'));
     return fromOurLog(lines, this.#learner.spec.id) ?? fromApacheLog(lines);
   }

@@ -237,7 +237,7 @@ export class Driver {
     this.#reloading = true;
     this.#storage.persist([{ type: 'truncate', zxid }], () =>
       this.#runOrFail(() => {
-        this.#logger.info('truncated the log, recovering the state again', { zxid: formatZxid(zxid) });
+        this.#logger.info('recovering the state again, up to this zxid', { zxid: formatZxid(zxid) });
         this.#storage.recover(this.#member.recovery);
         this.#reloading = false;
         this.#inputs.unshift({ type: 'reloaded' });

@@ -18,7 +18,7 @@ import { memoryBytes } from '../runtime/process-limits.ts';
  */
 const WATCH_MEMORY_FRACTION = 1 / 8;
 
-/** The same for znodes (dataMebibytesMax). A member holds them twice while it receives a snapshot. */
+/** The same for znodes (dataMebibytesMax). They can take 1.5 times their estimate, and an open snapshot keeps their old versions. */
 const DATA_MEMORY_FRACTION = 1 / 4;
 
 /** The same for requests that wait. A few of the largest size always fit. */

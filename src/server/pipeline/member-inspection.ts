@@ -2,41 +2,49 @@ import type { SyncedLearner } from '../../common/admin-api.ts';
 import type { SessionId } from '../../common/types.ts';
 import { counterOf, epochOf } from '../../common/zxid.ts';
 import { readTimeline } from '../../state/database/timeline-znode.ts';
+import type { Database } from '../../state/database/types.ts';
 import type { LearnerStatus, ZabPeer } from '../zab/types.ts';
 import type { ClientId } from './client-connection.ts';
 import type { MemberParts } from './member-parts.ts';
-import type { EnsembleStatus, Inspection, MemberStatus } from './member-status.ts';
+import type { EnsembleStatus, Inspection, MemberStatus, StateSummary } from './member-status.ts';
 import { enforcesTenants } from './tenant-support.ts';
 
 const ROLES = { participant: 'follower', observer: 'observer' } as const;
+
+export function summarizeState(database: Database): StateSummary {
+  return {
+    lastZxid: database.lastZxid,
+    timeline: readTimeline(database),
+    znodes: database.znodeCount,
+    ephemerals: database.ephemeralCount,
+    dataBytes: database.dataBytes,
+    sizeBytes: database.sizeBytes,
+    sessions: database.sessions.size,
+    hasTenants: database.tenants.exist,
+  };
+}
 
 /** The state and the counts of a member, for `/status` and metrics. */
 export function memberStatus(
   { config, step, database, replies, clients, readOnlyMode, gate, role }: MemberParts,
   zab: ZabPeer | undefined,
+  state = summarizeState(database),
 ): MemberStatus {
   const { current } = role;
   return {
+    ...state,
     role: current,
     isReadOnly: readOnlyMode.isActive,
     sickness: gate.sickness,
-    lastZxid: database.lastZxid,
     epoch: current.state === 'looking' ? 0 : current.epoch,
     currentEpoch: zab?.currentEpoch() ?? 0,
     patience: zab?.patience(),
-    timeline: readTimeline(database),
-    znodes: database.znodeCount,
-    ephemerals: database.ephemeralCount,
     watches: database.watches.count,
-    dataBytes: database.dataBytes,
-    sizeBytes: database.sizeBytes,
     releasedBytes: database.releasedBytes,
     sizeBytesMax: config.sizeBytesMax,
-    sessions: database.sessions.size,
     clients: clients.count,
     outstandingRequests: clients.outstandingRequests,
     greedyClients: clients.listGreedy(),
-    hasTenants: database.tenants.exist,
     enforcesTenants: enforcesTenants(config),
     connectionDropProbability: clients.admission.dropProbability,
     pendingSyncs: role.leader?.pendingSyncs ?? 0,

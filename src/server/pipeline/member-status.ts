@@ -10,35 +10,39 @@ import type { Identity } from '../../protocol/records.ts';
 import type { ZabRole } from '../zab/types.ts';
 import type { ClientId } from './client-connection.ts';
 
+/** The replicated state of a member. While the member receives a snapshot, this is still the state on its disk. */
+export interface StateSummary {
+  readonly lastZxid: Zxid;
+  /** Absent if its data was never restored or recovered. */
+  readonly timeline?: Timeline | undefined;
+  readonly znodes: number;
+  readonly ephemerals: number;
+  readonly dataBytes: number;
+  /** The estimated memory of all znodes. */
+  readonly sizeBytes: number;
+  readonly sessions: number;
+  readonly hasTenants: boolean;
+}
+
 /** Values for the commands `srvr` and `mntr`, and for metrics. */
-export interface MemberStatus {
+export interface MemberStatus extends StateSummary {
   readonly role: ZabRole;
   /** Whether the member has no leader and serves clients that accept a read-only server. */
   readonly isReadOnly: boolean;
   /** Set while the member sheds its clients. */
   readonly sickness?: Sickness | undefined;
   readonly patience?: Patience | undefined;
-  readonly lastZxid: Zxid;
   /** 0 without a leader. */
   readonly epoch: number;
   /** The epoch of the last leader that it has synchronized with. */
   readonly currentEpoch: number;
-  /** Absent if its data was never restored or recovered. */
-  readonly timeline?: Timeline | undefined;
-  readonly znodes: number;
-  readonly ephemerals: number;
   readonly watches: number;
-  readonly dataBytes: number;
-  /** The estimated memory of all znodes, and its limit if there is one. */
-  readonly sizeBytes: number;
   /** See `Database.releasedBytes`. */
   readonly releasedBytes: number;
   readonly sizeBytesMax: number | undefined;
-  readonly sessions: number;
   readonly clients: number;
   readonly outstandingRequests: number;
   readonly greedyClients: readonly GreedyClient[];
-  readonly hasTenants: boolean;
   /** False if its session passwords have no secret. */
   readonly enforcesTenants: boolean;
   /** How likely a client that connects is rejected at random (`connectionFreezeTime`). */

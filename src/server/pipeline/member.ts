@@ -9,7 +9,7 @@ import { checkAdminAccess, type AdminAccess } from './auth/admin-access.ts';
 import type { Origin } from './auth/authenticate.ts';
 import type { ClientGate } from './client-gate.ts';
 import type { Clients } from './clients/clients.ts';
-import { ensembleStatus, inspectMember, memberStatus } from './member-inspection.ts';
+import { ensembleStatus, inspectMember, memberStatus, summarizeState } from './member-inspection.ts';
 import { createMemberParts, type MemberParts } from './member-parts.ts';
 import type { MemberRole } from './member-role.ts';
 import { Shutdown } from './shutdown.ts';
@@ -19,7 +19,14 @@ import type { Step } from './step.ts';
 import { enforcesTenants } from './tenant-support.ts';
 import type { MemberConfig } from './member-config.ts';
 import type { MemberObserver } from './member-observer.ts';
-import type { ClientInfo, Inspection, EnsembleStatus, MemberStatus, ZxidDigest } from './member-status.ts';
+import type {
+  ClientInfo,
+  Inspection,
+  EnsembleStatus,
+  MemberStatus,
+  StateSummary,
+  ZxidDigest,
+} from './member-status.ts';
 import type { Member, MemberInput, MemberOutput, MemberPersistOperation, Now } from './types.ts';
 
 /** How often a member without requests continues the compaction of its memory. */
@@ -43,6 +50,8 @@ class ZabMember implements Member {
   /** Inputs for the ZAB peer that arose while it was processing another input. */
   readonly #deferredZabInputs: ZabInput[] = [];
   readonly #incomingSnapshot: IncomingSnapshot;
+  /** Set while the database is empty for a snapshot. The operator must not take this member for one without data. */
+  #droppedState: StateSummary | undefined;
   #hasStopped = false;
 
   constructor(config: MemberConfig, random: Random, observer: MemberObserver) {
@@ -87,7 +96,7 @@ class ZabMember implements Member {
   }
 
   status(): MemberStatus {
-    return memberStatus(this.#parts, this.#zab);
+    return memberStatus(this.#parts, this.#zab, this.#droppedState);
   }
 
   treeComparison(): TreeComparison | undefined {
@@ -157,6 +166,7 @@ class ZabMember implements Member {
         this.#parts.snapshots.handleSaved();
         break;
       case 'reloaded':
+        this.#droppedState = undefined;
         this.#stepZab({ type: 'reloaded', ...this.recovery.takeRecovered() });
         break;
       case 'stop':
@@ -249,6 +259,7 @@ class ZabMember implements Member {
         break;
       case 'receiveSnapshot':
         this.#parts.keptClients.close();
+        this.#droppedState = summarizeState(this.#database);
         this.#incomingSnapshot.begin(output.zxid);
         break;
       case 'truncateAndReload':
@@ -299,6 +310,7 @@ class ZabMember implements Member {
     if (progress === 'partial') {
       this.#stepZab({ type: 'snapshotProgress' });
     } else if (progress === 'complete') {
+      this.#droppedState = undefined;
       const timeline = readTimeline(this.#database);
       this.#stepZab({ type: 'snapshotReceived', configuration: readStoredConfig(this.#database), timeline });
     } else {

@@ -146,6 +146,8 @@ class Peer implements ZabPeer {
     this.#dispatch(input);
     if (this.#context.isServing) this.#context.health.checkDiskBacklog();
     for (let next = this.#context.roleChange; next !== undefined; next = this.#context.roleChange) {
+      // The role changes after `reloaded`, because the next one needs the state.
+      if (this.#role instanceof Learner && this.#role.lacksState) return this.#role.reloadState();
       this.#context.roleChange = undefined;
       if (next.type === 'startElection') this.#startElection(next.reason);
       else this.#endElection(next.vote, next.isUnelected === true);

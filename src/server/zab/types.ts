@@ -261,7 +261,10 @@ export type ZabOutput =
    * with its whole log, but no client may be told that they succeeded.
    */
   | { readonly type: 'deliver'; readonly entry: LogEntry; readonly committed: boolean }
-  /** The leader sends a snapshot next. Report `snapshotReceived` when it is complete. */
+  /**
+   * The leader sends a snapshot next. Drop the state, so that only one is in memory, and report `snapshotReceived` when
+   * the snapshot is complete. If it is not completed, `truncateAndReload` follows before the role changes.
+   */
   | { readonly type: 'receiveSnapshot'; readonly zxid: Zxid }
   /**
    * Finish all earlier `persist` outputs, durably truncate the log after `zxid`, load the state from disk again, and

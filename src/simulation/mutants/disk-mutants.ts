@@ -112,6 +112,11 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: "a learner does not load its state again after the leader's snapshot was interrupted",
+    killedBy: 'lagging servers',
+    replacements: [replace('server/zab/peer.ts', '&& this.#role.lacksState)', '&& false)')],
+  },
+  {
     name: 'the purge removes a log file that a retained snapshot needs',
     killedBy: 'lagging servers',
     replacements: [

@@ -8,10 +8,7 @@ import type { Database, SnapshotLoader } from '../../../state/database/types.ts'
  */
 export type SnapshotProgress = 'partial' | 'complete' | 'unexpected' | CodedError;
 
-/**
- * Receives the snapshot that the leader sends after a SNAP packet. The database keeps its old state until the snapshot
- * is complete.
- */
+/** Receives the snapshot that the leader sends after a SNAP packet. The database is empty meanwhile: two trees may not fit into the memory. */
 export class IncomingSnapshot {
   readonly #database: Database;
   #current: { readonly loader: SnapshotLoader; readonly zxid: Zxid } | undefined;
@@ -21,6 +18,7 @@ export class IncomingSnapshot {
   }
 
   begin(zxid: Zxid): void {
+    this.#database.clear();
     this.#current = { loader: this.#database.loader(), zxid };
   }
 

@@ -132,6 +132,7 @@ test('a learner does not time out while parts of a snapshot arrive', () => {
   }
   assert.ok(!hasLine(peer.trace, 'timed out'));
   peer.advance(20_000);
+  peer.step('reloaded', { type: 'reloaded', lastZxid: 0, recentEntries: [], snapshotZxid: 0 });
   assert.ok(hasLine(peer.trace, 'leader 3 timed out (receivingSnapshot)'));
 });
 

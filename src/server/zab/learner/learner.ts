@@ -132,7 +132,19 @@ export class Learner implements Role {
   end(): void {
     this.#health?.end();
     this.observerMaster?.end();
-    if (this.#isConnectionOpen) this.#context.emit({ type: 'disconnectLeader' });
+    this.#disconnect();
+  }
+
+  /** Whether this server has dropped its state for a snapshot that is not complete yet. */
+  get lacksState(): boolean {
+    return this.#synchronization.phase === 'receivingSnapshot';
+  }
+
+  /** Gives up the snapshot, and returns to the state on the disk. */
+  reloadState(): void {
+    this.#disconnect();
+    this.#context.log('info', "the leader's snapshot is incomplete; returning to the state on the disk");
+    this.#synchronization.reload(this.#context.history.lastLoggedZxid);
   }
 
   connected(): void {
@@ -208,6 +220,11 @@ export class Learner implements Role {
     const master = this.#masters?.next();
     this.#upstream = master ?? this.#leader;
     this.#context.emit({ type: 'connectLeader', leader: this.#upstream, isObserverMaster: master !== undefined });
+  }
+
+  #disconnect(): void {
+    if (this.#isConnectionOpen) this.#context.emit({ type: 'disconnectLeader' });
+    this.#isConnectionOpen = false;
   }
 
   get #upstreamName(): string {

@@ -192,6 +192,9 @@ export class Synchronization {
         return;
       case PacketType.snap:
         this.#context.checkZxid(zxid);
+        this.#context.log('info', 'receiving a snapshot', { zxid: formatZxid(zxid) });
+        // It removes no entry, but cancels a snapshot that is being saved, which would keep the old state in memory.
+        this.#context.persist([{ type: 'truncate', zxid: history.lastLoggedZxid }]);
         this.#beginHistoryAfter(zxid, 'receivingSnapshot');
         this.#context.emit({ type: 'receiveSnapshot', zxid });
         return;
@@ -226,6 +229,12 @@ export class Synchronization {
       this.#beginHistoryAfter(zxid, 'receivingHistory');
       return;
     }
+    this.#context.log('info', 'truncating the log', { zxid: formatZxid(zxid) });
+    this.reload(zxid);
+  }
+
+  /** Loads the state from the disk again, without the entries after this zxid. */
+  reload(zxid: Zxid): void {
     this.#beginHistoryAfter(zxid, 'truncating');
     this.#context.isReloading = true;
     this.#context.emit({ type: 'truncateAndReload', zxid });
