@@ -51,8 +51,9 @@ it('a follower whose leader fails during a snapshot has its old data again, and 
   });
   assert.deepEqual(await stateOfFollower(), before);
   const reader = new ZooKeeper(`127.0.0.1:${follower.clientPort}`, { acceptsReadOnly: true });
-  const old = await reader.get('/old').finally(() => reader.close());
-  assert.equal(Buffer.from(old.data ?? []).toString(), 'old');
+  t.after(() => reader.close());
+  assert.equal(Buffer.from((await reader.get('/old')).data ?? []).toString(), 'old');
+  await reader.close();
 
   relayed.release();
   await other.start();
