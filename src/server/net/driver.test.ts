@@ -37,7 +37,7 @@ function createDriver(react: Reaction) {
   const storage = {
     persist: (operations: readonly StorageOperation[], finished: () => void) =>
       void persists.push({ operations, done: finished }),
-    recover: note('recover'),
+    recover: () => (note('recover')(), { warnings: [] }),
     saveSnapshot: note('saveSnapshot'),
   };
   let failure: unknown;

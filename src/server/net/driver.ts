@@ -152,12 +152,13 @@ export class Driver {
     try {
       action();
     } catch (error) {
-      this.#end();
+      this.end();
       this.#events.failed(error);
     }
   }
 
-  #end(): void {
+  /** Takes no further step, and ignores what the storage reports. */
+  end(): void {
     this.#ended = true;
     this.#inputs = [];
     clearTimeout(this.#timer);
@@ -214,10 +215,10 @@ export class Driver {
       case 'log':
         return this.#logger[output.level](output.message, output.fields);
       case 'stopped':
-        this.#end();
+        this.end();
         return this.#events.stopped();
       case 'outvoted':
-        this.#end();
+        this.end();
         return this.#events.outvoted(output.comparison);
       default:
         return unreachable(output, 'an output of the member');
@@ -238,7 +239,7 @@ export class Driver {
     this.#storage.persist([{ type: 'truncate', zxid }], () =>
       this.#runOrFail(() => {
         this.#logger.info('recovering the state again, up to this zxid', { zxid: formatZxid(zxid) });
-        this.#storage.recover(this.#member.recovery);
+        for (const warning of this.#storage.recover(this.#member.recovery).warnings) this.#logger.warn(warning);
         this.#reloading = false;
         this.#inputs.unshift({ type: 'reloaded' });
         this.#schedule();

@@ -297,6 +297,7 @@ export class ZooServer {
     }, STOP_TIMEOUT_MS);
     await this.#stopped.promise;
     clearTimeout(timeout);
+    this.#driver.end();
     this.#leader.disconnect();
     this.#tls.stop();
     this.#peerSecurity.sasl?.stop();

@@ -1,6 +1,7 @@
 import { assert } from '../../common/errors.ts';
 import type { TreeComparison } from '../../common/tree-comparison.ts';
 import type { Random, ServerId } from '../../common/types.ts';
+import type { Acl } from '../../protocol/records.ts';
 import { readTimeline } from '../../state/database/timeline-znode.ts';
 import type { Database, DatabaseSnapshot } from '../../state/database/types.ts';
 import { createZabPeer } from '../zab/peer.ts';
@@ -51,7 +52,7 @@ class ZabMember implements Member {
   readonly #deferredZabInputs: ZabInput[] = [];
   readonly #incomingSnapshot: IncomingSnapshot;
   /** Set while the database is empty for a snapshot. The operator must not take this member for one without data. */
-  #droppedState: StateSummary | undefined;
+  #droppedState: { readonly summary: StateSummary; readonly rootAcl: readonly Acl[] | undefined } | undefined;
   #hasStopped = false;
 
   constructor(config: MemberConfig, random: Random, observer: MemberObserver) {
@@ -96,7 +97,7 @@ class ZabMember implements Member {
   }
 
   status(): MemberStatus {
-    return memberStatus(this.#parts, this.#zab, this.#droppedState);
+    return memberStatus(this.#parts, this.#zab, this.#droppedState?.summary);
   }
 
   treeComparison(): TreeComparison | undefined {
@@ -128,7 +129,8 @@ class ZabMember implements Member {
   }
 
   checkAdminAccess(authorization: string | undefined, origin: Origin): AdminAccess {
-    const administrators = this.#parts.config.trustsRootAcl === true ? this.#database.znode('/')?.acl : [];
+    const rootAcl = this.#droppedState?.rootAcl ?? this.#database.znode('/')?.acl;
+    const administrators = this.#parts.config.trustsRootAcl === true ? rootAcl : [];
     return checkAdminAccess(authorization, origin, this.#parts.config, administrators);
   }
 
@@ -259,7 +261,7 @@ class ZabMember implements Member {
         break;
       case 'receiveSnapshot':
         this.#parts.keptClients.close();
-        this.#droppedState = summarizeState(this.#database);
+        this.#droppedState = { summary: summarizeState(this.#database), rootAcl: this.#database.znode('/')?.acl };
         this.#incomingSnapshot.begin(output.zxid);
         break;
       case 'truncateAndReload':

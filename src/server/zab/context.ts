@@ -87,6 +87,8 @@ export class PeerContext {
   snapshotZxid: Zxid;
   /** Set after a leader requested an impossible truncation: only a snapshot can synchronize this server. */
   needsSnapshot = false;
+  /** Set while a leader's snapshot is being written, which keeps its state in memory. */
+  installTicket: Ticket | undefined;
   /** See {@link ZabConfig.mayVote}. Becomes true when this server has synchronized. */
   mayVote: boolean;
   /** When this ticket is durable, the disk has the complete history of an epoch, so {@link mayVote} becomes true. */
@@ -341,6 +343,7 @@ export class PeerContext {
   notePersisted(ticket: Ticket): boolean {
     this.#invariants.notePersisted(ticket);
     this.health.disk.noteCompleted(ticket, this.nowMs);
+    if (ticket >= (this.installTicket ?? 0)) this.installTicket = undefined;
     if (this.mayVote || ticket < this.#completeHistoryTicket) return false;
     this.mayVote = true;
     return true;

@@ -131,11 +131,11 @@ class Peer implements ZabPeer {
     return this.#role instanceof Leader || this.#role instanceof Learner ? this.#role.contact : undefined;
   }
 
-  /** After a pause of the process, any input may come before the timer that shows the pause. */
+  /** After a pause of the process, any input may come before the timer that shows the pause. A reload is such a pause. */
   #advanceClock(nowMs: number): void {
-    const { health, nowMs: lastMs } = this.#context;
+    const { health, isReloading, nowMs: lastMs } = this.#context;
     if (nowMs - lastMs > health.limits.stallMs) {
-      const lateMs = nowMs - Math.max(lastMs, this.nextDeadlineMs());
+      const lateMs = nowMs - (isReloading ? lastMs : Math.max(lastMs, this.nextDeadlineMs()));
       if (lateMs > 0) health.disk.notePause(lateMs, nowMs);
     }
     this.#context.nowMs = nowMs;

@@ -5,7 +5,7 @@ export class StorageCounters {
   entriesAppended = 0;
   bytesAppended = 0;
   slowSyncs = 0;
-  snapshotsAborted = 0;
+  snapshotsFailed = 0;
   snapshotLastBytes = 0;
   /** From a write to the log until the event loop learns of its sync. */
   readonly syncMs = new Summary();

@@ -130,6 +130,10 @@ describe('a disk error', () => {
     persistEach(test, range(4, 4));
     assert.equal(saved, false);
     assert.match(test.warnings.join(), /was aborted/);
+    test.storage.saveSnapshot(snapshotOf(range(1, 4)), () => undefined);
+    test.storage.persist([{ type: 'truncate', zxid: range(1, 4).at(-1) ?? 0 }], () => undefined);
+    test.settle();
+    assert.equal(test.storage.metrics().snapshotsFailed, 1, 'a cancelled snapshot has not failed');
     assert.deepEqual(recover(disk).receiver.history, range(1, 4));
     assert.equal(
       disk.list().some((name) => name.startsWith('saving')),

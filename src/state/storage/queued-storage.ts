@@ -22,7 +22,7 @@ import type {
 /** Requests share a sync until they reach this size. A disk that works off a backlog must show progress, or it counts as sick. */
 const GROUP_BYTES = 1024 * 1024;
 
-const SNAPSHOT_OBSOLETE = "meanwhile the log was truncated, or a leader's snapshot was installed";
+const SNAPSHOT_OBSOLETE = 'meanwhile the log was truncated, or a leader sent a snapshot';
 
 /** Options of a {@link QueuedStorage}. */
 export interface QueuedStorageOptions extends StorageEvents, RecoveryOptions {
@@ -158,6 +158,7 @@ export class QueuedStorage implements Storage {
       if (!saving.isCancelled && (yield* writer.writeChunk())) return this.#schedule(this.#saveChunk(saving));
     } catch (error) {
       if (!isDiskError(error)) throw error;
+      this.#counters.snapshotsFailed++;
       return yield* this.#abortSaving(saving, error.message);
     }
     if (saving.isCancelled) return yield* this.#abortSaving(saving, SNAPSHOT_OBSOLETE);
@@ -192,7 +193,6 @@ export class QueuedStorage implements Storage {
     this.#options.onWarning(
       `snapshot ${formatZxid(writer.zxid)} was aborted: ${reason}; no data is lost, because the log contains everything`,
     );
-    this.#counters.snapshotsAborted++;
     this.#saving = undefined;
     done(false);
   }

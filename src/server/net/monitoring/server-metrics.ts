@@ -362,7 +362,7 @@ function addLog(view: ServerView, list: MetricList): void {
   list.counter('log_entries_appended', storage.entriesAppended, 'Transactions written to the log');
   list.counter('log_bytes_appended', storage.bytesAppended, 'Bytes written to the log');
   list.summary('snapshottime', storage.snapshotMs, 'Duration of a snapshot, in ms');
-  list.counter('snapshot_error_count', storage.snapshotsAborted, 'Failed snapshots');
+  list.counter('snapshot_error_count', storage.snapshotsFailed, 'Failed snapshots');
   list.gauge('snapshot_last_bytes', storage.snapshotLastBytes, 'Bytes of the last snapshot');
   list.counter(
     'snapshot_rate_limited_count',

@@ -320,6 +320,33 @@ test('a server may vote as soon as it has a complete history on disk, even if it
   assert.ok(hasLine(durable, 'vote to 2: LOOKING for server 1, epoch 2, 1.5'), durable.join('\n'));
 });
 
+test('a learner asks for no further snapshot while it writes one', () => {
+  const peer = registeredLearner();
+  peer.receiveFromLeader(packets.snap(makeZxid(1, 5)));
+  peer.step('the snapshot is complete', { type: 'snapshotReceived' });
+  peer.step('the leader disconnects', { type: 'leaderClosed', reason: 'reset' });
+  peer.advance(1_000);
+  peer.receiveVote(2, PeerState.following, 3, 0, 1, 4);
+  peer.receiveVote(3, PeerState.leading, 3, 0, 1, 4);
+  peer.step('connected', { type: 'leaderConnected' });
+  const writing = peer.traceOf(() => peer.receiveFromLeader(packets.leaderInfo(EPOCH)));
+  assert.ok(!hasLine(writing, 'ACKEPOCH'), writing.join('\n'));
+  const written = peer.traceOf(() => peer.completeDiskWrites());
+  assert.ok(hasLine(written, 'ACKEPOCH'), written.join('\n'));
+});
+
+test('after a broken snapshot, a learner votes only once it has its state again, and the reload is no stall of its disk', () => {
+  const peer = registeredLearner({ detectsSickMembers: true });
+  peer.receiveFromLeader(packets.snap(makeZxid(1, 5)));
+  const broken = peer.traceOf(() => peer.step('the leader disconnects', { type: 'leaderClosed', reason: 'reset' }));
+  assert.ok(hasLine(broken, 'truncates') && !hasLine(broken, 'LOOKING'), broken.join('\n'));
+  peer.advance(10_000);
+  const reloaded = peer.traceOf(() =>
+    peer.step('reloaded', { type: 'reloaded', lastZxid: 0, recentEntries: [], snapshotZxid: 0 }),
+  );
+  assert.ok(hasLine(reloaded, 'vote to 2: LOOKING') && !hasLine(reloaded, 'sick'), reloaded.join('\n'));
+});
+
 test('an observer that is ahead of its master waits for it, and keeps its entries', () => {
   const master = servingLearner({ hasObserverMasters: true });
   const commit = (counter: number): void => {

@@ -18,7 +18,7 @@ export type Reloaded = Extract<ZabInput, { readonly type: 'reloaded' }>;
 export type SynchronizationPhase =
   /** Sent FOLLOWERINFO or OBSERVERINFO; waiting for LEADERINFO. */
   | 'registering'
-  /** Writing the leader's epoch to disk. */
+  /** Writing the leader's epoch to disk, or the snapshot of an earlier connection. */
   | 'acceptingEpoch'
   /** Sent ACKEPOCH; waiting for DIFF, TRUNC or SNAP. */
   | 'awaitingSync'
@@ -99,7 +99,7 @@ export class Synchronization {
     this.#context.snapshotZxid = zxid;
     this.#context.needsSnapshot = false;
     this.#context.resetNextConfig(configuration);
-    this.#context.persist([{ type: 'installSnapshot', zxid }]);
+    this.#context.installTicket = this.#context.persist([{ type: 'installSnapshot', zxid }]);
     this.#phase = 'receivingHistory';
   }
 
@@ -143,13 +143,16 @@ export class Synchronization {
     if (!isPlausibleLeaderEpoch(this.#context, epoch))
       throwViolation(`the leader offers an impossible epoch: ${epoch}`);
     this.#epoch = epoch;
+    this.#phase = 'acceptingEpoch';
     if (epoch <= acceptedEpoch) {
-      this.#acknowledgeEpoch();
+      // The answer can be a further snapshot, and the memory may not hold both.
+      const { installTicket } = this.#context;
+      if (installTicket === undefined) this.#acknowledgeEpoch();
+      else this.#ticket = installTicket;
       return;
     }
     this.#context.acceptedEpoch = epoch;
     this.#epochToReport = currentEpoch;
-    this.#phase = 'acceptingEpoch';
     this.#ticket = this.#context.persist([{ type: 'acceptedEpoch', epoch }]);
   }
 
