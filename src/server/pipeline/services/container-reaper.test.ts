@@ -4,7 +4,12 @@ import { createDatabase } from '../../../state/database/database.ts';
 import type { Database, Znode } from '../../../state/database/types.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import type { Txn } from '../../../protocol/transactions.ts';
-import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS, ZNODES_PER_STEP_MAX } from './container-reaper.ts';
+import {
+  ContainerReaper,
+  DEFAULT_CONTAINER_SETTINGS,
+  PATHS_LENGTH_PER_STEP_MAX,
+  ZNODES_PER_STEP_MAX,
+} from './container-reaper.ts';
 
 const ACL = [{ perms: 31, scheme: 'world', id: 'anyone' }];
 const CREATED_MS = 1_000_000;
@@ -94,4 +99,25 @@ test('a check of many znodes takes several steps, between which the tree may cha
   apply({ type: OpCode.create, path: `${filled}/child`, ephemeral: false, ...created });
   assert.deepEqual(reaper.candidates(60_001, wallMs), [unchanged, '/ttl']);
   assert.equal(reaper.nextCheckMs, 120_001);
+});
+
+test('long paths are deleted a few at a time, each group after the commit of the one before', () => {
+  const database = createDatabase({ watchSink: () => undefined });
+  const apply = (txn: Txn): unknown =>
+    database.apply({ sessionId: 1n, cxid: 1, zxid: database.lastZxid + 1, timeMs: CREATED_MS, type: txn.type }, txn);
+  const paths = ['a', 'b', 'c'].map((name) => `/${name.repeat(PATHS_LENGTH_PER_STEP_MAX / 2)}`);
+  for (const path of paths)
+    apply({ type: OpCode.createTTL, path, ttlMs: TTL_MS, data: null, acl: ACL, parentCVersion: -1 });
+  const reaper = new ContainerReaper(database, true, DEFAULT_CONTAINER_SETTINGS, 0);
+  const wallMs = CREATED_MS + TTL_MS + 1;
+
+  const first = reaper.candidates(60_000, wallMs);
+  assert.equal(first.length, 2);
+  reaper.noteProposed(database.lastZxid + first.length);
+  for (const path of first) {
+    assert.equal(reaper.nextCheckMs, Infinity);
+    apply({ type: OpCode.deleteContainer, path });
+  }
+  assert.equal(reaper.nextCheckMs, 60_000);
+  assert.deepEqual(reaper.candidates(60_001, wallMs), paths.slice(2));
 });

@@ -1,3 +1,4 @@
+import type { Zxid } from '../../../common/zxid.ts';
 import { ttlMsOf } from '../../../state/database/tree/ephemeral-owner.ts';
 import type { Database, Znode } from '../../../state/database/types.ts';
 import type { ContainerSettings } from '../member-config.ts';
@@ -6,6 +7,9 @@ const MINUTE_MS = 60_000;
 
 /** Znodes checked in one step. The limit keeps a million containers from delaying requests and heartbeats. */
 export const ZNODES_PER_STEP_MAX = 2000;
+
+/** A step ends at this length of all its paths. They can be a quarter of the memory, and a proposal has several copies. */
+export const PATHS_LENGTH_PER_STEP_MAX = 1024 * 1024;
 
 /** The defaults of ZooKeeper. */
 export const DEFAULT_CONTAINER_SETTINGS: ContainerSettings = {
@@ -28,6 +32,7 @@ export class ContainerReaper {
   readonly #extendedTypesEnabled: boolean;
   readonly #settings: ContainerSettings;
   #nextCheckMs: number;
+  #lastProposedZxid: Zxid = 0;
   /** When the current minute began, and how many znodes are deleted in it. */
   #minuteStartMs = -Infinity;
   #deletedInMinute = 0;
@@ -44,9 +49,13 @@ export class ContainerReaper {
     this.#nextCheckMs = nowMs + settings.checkIntervalMs;
   }
 
-  /** When {@link candidates} is due again. */
+  /** When {@link candidates} is due again. Never before the last deletions are committed, so that they cannot pile up. */
   get nextCheckMs(): number {
-    return this.#nextCheckMs;
+    return this.#database.lastZxid < this.#lastProposedZxid ? Infinity : this.#nextCheckMs;
+  }
+
+  noteProposed(zxid: Zxid): void {
+    this.#lastProposedZxid = zxid;
   }
 
   /**
@@ -75,13 +84,17 @@ export class ContainerReaper {
   #expired(wallMs: number, countMax: number): string[] {
     const paths: string[] = [];
     const unchecked = (this.#unchecked ??= this.#all());
+    let length = 0;
     for (let checked = 0; checked < ZNODES_PER_STEP_MAX && paths.length < countMax; checked++) {
       const { value: candidate } = unchecked.next();
       if (candidate === undefined) {
         this.#unchecked = undefined;
         break;
       }
-      if (this.#isExpired(candidate, wallMs)) paths.push(candidate.znode.path);
+      if (!this.#isExpired(candidate, wallMs)) continue;
+      const { path } = candidate.znode;
+      paths.push(path);
+      if ((length += path.length) >= PATHS_LENGTH_PER_STEP_MAX) break;
     }
     return paths;
   }

@@ -431,6 +431,7 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
       if (this.#preparer.changes.has(path)) continue;
       const zxid = this.#nextZxid();
       this.#appendProposal(0n, 0, zxid, this.#preparer.prepareDeleteContainer(path, zxid), undefined);
+      this.#containerReaper.noteProposed(zxid);
     }
   }
 }
