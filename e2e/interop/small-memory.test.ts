@@ -1,6 +1,8 @@
 import assert from 'node:assert/strict';
-import { randomBytes } from 'node:crypto';
+import { hash, randomBytes } from 'node:crypto';
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { get, type IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -10,7 +12,7 @@ import { archivedSettings, Archiver } from '../support/archiver.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { LoopDisk, mountError } from '../support/lab/loop-disk.ts';
 import { MemoryLimit, memoryLimitError, SMALL_MEMORY_BYTES } from '../support/lab/memory-limit.ts';
-import type { Member } from '../support/member.ts';
+import type { Member, Settings } from '../support/member.ts';
 import { runProgram } from '../support/run-program.ts';
 import { nodeCommand } from '../support/server-programs.ts';
 import { waitFor } from '../support/wait-for.ts';
@@ -26,7 +28,7 @@ const QUOTA_EXCEEDED = -125;
 const PATHS = ['/a', '/b', '/c', '/d', '/e', '/f'];
 
 /** Three members with TLS between them, each with its own memory limit. Member 1 is on the disk, if there is one. */
-async function start(t: TestContext, disk?: LoopDisk) {
+async function start(t: TestContext, disk?: LoopDisk, changes: Settings = {}) {
   const ensemble = await Ensemble.prepare({ kind: 'zabkeeper' });
   const limits = ensemble.members.map(() => new MemoryLimit(SMALL_MEMORY_BYTES));
   t.after(async () => {
@@ -37,7 +39,10 @@ async function start(t: TestContext, disk?: LoopDisk) {
   const { settings } = operatorSetup({ kind: 'zabkeeper', directory: ensemble.directory });
   for (const [at, { spec }] of ensemble.members.entries()) {
     const launcher = limits[at]?.launcher ?? [];
-    ensemble.redefine(spec.id, { launcher, settings: { ...spec.settings, ...settings, tickTime: 2000, syncLimit: 5 } });
+    ensemble.redefine(spec.id, {
+      launcher,
+      settings: { ...spec.settings, ...settings, tickTime: 2000, syncLimit: 5, ...changes },
+    });
   }
   await disk?.hold(ensemble.member(1));
   await ensemble.startAll();
@@ -194,6 +199,52 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
         await untilEmptyAtAll(ensemble, parent);
       });
     }
+  }
+
+  it('delete expired TTL znodes whose long paths fill the tree', async (t) => {
+    const ensemble = await start(t, undefined, {
+      extendedTypesEnabled: true,
+      'znode.container.checkIntervalMs': 20_000,
+    });
+    const client = await RawConnection.open({ port: (await ensemble.leader()).clientPort });
+    const parent = `/${'p'.repeat(100_000)}`;
+    await client.do({ op: 'create', path: parent, data: null, acl: worldAll, flags: 0 });
+    const znode = { op: 'createTTL', data: null, acl: worldAll, flags: 5, ttlMs: 1n } as const;
+    for (let at = 0; at < DATA_BYTES / parent.length; at++) await client.do({ ...znode, path: `${parent}/${at}` });
+    await client.close();
+    await untilEmptyAtAll(ensemble, parent);
+  });
+
+  for (const change of ['changed', 'replaced']) {
+    it(`abort a stalled download of a snapshot when all znodes of a full tree are ${change}`, async (t) => {
+      const ensemble = await start(t, undefined, {
+        'admin.enableServer': true,
+        'admin.forceHttps': false,
+        'DigestAuthenticationProvider.superDigest': `super:${hash('sha1', 'super:secret', 'base64')}`,
+      });
+      const leader = await ensemble.leader();
+      const [owner, client] = await Promise.all([
+        RawConnection.open({ port: leader.clientPort }),
+        RawConnection.open({ port: leader.clientPort, timeoutMs: 40_000 }),
+      ]);
+      t.after(() => Promise.all([owner.drop(), client.drop()]));
+      const count = await fillWithEphemerals([owner], '/p');
+      const url = `http://127.0.0.1:${leader.spec.ports.admin}/commands/snapshot`;
+      const download = get(url, { headers: { authorization: 'digest super:secret' } });
+      const [response] = (await once(download, 'response')) as [IncomingMessage];
+      assert.equal(response.statusCode, 200);
+      if (change === 'replaced') {
+        await owner.close();
+        await fillWithEphemerals([client], '/q');
+      } else {
+        const setData = (at: number) => ({ op: 'setData', path: `/p/${at}`, data: null, version: -1 }) as const;
+        for (let first = 0; first < count; first += 1000)
+          await owner.do({ op: 'multi', parts: Array.from({ length: 1000 }, (_, at) => setData(first + at)) });
+      }
+      await assert.rejects(once(response.resume(), 'end'), /aborted/);
+      for (const { isRunning, spec } of ensemble.members) assert.ok(isRunning, `member ${spec.id} was killed`);
+      assert.match(readFileSync(leader.logFile, 'utf8'), /the member lacks the memory/);
+    });
   }
 
   it('receive a snapshot while ephemeral znodes with short paths fill the tree', async (t) => {

@@ -161,7 +161,8 @@ async function main(): Promise<void> {
   logMissingInterfacesTo(logger);
   const memory = tuneMemory();
   const guard = guardMemory();
-  const checkMemory = (expectedBytes?: number): void => void guard.check(expectedBytes);
+  const checkMemory = (expectedBytes?: number, retainedBytes?: number): void =>
+    void guard.check(expectedBytes, retainedBytes);
   const server = await ZooServer.start({
     config,
     own,
@@ -173,6 +174,7 @@ async function main(): Promise<void> {
     failed: fail,
   });
   memory.watch(() => server.releasedBytes);
+  guard.onShortage = (bytesMin) => server.relieveMemory(bytesMin);
   if (config.sessionPasswords?.apache !== 'reject') {
     logger.warn(
       'the id of a session is enough to take it over: once no member is Apache ZooKeeper, set sessionPassword.secretFile and sessionPassword.apache=reject',

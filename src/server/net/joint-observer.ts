@@ -8,7 +8,7 @@ export function jointObserver(
   meter: StateMeter,
   recorder: Recorder,
   audit: AuditLog | undefined,
-  checkMemory?: (expectedBytes: number) => void,
+  checkMemory?: MemberObserver['allocationExpected'],
 ): MemberObserver {
   return {
     onCommitted: meter.onCommitted.bind(meter),

@@ -102,6 +102,8 @@ export interface SnapshotRequests {
   rateLimited: number;
   /** A snapshot is being sent. */
   streaming: boolean;
+  /** Set meanwhile. Aborts the download if it keeps more memory than this. */
+  abortAbove?: ((retainedBytes: number) => void) | undefined;
 }
 
 /** The connections of clients. */

@@ -67,7 +67,7 @@ export interface ServerOptions {
   /** The first epoch of the ensemble's timeline, if it is known from elsewhere than the tree. */
   readonly timelineEpoch?: number;
   /** Called before a large allocation, and during work that leaves much garbage while it blocks the event loop, such as loading the state. */
-  readonly checkMemory?: (expectedBytes?: number) => void;
+  readonly checkMemory?: (expectedBytes?: number, retainedBytes?: number) => void;
   /** Called after a fatal error, such as a broken invariant or a failed disk. The process must exit immediately. */
   failed(error: unknown): void;
 }
@@ -286,6 +286,11 @@ export class ZooServer {
   /** See `Database.releasedBytes`. */
   get releasedBytes(): number {
     return this.#member.status().releasedBytes;
+  }
+
+  /** Gives up work that holds more than this much memory, and that can be repeated. */
+  relieveMemory(bytesMin: number): void {
+    this.#view.snapshotRequests.abortAbove?.(bytesMin);
   }
 
   /** Stops gracefully: finishes the requests in progress, closes all connections, and waits until everything queued is durable. */

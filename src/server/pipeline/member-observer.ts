@@ -70,8 +70,11 @@ export interface MemberObserver {
   onWrite?(path: string, bytes: number): void;
   /** A reply of this size, without its length prefix, was written for a client. */
   onReply?(bytes: number): void;
-  /** The member is about to allocate this much memory, which is a MiB or more, for one reply or transaction. */
-  allocationExpected?(bytes: number): void;
+  /**
+   * The member is about to allocate this much memory, which is a MiB or more, for one reply or transaction.
+   * @param retainedBytes What an open snapshot would keep of the znodes that the transaction changes.
+   */
+  allocationExpected?(bytes: number, retainedBytes?: number): void;
   /**
    * A write of a client of this member is completed, even if the client has disconnected.
    *

@@ -1,5 +1,6 @@
 import { unreachable } from '../../common/errors.ts';
 import type { Zxid } from '../../common/zxid.ts';
+import { RETIRED_ITEM_BYTES } from '../../state/database/tree/size-estimate.ts';
 import type { ApplyResult, Database } from '../../state/database/types.ts';
 import { isMalformed } from '../../protocol/jute-reader.ts';
 import { OpCode, ReplyCode } from '../../protocol/opcodes.ts';
@@ -165,7 +166,7 @@ export class MemberRole {
     const parts = txn.type === OpCode.multi ? txn.parts.length : 1;
     const changes = txn.type === OpCode.closeSession ? database.ephemeralCountOf(sessionId) : parts;
     if (changes < ANNOUNCED_CHANGES_MIN) return;
-    step.observer.allocationExpected?.(changes * CHANGE_BYTES);
+    step.observer.allocationExpected?.(changes * CHANGE_BYTES, changes * RETIRED_ITEM_BYTES);
     // Room that no event fills is never touched, and so takes no memory.
     if (txn.type === OpCode.closeSession && database.watches.count > 0) replies.expect(changes * EVENT_BYTES);
   }

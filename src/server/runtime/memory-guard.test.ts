@@ -98,3 +98,15 @@ test(
     assert.ok(limited < 40 && unlimited > 40, `${limited} MiB with the limit, and ${unlimited} without`);
   },
 );
+
+test('a shortage is reported only if a collection does not end it', () => {
+  const { state, guard, allocate } = guarded(200);
+  const shortagesMib: number[] = [];
+  guard.onShortage = (bytesMin) => shortagesMib.push(bytesMin / MIB);
+  allocate(30);
+  assert.deepEqual([state.collections, shortagesMib], [[225], []]);
+  guard.check(30 * MIB, 5 * MIB);
+  state.liveMib = 230;
+  guard.check();
+  assert.deepEqual(shortagesMib, [3, 8]);
+});

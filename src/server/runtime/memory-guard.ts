@@ -16,6 +16,8 @@ const INTERVAL_MS_MIN = 5;
  * limit is, and large writes leave that many within a second. Far from the limit, the guard only measures.
  */
 export class MemoryGuard {
+  /** Called if the memory is still nearly full after a collection. Work that holds more than `bytesMin` should be given up. */
+  onShortage: ((bytesMin: number) => void) | undefined;
   readonly #usage: typeof memoryUsage;
   readonly #release: () => void;
   /** Since the last collection. */
@@ -39,9 +41,10 @@ export class MemoryGuard {
   /**
    * Work that blocks the event loop must call this itself, about once for each MiB that it allocates.
    * @param expectedBytes What the caller is about to allocate at once.
+   * @param retainedBytes What such work would then hold in addition, see {@link onShortage}.
    * @returns the free bytes, or 0 if they are unknown.
    */
-  check(expectedBytes = 0): number {
+  check(expectedBytes = 0, retainedBytes = 0): number {
     const usage = this.#usage();
     if (usage === undefined) return 0;
     const { bytes, bytesMax } = usage;
@@ -50,12 +53,14 @@ export class MemoryGuard {
     if (bytes + expectedBytes <= dueBytes) return bytesMax - bytes;
     this.#release();
     this.#lowestBytes = this.#usage()?.bytes ?? bytes;
+    if (this.#lowestBytes + expectedBytes > bytesMax * UNGUARDED_SHARE)
+      this.onShortage?.(bytesMax * GROWTH_SHARE_MIN - retainedBytes);
     return bytesMax - this.#lowestBytes;
   }
 }
 
 /** Guards this process from now on. */
-export function guardMemory(usage = memoryUsage): Pick<MemoryGuard, 'check'> {
+export function guardMemory(usage = memoryUsage): Pick<MemoryGuard, 'check' | 'onShortage'> {
   // Most processes never get close to their limit.
   let release: (() => void) | undefined;
   const guard = new MemoryGuard(usage, () => (release ??= loadRelease())());

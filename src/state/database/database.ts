@@ -184,7 +184,8 @@ class TreeDatabase implements Database {
   }
 
   snapshot(): DatabaseSnapshot {
-    return new SnapshotBodyWriter(this.#state);
+    const state = this.#state;
+    return new SnapshotBodyWriter(state, () => this.#state !== state);
   }
 
   hasher(): StateHasher {

@@ -279,6 +279,7 @@ test('the snapshot is closed if the consumer of the file stops early', () => {
   const chunks = streamSnapshotFile({
     zxid: snapshot.zxid,
     bodyBytes: snapshot.bodyBytes,
+    retainedBytes: 0,
     next: (maxBytes) => snapshot.next(maxBytes),
     digest: () => undefined,
     close: () => void closed++,

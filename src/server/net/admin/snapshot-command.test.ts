@@ -49,7 +49,7 @@ async function startAdmin({
   config = '',
 }: AdminOptions) {
   const open = new Set<object>();
-  const snapshotRequests = { rateLimited: 0, streaming: false };
+  const snapshotRequests: ServerView['snapshotRequests'] = { rateLimited: 0, streaming: false };
   const view: Partial<ServerView> = {
     config: parseZooCfg(`dataDir=/data\n${config}`, 'zoo.cfg', () => '').config,
     logger: SILENT,
@@ -62,6 +62,9 @@ async function startAdmin({
       const counted = {
         zxid: source.zxid,
         bodyBytes: source.bodyBytes,
+        get retainedBytes() {
+          return source.retainedBytes;
+        },
         next: (maxBytes: number) => source.next(maxBytes),
         digest: () => source.digest(),
         close: () => {
@@ -145,13 +148,34 @@ test('a base of the archiver neither waits for the interval nor begins it', asyn
   }
 });
 
+for (const cause of ['changed znodes', 'a replaced tree']) {
+  test(`in a shortage of memory, a download is aborted only once it keeps much of it for ${cause}`, async () => {
+    const { port, open, snapshotRequests, database } = await startAdmin({ database: databaseOf(20_000) });
+    const response = await get(port, '/commands/snapshot');
+    const setData = (i: number) =>
+      database.apply(
+        { sessionId: 1n, cxid: i, zxid: database.lastZxid + 1, timeMs: i, type: OpCode.setData },
+        { type: OpCode.setData, path: `/n${i}`, data: new Uint8Array(1000), version: 1 },
+      );
+    for (let i = 1; i <= 500; i++) setData(i);
+    snapshotRequests.abortAbove?.(1_000_000);
+    assert.equal(open.size, 1);
+    if (cause === 'a replaced tree') database.clear();
+    else for (let i = 501; i <= 1000; i++) setData(i);
+    snapshotRequests.abortAbove?.(1_000_000);
+    assert.equal(open.size, 0);
+    await assert.rejects(buffer(response), /aborted/);
+    await until('the download has ended', () => !snapshotRequests.streaming);
+  });
+}
+
 test('one snapshot is sent at a time, and closed if its client disconnects', async () => {
   const options = { database: databaseOf(20_000), config: 'admin.snapshot.intervalInMS=0' };
   const { port, open, snapshotRequests } = await startAdmin(options);
   const response = await get(port, '/commands/snapshot');
   response.on('error', () => undefined);
   assert.equal(open.size, 1);
-  assert.deepEqual(snapshotRequests, { rateLimited: 0, streaming: true });
+  assert.deepEqual([snapshotRequests.rateLimited, snapshotRequests.streaming], [0, true]);
   const busy = await get(port, '/commands/snapshot');
   assert.equal(busy.statusCode, 429, 'one at a time');
   busy.resume();

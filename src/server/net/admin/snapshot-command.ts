@@ -25,6 +25,9 @@ import { NOT_SERVING, sendError, type AdminError } from './admin-response.ts';
  */
 const STALL_TIMEOUT_MS = 60_000;
 
+const OUT_OF_MEMORY =
+  'aborting a snapshot download: the member lacks the memory for the old content of the znodes that have changed meanwhile; raise the memory';
+
 /** When to ask again while another download runs. Most take seconds. */
 const BUSY_RETRY_MS = 5_000;
 
@@ -54,11 +57,21 @@ export class SnapshotCommand {
       return sendError(response, SNAPSHOT, error ?? { status: 503, error: NOT_SERVING });
     }
     if (!query.has(BASE_SNAPSHOT_PARAMETER)) this.#startedMs = performance.now();
-    this.#view.snapshotRequests.streaming = true;
+    const { snapshotRequests } = this.#view;
+    snapshotRequests.streaming = true;
+    snapshotRequests.abortAbove = (retainedBytes) => {
+      if (snapshot.retainedBytes <= retainedBytes) return;
+      this.#view.logger.warn(OUT_OF_MEMORY, { retainedBytes: snapshot.retainedBytes });
+      snapshotRequests.abortAbove = undefined;
+      response.destroy();
+      // At once, because the member may be about to change most of the tree in this turn.
+      snapshot.close();
+    };
     try {
       await this.#stream(snapshot, acceptsGzip(request), response);
     } finally {
-      this.#view.snapshotRequests.streaming = false;
+      snapshotRequests.streaming = false;
+      snapshotRequests.abortAbove = undefined;
     }
   }
 

@@ -155,6 +155,12 @@ export class BlockStore {
     return true;
   }
 
+  /** The memory that a block takes. */
+  sizeOf(ref: BlockRef): number {
+    if (ref <= 0) return ref === 0 ? 0 : this.memory(ref).length;
+    return (this.#chunks[ref >>> CHUNK_SHIFT] as Chunk).slotUnits * UNIT_BYTES;
+  }
+
   free(ref: BlockRef): void {
     if (ref === 0) return;
     if (ref < 0) {

@@ -32,6 +32,7 @@ const NO_BYTES = new Uint8Array(0);
 export class SnapshotBodyWriter implements DatabaseSnapshot {
   readonly zxid: Zxid;
   readonly #tree: DataTree;
+  readonly #isReplaced: () => boolean;
   readonly #version: number;
   readonly #znodeBytes: number;
   readonly #digest: bigint | undefined;
@@ -55,7 +56,9 @@ export class SnapshotBodyWriter implements DatabaseSnapshot {
   #phase: 'sessions' | 'acls' | 'znodes' | 'ended' = 'sessions';
   #isOpen = true;
 
-  constructor(state: State) {
+  /** @param isReplaced Whether the database has another state by now. */
+  constructor(state: State, isReplaced = (): boolean => false) {
+    this.#isReplaced = isReplaced;
     this.zxid = state.lastZxid;
     this.#tree = state.tree;
     this.#digest = state.tree.digest?.value;
@@ -74,6 +77,11 @@ export class SnapshotBodyWriter implements DatabaseSnapshot {
       writeAcl(acls, acl);
     }
     return 4 + this.#sessions.length * SESSION_BYTES + 4 + acls.length + this.#znodeBytes + END.length;
+  }
+
+  get retainedBytes(): number {
+    if (this.#isReplaced()) return this.#znodeBytes;
+    return this.#isOpen ? this.#tree.versions.retiredBytes : 0;
   }
 
   next(maxBytes: number, buffer?: Uint8Array): Uint8Array | undefined {

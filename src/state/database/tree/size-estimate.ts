@@ -5,6 +5,9 @@ import type { Acl } from '../../../protocol/records.ts';
 /** A znode without its path and data: its record, and its entries in the indexes. */
 export const ZNODE_BYTES = 100;
 
+/** The old record of a znode, or the entry for its old data, while an open snapshot keeps it. */
+export const RETIRED_ITEM_BYTES = 128;
+
 const ACL_BYTES = 200;
 const ACL_ENTRY_BYTES = 100;
 

@@ -1,5 +1,6 @@
 import type { BlockRef, BlockStore } from '../memory/block-store.ts';
 import { IntField, NO_NODE, type NodeRecords, ROOT } from './node-records.ts';
+import { RETIRED_ITEM_BYTES } from './size-estimate.ts';
 
 /** Memory that an open version may still read. It is freed once all versions up to `lastNeededBy` are closed. */
 interface Retired {
@@ -35,6 +36,7 @@ export class TreeVersions {
   /** In the order of `lastNeededBy`. Those before `#firstRetired` have been freed. */
   #retired: Retired[] = [];
   #firstRetired = 0;
+  #retiredBytes = 0;
 
   constructor(records: NodeRecords, blocks: BlockStore) {
     this.#records = records;
@@ -48,6 +50,11 @@ export class TreeVersions {
 
   get hasOpen(): boolean {
     return this.#open.length > 0;
+  }
+
+  /** An estimate of the retired memory that is not freed yet. */
+  get retiredBytes(): number {
+    return this.#retiredBytes;
   }
 
   /** True if retired memory waits for {@link TreeVersions.freeRetired}. */
@@ -151,6 +158,7 @@ export class TreeVersions {
 
   #retire(record: number, block: BlockRef): void {
     this.#retired.push({ lastNeededBy: this.#current, record, block });
+    this.#retiredBytes += RETIRED_ITEM_BYTES + this.#blocks.sizeOf(block);
   }
 
   /** Frees retired memory that no open version needs, at most `count` items. */
@@ -162,6 +170,7 @@ export class TreeVersions {
     for (; at < end; at++) {
       const { lastNeededBy, record, block } = retired[at] as Retired;
       if (lastNeededBy >= oldestOpen) break;
+      this.#retiredBytes -= RETIRED_ITEM_BYTES + this.#blocks.sizeOf(block);
       if (record !== 0) this.#records.free(record);
       this.#blocks.free(block);
     }
