@@ -79,7 +79,7 @@ export const HEALTH_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'server/pipeline/services/leader-service.ts',
+        'server/pipeline/services/session-expiry.ts',
         'this.#lastStepMs = nowMs;',
         'this.#lastStepMs = this.#heardUntilMs = nowMs;',
       ),

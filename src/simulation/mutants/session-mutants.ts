@@ -77,8 +77,8 @@ export const SESSION_MUTANTS: readonly Mutant[] = [
     },
     replacements: [
       replace(
-        'server/pipeline/services/leader-service.ts',
-        'if (wasSuspended) this.#expiryPausedUntilMs = nowMs + this.#tickTimeMs;',
+        'server/pipeline/services/session-expiry.ts',
+        'if (wasSuspended) this.#pausedUntilMs = nowMs + tickTimeMs;',
         '',
       ),
     ],

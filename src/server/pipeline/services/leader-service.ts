@@ -1,4 +1,3 @@
-import { formatSessionId } from '../../../common/session-id.ts';
 import { assert } from '../../../common/errors.ts';
 import { Fifo } from '../../../common/fifo.ts';
 import type { ServerId, SessionId } from '../../../common/types.ts';
@@ -32,13 +31,8 @@ import { ContainerReaper, DEFAULT_CONTAINER_SETTINGS } from './container-reaper.
 import { EntryBatch } from './entry-batch.ts';
 import { QuotaReporter, reportedSpace } from './quota-reporter.ts';
 import { claimSession } from './session-claims.ts';
+import { SessionExpiry } from './session-expiry.ts';
 import { SyncQueue, type SyncWaiter } from './sync-queue.ts';
-
-/** Sessions closed in one step. The limit keeps a flood of expired sessions from delaying requests and heartbeats. */
-const EXPIRED_SESSIONS_PER_STEP_MAX = 500;
-
-/** Expired sessions that one log line names. */
-const LOGGED_SESSIONS_MAX = 10;
 
 /**
  * Zxids of an epoch after which the leader steps down, so that a new epoch begins before the 32-bit counter overflows
@@ -72,12 +66,12 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
   readonly #database: Database;
   readonly #clients: Clients;
   readonly #step: Step;
-  readonly #tickTimeMs: number;
   readonly #zxidsPerEpoch: number;
   /** False on a standalone server, whose sessions need neither claims nor leases. */
   readonly #hasPeers: boolean;
   readonly #sessions: SessionTracker;
   readonly #preparer: Preparer;
+  readonly #expiry: SessionExpiry;
   readonly #containerReaper: ContainerReaper;
   readonly #syncs = new SyncQueue();
   readonly #proposals = new Fifo<Proposal>();
@@ -87,15 +81,6 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
   #hasEnded = false;
   #isTransferringLeadership = false;
   #lastProposedZxid: Zxid;
-  #lastStepMs: number;
-  /**
-   * No session expires before this time. Set after this process was suspended: heartbeats that arrived meanwhile are
-   * not processed yet.
-   */
-  #expiryPausedUntilMs = -Infinity;
-  /** A quorum has answered a ping of this time, and has so reported its sessions. Later expiries wait. */
-  #heardUntilMs = -Infinity;
-  #isAskingQuorum = false;
   readonly #needsLogin = (id: SessionId): boolean => this.#clients.tenants.ephemeralOfTenant(id) !== undefined;
 
   constructor(
@@ -112,10 +97,8 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
     this.#database = database;
     this.#clients = clients;
     this.#step = step;
-    this.#tickTimeMs = config.zab.tickTimeMs;
     this.#zxidsPerEpoch = config.zxidsPerEpoch ?? ZXIDS_PER_EPOCH;
     this.#hasPeers = config.zab.detectsSickMembers === true;
-    this.#lastStepMs = step.nowMs;
     this.#lastProposedZxid = makeZxid(epoch, 0);
     const { tickTimeMs, syncLimitTicks } = config.zab;
     const closedForMs = config.localSessions === undefined ? undefined : 2 * syncLimitTicks * tickTimeMs;
@@ -129,6 +112,14 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
       ...reportedSpace(sizeBytesMax, clients.tenants, step),
       enforceQuota,
       onQuotaExceeded: (excess) => quotaReporter.report(excess),
+    });
+    this.#expiry = new SessionExpiry({
+      sessions: this.#sessions,
+      syncs: this.#syncs,
+      changes: this.#preparer.changes,
+      step,
+      tickTimeMs,
+      close: (id) => this.#closeSession(id),
     });
     const containers = config.containers ?? DEFAULT_CONTAINER_SETTINGS;
     this.#containerReaper = new ContainerReaper(database, extendedTypesEnabled, containers, step.nowMs);
@@ -304,7 +295,7 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
    */
   finishStep(stepZab: (input: ZabInput) => void): void {
     if (!this.#isTransferringLeadership) {
-      this.#expireSessions();
+      this.#expiry.advance();
       this.#deleteExpiredNodes();
     }
     while (this.hasUnfinishedWork) {
@@ -320,14 +311,7 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
 
   nextDeadlineMs(): number {
     if (this.#isTransferringLeadership) return Infinity;
-    const expiryMs = this.#sessions.nextDeadlineMs();
-    return Math.min(
-      this.#isAskingQuorum || this.#preparer.changes.hasManyEndingSessions
-        ? Infinity
-        : Math.max(expiryMs, this.#expiryPausedUntilMs),
-      this.#containerReaper.nextCheckMs,
-      this.#batch.deadlineMs,
-    );
+    return Math.min(this.#expiry.deadlineMs, this.#containerReaper.nextCheckMs, this.#batch.deadlineMs);
   }
 
   #handleForwardedRequest(
@@ -394,34 +378,9 @@ export class LeaderService implements QuorumService, LeaseService, FormerService
     return ++this.#lastProposedZxid;
   }
 
-  #expireSessions(): void {
-    const { nowMs } = this.#step;
-    const wasSuspended = nowMs - this.#lastStepMs > this.#tickTimeMs;
-    this.#lastStepMs = nowMs;
-    // Heartbeats wait in the sockets of this process, and at learners, which report them in reply to the next PING.
-    if (wasSuspended) this.#expiryPausedUntilMs = nowMs + this.#tickTimeMs;
-    const dueMs = this.#sessions.nextDeadlineMs();
-    if (nowMs < this.#expiryPausedUntilMs || dueMs > nowMs || this.#isAskingQuorum) return;
-    if (dueMs > this.#heardUntilMs) {
-      this.#isAskingQuorum = true;
-      this.#syncs.whenConfirmed(() => {
-        this.#isAskingQuorum = false;
-        this.#heardUntilMs = nowMs;
-      });
-      return;
-    }
-    const expired: SessionId[] = [];
-    while (expired.length < EXPIRED_SESSIONS_PER_STEP_MAX && !this.#preparer.changes.hasManyEndingSessions) {
-      const [session] = this.#sessions.takeExpired(this.#heardUntilMs, 1);
-      if (session === undefined) break;
-      expired.push(session.id);
-      const zxid = this.#nextZxid();
-      this.#appendProposal(session.id, 0, zxid, this.#preparer.prepareCloseSession(session.id, zxid), undefined);
-    }
-    if (expired.length === 0) return;
-    this.#step.counts.sessionsExpired += expired.length;
-    const sessions = expired.slice(0, LOGGED_SESSIONS_MAX).map((id) => formatSessionId(id));
-    this.#step.log('info', 'sessions expired', { count: expired.length, sessions });
+  #closeSession(id: SessionId): void {
+    const zxid = this.#nextZxid();
+    this.#appendProposal(id, 0, zxid, this.#preparer.prepareCloseSession(id, zxid), undefined);
   }
 
   #deleteExpiredNodes(): void {
