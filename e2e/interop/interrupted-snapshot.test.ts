@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { hash } from 'node:crypto';
 import { it } from 'node:test';
 import { AdminClient } from '../../src/client/admin-client.ts';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
@@ -14,7 +15,11 @@ const MISSED = '/missed-by-the-follower';
 const [WRITES, VALUE_BYTES] = [1000, 50_000];
 
 it('a follower whose leader fails during a snapshot has its old data again, and later gets the new data', async (t) => {
-  const relayed = await RelayedEnsemble.prepare({ 'readonlymode.enabled': true, 'admin.enableServer': true });
+  const relayed = await RelayedEnsemble.prepare({
+    'readonlymode.enabled': true,
+    'admin.enableServer': true,
+    'admin.trustRootAcl': true,
+  });
   t.after(() => relayed.stop());
   const { ensemble } = relayed;
   await ensemble.startAll();
@@ -27,6 +32,8 @@ it('a follower whose leader fails during a snapshot has its old data again, and 
   };
   const first = await RawConnection.open({ port: follower.clientPort });
   await first.do({ op: 'create', path: '/old', data: Buffer.from('old'), acl: worldAll, flags: 0 });
+  const administrator = { perms: 31, scheme: 'digest', id: `admin:${hash('sha1', 'admin:secret', 'base64')}` };
+  await first.do({ op: 'setACL', path: '/', acl: [...worldAll, administrator], version: -1 });
   await first.close();
   const before = await stateOfFollower();
   await follower.stop();
@@ -43,6 +50,11 @@ it('a follower whose leader fails during a snapshot has its old data again, and 
   await follower.start();
   await waitFor('the follower receives a snapshot', async () => /receiving a snapshot/.test(await follower.logTail()));
   assert.deepEqual(await stateOfFollower(), before);
+
+  const recorder = await fetch(`http://127.0.0.1:${follower.spec.ports.admin}/commands/recorder`, {
+    headers: { authorization: 'digest admin:secret' },
+  });
+  assert.equal(recorder.status, 200, await recorder.text());
 
   // The relay still holds the rest of the snapshot, so the follower leaves after its initLimit.
   await Promise.all([leader.kill(), other.kill()]);
