@@ -116,6 +116,12 @@ async function fillWithEphemerals(owners: readonly RawConnection[], parent: stri
   }
 }
 
+async function changeChildren(client: RawConnection, parent: string, count: number): Promise<void> {
+  const setData = (at: number) => ({ op: 'setData', path: `${parent}/${at}`, data: null, version: -1 }) as const;
+  for (let first = 0; first < count; first += 1000)
+    await client.do({ op: 'multi', parts: Array.from({ length: 1000 }, (_, at) => setData(first + at)) });
+}
+
 async function untilEmptyAtAll({ members }: Ensemble, parent: string): Promise<void> {
   for (const member of members) {
     await waitFor(
@@ -237,15 +243,67 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 600_
         await owner.close();
         await fillWithEphemerals([client], '/q');
       } else {
-        const setData = (at: number) => ({ op: 'setData', path: `/p/${at}`, data: null, version: -1 }) as const;
-        for (let first = 0; first < count; first += 1000)
-          await owner.do({ op: 'multi', parts: Array.from({ length: 1000 }, (_, at) => setData(first + at)) });
+        await changeChildren(owner, '/p', count);
       }
       await assert.rejects(once(response.resume(), 'end'), /aborted/);
       for (const { isRunning, spec } of ensemble.members) assert.ok(isRunning, `member ${spec.id} was killed`);
       assert.match(readFileSync(leader.logFile, 'utf8'), /the member lacks the memory/);
     });
   }
+
+  it('save snapshots while clients rewrite a full tree', async (t) => {
+    const ensemble = await start(t, undefined, { snapCount: 100 });
+    const { clientPort: port, logFile } = await ensemble.leader();
+    const clients = await Promise.all(Array.from({ length: 8 }, () => RawConnection.open({ port })));
+    t.after(() => Promise.all(clients.map((client) => client.drop())));
+    const data = randomBytes(100);
+    const pathsOf = (batch: number) => Array.from({ length: 1000 }, (_, at) => `/${batch}-${at}`);
+    let batches = 0;
+    for (; ; batches++) {
+      const parts = pathsOf(batches).map((path) => ({ op: 'create', path, data, acl: worldAll, flags: 0 }) as const);
+      const reply = await clients[0]?.do({ op: 'multi', parts });
+      if (reply?.parts?.some(({ error }) => error === QUOTA_EXCEEDED)) break;
+    }
+    const saved = () => readFileSync(logFile, 'utf8').split('saved a snapshot').length;
+    const savedBefore = saved();
+    const rewrites = Array.from({ length: 5 * batches }, (_, at) => at % batches).values();
+    const rewrite = async (client: RawConnection) => {
+      for (const batch of rewrites) {
+        const parts = pathsOf(batch).map((path) => ({ op: 'setData', path, data, version: -1 }) as const);
+        await client.do({ op: 'multi', parts });
+      }
+    };
+    await Promise.all(clients.map(rewrite));
+    for (const { isRunning, spec } of ensemble.members) assert.ok(isRunning, `member ${spec.id} was killed`);
+    assert.ok(saved() >= savedBefore + 3, `${saved() - savedBefore} snapshots`);
+  });
+
+  it('survive a follower that stops during its snapshot while all znodes of a full tree are changed', async (t) => {
+    const ensemble = await start(t, undefined, { initLimit: 60 });
+    const leader = await ensemble.leader();
+    const owner = await RawConnection.open({ port: leader.clientPort, timeoutMs: 40_000 });
+    t.after(() => owner.drop());
+    const count = await fillWithEphemerals([owner], '/p');
+    const [follower] = await ensemble.followers();
+    assert.ok(follower);
+    await follower.kill();
+    await follower.wipe();
+    await follower.start();
+    const isReceiving = async () => /receiving a snapshot/.test(await follower.logTail());
+    await waitFor('the follower receives a snapshot', isReceiving, { intervalMs: 5 });
+    await follower.signal('SIGSTOP', { untilExit: false });
+    try {
+      await changeChildren(owner, '/p', count);
+    } finally {
+      await follower.signal('SIGCONT', { untilExit: false });
+    }
+    await follower.untilServing(90_000);
+    for (const { isRunning, spec } of ensemble.members) assert.ok(isRunning, `member ${spec.id} was killed`);
+    const reader = await RawConnection.open({ port: follower.clientPort });
+    const { stat } = await reader.do({ op: 'exists', path: `/p/${count - 1}`, watch: false });
+    await reader.close();
+    assert.equal(stat?.version, 1);
+  });
 
   it('receive a snapshot while ephemeral znodes with short paths fill the tree', async (t) => {
     const ensemble = await start(t);

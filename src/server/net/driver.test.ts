@@ -39,6 +39,7 @@ function createDriver(react: Reaction) {
       void persists.push({ operations, done: finished }),
     recover: () => (note('recover')(), { warnings: [] }),
     saveSnapshot: note('saveSnapshot'),
+    cancelSnapshot: note('cancelSnapshot'),
   };
   let failure: unknown;
   const driver = new Driver(
@@ -116,6 +117,13 @@ test('learners get the commit of a configuration before it is saved, and clients
   driver.push(TICK);
   await until('the turn', () => turns.length === 1);
   assert.deepEqual(calls.slice(0, 4), ['learner.send', 'client.send 3', 'learner.flush', 'configuration servers 1']);
+});
+
+test('a snapshot that is being saved is cancelled when the member asks', async () => {
+  const { driver, calls } = createDriver(() => [{ type: 'cancelSnapshot' }]);
+  driver.push(TICK);
+  await until('the turn has ended', () => calls.includes('client.flush'));
+  assert.equal(calls[0], 'cancelSnapshot');
 });
 
 test('inputs are queued while the state is recovered again, and follow the reloaded input', async () => {

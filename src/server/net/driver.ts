@@ -197,6 +197,8 @@ export class Driver {
       }
       case 'saveSnapshot':
         return this.#saveSnapshot(output.source);
+      case 'cancelSnapshot':
+        return this.#storage.cancelSnapshot();
       case 'truncateAndReload':
         return this.#truncateAndReload(output.zxid);
       case 'role':

@@ -103,7 +103,7 @@ export interface SnapshotRequests {
   /** A snapshot is being sent. */
   streaming: boolean;
   /** Set meanwhile. Aborts the download if it keeps more memory than this. */
-  abortAbove?: ((retainedBytes: number) => void) | undefined;
+  relieveMemory?: ((bytesMin: number) => void) | undefined;
 }
 
 /** The connections of clients. */

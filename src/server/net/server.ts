@@ -288,9 +288,10 @@ export class ZooServer {
     return this.#member.status().releasedBytes;
   }
 
-  /** Gives up work that holds more than this much memory, and that can be repeated. */
+  /** Gives up sending the snapshots that keep more memory than this. One that is being saved goes on, or the log would fill the volume. */
   relieveMemory(bytesMin: number): void {
-    this.#view.snapshotRequests.abortAbove?.(bytesMin);
+    this.#view.snapshotRequests.relieveMemory?.(bytesMin);
+    this.#learners.relieveMemory(bytesMin);
   }
 
   /** Stops gracefully: finishes the requests in progress, closes all connections, and waits until everything queued is durable. */

@@ -15,6 +15,7 @@ import { createMemberParts, type MemberParts } from './member-parts.ts';
 import type { MemberRole } from './member-role.ts';
 import { Shutdown } from './shutdown.ts';
 import { IncomingSnapshot } from './snapshots/incoming-snapshot.ts';
+import { paced } from './snapshots/paced-snapshot.ts';
 import { readStoredConfig, Recovery } from './snapshots/recovery.ts';
 import type { Step } from './step.ts';
 import { enforcesTenants } from './tenant-support.ts';
@@ -125,7 +126,7 @@ class ZabMember implements Member {
   }
 
   snapshot(): DatabaseSnapshot | undefined {
-    return this.#clients.serving ? this.#database.snapshot() : undefined;
+    return this.#clients.serving ? paced(this.#database.snapshot()) : undefined;
   }
 
   checkAdminAccess(authorization: string | undefined, origin: Origin): AdminAccess {
@@ -257,11 +258,12 @@ class ZabMember implements Member {
         this.#persist(output.ticket, output.operations);
         break;
       case 'sendSnapshot':
-        this.#step.emit({ ...output, source: this.#database.snapshot() });
+        this.#step.emit({ ...output, source: paced(this.#database.snapshot()) });
         break;
       case 'receiveSnapshot':
         this.#parts.keptClients.close();
         this.#droppedState = { summary: summarizeState(this.#database), rootAcl: this.#database.znode('/')?.acl };
+        this.#step.emit({ type: 'cancelSnapshot' });
         this.#incomingSnapshot.begin(output.zxid);
         break;
       case 'truncateAndReload':
@@ -343,7 +345,7 @@ class ZabMember implements Member {
     );
     // Without a quorum, the tree can have transactions that were never committed.
     if (this.#clients.serving && !this.#parts.readOnlyMode.isActive && this.#parts.snapshots.startIfDue()) {
-      this.#step.emit({ type: 'saveSnapshot', source: this.#database.snapshot() });
+      this.#step.emit({ type: 'saveSnapshot', source: paced(this.#database.snapshot()) });
     }
     this.#database.compact();
     if (this.#shutdown.advance(nowMs, this.#clients, this.#role.leader, () => this.#transferBeforeStop())) this.#stop();

@@ -97,6 +97,8 @@ export type ClientInput = Extract<MemberInput, { readonly client: ClientId }>;
 /** A snapshot that is serialized while the driver reads it. Structurally equal to the SnapshotSource of the storage. */
 export interface StateSnapshot {
   readonly zxid: Zxid;
+  /** See `DatabaseSnapshot.retainedBytes`. */
+  readonly retainedBytes: number;
   next(maxBytes: number): Uint8Array | undefined;
   digest(): bigint | undefined;
   /** Releases a snapshot that is not read to its end. */
@@ -145,6 +147,8 @@ export type MemberOutput =
   /* the disk */
   | { readonly type: 'persist'; readonly ticket: Ticket; readonly operations: readonly MemberPersistOperation[] }
   | { readonly type: 'saveSnapshot'; readonly source: StateSnapshot }
+  /** Abort a running `saveSnapshot`, which would keep a dropped state in memory. Still report `snapshotSaved`. */
+  | { readonly type: 'cancelSnapshot' }
   /**
    * Truncate the log to `zxid`, recover the state into {@link Member.recovery}, and pass the input `reloaded`. The
    * member must not get any other input in between.

@@ -7,7 +7,7 @@ import { MemoryGuard } from './memory-guard.ts';
 const MIB = 1024 * 1024;
 
 /** A process with a limit of 256 MiB. `collections` has its MiB at the start of each. */
-function guarded(liveMib: number) {
+function guarded(liveMib: number, filesMib?: number) {
   const state = { liveMib, deadMib: 0, isMeasurable: true, measurements: 0, collections: [] as number[] };
   const guard = new MemoryGuard(
     () => {
@@ -18,6 +18,7 @@ function guarded(liveMib: number) {
       state.collections.push(state.liveMib + state.deadMib);
       state.deadMib = 0;
     },
+    () => (filesMib === undefined ? undefined : (state.liveMib - filesMib) * MIB),
   );
   const allocate = (mib: number): void => {
     for (let count = 0; count < mib; count++) {
@@ -100,13 +101,31 @@ test(
 );
 
 test('a shortage is reported only if a collection does not end it', () => {
-  const { state, guard, allocate } = guarded(200);
+  const { state, guard, allocate } = guarded(190);
   const shortagesMib: number[] = [];
   guard.onShortage = (bytesMin) => shortagesMib.push(bytesMin / MIB);
-  allocate(30);
+  allocate(40);
   assert.deepEqual([state.collections, shortagesMib], [[225], []]);
-  guard.check(30 * MIB, 5 * MIB);
+  guard.check(40 * MIB, 5 * MIB);
   state.liveMib = 230;
   guard.check();
   assert.deepEqual(shortagesMib, [3, 8]);
+});
+
+test('the pages of files are no shortage, and close to the limit the garbage is collected sooner', () => {
+  const { state, guard, allocate } = guarded(240, 50);
+  const shortagesMib: number[] = [];
+  guard.onShortage = (bytesMin) => shortagesMib.push(bytesMin / MIB);
+  guard.check();
+  assert.deepEqual([state.collections, shortagesMib], [[240], []]);
+  state.liveMib = 288;
+  guard.check();
+  allocate(4);
+  assert.deepEqual(
+    [state.collections, shortagesMib],
+    [
+      [240, 288, 292],
+      [3, 3],
+    ],
+  );
 });

@@ -1,11 +1,18 @@
 import { loadMallocTrim } from './malloc-trim.ts';
-import { memoryUsage } from './process-limits.ts';
+import { anonymousBytes, memoryUsage } from './process-limits.ts';
 
 /** The rest is for one turn of the event loop, and for what the kernel charges to a container, such as the buffers of sockets. */
 const UNGUARDED_SHARE = 7 / 8;
 
+/** With more live data, work is given up. The rest is for the growth until the next collection, and for that collection itself. */
+const SHORTAGE_SHARE = 3 / 4;
+
 /** If the memory is full of live data, a collection frees little. So the next one waits until this share of the limit was added. */
-const GROWTH_SHARE_MIN = 1 / 32;
+const GROWTH_SHARE = 1 / 32;
+
+/** Close to the limit, it waits only for this part of the free memory, because the collection needs memory itself. */
+const GROWTH_PART_OF_FREE = 1 / 6;
+const GROWTH_SHARE_MIN = 1 / 128;
 
 /** The next check comes before memory that grows at this rate reaches the limit. A server's sockets are slower. */
 const GROWTH_BYTES_PER_MS = 4 * 1024 * 1024;
@@ -20,14 +27,18 @@ export class MemoryGuard {
   onShortage: ((bytesMin: number) => void) | undefined;
   readonly #usage: typeof memoryUsage;
   readonly #release: () => void;
+  readonly #liveBytes: () => number | undefined;
   /** Since the last collection. */
   #lowestBytes = 0;
+  #growthBytes = 0;
 
   /**
    * @param usage Returns undefined while it cannot measure.
    * @param release Returns all garbage to the operating system before it returns.
+   * @param liveBytes The part of the usage that the kernel cannot take back. Without it, a shortage would be reported too early.
    */
-  constructor(usage: typeof memoryUsage, release: () => void) {
+  constructor(usage: typeof memoryUsage, release: () => void, liveBytes = (): number | undefined => undefined) {
+    this.#liveBytes = liveBytes;
     this.#usage = usage;
     this.#release = release;
   }
@@ -49,12 +60,15 @@ export class MemoryGuard {
     if (usage === undefined) return 0;
     const { bytes, bytesMax } = usage;
     this.#lowestBytes = Math.min(this.#lowestBytes, bytes);
-    const dueBytes = Math.max(bytesMax * UNGUARDED_SHARE, this.#lowestBytes + bytesMax * GROWTH_SHARE_MIN);
+    const dueBytes = Math.max(bytesMax * UNGUARDED_SHARE, this.#lowestBytes + this.#growthBytes);
     if (bytes + expectedBytes <= dueBytes) return bytesMax - bytes;
     this.#release();
     this.#lowestBytes = this.#usage()?.bytes ?? bytes;
-    if (this.#lowestBytes + expectedBytes > bytesMax * UNGUARDED_SHARE)
-      this.onShortage?.(bytesMax * GROWTH_SHARE_MIN - retainedBytes);
+    const liveBytes = this.#liveBytes();
+    const partOfFreeBytes = (bytesMax - (liveBytes ?? 0)) * GROWTH_PART_OF_FREE;
+    this.#growthBytes = Math.max(Math.min(bytesMax * GROWTH_SHARE, partOfFreeBytes), bytesMax * GROWTH_SHARE_MIN);
+    if ((liveBytes ?? this.#lowestBytes) + expectedBytes > bytesMax * SHORTAGE_SHARE)
+      this.onShortage?.(this.#growthBytes - retainedBytes);
     return bytesMax - this.#lowestBytes;
   }
 }
@@ -63,7 +77,7 @@ export class MemoryGuard {
 export function guardMemory(usage = memoryUsage): Pick<MemoryGuard, 'check' | 'onShortage'> {
   // Most processes never get close to their limit.
   let release: (() => void) | undefined;
-  const guard = new MemoryGuard(usage, () => (release ??= loadRelease())());
+  const guard = new MemoryGuard(usage, () => (release ??= loadRelease())(), anonymousBytes);
   guard.watch();
   return guard;
 }

@@ -17,6 +17,16 @@ export function memoryUsage(): { readonly bytes: number; readonly bytesMax: numb
   }
 }
 
+/** The resident memory without the pages of files, such as Node's program, which the kernel can evict. Undefined except on Linux. */
+export function anonymousBytes(): number | undefined {
+  try {
+    const kibibytes = /^RssAnon:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1];
+    return kibibytes === undefined ? undefined : Number(kibibytes) * 1024;
+  } catch {
+    return undefined;
+  }
+}
+
 /** The number of open file descriptors and its limit; undefined except on Linux. */
 export function fileDescriptors(): { readonly open: number; readonly max: number } | undefined {
   try {

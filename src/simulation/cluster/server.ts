@@ -283,6 +283,9 @@ export class SimulatedServer {
         this.dependencies.storage.saveSnapshot(output.source, () => this.enqueue({ type: 'snapshotSaved', zxid }));
         return;
       }
+      case 'cancelSnapshot':
+        this.dependencies.storage.cancelSnapshot();
+        return;
       case 'truncateAndReload':
         this.truncateAndReload(output.zxid);
         return;

@@ -118,6 +118,10 @@ export class SimulatedStorage {
     this.storage.saveSnapshot(source, done);
   }
 
+  cancelSnapshot(): void {
+    this.storage.cancelSnapshot();
+  }
+
   /** Drops all queued operations: the server process has ended. */
   abandon(): void {
     this.isAbandoned = true;

@@ -131,7 +131,7 @@ describe('a disk error', () => {
     assert.equal(saved, false);
     assert.match(test.warnings.join(), /was aborted/);
     test.storage.saveSnapshot(snapshotOf(range(1, 4)), () => undefined);
-    test.storage.persist([{ type: 'truncate', zxid: range(1, 4).at(-1) ?? 0 }], () => undefined);
+    test.storage.cancelSnapshot();
     test.settle();
     assert.equal(test.storage.metrics().snapshotsFailed, 1, 'a cancelled snapshot has not failed');
     assert.deepEqual(recover(disk).receiver.history, range(1, 4));

@@ -89,8 +89,8 @@ async function snapshotThatHangsIn(hanging: string) {
   await runAllBut();
   server.storage.saveSnapshot(snapshotOf(zxids(1, 10)), (saved) => reports.push(saved ? 'saved' : 'aborted'));
   await runAllBut(hanging);
-  assert.deepEqual(pool.methods, [hanging]);
-  return { server, pool, reports, persist, runAllBut };
+  assert.deepEqual(new Set(pool.methods), new Set([hanging]));
+  return { server, disk, pool, reports, persist, runAllBut };
 }
 
 for (const method of ['rename', 'list', 'remove']) {
@@ -102,6 +102,21 @@ for (const method of ['rename', 'list', 'remove']) {
     await runAllBut();
     assert.deepEqual(reports, ['append', 'saved']);
     assert.deepEqual(server.recover().receiver.history, zxids(1, 20));
+  });
+}
+
+for (const method of ['open', 'write', 'sync']) {
+  test(`a snapshot that is cancelled in ${method} leaves no file, and has not failed`, async () => {
+    const { server, disk, reports, runAllBut } = await snapshotThatHangsIn(method);
+    server.storage.cancelSnapshot();
+    await runAllBut();
+    assert.deepEqual(reports, ['aborted']);
+    assert.deepEqual(
+      disk.list().filter((name) => !name.startsWith('log.')),
+      ['snapshot.0'],
+    );
+    assert.equal(server.storage.metrics().snapshotsFailed, 0);
+    assert.deepEqual(server.recover().receiver.history, zxids(1, 10));
   });
 }
 

@@ -51,7 +51,7 @@ interface Saving {
   readonly writer: SnapshotWriter;
   readonly startMs: number;
   readonly done: (saved: boolean) => void;
-  /** Its transactions are being truncated, so its file must never get its final name. */
+  /** Its transactions are being truncated or replaced, so its file must never get its final name. */
   isCancelled: boolean;
 }
 
@@ -100,6 +100,10 @@ export class QueuedStorage implements Storage {
     this.#schedule(this.#saveChunk(this.#saving));
   }
 
+  cancelSnapshot(): void {
+    if (this.#saving !== undefined) this.#saving.isCancelled = true;
+  }
+
   metrics(): StorageMetrics {
     return this.#counters;
   }
@@ -118,7 +122,7 @@ export class QueuedStorage implements Storage {
   }
 
   #enqueue(request: Request): void {
-    if (request.isExclusive === true && this.#saving !== undefined) this.#saving.isCancelled = true;
+    if (request.isExclusive === true) this.cancelSnapshot();
     if (this.#state === 'open' && this.#queue.push(request) === 1) this.#schedule(this.#runGroup());
   }
 

@@ -133,10 +133,12 @@ export interface Storage {
   persist(operations: readonly StorageOperation[], done: () => void): void;
   /**
    * Writes a snapshot and then purges old files, while appends go on. Only one snapshot at a time is allowed.
-   * @param done Called with false if the snapshot was aborted, because the log was truncated, a leader's snapshot was installed, or the disk
+   * @param done Called with false if the snapshot was cancelled, also by a truncation or a leader's snapshot, or if the disk
    *   was full. No data is lost then, because the log contains everything.
    */
   saveSnapshot(source: SnapshotSource, done: (saved: boolean) => void): void;
+  /** Aborts a snapshot that is being written. */
+  cancelSnapshot(): void;
   metrics(): StorageMetrics;
   /** Resolves when all queued operations are durable and the files are closed. */
   close(): Promise<void>;

@@ -158,11 +158,11 @@ for (const cause of ['changed znodes', 'a replaced tree']) {
         { type: OpCode.setData, path: `/n${i}`, data: new Uint8Array(1000), version: 1 },
       );
     for (let i = 1; i <= 500; i++) setData(i);
-    snapshotRequests.abortAbove?.(1_000_000);
+    snapshotRequests.relieveMemory?.(1_000_000);
     assert.equal(open.size, 1);
     if (cause === 'a replaced tree') database.clear();
     else for (let i = 501; i <= 1000; i++) setData(i);
-    snapshotRequests.abortAbove?.(1_000_000);
+    snapshotRequests.relieveMemory?.(1_000_000);
     assert.equal(open.size, 0);
     await assert.rejects(buffer(response), /aborted/);
     await until('the download has ended', () => !snapshotRequests.streaming);

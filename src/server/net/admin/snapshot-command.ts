@@ -59,10 +59,10 @@ export class SnapshotCommand {
     if (!query.has(BASE_SNAPSHOT_PARAMETER)) this.#startedMs = performance.now();
     const { snapshotRequests } = this.#view;
     snapshotRequests.streaming = true;
-    snapshotRequests.abortAbove = (retainedBytes) => {
-      if (snapshot.retainedBytes <= retainedBytes) return;
+    snapshotRequests.relieveMemory = (bytesMin) => {
+      if (snapshot.retainedBytes <= bytesMin) return;
       this.#view.logger.warn(OUT_OF_MEMORY, { retainedBytes: snapshot.retainedBytes });
-      snapshotRequests.abortAbove = undefined;
+      snapshotRequests.relieveMemory = undefined;
       response.destroy();
       // At once, because the member may be about to change most of the tree in this turn.
       snapshot.close();
@@ -71,7 +71,7 @@ export class SnapshotCommand {
       await this.#stream(snapshot, acceptsGzip(request), response);
     } finally {
       snapshotRequests.streaming = false;
-      snapshotRequests.abortAbove = undefined;
+      snapshotRequests.relieveMemory = undefined;
     }
   }
 

@@ -106,6 +106,13 @@ export class LearnerListener {
     else learner.sender.sendSnapshot(source);
   }
 
+  /** Disconnects each learner whose snapshot keeps more memory than this. It connects again, and gets a newer one. */
+  relieveMemory(bytesMin: number): void {
+    for (const [connection, { sender }] of this.#learners)
+      if (sender.retainedBytes > bytesMin)
+        this.#lost(connection, 'this server lacks the memory to keep its snapshot open');
+  }
+
   get(connection: LearnerConnection): LearnerConnectionInfo | undefined {
     const learner = this.#learners.get(connection);
     return learner && { ...learner, unsentBytes: learner.sender.unsentBytes };

@@ -54,6 +54,12 @@ export class LearnerSender {
     return this.#queuedBytes + this.#socket.writableLength;
   }
 
+  /** The memory that a snapshot keeps while it is being sent; -Infinity without one. */
+  get retainedBytes(): number {
+    const [head] = this.#queue;
+    return head === undefined || head instanceof Uint8Array ? -Infinity : head.retainedBytes;
+  }
+
   send(packet: QuorumPacket): void {
     this.#packets.add(packet);
   }

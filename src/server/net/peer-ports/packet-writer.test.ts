@@ -69,7 +69,13 @@ for (const isEncrypted of [false, true]) {
   test(`${transport}: the packets of several turns wait unchanged behind a snapshot`, async (t) => {
     const { own, remote } = await socketPair(t, isEncrypted);
     const sender = new LearnerSender(own, { progress: () => undefined, overflow: () => assert.fail('overflow') });
-    sender.sendSnapshot({ zxid: 1, next: () => undefined, digest: () => undefined, close: () => undefined });
+    sender.sendSnapshot({
+      zxid: 1,
+      retainedBytes: 0,
+      next: () => undefined,
+      digest: () => undefined,
+      close: () => undefined,
+    });
     const packets = [packetOf(100), packetOf(100), packetOf(100), packetOf(100)];
     for (const packet of packets) {
       sender.send(packet);

@@ -35,6 +35,7 @@ function snapshotOf(znodes: number, dataBytes: number): StateSnapshot & { closed
   let next = -1;
   return {
     zxid: 7,
+    retainedBytes: 1000,
     closed: false,
     next() {
       const writer = new JuteWriter();
@@ -170,6 +171,19 @@ test('a snapshot is closed when its learner disconnects', async () => {
   const late = snapshotOf(1, 1);
   learners.sendSnapshot(1, late);
   assert.equal(late.closed, true);
+});
+
+test('in a shortage of memory, only a learner whose snapshot keeps much of it is disconnected', async () => {
+  const { learners, leader, atLeader, addresses } = await leaderAndLearner();
+  leader.connect(addresses);
+  await until('the connection', () => atLeader.length === 1);
+  learners.relieveMemory(-1);
+  const source = snapshotOf(1_000_000, 100_000);
+  learners.sendSnapshot(1, source);
+  learners.relieveMemory(1000);
+  assert.deepEqual([source.closed, atLeader.includes('closed 1')], [false, false]);
+  learners.relieveMemory(999);
+  assert.deepEqual([source.closed, atLeader.includes('closed 1')], [true, true]);
 });
 
 test('the end of a connection is only reported to the side that did not close it', async () => {

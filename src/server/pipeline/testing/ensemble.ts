@@ -370,6 +370,7 @@ export class Ensemble {
       case 'configuration':
         node.configuration = output.text;
         break;
+      case 'cancelSnapshot':
       case 'role':
       case 'synced':
       case 'nextConfiguration':

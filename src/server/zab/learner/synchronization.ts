@@ -196,8 +196,6 @@ export class Synchronization {
       case PacketType.snap:
         this.#context.checkZxid(zxid);
         this.#context.log('info', 'receiving a snapshot', { zxid: formatZxid(zxid) });
-        // It removes no entry, but cancels a snapshot that is being saved, which would keep the old state in memory.
-        this.#context.persist([{ type: 'truncate', zxid: history.lastLoggedZxid }]);
         this.#beginHistoryAfter(zxid, 'receivingSnapshot');
         this.#context.emit({ type: 'receiveSnapshot', zxid });
         return;
