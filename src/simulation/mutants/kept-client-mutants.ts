@@ -60,7 +60,7 @@ export const KEPT_CLIENT_MUTANTS: readonly Mutant[] = [
     name: 'kept clients: they stay although a snapshot replaces the tree',
     killedBy: DISCARDED,
     replacements: [
-      replace(MEMBER, 'this.#parts.keptClients.close();\n        this.#incomingSnapshot', 'this.#incomingSnapshot'),
+      replace(MEMBER, 'this.#parts.keptClients.close();\n        this.#droppedState', 'this.#droppedState'),
     ],
   },
   {

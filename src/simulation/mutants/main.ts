@@ -124,7 +124,11 @@ async function testMutants(): Promise<void> {
   }
 }
 
-await Promise.all(Array.from({ length: availableParallelism() }, testMutants));
+await Promise.all(Array.from({ length: availableParallelism() }, testMutants)).catch((error: unknown) => {
+  // Node's test runner swallows uncaught errors.
+  print(String(error));
+  throw error;
+});
 const killed = mutants.length - survivors.length;
 if (survivors.length > 0) {
   print(
