@@ -197,7 +197,7 @@ export interface DatabaseSnapshot {
   readonly zxid: Zxid;
   /** The length of the whole snapshot. */
   readonly bodyBytes: number;
-  /** An estimate of the memory that only open snapshots need: what was changed or deleted since, or the whole of a replaced state. */
+  /** An estimate of the memory that it keeps from being freed: what was changed or deleted since, or the whole of a replaced state. */
   readonly retainedBytes: number;
   /**
    * Reads the next chunk. It ends behind the record that reaches `maxBytes`, so it can be longer.

@@ -4,7 +4,7 @@ import type { DatabaseSnapshot } from '../database/types.ts';
 import { SNAPSHOT_FRAME_BYTES, SnapshotEncoder } from '../storage/formats/snapshot-format.ts';
 import { SnapshotDigest } from './snapshot-digest.ts';
 
-/** The size of a chunk. Creating one, with checksum and digest, blocks the server for less than a millisecond. */
+/** The usual size of a chunk. Creating one, with checksum and digest, blocks the server for less than a millisecond. */
 const CHUNK_BYTES = 64 * 1024;
 
 /** The length of the file that {@link streamSnapshotFile} generates. */

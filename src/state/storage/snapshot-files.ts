@@ -12,7 +12,7 @@ const SYNC_BESIDE_LOG_BYTES = 1024 * 1024;
 const SYNC_ALONE_BYTES = 8 * 1024 * 1024;
 const READ_BYTES = 1024 * 1024;
 
-/** Producing a chunk of this size takes less than a millisecond of the event loop. */
+/** Producing a chunk of this size takes less than a millisecond of the event loop. A source may return longer ones. */
 const CHUNK_BYTES = 64 * 1024;
 
 /** Compresses one file in pieces. Only Node has implementations, see `node/compression.ts`. */

@@ -113,6 +113,7 @@ export class SnapshotCommand {
     response.setTimeout(STALL_TIMEOUT_MS, () => response.destroy());
     logger.info('streaming a snapshot', { zxid, bytes, role: this.#view.status().role.state });
     const chunks = Readable.from(yieldBetweenChunks(snapshot), { objectMode: false, highWaterMark: 1 });
+    chunks.once('end', () => (this.#view.snapshotRequests.relieveMemory = undefined));
     try {
       // The fastest level, because the server shares this processor with its clients.
       if (gzip) await pipeline(chunks, createGzip({ level: constants.Z_BEST_SPEED }), response);

@@ -7,7 +7,7 @@ import { DirectWriter } from '../tcp/direct-io.ts';
 import { PacketWriter } from './packet-writer.ts';
 import type { PeerPortOptions } from './peer-admission.ts';
 
-/** The size of a snapshot chunk: about a millisecond of work, so that other clients and learners are served between two chunks. */
+/** The usual size of a snapshot chunk: about a millisecond of work, so that other clients and learners are served between two chunks. */
 const CHUNK_BYTES = 256 * 1024;
 
 /** With more unsent bytes than this and one request, the learner is disconnected. A leader with little memory does that sooner. */

@@ -48,3 +48,11 @@ test('beside many changes, a snapshot ends before it keeps a third of the tree, 
 test('a chunk has at most 4 MiB, besides its last znode', () => {
   assert.ok(readBeside(ZNODES).longestBytes < 4 * 1024 * 1024 + 2 * VALUE_BYTES);
 });
+
+test('a snapshot does not count what an earlier one keeps', () => {
+  const database = createDatabase({ watchSink: () => undefined });
+  const earlier = database.snapshot();
+  database.setConfig('server.1=a:1:2', 1, 1);
+  assert.ok(earlier.retainedBytes > 0);
+  assert.equal(database.snapshot().retainedBytes, 0);
+});

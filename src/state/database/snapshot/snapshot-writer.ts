@@ -21,6 +21,8 @@ const ZNODE_BYTES_MIN = 4 + 4 + ACL_ID_BYTES + STAT_PERSISTED_BYTES;
 const END = Uint8Array.of(0, 0, 0, 1, SLASH);
 /** A new chunk has this much room for the record that reaches `maxBytes`. */
 const LAST_RECORD_BYTES = 2048;
+/** A long chunk overflows only with its last record, so it needs no double size. */
+const GROWTH_BYTES_MAX = 256 * 1024;
 const NO_BYTES = new Uint8Array(0);
 
 /**
@@ -34,6 +36,7 @@ export class SnapshotBodyWriter implements DatabaseSnapshot {
   readonly #tree: DataTree;
   readonly #isReplaced: () => boolean;
   readonly #version: number;
+  readonly #retiredBytesBefore: number;
   readonly #znodeBytes: number;
   readonly #digest: bigint | undefined;
   readonly #sessions: readonly (readonly [SessionId, number])[];
@@ -66,6 +69,7 @@ export class SnapshotBodyWriter implements DatabaseSnapshot {
     this.#acls = state.tree.acls.list();
     this.#aclIds = state.tree.acls.ids();
     this.#version = state.tree.versions.open();
+    this.#retiredBytesBefore = state.tree.versions.retiredBytes;
     // Minus 1, because a snapshot contains the root's path as an empty string.
     this.#znodeBytes = state.tree.paths.size * ZNODE_BYTES_MIN + state.tree.pathAndDataBytes - 1;
   }
@@ -81,7 +85,7 @@ export class SnapshotBodyWriter implements DatabaseSnapshot {
 
   get retainedBytes(): number {
     if (this.#isReplaced()) return this.#znodeBytes;
-    return this.#isOpen ? this.#tree.versions.retiredBytes : 0;
+    return this.#isOpen ? this.#tree.versions.retiredBytes - this.#retiredBytesBefore : 0;
   }
 
   next(maxBytes: number, buffer?: Uint8Array): Uint8Array | undefined {
@@ -229,7 +233,7 @@ export class SnapshotBodyWriter implements DatabaseSnapshot {
     this.#chunkLength += count;
     if (this.#chunkLength > this.#chunk.length) {
       const written = this.#chunk.subarray(0, start);
-      this.#setChunk(new Uint8Array(this.#chunkLength + start));
+      this.#setChunk(new Uint8Array(this.#chunkLength + Math.min(start, GROWTH_BYTES_MAX)));
       this.#chunk.set(written);
     }
     return start;

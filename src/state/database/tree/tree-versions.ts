@@ -52,7 +52,7 @@ export class TreeVersions {
     return this.#open.length > 0;
   }
 
-  /** An estimate of the retired memory that is not freed yet. */
+  /** An estimate of all memory that was ever retired. What is added while a version is open stays until it is closed. */
   get retiredBytes(): number {
     return this.#retiredBytes;
   }
@@ -170,7 +170,6 @@ export class TreeVersions {
     for (; at < end; at++) {
       const { lastNeededBy, record, block } = retired[at] as Retired;
       if (lastNeededBy >= oldestOpen) break;
-      this.#retiredBytes -= RETIRED_ITEM_BYTES + this.#blocks.sizeOf(block);
       if (record !== 0) this.#records.free(record);
       this.#blocks.free(block);
     }
