@@ -29,7 +29,7 @@ test('deleted znodes and replaced data leave no memory allocated, with or withou
       const initially = allocated();
       const open: SnapshotBodyWriter[] = [];
       for (const [i, { header, txn }] of history.entries()) {
-        if (opensSnapshot[i] === true) open.push(new SnapshotBodyWriter(state));
+        if (opensSnapshot[i] === true) open.push(new SnapshotBodyWriter(state, () => false));
         applier.apply(state, header, txn);
         if (open.length > 3) open.splice(i % open.length, 1)[0]?.close();
       }
@@ -59,7 +59,7 @@ test('a snapshot that is read slowly does not retain znodes and data that are ne
     apply({ type: OpCode.create, path, data, acl: OPEN_ACL_UNSAFE, ephemeral: false, parentCVersion: -1 });
   create('/hot');
   create('/old');
-  const snapshot = new SnapshotBodyWriter(state);
+  const snapshot = new SnapshotBodyWriter(state, () => false);
   for (let i = 1; i <= 20_000; i++) {
     apply({ type: OpCode.setData, path: '/hot', data, version: i });
     create('/short');

@@ -60,7 +60,7 @@ export class SnapshotBodyWriter implements DatabaseSnapshot {
   #isOpen = true;
 
   /** @param isReplaced Whether the database has another state by now. */
-  constructor(state: State, isReplaced = (): boolean => false) {
+  constructor(state: State, isReplaced: () => boolean) {
     this.#isReplaced = isReplaced;
     this.zxid = state.lastZxid;
     this.#tree = state.tree;
