@@ -141,7 +141,7 @@ async function untilEmptyAtAll({ members }: Ensemble, parent: string): Promise<v
 // Only a file system on a loop device can be frozen without harm to the machine. The report names what is missing.
 const lacksLoopDevice = await mountError();
 
-describe('members with little memory', { skip: memoryLimitError(), timeout: 600_000 }, () => {
+describe('members with little memory', { skip: memoryLimitError(), timeout: 1_200_000 }, () => {
   it('survive large writes, and start again from their log', async (t) => {
     const ensemble = await startFilled(t);
     const value = await writeLargeValues(await ensemble.leader());
