@@ -31,7 +31,7 @@ const UNSENT_MEMORY_FRACTION = 1 / 16;
 /** The same for watch events that wait for leases. */
 const WITHHELD_MEMORY_FRACTION = 1 / 8;
 
-/** The same for the reply to one multiRead. A member can hold two of them. */
+/** The same for the reply to one multiRead. */
 const REPLY_MEMORY_FRACTION = 1 / 4;
 
 /** The same for the heavy writes in progress. On the leader, a multi of short operations takes many times its size. */

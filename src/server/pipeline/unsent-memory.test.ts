@@ -106,11 +106,25 @@ test('events beyond four times the limit close the clients with the most at once
   assert.deepEqual(events, ['full', '900', '850']);
 });
 
-test('one reply may be larger than all limits, and leaves room for other clients', () => {
+test('a reply of twice the limit leaves room for other clients, and so do more events than that', () => {
+  for (const [unsentBytes, longestWriteBytes] of [
+    [2000, 2000],
+    [3000, 100],
+  ] as const) {
+    const { events, connect } = start();
+    connect('slow').write(unsentBytes, longestWriteBytes);
+    connect('modest').write(100);
+    assert.deepEqual(events, []);
+  }
+});
+
+test('a longer reply may exceed all limits, and fills the memory until it is sent', () => {
   const { events, connect } = start();
-  connect('huge').write(2 ** 30, 2 ** 30);
-  connect('modest').write(100);
-  assert.deepEqual(events, []);
+  const huge = connect('huge');
+  huge.write(2 ** 30, 2 ** 30);
   connect('flooded').write(5000);
-  assert.deepEqual(events, ['full', 'room', 'flooded']);
+  huge.drain(1, 2 ** 30);
+  assert.deepEqual(events, ['full', 'flooded']);
+  huge.drain(0);
+  assert.deepEqual(events, ['full', 'flooded', 'room']);
 });

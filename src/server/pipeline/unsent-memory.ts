@@ -13,6 +13,9 @@ const OVERFLOW_FACTOR = 4;
 /** An overflow ends at this multiple, so that a flood does not sort the connections at each write. */
 const AFTER_OVERFLOW_FACTOR = 3;
 
+/** A second reply of more than this multiple of the limit would not fit beside a full tree. */
+const SOLE_REPLY_FACTOR = 2;
+
 /** Longer than TCP takes to repeat a lost packet twice. Large reads wait this long each time that stalled clients fill the memory. */
 const STALLED_MS = 1000;
 
@@ -33,6 +36,8 @@ export interface UnsentMemoryHost {
 /** What waits for one full socket. */
 interface Holding {
   readonly bytes: number;
+  /** One slow reader must not block all others, so this is at most half of the limit, unless no further reply would fit. */
+  readonly countedBytes: number;
   readonly longestWriteBytes: number;
   readonly progressMs: number;
 }
@@ -43,7 +48,6 @@ export class UnsentMemory {
   readonly #host: UnsentMemoryHost;
   readonly #holdings = new Map<Receiver, Holding>();
   #bytes = 0;
-  /** The same, but no connection counts for more than half of the limit. One slow reader of a huge reply must not block all others. */
   #countedBytes = 0;
   #fullSinceMs = Infinity;
   #previousStepMs = -Infinity;
@@ -72,7 +76,7 @@ export class UnsentMemory {
     const holding = this.#holdings.size === 0 ? undefined : this.#holdings.get(receiver);
     if (holding === undefined) return;
     this.#holdings.delete(receiver);
-    this.#count(holding.bytes, 0);
+    this.#count(-holding.bytes, -holding.countedBytes);
   }
 
   /**
@@ -93,15 +97,16 @@ export class UnsentMemory {
   #hold(receiver: Receiver, { unsentBytes, longestWriteBytes }: UnsentReplies, progressMs: number): void {
     // The memory of a write is free only when all of it is sent.
     const bytes = Math.max(unsentBytes, longestWriteBytes);
-    const previousBytes = this.#holdings.get(receiver)?.bytes ?? 0;
-    this.#holdings.set(receiver, { bytes, longestWriteBytes, progressMs });
-    this.#count(previousBytes, bytes);
+    const isSole = longestWriteBytes > SOLE_REPLY_FACTOR * this.#bytesMax;
+    const countedBytes = isSole ? bytes : Math.min(bytes, Math.ceil(this.#bytesMax / 2));
+    const previous = this.#holdings.get(receiver);
+    this.#holdings.set(receiver, { bytes, countedBytes, longestWriteBytes, progressMs });
+    this.#count(bytes - (previous?.bytes ?? 0), countedBytes - (previous?.countedBytes ?? 0));
   }
 
-  #count(previousBytes: number, bytes: number): void {
-    const halfBytes = Math.ceil(this.#bytesMax / 2);
-    this.#bytes += bytes - previousBytes;
-    this.#countedBytes += Math.min(bytes, halfBytes) - Math.min(previousBytes, halfBytes);
+  #count(addedBytes: number, addedCountedBytes: number): void {
+    this.#bytes += addedBytes;
+    this.#countedBytes += addedCountedBytes;
     const [wasFull, isFull] = [this.#fullSinceMs !== Infinity, this.#countedBytes >= this.#bytesMax];
     if (isFull === wasFull) return;
     this.#fullSinceMs = isFull ? this.#host.nowMs() : Infinity;

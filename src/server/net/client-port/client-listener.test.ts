@@ -287,15 +287,3 @@ test('no request is passed on after one for which there was no memory', async ()
   await until('the connection is closed', () => events.includes('closed 1'));
   assert.deepEqual(events.slice(1), ['frame 1 first', 'closed 1']);
 });
-
-test('the part of a reply that the kernel has taken does not count as unsent', async () => {
-  const replyBytes = 32 * 1024 * 1024;
-  const { listener, events, port } = await startListener({ unsentBytesMax: 2 * replyBytes });
-  for (const client of [1, 2]) {
-    (await connectTo(port)).pause();
-    await until('the connection is accepted', () => listener.count === client);
-    listener.send(client, Buffer.alloc(replyBytes));
-  }
-  listener.flush();
-  assert.deepEqual(events, ['behind 1', 'behind 2']);
-});

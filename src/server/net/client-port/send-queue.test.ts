@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import type { Socket } from 'node:net';
+import { once } from 'node:events';
+import { connect, createServer, type AddressInfo, type Socket } from 'node:net';
 import { Writable } from 'node:stream';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { SendQueue } from './send-queue.ts';
 
 /** A connection with TLS whose client reads nothing until `read` is called, which returns all pieces. */
@@ -57,4 +58,43 @@ test('a long frame leaves in pieces of as many records as the member can afford,
     return Math.max(...pieces.map(({ length }) => length)) / 1024;
   });
   assert.deepEqual(longestKib, [16, 48, 128]);
+});
+
+test('the last pieces of a reply of many MiB do not keep its memory', () => {
+  const { queue, read } = stalledClient(0);
+  const reply = frame(1, 5_000_000);
+  queue.write(reply);
+  const pieces = read();
+  assert.ok(Buffer.concat(pieces).equals(reply));
+  assert.equal(pieces[0]?.buffer, reply.buffer);
+  assert.ok(pieces.slice(-8).every(({ buffer }) => buffer !== reply.buffer));
+});
+
+/** A real connection whose client reads nothing. */
+async function queueOfSocket(t: TestContext) {
+  const server = createServer().listen(0, '127.0.0.1');
+  await once(server, 'listening');
+  const client = connect((server.address() as AddressInfo).port, '127.0.0.1');
+  const [socket] = (await once(server, 'connection')) as [Socket];
+  t.after(() => {
+    socket.destroy();
+    client.destroy();
+    server.close();
+  });
+  return new SendQueue(socket, () => Infinity);
+}
+
+test('the part of a reply that the kernel has taken does not count, because only the rest is copied', async (t) => {
+  const queue = await queueOfSocket(t);
+  const reply = frame(1, 3_000_001);
+  while (queue.unsentBytes === 0) queue.write(reply);
+  assert.ok(queue.longestWriteBytes < reply.length);
+});
+
+test('a reply of many MiB counts in full, because its rest is a view', async (t) => {
+  const queue = await queueOfSocket(t);
+  const reply = frame(1, 50_000_000);
+  queue.write(reply);
+  assert.ok(queue.unsentBytes < reply.length);
+  assert.equal(queue.longestWriteBytes, reply.length);
 });

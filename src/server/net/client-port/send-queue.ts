@@ -52,7 +52,7 @@ export class SendQueue {
     return this.#queuedBytes + this.#socket.writableLength;
   }
 
-  /** The most that one {@link write} has added since the queue was empty. */
+  /** The most memory that one {@link write} has kept since the queue was empty. */
   get longestWriteBytes(): number {
     return this.#longestWriteBytes;
   }
@@ -67,8 +67,10 @@ export class SendQueue {
     const isEmpty = this.#lastPage === undefined;
     const written = isEmpty ? this.#writer.tryWrite(frames) : 0;
     if (written === frames.length) return;
-    this.#longestWriteBytes = Math.max(isEmpty ? 0 : this.#longestWriteBytes, frames.length - written);
-    this.#append(frames.subarray(written));
+    const rest = frames.subarray(written);
+    const keptBytes = outlivesRecycling(rest) ? frames.length : rest.length;
+    this.#longestWriteBytes = Math.max(isEmpty ? 0 : this.#longestWriteBytes, keptBytes);
+    this.#append(rest);
     this.resume();
   }
 
@@ -79,7 +81,9 @@ export class SendQueue {
       page.start += piece.length;
       this.#queuedBytes -= piece.length;
       if (page.start === page.end && this.#pages.shift() === this.#lastPage) this.#lastPage = undefined;
-      this.#socket.write(piece);
+      // The socket may keep a short rest without being blocked. A view would then keep the whole reply in memory, uncounted.
+      const isEndOfLongPage = page.end - page.start < PIECE_BYTES && outlivesRecycling(page.bytes);
+      this.#socket.write(isEndOfLongPage ? new Uint8Array(piece) : piece);
       // If the client has closed its side, this write fails and ends the connection.
       if (!this.#socket.writable) return;
     }

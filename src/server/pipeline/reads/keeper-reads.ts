@@ -13,7 +13,7 @@ import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import type { Client } from '../connections/client.ts';
 import type { Dialect } from '../connections/dialect.ts';
 import type { MemberObserver } from '../member-observer.ts';
-import { filterCost, writeResult } from './read-results.ts';
+import { contentBytes, filterCost, RESULT_OVERHEAD_BYTES, writeResult, type LongBody } from './read-results.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
 const READ_FEATURES = KeeperFeature.filteredList | KeeperFeature.multiRead;
@@ -54,14 +54,18 @@ export class KeeperReads {
     return writer.view();
   }
 
-  filteredList(client: Client, reader: JuteReader, identities: readonly Identity[]): ReadOutcome {
+  filteredList(client: Client, reader: JuteReader, identities: readonly Identity[]): LongBody | number {
     const read = readKeeperRead(reader, OpCode.filteredList);
     const znode = this.#watchRequests.lookUp(client, read.type, read.path, read.watch, identities);
     if (typeof znode === 'number') return znode;
-    const writer = new JuteWriter();
     client.replyBytes += filterCost(read, znode);
-    writeResult(writer, read, znode);
-    this.#observer.onRead?.(read.path, writer.length);
-    return writer.view();
+    return {
+      bytes: contentBytes(read, znode) + RESULT_OVERHEAD_BYTES,
+      write: (writer) => {
+        const start = writer.length;
+        writeResult(writer, read, znode);
+        this.#observer.onRead?.(read.path, writer.length - start);
+      },
+    };
   }
 }

@@ -1,28 +1,17 @@
-import { writeMultiEnd, writeMultiHeader } from '../../../protocol/client/headers.ts';
+import { readMultiHeader, writeMultiEnd, writeMultiHeader } from '../../../protocol/client/headers.ts';
 import { readKeeperRead, type KeeperRead } from '../../../protocol/client/keeper.ts';
 import { readMultiOperation, readOperations } from '../../../protocol/client/multi.ts';
 import { throwMalformed, type JuteReader } from '../../../protocol/jute-reader.ts';
 import type { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
-import { STAT_BYTES } from '../../../protocol/record-codecs.ts';
 import type { Identity } from '../../../protocol/records.ts';
-import type { Znode } from '../../../state/database/types.ts';
+import type { Database, Znode } from '../../../state/database/types.ts';
 import type { Client } from '../connections/client.ts';
-import { contentBytes, filterCost, writeResult } from './read-results.ts';
+import { contentBytes, filterCost, RESULT_OVERHEAD_BYTES, writeResult, type LongBody } from './read-results.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
 /** The longest reply, without its longest result: whatever a single read returns, a multiRead returns too. */
 const REPLY_BYTES_MAX = 64 * 1024 * 1024;
-
-/** The header, the length and the stat of a result. */
-const RESULT_OVERHEAD_BYTES = 9 + 4 + STAT_BYTES;
-
-/** The body of a reply that may be too long for a copy. It must be written before the tree changes. */
-export interface LongBody {
-  /** An upper bound. */
-  readonly bytes: number;
-  write(writer: JuteWriter): void;
-}
 
 /** A read, and its znode or the {@link ReplyCode} with which it has failed. */
 type Lookup = readonly [KeeperRead, Znode | number];
@@ -65,6 +54,19 @@ export class MultiReads {
       write: (writer) => writeBody(writer, lookups, isKeeper),
     };
   }
+}
+
+/** About how long the reply to a multiRead would be now. It sets no watch, and the counting ends beyond `bytesMax`. */
+export function expectedReplyBytes(database: Database, reader: JuteReader, bytesMax: number): number {
+  let bytes = 0;
+  for (let header = readMultiHeader(reader); !header.done && bytes <= bytesMax; header = readMultiHeader(reader)) {
+    const read = readKeeperRead(reader, header.type);
+    const znode = database.znode(read.path);
+    bytes += RESULT_OVERHEAD_BYTES;
+    if (znode === undefined || read.type === OpCode.exists) continue;
+    bytes += read.type === OpCode.getData ? znode.dataLength : znode.childNamesBytes(bytesMax);
+  }
+  return bytes;
 }
 
 function readZooKeeperRead(reader: JuteReader, type: number): KeeperRead {

@@ -10,7 +10,6 @@ import { writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
 import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
 import { isAboveRoot } from '../auth/boundary.ts';
-import { REPLY_BYTES_PER_STEP } from '../request-types.ts';
 import { REQUEST_HEADER_BYTES, type Client, type CloseClient } from '../connections/client.ts';
 import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import type { ReadService } from '../connections/request-service.ts';
@@ -18,8 +17,8 @@ import type { TenantConnections } from '../logins/tenant-connections.ts';
 import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { KeeperReads, ReadOutcome } from './keeper-reads.ts';
-import type { MultiReads } from './multi-reads.ts';
-import { VISITED_ZNODE_BYTES } from './read-results.ts';
+import { expectedReplyBytes, type MultiReads } from './multi-reads.ts';
+import { VISITED_ZNODE_BYTES, type LongBody } from './read-results.ts';
 import { readTenantUsage } from './tenant-usage.ts';
 import type { WatchRequests } from './watch-requests.ts';
 
@@ -59,15 +58,15 @@ export class ReadResponder implements ReadService {
     this.#observer = observer;
   }
 
-  largeReplyBytes(type: number, frame: Uint8Array): number {
-    // Its size is known only after all its lookups.
-    if (type === OpCode.multiRead) return REPLY_BYTES_PER_STEP;
+  largeReplyBytes(type: number, frame: Uint8Array, bytesMax: number): number {
     const isList = type === OpCode.getChildren || type === OpCode.getChildren2 || type === OpCode.filteredList;
     // Most trees have only short values, and their reads are spared a second lookup.
-    if (!isList && !(type === OpCode.getData && this.#database.hasLargeValues)) return 0;
+    if (!isList && type !== OpCode.multiRead && !(type === OpCode.getData && this.#database.hasLargeValues)) return 0;
     try {
-      const znode = this.#database.znode(new JuteReader(frame, REQUEST_HEADER_BYTES).readString());
-      return (isList ? znode?.childNamesBytes(REPLY_BYTES_PER_STEP) : znode?.dataLength) ?? 0;
+      const reader = new JuteReader(frame, REQUEST_HEADER_BYTES);
+      if (type === OpCode.multiRead) return expectedReplyBytes(this.#database, reader, bytesMax);
+      const znode = this.#database.znode(reader.readString());
+      return (isList ? znode?.childNamesBytes(bytesMax) : znode?.dataLength) ?? 0;
     } catch (error) {
       if (isMalformed(error)) return 0;
       throw error;
@@ -106,9 +105,9 @@ export class ReadResponder implements ReadService {
       case OpCode.getACL:
         return this.#getAcl(client, xid, reader, identities);
       case OpCode.multiRead:
-        return this.#multiRead(client, xid, reader, identities);
+        return this.#replyLong(client, xid, this.#multiReads.execute(client, reader, identities));
       case OpCode.filteredList:
-        return this.#reply(client, xid, this.#keeperReads.filteredList(client, reader, identities));
+        return this.#replyLong(client, xid, this.#keeperReads.filteredList(client, reader, identities));
       case OpCode.getEphemerals:
         return this.#getEphemerals(client, xid, reader);
       case OpCode.getAllChildrenNumber:
@@ -181,6 +180,7 @@ export class ReadResponder implements ReadService {
     const { path, watch } = requests.readPathWatchRequest(reader);
     const znode = this.#watchRequests.lookUp(client, type, path, watch, identities);
     if (typeof znode === 'number') return znode;
+    this.#replies.expect(znode.childNamesBytes(Infinity));
     const writer = this.#begin(client, xid);
     const start = writer.length;
     znode.writeChildNames(writer);
@@ -197,14 +197,6 @@ export class ReadResponder implements ReadService {
     const writer = this.#begin(client, xid);
     writeAcl(writer, isAdmin ? znode.acl : znode.acl.map(withoutHash));
     znode.writeStat(writer);
-    return this.#end();
-  }
-
-  #multiRead(client: Client, xid: number, reader: JuteReader, identities: readonly Identity[]): number {
-    const body = this.#multiReads.execute(client, reader, identities);
-    if (typeof body === 'number') return body;
-    this.#replies.expect(body.bytes);
-    body.write(this.#begin(client, xid));
     return this.#end();
   }
 
@@ -266,6 +258,13 @@ export class ReadResponder implements ReadService {
   #reply(client: Client, xid: number, outcome: ReadOutcome): number {
     if (typeof outcome === 'number') return outcome;
     this.#begin(client, xid).writeRaw(outcome);
+    return this.#end();
+  }
+
+  #replyLong(client: Client, xid: number, body: LongBody | number): number {
+    if (typeof body === 'number') return body;
+    this.#replies.expect(body.bytes);
+    body.write(this.#begin(client, xid));
     return this.#end();
   }
 

@@ -89,6 +89,28 @@ test('a large read behind a write reserves the memory of its reply, until it is 
   assert.equal(replies(), 2 * (herd.length - 4));
 });
 
+test('the reply to a read behind a write counts in its step, although its memory is no longer reserved', () => {
+  const { ensemble, herd, replies } = start({ unsentBytesMax: LARGE_BYTES });
+  const reads = Array.from({ length: REPLIES_PER_STEP }, () => ({
+    type: OpCode.getData,
+    path: '/large',
+    watch: false,
+  }));
+  const [first, second] = herd;
+  assert.ok(first && second);
+  send.setData(first, '/small', '');
+  for (const client of [first, second]) send.multi(client, reads, OpCode.multiRead);
+  while (replies() === 0) ensemble.turn();
+  assert.deepEqual([first.replies.length, second.replies.length], [2, 0]);
+});
+
+test('a multiRead with a short reply does not wait for room', () => {
+  const { ensemble, other, setFull } = start();
+  setFull(true);
+  const reads = ['/small', '/absent'].map((path) => ({ type: OpCode.getData, path, watch: false }));
+  assert.equal(errorOf(ensemble, other, send.multi(other, reads, OpCode.multiRead)), ReplyCode.ok);
+});
+
 test('replies that wait for a lease count too', () => {
   const { ensemble, server, herd, replies } = start({ unsentBytesMax: 4 * LARGE_BYTES });
   ensemble.advance(20_000);

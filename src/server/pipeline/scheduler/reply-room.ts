@@ -52,7 +52,12 @@ export class ReplyRoom {
   }
 
   hasLargeReply(frame: Uint8Array): boolean {
-    return this.#reads.largeReplyBytes(readRequestType(frame), frame) > this.#smallBytesMax;
+    return this.#reads.largeReplyBytes(readRequestType(frame), frame, this.#smallBytesMax + 1) > this.#smallBytesMax;
+  }
+
+  /** What a read behind a write adds to {@link promisedBytes}. */
+  bytesToPromise(frame: Uint8Array): number {
+    return this.#reads.largeReplyBytes(readRequestType(frame), frame, this.#heldBytesMax);
   }
 
   noteRead(replyBytes: number): void {

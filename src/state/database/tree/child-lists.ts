@@ -77,8 +77,8 @@ export class ChildLists {
 
   /** The length of the names in a reply, up to `bytesMax`. */
   namesBytes(parent: NodeId, bytesMax: number, filter: ChildFilter = 'all'): number {
-    const cached = this.#cached(parent, filter);
-    if (cached !== undefined) return Math.min(cached.length, bytesMax);
+    const known = filter === 'all' ? this.#lengths.get(parent) : undefined;
+    if (known !== undefined) return Math.min(known, bytesMax);
     let bytes = 0;
     for (let id = this.#first(parent, filter); id !== NO_NODE && bytes < bytesMax; id = this.#next(id, filter)) {
       bytes += Int32Array.BYTES_PER_ELEMENT + this.#records.int(id, IntField.nameLength);
