@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
-import type { FakePod } from '../testing/fake-kubernetes.ts';
+import type { FakePod } from '../testing/fake-pod.ts';
 
 function claimUid(cluster: FakeCluster, ordinal: number): string | undefined {
   return cluster.claims.get(`data-test-${ordinal}`)?.metadata.uid;

@@ -1,52 +1,15 @@
 import assert from 'node:assert/strict';
 import type { KubeObject } from '../../../api/objects.ts';
-import { SERVER_EXIT_CODES } from '../../../common/exit-codes.ts';
-import { canonicalJson } from '../../resources/fingerprint.ts';
-import type {
-  ConfigMap,
-  ContainerStatus,
-  PersistentVolumeClaim,
-  Pod,
-  PodCondition,
-  PodTemplate,
-  Secret,
-  Service,
-  StatefulSet,
-} from '../../resources/kubernetes.ts';
-import {
-  DATA_CLAIM,
-  KUBECTL_RESTART_ANNOTATION,
-  LOG_CLAIM,
-  POD_CREATION_RETRY_ANNOTATION,
-} from '../../resources/names.ts';
+import type { ConfigMap, PodCondition, StatefulSet } from '../../resources/kubernetes.ts';
+import { DATA_CLAIM, LOG_CLAIM, POD_CREATION_RETRY_ANNOTATION } from '../../resources/names.ts';
 import { statefulClaims } from '../../resources/stateful-pod.ts';
-import type { Step } from '../model/result.ts';
-import { assertNoImmutableChange } from './api-validation.ts';
+import { FakeApiServer } from './fake-api-server.ts';
 import { startContainers, waitsForSource } from './fake-containers.ts';
-import { configurationIn, type FakeConfiguration, type FakeDisk, type FakeServer } from './fake-ensemble.ts';
+import { configurationIn, type FakeDisk, type FakeServer } from './fake-ensemble.ts';
+import { containerStatusesOf, initContainerStatusesOf, serverId, statefulSetOf, type FakePod } from './fake-pod.ts';
 
-/** What the server's process in a pod does. Pending: it has not started, since its volume or image is missing. */
-type ProcessState = 'running' | 'hung' | 'crashing' | 'pending';
-
-/** A pod with facts that the API server does not show. */
-export interface FakePod extends Pod {
-  readonly claimName: string;
-  readonly process: ProcessState;
-  readonly startedAt: string;
-  readonly containers: PodTemplate['spec'];
-  /** The servers in its zoo.cfg. */
-  readonly initialConfiguration: FakeConfiguration;
-}
-
-type Deletion = Extract<Step, { readonly do: 'delete' }>;
-type MetadataPatch = Extract<Step, { readonly do: 'patchMetadata' }>;
-
-/** For tests: Kubernetes, as far as the operator can tell it from a real one: objects, StatefulSets that create pods, and volumes. */
-export class FakeKubernetes {
-  readonly objects = new Map<string, KubeObject>();
-  readonly pods = new Map<string, FakePod>();
-  readonly claims = new Map<string, PersistentVolumeClaim>();
-  readonly disks = new Map<string, FakeDisk>();
+/** For tests: what acts on the stored objects. The StatefulSet controller creates pods and claims, kubelets run them, and volumes fail. */
+export class FakeKubernetes extends FakeApiServer {
   /** Ordinals of members that cannot run, because their node is down. */
   readonly nodesDown = new Set<number>();
   /** Ordinals of members whose node is frozen: neither server nor kubelet answers, and the status of the pod stays as it was. */
@@ -61,30 +24,6 @@ export class FakeKubernetes {
   readonly podCreationErrors = new Map<string, string>();
   /** The StatefulSets, as they were when a pod was rejected. The controller tries again only after a long time or a change. */
   readonly #rejected = new Map<string, string>();
-  nowMs = Date.parse('2026-01-01T00:00:00Z');
-  #now = { ms: 0, text: '' };
-  #version = 0;
-
-  get now(): string {
-    if (this.#now.ms !== this.nowMs) this.#now = { ms: this.nowMs, text: new Date(this.nowMs).toISOString() };
-    return this.#now.text;
-  }
-
-  newUid(): string {
-    return `uid-${++this.#version}`;
-  }
-
-  statefulSet(name: string): StatefulSet | undefined {
-    return this.objects.get(`StatefulSet/${name}`) as StatefulSet | undefined;
-  }
-
-  get secret(): Secret | undefined {
-    return this.objects.get('Secret/test-operator');
-  }
-
-  get statefulSets(): StatefulSet[] {
-    return [...this.objects.values()].filter((object): object is StatefulSet => object.kind === 'StatefulSet');
-  }
 
   /** The servers whose processes have been running since before this moment. */
   get runningServers(): FakeServer[] {
@@ -120,112 +59,6 @@ export class FakeKubernetes {
         .filter(({ metadata }) => wanted.some(([key, value]) => metadata.annotations?.[key] !== value))
         .map(({ metadata }) => metadata.name);
     });
-  }
-
-  /** The objects of a resource such as `nodes`, which the operator only reads. */
-  readOnlyObjects(_plural: string): readonly KubeObject[] {
-    return [];
-  }
-
-  /** Server-side apply. */
-  apply(object: KubeObject): void {
-    const key = `${object.kind}/${object.metadata.name}`;
-    const before = this.objects.get(key)?.metadata;
-    const requiredVersion = object.metadata.resourceVersion;
-    assert.ok(
-      requiredVersion === undefined || requiredVersion === before?.resourceVersion,
-      `${key} is unchanged since it was observed`,
-    );
-    if (object.kind === 'StatefulSet') {
-      this.applyStatefulSet(object as StatefulSet);
-      return;
-    }
-    const uid = before?.uid ?? this.newUid();
-    this.objects.set(key, { ...object, metadata: { ...object.metadata, uid, resourceVersion: this.nextVersion() } });
-  }
-
-  /** Keeps annotations that are not in the applied object, since they belong to other field managers, and counts generations. */
-  applyStatefulSet(set: StatefulSet): void {
-    const before = this.statefulSet(set.metadata.name);
-    if (before !== undefined) assertNoImmutableChange(before, set);
-    const restartedAt = before?.spec.template.metadata.annotations?.[KUBECTL_RESTART_ANNOTATION];
-    const { template } = set.spec;
-    const kept = restartedAt === undefined ? {} : { [KUBECTL_RESTART_ANNOTATION]: restartedAt };
-    const annotations = { ...kept, ...template.metadata.annotations };
-    const spec = { ...set.spec, template: { ...template, metadata: { ...template.metadata, annotations } } };
-    const isSame = before !== undefined && canonicalJson(before.spec) === canonicalJson(spec);
-    const generation = (before?.metadata.generation ?? 0) + (isSame ? 0 : 1);
-    const uid = before?.metadata.uid ?? this.newUid();
-    const metadata = {
-      ...set.metadata,
-      annotations: { ...before?.metadata.annotations, ...set.metadata.annotations },
-      uid,
-      generation,
-      resourceVersion: this.nextVersion(),
-    };
-    const status = before?.status === undefined ? {} : { status: before.status };
-    const applied: StatefulSet = { ...set, ...status, metadata, spec };
-    this.objects.set(`StatefulSet/${set.metadata.name}`, applied);
-  }
-
-  delete({ kind, name, uid, resourceVersion, keepsDependents = false }: Deletion): void {
-    switch (kind) {
-      case 'Pod':
-        this.#assertUnchanged(this.pods.get(name), name, uid, resourceVersion);
-        this.removePod(name);
-        return;
-      case 'PersistentVolumeClaim': {
-        const claim = this.#assertUnchanged(this.claims.get(name), name, uid, resourceVersion);
-        const metadata = { ...claim.metadata, deletionTimestamp: this.now, resourceVersion: this.nextVersion() };
-        this.claims.set(name, { ...claim, metadata });
-        this.removeUnusedClaims();
-        return;
-      }
-      case 'StatefulSet':
-        this.objects.delete(`StatefulSet/${name}`);
-        if (keepsDependents) return;
-        for (const pod of this.pods.keys()) if (statefulSetOf(pod) === name) this.removePod(pod);
-        return;
-      default:
-        this.objects.delete(`${kind}/${name}`);
-    }
-  }
-
-  patchMetadata({ kind, name, uid, resourceVersion, labels, annotations, ownerReferences }: MetadataPatch): void {
-    const patched = <T extends KubeObject>(object: T | undefined): T => {
-      const { metadata, ...rest } = this.#assertUnchanged(object, name, uid, resourceVersion);
-      const merged = {
-        ...metadata,
-        labels: { ...metadata.labels, ...labels },
-        annotations: { ...metadata.annotations, ...annotations },
-        ...(ownerReferences && { ownerReferences }),
-        resourceVersion: this.nextVersion(),
-      };
-      return { ...rest, metadata: merged } as unknown as T;
-    };
-    if (kind === 'Pod') this.pods.set(name, patched(this.pods.get(name)));
-    else this.objects.set(`${kind}/${name}`, patched(this.objects.get(`${kind}/${name}`)));
-  }
-
-  /** A merge patch, in which null removes a label from the selector. */
-  patchService({ name, spec }: Extract<Step, { readonly do: 'patchService' }>): void {
-    const service = this.objects.get(`Service/${name}`) as Service | undefined;
-    assert.ok(service, `Service ${name} exists`);
-    const labels = Object.entries({ ...service.spec.selector, ...spec.selector }).filter(([, value]) => value !== null);
-    const patched = { ...service, spec: { ...service.spec, ...spec, selector: Object.fromEntries(labels) } };
-    this.apply(patched);
-  }
-
-  expand(name: string, storage: string): void {
-    const claim = this.claims.get(name);
-    assert.ok(claim?.status?.capacity, `only a claim with a volume can be expanded: ${name}`);
-    const spec = { ...claim.spec, resources: { requests: { storage } } };
-    this.claims.set(name, { ...claim, spec, status: { capacity: { storage } } });
-  }
-
-  removePod(name: string): void {
-    this.pods.delete(name);
-    this.removeUnusedClaims();
   }
 
   /** The volume is gone with its data, its claim and the pod that used it. */
@@ -417,63 +250,4 @@ export class FakeKubernetes {
       initialConfiguration,
     };
   }
-
-  /** A terminating claim exists as long as a pod uses it. A pod without a node does not use a lost one. */
-  protected removeUnusedClaims(): void {
-    for (const [name, { metadata, status }] of this.claims) {
-      const pods = [...this.pods.values()].filter(({ claimName }) => claimName === name);
-      const isUsed = pods.some(({ process }) => process !== 'pending' || status?.phase !== 'Lost');
-      if (metadata.deletionTimestamp === undefined || isUsed) continue;
-      this.claims.delete(name);
-      this.disks.delete(name);
-    }
-  }
-
-  #assertUnchanged<T extends KubeObject>(
-    object: T | undefined,
-    name: string,
-    uid: string,
-    resourceVersion?: string,
-  ): T {
-    assert.ok(object, `${name} exists`);
-    assert.equal(object.metadata.uid, uid);
-    assert.ok(
-      resourceVersion === undefined || resourceVersion === object.metadata.resourceVersion,
-      `${name} is unchanged since it was observed`,
-    );
-    return object;
-  }
-
-  protected nextVersion(): string {
-    return String(++this.#version);
-  }
-}
-
-/** The id of the server in a pod. */
-export function serverId(podName: string): number {
-  return Number(podName.slice(podName.lastIndexOf('-') + 1)) + 1;
-}
-
-export function statefulSetOf(podName: string): string {
-  return podName.slice(0, podName.lastIndexOf('-'));
-}
-
-export function initContainerStatusesOf({ process, containers: { initContainers = [] } }: FakePod): ContainerStatus[] {
-  return process === 'pending'
-    ? []
-    : initContainers.map(({ name }) => ({ name, state: { terminated: { exitCode: 0 } } }));
-}
-
-export function containerStatusesOf({ process, containers }: FakePod, isCorrupt: boolean): ContainerStatus[] {
-  const [{ name, image }] = containers.containers;
-  if (process === 'pending' && image.includes('missing')) {
-    const waiting = { reason: 'ImagePullBackOff', message: `Back-off pulling image "${image}"` };
-    return [{ name, image, state: { waiting } }];
-  }
-  const state = { waiting: { reason: 'CrashLoopBackOff' } };
-  if (isCorrupt && process === 'running') {
-    const message = 'ZK_LOG_CORRUPT: /data/version-2/log.1 has a damaged record';
-    return [{ name, state, lastState: { terminated: { exitCode: SERVER_EXIT_CODES.dataCorrupt, message } } }];
-  }
-  return process === 'crashing' ? [{ name, state }] : [];
 }

@@ -18,7 +18,7 @@ import type { Observed, ObservedSource } from '../model/observed.ts';
 import type { Reconfiguration, Step } from '../model/result.ts';
 import { stageOf } from '../state/stage.ts';
 import { isFinal } from '../state/take-over.ts';
-import { serverId, type FakePod } from './fake-kubernetes.ts';
+import { serverId, type FakePod } from './fake-pod.ts';
 import { SOURCE_PODS, sourceSet } from './sources.ts';
 
 /** Where the source runs. One elsewhere has dynamic reconfiguration. */

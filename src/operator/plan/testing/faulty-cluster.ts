@@ -4,7 +4,7 @@ import { isPodReady, type Pod, type Service, type StatefulSet } from '../../reso
 import { DATA_CLAIM } from '../../resources/names.ts';
 import { FakeEnsemble, type FakeServer } from './fake-ensemble.ts';
 import type { FakeKubernetes } from './fake-kubernetes.ts';
-import { serverId } from './fake-kubernetes.ts';
+import { serverId } from './fake-pod.ts';
 import { FakeSnapshotChecks } from './fake-snapshot-checks.ts';
 
 const NAMESAKE_SET = 'StatefulSet/test-observer';

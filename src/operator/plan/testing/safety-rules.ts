@@ -11,7 +11,7 @@ import { DATA_CLAIM, LOG_CLAIM, isFenced } from '../../resources/names.ts';
 import { isLarger } from '../shared/quantity.ts';
 import { majorityOf } from '../state/members.ts';
 import { replacedPods } from '../state/wanted-members.ts';
-import { serverId, type FakePod } from './fake-kubernetes.ts';
+import { serverId, type FakePod } from './fake-pod.ts';
 import type { FaultyCluster } from './faulty-cluster.ts';
 
 // For tests: what the operator must never do. Each rule is checked before the write that it is about.

@@ -4,7 +4,7 @@ import { ACTIVE_RECOVERY_PHASES } from '../../../api/recovery.ts';
 import { TLS_MODES } from '../../../api/tls.ts';
 import type { Step } from '../../plan/model/result.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
-import { serverId } from '../../plan/testing/fake-kubernetes.ts';
+import { serverId } from '../../plan/testing/fake-pod.ts';
 import { replaceAnnotation } from '../../resources/names.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { serverId } from '../../plan/testing/fake-kubernetes.ts';
+import { serverId } from '../../plan/testing/fake-pod.ts';
 import { placementOf } from '../world/kubernetes.ts';
 import { demandOf, feasibleNodes } from '../world/scheduler.ts';
 import type { World } from '../world/world.ts';

@@ -1,9 +1,4 @@
-import {
-  containerStatusesOf,
-  initContainerStatusesOf,
-  serverId,
-  type FakePod,
-} from '../../plan/testing/fake-kubernetes.ts';
+import { containerStatusesOf, initContainerStatusesOf, serverId, type FakePod } from '../../plan/testing/fake-pod.ts';
 import type { Pod, PodCondition } from '../../resources/kubernetes.ts';
 import type { SimulatedNode } from './node.ts';
 

@@ -5,7 +5,7 @@ import type { Observed } from '../../plan/model/observed.ts';
 import type { Step } from '../../plan/model/result.ts';
 import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import type { FakeServer } from '../../plan/testing/fake-ensemble.ts';
-import { serverId, type FakePod } from '../../plan/testing/fake-kubernetes.ts';
+import { serverId, type FakePod } from '../../plan/testing/fake-pod.ts';
 import { BACKUP_CLAIM } from '../../plan/testing/fake-snapshot-checks.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import { Backups } from './backups.ts';
