@@ -76,3 +76,17 @@ test('trial, way back and completion lose no write and no session of clients tha
   assert.match(zooCfg, /sslQuorum=true/);
   assert.doesNotMatch(zooCfg, /quorum\.auth|ssl\.quorum\.[\w.]+=\/etc\/zabkeeper-source/);
 });
+
+test('without clientTls, the members no longer need the Secrets of Strimzi', async () => {
+  const patch = (takeOver: object) => {
+    const spec = { listeners: [{ name: 'brokers', port: 2182, tls: 'Required' }], bootstrap: { takeOver } };
+    return run('patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec }));
+  };
+  await assert.rejects(patch({ clientTls: null, statefulSet: 'other' }), /the source .* cannot be changed/);
+  await patch({ clientTls: null });
+  await cluster.waitUntilReady();
+  assert.doesNotMatch(
+    await run('get', 'pods', '-l', `app.kubernetes.io/instance=${cluster.name}`, '-o', 'jsonpath={..volumes}'),
+    /my-cluster-/,
+  );
+});

@@ -49,6 +49,9 @@ const namesArchive = (object: string): string => `${object}.spec.?bootstrap.?res
  */
 const RETIRES_RESTORE = `self.status.bootstrap.phase == 'Completed' && oldSelf.spec.?bootstrap.?restore.hasValue() && (!has(self.spec.bootstrap) || ${namesArchive('self')} && ${namesArchive('oldSelf')} && ${SAME_ARCHIVE})`;
 
+/** A completed take-over is removed, or only its `clientTls`. The rest keeps the guard against the old StatefulSet, and its own rules pin the source. */
+const RETIRES_TAKE_OVER = `self.status.?takeOver.?stage.orValue('') == 'Completed' && (!has(self.spec.bootstrap) || oldSelf.spec.?bootstrap.?takeOver.hasValue() && has(self.spec.bootstrap.takeOver) && !has(self.spec.bootstrap.takeOver.clientTls))`;
+
 /** The kinds of the group; each has a file in `crds/`. */
 export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
   {
@@ -114,7 +117,7 @@ export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
         '.spec.hibernated',
       ),
       rule(
-        `!has(self.status) || !has(self.status.bootstrap) || !has(self.spec.bootstrap) && self.status.?takeOver.?stage.orValue('') == 'Completed' || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap)) || ${RETIRES_RESTORE}`,
+        `!has(self.status) || !has(self.status.bootstrap) || ${RETIRES_TAKE_OVER} || (has(self.spec.bootstrap) == has(oldSelf.spec.bootstrap) && (!has(self.spec.bootstrap) || self.spec.bootstrap == oldSelf.spec.bootstrap)) || ${RETIRES_RESTORE}`,
         'bootstrap cannot be changed once the bootstrap has started: use spec.restore to restore another snapshot',
         '.spec.bootstrap',
       ),
