@@ -79,6 +79,16 @@ describe('a member with little memory and a full tree', { skip: memoryLimitError
     });
   }
 
+  it('answers multiReads of znodes that the writes before them have grown', async (t) => {
+    const { readers } = await startFull(t);
+    const write = (data: Buffer | null) => ({ op: 'setData', path: '/list', data, version: -1 }) as const;
+    const request = multiRead(SMALL_MEMORY_BYTES / 4);
+    for (let round = 0; round < ROUNDS; round++) {
+      await readers[0]?.do(write(null));
+      await Promise.all(readers.flatMap((reader) => [reader.do(write(VALUE)), reader.do(request)]));
+    }
+  });
+
   for (const parts of [9, 4]) {
     it(`answers them while a client does not read a reply of 1/${parts} of the memory`, async (t) => {
       const { open, readers } = await startFull(t);

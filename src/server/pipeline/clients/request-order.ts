@@ -60,7 +60,7 @@ export class RequestOrder {
     if (client.pendingRequests.length === 0) {
       this.#readService.respond(client, xid, type, frame, client.identities);
     } else {
-      const replyBytes = this.#room.bytesToPromise(frame);
+      const replyBytes = this.#readService.largeReplyBytes(type, frame);
       const bytes = Math.max(client.longestWriteBytes, replyBytes);
       const cost = Math.max(readCost(type), Math.floor(bytes / BYTES_PER_READ_COST));
       client.queuedReadCost += cost;
@@ -172,10 +172,8 @@ export class RequestOrder {
     const { xid, type, frame, identities } = request;
     if (requestKind(type) === 'read') {
       client.queuedReadCost -= request.readCost;
-      if (this.#room.overflowsWith(frame)) return this.#close(client, REPLIES_TOO_LARGE);
-      const { replyBytes } = client;
-      this.#readService.respond(client, xid, type, frame, identities);
-      this.#room.noteRead(client.replyBytes - replyBytes);
+      if (this.#room.overflowsWith(request)) this.#close(client, REPLIES_TOO_LARGE);
+      else this.#readService.respond(client, xid, type, frame, identities);
     } else if (this.#writeResponder.respond(request) === 'close') {
       this.#close(client, type === OpCode.closeSession ? SESSION_CLOSED : SESSION_MOVED);
     }

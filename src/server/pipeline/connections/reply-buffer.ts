@@ -51,7 +51,7 @@ export class ReplyBuffer {
 
   /** Makes room for the next reply, which may be long. */
   expect(bytes: number): void {
-    if (bytes <= RECYCLED_BYTES_MAX) return this.writer.expect(bytes);
+    if (bytes <= RECYCLED_BYTES_MAX) return;
     this.#observer.allocationExpected?.(bytes);
     // Without room for the rest of the step, the buffer would grow again, and copy this reply.
     this.writer.expect(bytes + RECYCLED_BYTES_MAX);

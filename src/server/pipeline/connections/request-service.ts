@@ -50,8 +50,8 @@ export interface LeaseService {
 
 /** Processes reads from the state of this member. */
 export interface ReadService {
-  /** About how long the reply to a read would be now. It may be 0 for a few KiB. The counting ends beyond `bytesMax`. */
-  largeReplyBytes(type: number, frame: Uint8Array, bytesMax: number): number;
+  /** About how long the reply to a read would be now. It may be 0 for a few KiB, and too low beyond the replies of one step. */
+  largeReplyBytes(type: number, frame: Uint8Array): number;
   /**
    * Executes a read and writes its reply, which may be an error.
    *

@@ -1,11 +1,11 @@
-import { readMultiHeader, writeMultiEnd, writeMultiHeader } from '../../../protocol/client/headers.ts';
+import { writeMultiEnd, writeMultiHeader } from '../../../protocol/client/headers.ts';
 import { readKeeperRead, type KeeperRead } from '../../../protocol/client/keeper.ts';
 import { readMultiOperation, readOperations } from '../../../protocol/client/multi.ts';
 import { throwMalformed, type JuteReader } from '../../../protocol/jute-reader.ts';
 import type { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { Identity } from '../../../protocol/records.ts';
-import type { Database, Znode } from '../../../state/database/types.ts';
+import type { Znode } from '../../../state/database/types.ts';
 import type { Client } from '../connections/client.ts';
 import { contentBytes, filterCost, RESULT_OVERHEAD_BYTES, writeResult, type LongBody } from './read-results.ts';
 import type { WatchRequests } from './watch-requests.ts';
@@ -54,19 +54,6 @@ export class MultiReads {
       write: (writer) => writeBody(writer, lookups, isKeeper),
     };
   }
-}
-
-/** About how long the reply to a multiRead would be now. It sets no watch, and the counting ends beyond `bytesMax`. */
-export function expectedReplyBytes(database: Database, reader: JuteReader, bytesMax: number): number {
-  let bytes = 0;
-  for (let header = readMultiHeader(reader); !header.done && bytes <= bytesMax; header = readMultiHeader(reader)) {
-    const read = readKeeperRead(reader, header.type);
-    const znode = database.znode(read.path);
-    bytes += RESULT_OVERHEAD_BYTES;
-    if (znode === undefined || read.type === OpCode.exists) continue;
-    bytes += read.type === OpCode.getData ? znode.dataLength : znode.childNamesBytes(bytesMax);
-  }
-  return bytes;
 }
 
 function readZooKeeperRead(reader: JuteReader, type: number): KeeperRead {

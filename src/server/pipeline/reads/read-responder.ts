@@ -10,6 +10,7 @@ import { writeAcl, writeStat } from '../../../protocol/record-codecs.ts';
 import { EMPTY_STAT, type Identity } from '../../../protocol/records.ts';
 import { withoutHash, type Access } from '../auth/access.ts';
 import { isAboveRoot } from '../auth/boundary.ts';
+import { REPLY_BYTES_PER_STEP } from '../request-types.ts';
 import { REQUEST_HEADER_BYTES, type Client, type CloseClient } from '../connections/client.ts';
 import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import type { ReadService } from '../connections/request-service.ts';
@@ -17,7 +18,7 @@ import type { TenantConnections } from '../logins/tenant-connections.ts';
 import type { ReadOpCode } from '../request-types.ts';
 import type { MemberObserver } from '../member-observer.ts';
 import type { KeeperReads, ReadOutcome } from './keeper-reads.ts';
-import { expectedReplyBytes, type MultiReads } from './multi-reads.ts';
+import type { MultiReads } from './multi-reads.ts';
 import { VISITED_ZNODE_BYTES, type LongBody } from './read-results.ts';
 import { readTenantUsage } from './tenant-usage.ts';
 import type { WatchRequests } from './watch-requests.ts';
@@ -58,15 +59,15 @@ export class ReadResponder implements ReadService {
     this.#observer = observer;
   }
 
-  largeReplyBytes(type: number, frame: Uint8Array, bytesMax: number): number {
+  largeReplyBytes(type: number, frame: Uint8Array): number {
+    // Their size is known only after all their lookups.
+    if (type === OpCode.multiRead || type === OpCode.getEphemerals) return REPLY_BYTES_PER_STEP;
     const isList = type === OpCode.getChildren || type === OpCode.getChildren2 || type === OpCode.filteredList;
     // Most trees have only short values, and their reads are spared a second lookup.
-    if (!isList && type !== OpCode.multiRead && !(type === OpCode.getData && this.#database.hasLargeValues)) return 0;
+    if (!isList && !(type === OpCode.getData && this.#database.hasLargeValues)) return 0;
     try {
-      const reader = new JuteReader(frame, REQUEST_HEADER_BYTES);
-      if (type === OpCode.multiRead) return expectedReplyBytes(this.#database, reader, bytesMax);
-      const znode = this.#database.znode(reader.readString());
-      return (isList ? znode?.childNamesBytes(bytesMax) : znode?.dataLength) ?? 0;
+      const znode = this.#database.znode(new JuteReader(frame, REQUEST_HEADER_BYTES).readString());
+      return (isList ? znode?.childNamesBytes(REPLY_BYTES_PER_STEP) : znode?.dataLength) ?? 0;
     } catch (error) {
       if (isMalformed(error)) return 0;
       throw error;

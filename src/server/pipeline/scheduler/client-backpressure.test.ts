@@ -166,7 +166,7 @@ for (const [what, prepare] of Object.entries(LARGE_READS)) {
   });
 }
 
-test('only one long list of children waits behind a write', () => {
+test('long lists of children behind a write are answered one in each step', () => {
   const { ensemble, client } = startSingleMember();
   for (let i = 0; i < 10; i++) send.create(client, `/${String(i).repeat(110_000)}`);
   ensemble.run();
@@ -174,7 +174,7 @@ test('only one long list of children waits behind a write', () => {
   for (let i = 0; i < 4; i++) send.getChildren(client, '/');
   assert.deepEqual(
     repliesByStep(ensemble, client).filter((count) => count > 0),
-    [2, 1, 1, 1],
+    [1, 1, 1, 1, 1],
   );
 });
 

@@ -89,26 +89,37 @@ test('a large read behind a write reserves the memory of its reply, until it is 
   assert.equal(replies(), 2 * (herd.length - 4));
 });
 
-test('the reply to a read behind a write counts in its step, although its memory is no longer reserved', () => {
-  const { ensemble, herd, replies } = start({ unsentBytesMax: LARGE_BYTES });
-  const reads = Array.from({ length: REPLIES_PER_STEP }, () => ({
-    type: OpCode.getData,
-    path: '/large',
-    watch: false,
-  }));
-  const [first, second] = herd;
-  assert.ok(first && second);
-  send.setData(first, '/small', '');
-  for (const client of [first, second]) send.multi(client, reads, OpCode.multiRead);
-  while (replies() === 0) ensemble.turn();
-  assert.deepEqual([first.replies.length, second.replies.length], [2, 0]);
-});
+const UNBOUNDED_READS = {
+  multiRead: LARGE_READS.multiRead,
+  getEphemerals: (client: TestClient) => client.request(OpCode.getEphemerals, (writer) => writer.writeString('/')),
+  'list of more than 1 MiB': (client: TestClient) => send.getChildren(client, '/small'),
+};
 
-test('a multiRead with a short reply does not wait for room', () => {
-  const { ensemble, other, setFull } = start();
-  setFull(true);
-  const reads = ['/small', '/absent'].map((path) => ({ type: OpCode.getData, path, watch: false }));
-  assert.equal(errorOf(ensemble, other, send.multi(other, reads, OpCode.multiRead)), ReplyCode.ok);
+for (const [name, read] of Object.entries(UNBOUNDED_READS)) {
+  test(`a ${name} behind a write waits for room after that write`, () => {
+    const { ensemble, other, setFull } = start();
+    for (const letter of 'ab') send.create(other, `/small/${letter.repeat(600_000)}`);
+    ensemble.advance(10);
+    const write = send.setData(other, '/small', '');
+    const xid = read(other);
+    ensemble.turn();
+    setFull(true);
+    ensemble.advance(100);
+    assert.deepEqual([other.reply(write)?.error, other.reply(xid)], [ReplyCode.ok, undefined]);
+    setFull(false);
+    ensemble.advance(10);
+    assert.equal(other.reply(xid)?.error, ReplyCode.ok);
+  });
+}
+
+test('a read behind a write gets its promised reply, also if the step has no memory left', () => {
+  const { ensemble, herd, replies } = start({ waitingBytesMax: LARGE_BYTES });
+  for (const client of herd) {
+    send.setData(client, '/small', '');
+    send.getData(client, '/large');
+  }
+  ensemble.advance(10);
+  assert.equal(replies(), 2 * herd.length);
 });
 
 test('replies that wait for a lease count too', () => {

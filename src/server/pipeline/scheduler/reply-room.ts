@@ -1,4 +1,4 @@
-import { readRequestType, type Client } from '../connections/client.ts';
+import { readRequestType, type Client, type PendingRequest } from '../connections/client.ts';
 import type { ReplyBuffer } from '../connections/reply-buffer.ts';
 import type { ReadService } from '../connections/request-service.ts';
 import type { MemberConfig } from '../member-config.ts';
@@ -52,12 +52,12 @@ export class ReplyRoom {
   }
 
   hasLargeReply(frame: Uint8Array): boolean {
-    return this.#reads.largeReplyBytes(readRequestType(frame), frame, this.#smallBytesMax + 1) > this.#smallBytesMax;
+    return this.#replyBytesOf(frame) > this.#smallBytesMax;
   }
 
-  /** What a read behind a write adds to {@link promisedBytes}. */
-  bytesToPromise(frame: Uint8Array): number {
-    return this.#reads.largeReplyBytes(readRequestType(frame), frame, this.#heldBytesMax);
+  /** Whether the reply may have any size, so that no memory can be promised for it. */
+  hasUnboundedReply(frame: Uint8Array): boolean {
+    return this.#replyBytesOf(frame) >= REPLY_BYTES_PER_STEP;
   }
 
   noteRead(replyBytes: number): void {
@@ -71,9 +71,14 @@ export class ReplyRoom {
     return replyBytes > this.#smallBytesMax && (this.isMemoryFull || this.#replies.writer.length >= this.#stepBytesMax);
   }
 
-  /** Whether a read that can no longer wait has to be refused, because the replies before it were far larger than promised. */
-  overflowsWith(frame: Uint8Array): boolean {
-    return this.#replies.writer.length > this.#overflowBytes && this.hasLargeReply(frame);
+  /** Whether a read that can no longer wait has to be refused, because it needs more than was promised, and the step has no memory left. */
+  overflowsWith({ frame, expectedReplyBytes }: PendingRequest): boolean {
+    if (this.#replies.writer.length <= this.#overflowBytes) return false;
+    return this.#replyBytesOf(frame) > expectedReplyBytes + this.#smallBytesMax;
+  }
+
+  #replyBytesOf(frame: Uint8Array): number {
+    return this.#reads.largeReplyBytes(readRequestType(frame), frame);
   }
 
   get #largeBytesOfStep(): number {

@@ -82,7 +82,8 @@ export class Shares {
     if (client.pendingRequests.length === 0) return undefined;
     // As an outstanding request, a long read would count only by its number. As a waiting frame, its bytes count.
     const isLongRead = frame.length > this.#lightBytesMax && !isForLeader(frame);
-    return isLongRead || client.queuedReadCost >= QUEUED_READ_COST_MAX ? 'ownWrites' : undefined;
+    const waits = isLongRead || client.queuedReadCost >= QUEUED_READ_COST_MAX || this.#room.hasUnboundedReply(frame);
+    return waits ? 'ownWrites' : undefined;
   }
 
   isReached(limit: Limit, account: Account): boolean {
