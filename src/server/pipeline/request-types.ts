@@ -22,6 +22,12 @@ export const FRAME_OVERHEAD_BYTES = 256;
 /** Reads that may wait behind one write. When the write completes, all of them are answered before the next write. */
 export const QUEUED_READ_COST_MAX = 100;
 
+/** Limits the deletes of one removeRecursive or its multi even if `jute.maxbuffer` is larger: no other request is served meanwhile. */
+export const DELETES_BYTES_MAX = 1024 * 1024;
+
+/** The size of a delete in a multi transaction without its path: the type and two lengths. */
+export const DELETE_OVERHEAD_BYTES = 12;
+
 /** A list of children can be many times larger than the data of a znode. */
 const CHILDREN_COST = 10;
 

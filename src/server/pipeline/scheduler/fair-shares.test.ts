@@ -4,6 +4,7 @@ import { SeededRandom } from '../../../common/testing/seeded-random.ts';
 import { OpCode, ReplyCode } from '../../../protocol/opcodes.ts';
 import type { EnsembleConfig } from '../testing/ensemble-config.ts';
 import { Ensemble } from '../testing/ensemble.ts';
+import { keeper } from '../testing/keeper-requests.ts';
 import { send } from '../testing/requests.ts';
 import { errorOf } from '../testing/single-member.ts';
 import type { TestClient } from '../testing/test-client.ts';
@@ -212,6 +213,21 @@ test('a client that waits for its turn, without an outstanding request, keeps it
   ensemble.resume(leader);
   assert.equal(errorOf(ensemble, client, write), ReplyCode.ok);
 });
+
+for (const [what, request, share] of [
+  ['without a limit', keeper.removeRecursive('/absent'), 1],
+  ['of 1,000 znodes in a multi', keeper.multi([keeper.removeRecursive('/absent', 1000)]), 3],
+  ['of one znode', keeper.removeRecursive('/absent', 1), 20],
+] as const) {
+  test(`a removeRecursive ${what} weighs as much as it may delete`, () => {
+    const { ensemble, greedy, admitted } = start({ clickHouseKeeperEnabled: true });
+    assert.equal(errorOf(ensemble, greedy, send.getData(greedy, '/keeper/feature_flags')), ReplyCode.ok);
+    assert.equal(
+      admitted(() => Array.from({ length: 50 }, () => greedy.request(...request))),
+      share,
+    );
+  });
+}
 
 test('small writes that cause many watch events count as heavy', () => {
   const { ensemble, connect, greedy, other, admitted, status } = start({ outstandingRequestsMax: 1000 });

@@ -7,6 +7,7 @@ import { QUEUED_READ_COST_MAX, REPLY_BYTES_PER_STEP, requestKind } from '../requ
 import { usersOf } from '../sessions/session-origins.ts';
 import type { Step } from '../step.ts';
 import type { ReplyRoom } from './reply-room.ts';
+import { weightOf } from './write-weight.ts';
 
 /** The limits at which connections take turns, in the order in which a request passes them. */
 export const LIMITS = ['tenantRate', 'reads', 'requests', 'requestThrottle', 'heavyWrites', 'largeReplies'] as const;
@@ -125,7 +126,7 @@ export class Shares {
       case 'requestThrottle':
         return isBusy || isForLeader(frame);
       case 'heavyWrites':
-        return frame.length + client.eventBytesPerWrite > this.#lightBytesMax && isForLeader(frame);
+        return isForLeader(frame) && weightOf(client, frame) > this.#lightBytesMax;
       case 'largeReplies':
         return this.#room.hasLargeReply(frame);
     }
@@ -190,8 +191,8 @@ export class Shares {
     this.#outstanding++;
     this.#room.promisedBytes += request.expectedReplyBytes;
     if (account.outstanding++ === 0) this.#busyAccounts++;
-    const bytes = frame.length + client.eventBytesPerWrite;
-    if (isReady || bytes <= this.#lightBytesMax) return;
+    const bytes = isReady ? 0 : weightOf(client, frame);
+    if (bytes <= this.#lightBytesMax) return;
     request.heavyWrite = { client, account, bytes };
     this.#heavyWrites.add(request.heavyWrite);
     this.#heavyBytes += bytes;
