@@ -28,7 +28,7 @@ const QUOTA_EXCEEDED = -125;
 const PATHS = ['/a', '/b', '/c', '/d', '/e', '/f'];
 
 /** Three members with TLS between them, each with its own memory limit. Member 1 is on the disk, if there is one. */
-async function start(t: TestContext, disk?: LoopDisk, changes: Settings = {}) {
+async function start(t: TestContext, disk?: LoopDisk, changes: Settings = {}, held: 'all' | 'snapshots' = 'all') {
   const ensemble = await Ensemble.prepare({ kind: 'zabkeeper' });
   const limits = ensemble.members.map(() => new MemoryLimit(SMALL_MEMORY_BYTES));
   t.after(async () => {
@@ -44,7 +44,7 @@ async function start(t: TestContext, disk?: LoopDisk, changes: Settings = {}) {
       settings: { ...spec.settings, ...settings, tickTime: 2000, syncLimit: 5, ...changes },
     });
   }
-  await disk?.hold(ensemble.member(1));
+  await disk?.hold(ensemble.member(1), held === 'all' ? undefined : [ensemble.member(1).dataDir]);
   await ensemble.startAll();
   return ensemble;
 }
@@ -63,6 +63,34 @@ async function fill({ clientPort }: Member): Promise<void> {
   for (let bytes = PATHS.length * VALUE_BYTES; bytes < DATA_BYTES; bytes += 100 * 10_000)
     await Promise.all(Array.from({ length: 100 }, (_, at) => create(`/small-${bytes}-${at}`)));
   await connection.close();
+}
+
+/** Fills the data limit with short values. Returns a function that changes all of them, so many times. */
+async function fillForRewrites(t: TestContext, { clientPort: port }: Member) {
+  const clients = await Promise.all(Array.from({ length: 8 }, () => RawConnection.open({ port })));
+  t.after(() => Promise.all(clients.map((client) => client.drop())));
+  const data = randomBytes(100);
+  const pathsOf = (batch: number) => Array.from({ length: 1000 }, (_, at) => `/${batch}-${at}`);
+  let batches = 0;
+  for (; ; batches++) {
+    const parts = pathsOf(batches).map((path) => ({ op: 'create', path, data, acl: worldAll, flags: 0 }) as const);
+    const reply = await clients[0]?.do({ op: 'multi', parts });
+    if (reply?.parts?.some(({ error }) => error === QUOTA_EXCEEDED)) break;
+  }
+  return async (times: number) => {
+    const rewrites = Array.from({ length: times * batches }, (_, at) => at % batches).values();
+    const rewrite = async (client: RawConnection) => {
+      for (const batch of rewrites) {
+        const parts = pathsOf(batch).map((path) => ({ op: 'setData', path, data, version: -1 }) as const);
+        await client.do({ op: 'multi', parts });
+      }
+    };
+    await Promise.all(clients.map(rewrite));
+  };
+}
+
+function savedSnapshots({ logFile }: Member): number {
+  return readFileSync(logFile, 'utf8').split('saved a snapshot').length - 1;
 }
 
 /** One client for each path writes, until all together have written one and a half times the memory. Returns the last value. */
@@ -253,29 +281,33 @@ describe('members with little memory', { skip: memoryLimitError(), timeout: 1_20
 
   it('save snapshots while clients rewrite a full tree', async (t) => {
     const ensemble = await start(t, undefined, { snapCount: 100 });
-    const { clientPort: port, logFile } = await ensemble.leader();
-    const clients = await Promise.all(Array.from({ length: 8 }, () => RawConnection.open({ port })));
-    t.after(() => Promise.all(clients.map((client) => client.drop())));
-    const data = randomBytes(100);
-    const pathsOf = (batch: number) => Array.from({ length: 1000 }, (_, at) => `/${batch}-${at}`);
-    let batches = 0;
-    for (; ; batches++) {
-      const parts = pathsOf(batches).map((path) => ({ op: 'create', path, data, acl: worldAll, flags: 0 }) as const);
-      const reply = await clients[0]?.do({ op: 'multi', parts });
-      if (reply?.parts?.some(({ error }) => error === QUOTA_EXCEEDED)) break;
-    }
-    const saved = () => readFileSync(logFile, 'utf8').split('saved a snapshot').length;
-    const savedBefore = saved();
-    const rewrites = Array.from({ length: 5 * batches }, (_, at) => at % batches).values();
-    const rewrite = async (client: RawConnection) => {
-      for (const batch of rewrites) {
-        const parts = pathsOf(batch).map((path) => ({ op: 'setData', path, data, version: -1 }) as const);
-        await client.do({ op: 'multi', parts });
-      }
-    };
-    await Promise.all(clients.map(rewrite));
+    const leader = await ensemble.leader();
+    const rewrite = await fillForRewrites(t, leader);
+    const savedBefore = savedSnapshots(leader);
+    await rewrite(5);
     for (const { isRunning, spec } of ensemble.members) assert.ok(isRunning, `member ${spec.id} was killed`);
-    assert.ok(saved() >= savedBefore + 3, `${saved() - savedBefore} snapshots`);
+    assert.ok(savedSnapshots(leader) >= savedBefore + 3, `${savedSnapshots(leader) - savedBefore} snapshots`);
+  });
+
+  it('give up a snapshot whose volume hangs beside a working log', { skip: lacksLoopDevice }, async (t) => {
+    const disk = await LoopDisk.create(1024 * MIB);
+    // The first snapshot is due only after the filling, so the volume hangs before that snapshot has read anything.
+    const ensemble = await start(t, disk, { snapCount: 600 }, 'snapshots');
+    const member = ensemble.member(1);
+    const rewrite = await fillForRewrites(t, await ensemble.leader());
+    const thaw = await disk.freeze();
+    try {
+      await rewrite(4);
+    } finally {
+      await thaw();
+    }
+    await waitFor('the snapshot is aborted', () =>
+      /was aborted: it has not advanced/.test(readFileSync(member.logFile, 'utf8')),
+    );
+    const savedBefore = savedSnapshots(member);
+    await rewrite(1);
+    await waitFor('the next one is saved', () => savedSnapshots(member) > savedBefore);
+    assert.ok(member.isRunning);
   });
 
   it('survive a follower that stops during its snapshot while all znodes of a full tree are changed', async (t) => {

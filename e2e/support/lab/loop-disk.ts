@@ -49,9 +49,9 @@ export class LoopDisk {
   }
 
   /** Places the data directories of a member that was never started on this disk. */
-  async hold(member: Member): Promise<void> {
+  async hold(member: Member, paths = [member.dataDir, member.dataLogDir]): Promise<void> {
     await mkdir(member.spec.directory, { recursive: true });
-    for (const path of [member.dataDir, member.dataLogDir]) {
+    for (const path of paths) {
       const target = join(this.mountPoint, basename(path));
       await mkdir(target);
       await symlink(target, path);

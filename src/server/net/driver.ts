@@ -64,6 +64,7 @@ export class Driver {
   /** The callbacks of {@link sync}, by token. */
   readonly #syncs = new Map<number, (isSynced: boolean) => void>();
   #nextSyncToken = 1;
+  #savedSource: StateSnapshot | undefined;
   #scheduled = false;
   /** True while the state is recovered again after a truncation. Meanwhile inputs are queued. */
   #reloading = false;
@@ -108,6 +109,13 @@ export class Driver {
     const token = this.#nextSyncToken++;
     this.push({ type: 'sync', token });
     return new Promise((resolve) => this.#syncs.set(token, resolve));
+  }
+
+  /** Gives up a save that waits for its disk, if it keeps more than this much old content. */
+  relieveMemory(bytesMin: number): void {
+    const source = this.#savedSource;
+    if (source !== undefined && source.retainedBytes > bytesMin && this.#storage.abandonStalledSnapshot())
+      source.close();
   }
 
   #schedule(): void {
@@ -229,7 +237,9 @@ export class Driver {
 
   #saveSnapshot(source: StateSnapshot): void {
     const { zxid } = source;
+    this.#savedSource = source;
     this.#storage.saveSnapshot(source, (saved) => {
+      this.#savedSource = undefined;
       if (saved) this.#logger.info('saved a snapshot', { zxid: formatZxid(zxid) });
       else source.close();
       this.push({ type: 'snapshotSaved', zxid });

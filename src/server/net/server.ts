@@ -288,10 +288,11 @@ export class ZooServer {
     return this.#member.status().releasedBytes;
   }
 
-  /** Gives up sending the snapshots that keep more memory than this. One that is being saved goes on, or the log would fill the volume. */
+  /** Gives up the open snapshots that keep more memory than this. */
   relieveMemory(bytesMin: number): void {
     this.#view.snapshotRequests.relieveMemory?.(bytesMin);
     this.#learners.relieveMemory(bytesMin);
+    this.#driver.relieveMemory(bytesMin);
   }
 
   /** Stops gracefully: finishes the requests in progress, closes all connections, and waits until everything queued is durable. */

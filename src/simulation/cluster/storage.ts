@@ -1,5 +1,6 @@
 import { CodedError } from '../../common/errors.ts';
 import type { SeededRandom } from '../../common/testing/seeded-random.ts';
+import type { StateSnapshot } from '../../server/pipeline/types.ts';
 import { createDatabase } from '../../state/database/database.ts';
 import { runBlocking } from '../../state/storage/disk-work.ts';
 import { DEFAULT_SETTINGS } from '../../state/storage/engine.ts';
@@ -72,6 +73,7 @@ export class SimulatedStorage {
   /** The callbacks of durable operations, in order. */
   private readonly unreported: (() => void)[] = [];
   private isAbandoned = false;
+  private savedSource: StateSnapshot | undefined;
   /** The operations that wait while the disk is stalled; undefined while it is not. */
   private stalledTasks: (() => void)[] | undefined;
 
@@ -114,7 +116,8 @@ export class SimulatedStorage {
     });
   }
 
-  saveSnapshot(source: SnapshotSource, done: () => void): void {
+  saveSnapshot(source: StateSnapshot, done: () => void): void {
+    this.savedSource = source;
     this.storage.saveSnapshot(source, done);
   }
 
@@ -132,7 +135,9 @@ export class SimulatedStorage {
     this.stalledTasks ??= [];
   }
 
+  /** Half of the stalls have left the server short of memory. */
   resume(): void {
+    if (this.random.next() < 0.5 && this.storage.abandonStalledSnapshot()) this.savedSource?.close();
     const tasks = this.stalledTasks ?? [];
     this.stalledTasks = undefined;
     for (const task of tasks) this.runTask(task);

@@ -75,7 +75,12 @@ async function snapshotThatHangsIn(hanging: string) {
   const disk = new FaultDisk();
   const disks = { snapshots: disk, logs: disk };
   const pool = new HeldCalls(disks);
-  const server = new TestStorage(disks, { snapshotsRetained: 1 }, { nonBlockingDisks: pool.disks });
+  const clock = { nowMs: 0 };
+  const server = new TestStorage(
+    disks,
+    { snapshotsRetained: 1 },
+    { nonBlockingDisks: pool.disks, nowMs: () => clock.nowMs },
+  );
   const reports: string[] = [];
   const persist = (operation: StorageOperation) =>
     server.storage.persist([operation], () => reports.push(operation.type));
@@ -90,7 +95,7 @@ async function snapshotThatHangsIn(hanging: string) {
   server.storage.saveSnapshot(snapshotOf(zxids(1, 10)), (saved) => reports.push(saved ? 'saved' : 'aborted'));
   await runAllBut(hanging);
   assert.deepEqual(new Set(pool.methods), new Set([hanging]));
-  return { server, disk, pool, reports, persist, runAllBut };
+  return { server, clock, disk, pool, reports, persist, runAllBut };
 }
 
 for (const method of ['rename', 'list', 'remove']) {
@@ -116,6 +121,17 @@ for (const method of ['open', 'write', 'sync']) {
       ['snapshot.0'],
     );
     assert.equal(server.storage.metrics().snapshotsFailed, 0);
+    assert.deepEqual(server.recover().receiver.history, zxids(1, 10));
+  });
+
+  test(`a snapshot can be abandoned after a second in ${method}, and has then failed`, async () => {
+    const { server, clock, reports, runAllBut } = await snapshotThatHangsIn(method);
+    clock.nowMs = 999;
+    assert.equal(server.storage.abandonStalledSnapshot(), false);
+    clock.nowMs = 1000;
+    assert.equal(server.storage.abandonStalledSnapshot(), true);
+    await runAllBut();
+    assert.deepEqual([reports, server.storage.metrics().snapshotsFailed], [['aborted'], 1]);
     assert.deepEqual(server.recover().receiver.history, zxids(1, 10));
   });
 }

@@ -24,6 +24,11 @@ const GROUP_BYTES = 1024 * 1024;
 
 const SNAPSHOT_OBSOLETE = 'meanwhile the log was truncated, or a leader sent a snapshot';
 
+/** A snapshot that advances is never given up: under a lasting load none would complete, and the log would fill the volume. */
+const STALLED_MS = 1000;
+
+const SNAPSHOT_STALLED = `it has not advanced for ${STALLED_MS} ms, and the server lacks the memory to keep it open; check the volume of dataDir`;
+
 /** Options of a {@link QueuedStorage}. */
 export interface QueuedStorageOptions extends StorageEvents, RecoveryOptions {
   readonly disks: StorageDisks;
@@ -51,8 +56,10 @@ interface Saving {
   readonly writer: SnapshotWriter;
   readonly startMs: number;
   readonly done: (saved: boolean) => void;
-  /** Its transactions are being truncated or replaced, so its file must never get its final name. */
-  isCancelled: boolean;
+  /** When its latest chunk began. */
+  chunkMs: number;
+  /** Its transactions are being truncated or replaced, or its source is closed. So its file must never get its final name. */
+  cancelReason: string | undefined;
 }
 
 /** The storage of real and simulated servers. It passes requests to the engine in groups, and saves snapshots beside them. */
@@ -95,13 +102,20 @@ export class QueuedStorage implements Storage {
     assert(this.#saving === undefined, 'one snapshot at a time');
     const { nowMs, createCompressor } = this.#options;
     const writer = new SnapshotWriter(this.#disks.snapshots, savingName(source.zxid), source, createCompressor?.());
-    this.#saving = { writer, startMs: nowMs(), done, isCancelled: false };
+    this.#saving = { writer, startMs: nowMs(), done, chunkMs: nowMs(), cancelReason: undefined };
     this.#enqueue({ operations: [{ type: 'roll' }] });
     this.#schedule(this.#saveChunk(this.#saving));
   }
 
   cancelSnapshot(): void {
-    if (this.#saving !== undefined) this.#saving.isCancelled = true;
+    if (this.#saving !== undefined) this.#saving.cancelReason ??= SNAPSHOT_OBSOLETE;
+  }
+
+  abandonStalledSnapshot(): boolean {
+    const saving = this.#saving;
+    if (saving === undefined || this.#options.nowMs() - saving.chunkMs < STALLED_MS) return false;
+    saving.cancelReason ??= SNAPSHOT_STALLED;
+    return true;
   }
 
   metrics(): StorageMetrics {
@@ -158,20 +172,21 @@ export class QueuedStorage implements Storage {
 
   *#saveChunk(saving: Saving): DiskWork {
     const { writer } = saving;
+    saving.chunkMs = this.#options.nowMs();
     try {
-      if (!saving.isCancelled && (yield* writer.writeChunk())) return this.#schedule(this.#saveChunk(saving));
+      if (saving.cancelReason === undefined && (yield* writer.writeChunk()))
+        return this.#schedule(this.#saveChunk(saving));
     } catch (error) {
       if (!isDiskError(error)) throw error;
-      this.#counters.snapshotsFailed++;
       return yield* this.#abortSaving(saving, error.message);
     }
-    if (saving.isCancelled) return yield* this.#abortSaving(saving, SNAPSHOT_OBSOLETE);
+    if (saving.cancelReason !== undefined) return yield* this.#abortSaving(saving, saving.cancelReason);
     // A member can apply an entry before its own log has it, so the snapshot waits for the queue.
     this.#enqueue({ operations: [], done: () => this.#schedule(this.#publish(saving)) });
   }
 
   *#publish(saving: Saving): DiskWork {
-    if (saving.isCancelled) return yield* this.#abortSaving(saving, SNAPSHOT_OBSOLETE);
+    if (saving.cancelReason !== undefined) return yield* this.#abortSaving(saving, saving.cancelReason);
     assert(this.#engine !== undefined, 'the storage was not recovered');
     const { promise, resolve } = Promise.withResolvers<void>();
     this.#published = promise;
@@ -188,6 +203,7 @@ export class QueuedStorage implements Storage {
   }
 
   *#abortSaving({ writer, done }: Saving, reason: string): DiskWork {
+    if (reason !== SNAPSHOT_OBSOLETE) this.#counters.snapshotsFailed++;
     try {
       yield* writer.abort();
     } catch (error) {

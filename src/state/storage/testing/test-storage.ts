@@ -77,7 +77,7 @@ export class TestStorage {
     disks: StorageDisks,
     settings: Partial<StorageSettings> = {},
     options: Partial<
-      Pick<QueuedStorageOptions, 'trustEmptySnapshot' | 'isStandalone' | 'initialState' | 'nonBlockingDisks'>
+      Pick<QueuedStorageOptions, 'trustEmptySnapshot' | 'isStandalone' | 'initialState' | 'nonBlockingDisks' | 'nowMs'>
     > = {},
   ) {
     this.storage = new QueuedStorage({
