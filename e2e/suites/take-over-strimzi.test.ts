@@ -78,12 +78,15 @@ test('trial, way back and completion lose no write and no session of clients tha
 });
 
 test('without clientTls, the members no longer need the Secrets of Strimzi', async () => {
-  const patch = (takeOver: object) => {
+  const patch = (takeOver: object, ...options: string[]) => {
     const spec = { listeners: [{ name: 'brokers', port: 2182, tls: 'Required' }], bootstrap: { takeOver } };
-    return run('patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec }));
+    return run('patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec }), ...options);
   };
   await assert.rejects(patch({ clientTls: null, statefulSet: 'other' }), /the source .* cannot be changed/);
+  const stores = await run('get', 'cc', cluster.name, '-o', 'jsonpath={.spec.bootstrap.takeOver.clientTls}');
   await patch({ clientTls: null });
+  // A user whose clients fail must be able to go back.
+  await patch({ clientTls: JSON.parse(stores) as unknown }, '--dry-run=server');
   await cluster.waitUntilReady();
   assert.doesNotMatch(
     await run('get', 'pods', '-l', `app.kubernetes.io/instance=${cluster.name}`, '-o', 'jsonpath={..volumes}'),

@@ -49,8 +49,8 @@ const namesArchive = (object: string): string => `${object}.spec.?bootstrap.?res
  */
 const RETIRES_RESTORE = `self.status.bootstrap.phase == 'Completed' && oldSelf.spec.?bootstrap.?restore.hasValue() && (!has(self.spec.bootstrap) || ${namesArchive('self')} && ${namesArchive('oldSelf')} && ${SAME_ARCHIVE})`;
 
-/** A completed take-over is removed, or only its `clientTls`. The rest keeps the guard against the old StatefulSet, and its own rules pin the source. */
-const RETIRES_TAKE_OVER = `self.status.?takeOver.?stage.orValue('') == 'Completed' && (!has(self.spec.bootstrap) || oldSelf.spec.?bootstrap.?takeOver.hasValue() && has(self.spec.bootstrap.takeOver) && !has(self.spec.bootstrap.takeOver.clientTls))`;
+/** A completed take-over is removed, or edited, as for `clientTls`. Its own rules pin the source and the goal. */
+const RETIRES_TAKE_OVER = `self.status.?takeOver.?stage.orValue('') == 'Completed' && (!has(self.spec.bootstrap) || oldSelf.spec.?bootstrap.?takeOver.hasValue() && has(self.spec.bootstrap.takeOver))`;
 
 /** The kinds of the group; each has a file in `crds/`. */
 export const RESOURCE_DEFINITIONS: readonly ResourceDefinition[] = [
