@@ -24,7 +24,7 @@ const GROUP_BYTES = 1024 * 1024;
 
 const SNAPSHOT_OBSOLETE = 'meanwhile the log was truncated, or a leader sent a snapshot';
 
-/** A snapshot that advances is never given up: under a lasting load none would complete, and the log would fill the volume. */
+/** With faster chunks, a snapshot is never given up: under a lasting load none would complete, and the log would fill the volume. */
 const STALLED_MS = 1000;
 
 const SNAPSHOT_STALLED = `it has not advanced for ${STALLED_MS} ms, and the server lacks the memory to keep it open; check the volume of dataDir`;

@@ -139,7 +139,7 @@ export interface Storage {
   saveSnapshot(source: SnapshotSource, done: (saved: boolean) => void): void;
   /** Aborts a snapshot that is being written. */
   cancelSnapshot(): void;
-  /** Lets a snapshot fail that has not advanced for a second. If it returns true, the caller may close the source at once. */
+  /** Lets a snapshot fail whose latest chunk has taken a second. If it returns true, the caller may close the source at once. */
   abandonStalledSnapshot(): boolean;
   metrics(): StorageMetrics;
   /** Resolves when all queued operations are durable and the files are closed. */
