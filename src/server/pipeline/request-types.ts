@@ -25,9 +25,6 @@ export const QUEUED_READ_COST_MAX = 100;
 /** Limits the deletes of one removeRecursive or its multi even if `jute.maxbuffer` is larger: no other request is served meanwhile. */
 export const DELETES_BYTES_MAX = 1024 * 1024;
 
-/** The size of a delete in a multi transaction without its path: the type and two lengths. */
-export const DELETE_OVERHEAD_BYTES = 12;
-
 /** A list of children can be many times larger than the data of a znode. */
 const CHILDREN_COST = 10;
 

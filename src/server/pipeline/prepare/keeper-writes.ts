@@ -7,8 +7,11 @@ import type { Access } from '../auth/access.ts';
 import type { OutstandingChanges } from './outstanding-changes.ts';
 import { isValidPath } from '../../../protocol/valid-path.ts';
 import { parentForDelete, parentPath } from './paths.ts';
-import { DELETE_OVERHEAD_BYTES, DELETES_BYTES_MAX } from '../request-types.ts';
+import { DELETES_BYTES_MAX } from '../request-types.ts';
 import type { MultiWrite, Prepared, PrepareContext } from './prepare-context.ts';
+
+/** The size of a delete in a multi transaction without its path: the type and two lengths. */
+const DELETE_OVERHEAD_BYTES = 12;
 
 /**
  * Expresses the operations of one request of ClickHouse Keeper as parts of an ordinary multi transaction, which Apache

@@ -215,11 +215,11 @@ test('a client that waits for its turn, without an outstanding request, keeps it
 });
 
 for (const [what, request, share] of [
-  ['without a limit', keeper.removeRecursive('/absent'), 1],
-  ['of 1,000 znodes in a multi', keeper.multi([keeper.removeRecursive('/absent', 1000)]), 3],
-  ['of one znode', keeper.removeRecursive('/absent', 1), 20],
+  ['a removeRecursive', keeper.removeRecursive('/absent', 2), 1],
+  ['a multi with a removeRecursive', keeper.multi([keeper.removeRecursive('/absent', 2)]), 1],
+  ['another multi', keeper.multi([keeper.checkNotExists('/absent')]), 20],
 ] as const) {
-  test(`a removeRecursive ${what} weighs as much as it may delete`, () => {
+  test(`of 50 requests of ClickHouse that are ${what}, ${share} are in progress`, () => {
     const { ensemble, greedy, admitted } = start({ clickHouseKeeperEnabled: true });
     assert.equal(errorOf(ensemble, greedy, send.getData(greedy, '/keeper/feature_flags')), ReplyCode.ok);
     assert.equal(

@@ -3,26 +3,21 @@ import { isMalformed, JuteReader } from '../../../protocol/jute-reader.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import { readRequestType, REQUEST_HEADER_BYTES, type Client } from '../connections/client.ts';
 import { typeInDialect } from '../connections/dialect.ts';
-import { DELETE_OVERHEAD_BYTES, DELETES_BYTES_MAX } from '../request-types.ts';
+import { DELETES_BYTES_MAX } from '../request-types.ts';
 
-/** The work that a write may cause, in bytes of a transaction. */
+/** The work that a write may cause, in bytes. The leader searches a subtree also if it then refuses to remove it. */
 export function weightOf({ dialect, eventBytesPerWrite }: Client, frame: Uint8Array): number {
   const type = typeInDialect(readRequestType(frame), dialect);
-  const mayRemoveSubtrees = type === OpCode.removeRecursive || type === OpCode.keeperMulti;
-  return frame.length + eventBytesPerWrite + (mayRemoveSubtrees ? recursiveDeleteBytes(type, frame) : 0);
+  return frame.length + eventBytesPerWrite + (removesSubtree(type, frame) ? DELETES_BYTES_MAX : 0);
 }
 
-/** The leader searches for that many deletes, also if it then refuses the request. */
-function recursiveDeleteBytes(type: number, frame: Uint8Array): number {
+function removesSubtree(type: number, frame: Uint8Array): boolean {
+  if (type !== OpCode.keeperMulti) return type === OpCode.removeRecursive;
   try {
-    let bytes = 0;
-    for (const operation of readKeeperOperations(new JuteReader(frame, REQUEST_HEADER_BYTES), type)) {
-      if (operation.type !== OpCode.removeRecursive) continue;
-      bytes += operation.znodesMax * (DELETE_OVERHEAD_BYTES + operation.path.length);
-    }
-    return Math.min(bytes, DELETES_BYTES_MAX);
+    const operations = readKeeperOperations(new JuteReader(frame, REQUEST_HEADER_BYTES), type);
+    return operations.some((operation) => operation.type === OpCode.removeRecursive);
   } catch (error) {
-    if (isMalformed(error)) return 0;
+    if (isMalformed(error)) return false;
     throw error;
   }
 }
