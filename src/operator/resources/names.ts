@@ -258,8 +258,13 @@ function memberSlot(cluster: CoordinationCluster, role: MemberRole, index: numbe
   };
 }
 
-/** Not with TLS: older versions of Curator turn the hosts into IP addresses, which the certificate does not name. */
-function portOfAllClients({ spec: { listeners, multiCluster } }: CoordinationCluster): number | undefined {
+/**
+ * Not with TLS: older versions of Curator turn the hosts into IP addresses, which the certificate does not name. Not with Kerberos either:
+ * a client would need a principal for the host of each member.
+ */
+function portOfAllClients({ spec }: CoordinationCluster): number | undefined {
+  const { listeners, multiCluster, clientAuthentication } = spec;
+  if (clientAuthentication.kerberos !== undefined) return undefined;
   const [only] = listeners;
   const isInternal = multiCluster === undefined && only?.type === 'ClusterIP' && only.advertisedHost === undefined;
   return listeners.length === 1 && isInternal && only.tls === 'Disabled' ? only.port : undefined;

@@ -31,6 +31,24 @@ describe('listeners', () => {
     assert.equal(details(cluster)['other.connect'], 'test-client.default.svc.cluster.local:2281');
   });
 
+  test('with Kerberos, /zookeeper/config has no client port, so Curator keeps the host that has a principal', () => {
+    const cluster = readyCluster();
+    const kerberos = {
+      secret: { name: 'keytab' },
+      service: 'zookeeper',
+      authToLocal: ['DEFAULT'],
+      removeHost: true,
+      removeRealm: true,
+    };
+    cluster.edit({ clientAuthentication: { kerberos } });
+    cluster.overrideObserved((observed) => ({
+      ...observed,
+      clientSecrets: { hasUsers: false, hasCa: false, hasKeytab: true },
+    }));
+    cluster.runUnderWrites();
+    assert.deepEqual([cluster.status.phase, ...clientPorts(cluster)], ['Ready', undefined, undefined, undefined]);
+  });
+
   test('no member restarts while a Secret is missing, and the port is not exposed before it needs a password', () => {
     const cluster = readyCluster();
     cluster.edit({ clientAuthentication: { usersSecret: { name: 'users' } } });
