@@ -6248,10 +6248,10 @@
                 message: "restore and recover cannot both be set: remove the earlier request"
                 fieldPath: .spec.restore
               - rule: has(self.spec.archive) || !self.spec.?restore.?archive.hasValue() || has(self.spec.restore.archive.destination)
-                message: restore.archive needs a destination, because spec.archive is not set
+                message: "restore.archive needs a destination, because spec.archive is not set: name one, or remove a restore that has completed"
                 fieldPath: .spec.restore
               - rule: has(self.spec.archive) || !self.spec.?bootstrap.?restore.?archive.hasValue() || has(self.spec.bootstrap.restore.archive.destination)
-                message: bootstrap.restore.archive needs a destination, because spec.archive is not set
+                message: "bootstrap.restore.archive needs a destination, because spec.archive is not set: name one, or remove a restore that has completed"
                 fieldPath: .spec.bootstrap.restore
               - rule: "!self.spec.?tenants.?listener.hasValue() || self.spec.listeners.exists(one, one.name == self.spec.tenants.listener && (size(one.authentication) == 0 || one.authentication.exists(scheme, scheme != 'x509')))"
                 message: "tenants.listener must name one of spec.listeners that accepts passwords: one without authentication, or with sasl or digest"
