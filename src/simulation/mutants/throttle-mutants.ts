@@ -56,7 +56,10 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
   },
   {
     name: 'a small read overtakes a large one of the same client that waits for memory',
-    killedBy: 'throttling',
+    killedBy: {
+      file: 'server/pipeline/scheduler/reply-room.test.ts',
+      name: 'a small read waits behind a large one of its connection',
+    },
     replacements: [
       replace(
         SCHEDULER,

@@ -60,6 +60,18 @@ test('while the sockets are full, large reads wait, and small reads and writes d
   assert.equal(replies(), herd.length);
 });
 
+test('a small read waits behind a large one of its connection', () => {
+  const { ensemble, other, setFull } = start();
+  setFull(true);
+  const xids = [send.getData(other, '/large'), send.getData(other, '/small')];
+  const errors = () => xids.map((xid) => other.reply(xid)?.error);
+  ensemble.advance(10);
+  assert.deepEqual(errors(), [undefined, undefined]);
+  setFull(false);
+  ensemble.advance(10);
+  assert.deepEqual(errors(), [ReplyCode.ok, ReplyCode.ok]);
+});
+
 test('while the sockets are full, each connection gets 16 KiB of small replies in a step', () => {
   const { ensemble, herd, replies, setFull } = start();
   setFull(true);
