@@ -141,14 +141,19 @@ test('backups and the archive are restored into new clusters, and by a request i
   await shell('kubectl delete cc restored && kubectl delete pvc -l app.kubernetes.io/instance=restored');
 
   const server = JSON.stringify({ ...s3.destination().s3, credentialsSecretRef: undefined }).slice(1, -1);
-  const placeholders = { [EXAMPLE_TIME]: time, production: namespace, 'bucket: backups': server };
+  const placeholders = { [EXAMPLE_TIME]: time, production: namespace, 'bucket: backups, region: eu-central-1': server };
   await restoreInto(await manifestOf(GUIDE, 'The archive of another cluster', placeholders));
   assert.match(await zabctl('get /marker', 'restored-0'), /^second/);
   await shell('kubectl delete cc restored');
 
   const object = (await manifestOf(GUIDE, 'An object in a bucket')) as { s3: object };
   await restoreInto({
-    s3: { ...object.s3, ...s3.destination().s3, key: status.location?.replace('s3://backups/e2e/', '') },
+    s3: {
+      ...object.s3,
+      ...s3.destination().s3,
+      region: undefined,
+      key: status.location?.replace('s3://backups/e2e/', ''),
+    },
   });
   assert.match(await zabctl('get /marker', 'restored-0'), /^first/);
   await shell('kubectl delete cc restored');
