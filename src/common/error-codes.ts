@@ -270,7 +270,7 @@ export const ERROR_CODES = {
   },
   ZK_INTERRUPTED: {
     meaning: 'A signal stopped `zabctl`. It removed its incomplete files and uploads before it exited.',
-    remedy: 'Run the command again.',
+    remedy: 'Run the command again. Add `--resume` to a backup, because it may already be stored.',
   },
 
   // kubectl zab.

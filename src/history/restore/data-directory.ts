@@ -1,12 +1,14 @@
 import { existsSync, lstatSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join, resolve } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import {
   DIVERGENCE_FILE,
   dynamicConfigurationFiles,
+  logFiles,
   MEMBER_FILE,
   PENDING_DIVERGENCE_FILE,
   SEPARATE_LOG_FILE,
+  snapshotFiles,
   VERSION_DIRECTORY,
 } from '../../state/storage/formats/file-names.ts';
 import { epochOfData, readEpochOrZero } from '../../state/storage/node/directory-epochs.ts';
@@ -41,6 +43,7 @@ export async function changeDataDirectory<T>(
   change: (directories: DataDirectories) => Promise<T> | T,
 ): Promise<T> {
   try {
+    rejectVersionDirectories({ dataDir, dataLogDir: dataLogDir ?? dataDir });
     makeDirectoryDurably(dataDir);
     const lock = await lockDirectory(dataDir);
     try {
@@ -53,6 +56,18 @@ export async function changeDataDirectory<T>(
     }
   } catch (error) {
     throw isSystemError(error) ? storageFailed(error, `${action} ${dataDir}`) : error;
+  }
+}
+
+/**
+ * The commands that only read accept a member's `version-2` too. Here it would pass for an empty member, whose lock is free.
+ * @throws CodedError ZK_RESTORE_REJECTED
+ */
+export function rejectVersionDirectories({ dataDir, dataLogDir }: DataDirectories): void {
+  for (const path of [dataDir, dataLogDir].map((given) => resolve(given))) {
+    const names = basename(path) === VERSION_DIRECTORY && existsSync(path) ? readdirSync(path) : [];
+    if (snapshotFiles(names).length + logFiles(names).length === 0) continue;
+    throw restoreRejected(`${path} is inside the directory that zoo.cfg names; use ${dirname(path)}`);
   }
 }
 

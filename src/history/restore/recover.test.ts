@@ -216,10 +216,24 @@ test('reinstate never separates the snapshots from their log', async (t) => {
   const original = liveFiles(member);
   await ATTEMPTS['recover --empty'](member, 1100);
   await assert.rejects(reinstate(dataDir, undefined, 1100), { code: 'ZK_RESTORE_REJECTED', message: /--data-log-dir/ });
+  await assert.rejects(reinstate(dataDir, member.root, 1100), { code: 'ZK_RESTORE_REJECTED', message: /is not in/ });
   await goBack(member, 1100);
   await recoverEmpty(dataDir, { epoch: 2100 });
   await goBack(member, 2100);
   assert.deepEqual(liveFiles(member), original);
+});
+
+test('the version-2 of a member is not taken for an empty member', async (t) => {
+  const member = await createMember(t);
+  const original = filesBelow(member.root);
+  const rejection = { code: 'ZK_RESTORE_REJECTED', message: /version-2 is inside .*; use .*member\/(data|log)$/ };
+  for (const key of ['dataDir', 'dataLogDir'] as const) {
+    const mistaken = { ...member, [key]: join(member[key], 'version-2/') };
+    await assert.rejects(readMemberData(mistaken.dataDir, { logDirectory: mistaken.dataLogDir }), rejection);
+    for (const attempt of [...Object.values(ATTEMPTS), goBack])
+      await assert.rejects(attempt(mistaken, 1100), rejection);
+  }
+  assert.deepEqual(filesBelow(member.root), original);
 });
 
 test('reinstate rejects a directory that does not exist, and does not create it', async (t) => {

@@ -23,6 +23,7 @@ import {
   hasReachedEpoch,
   historyOf,
   nextSequence,
+  rejectVersionDirectories,
   replaceWith,
   restoreRejected,
 } from './data-directory.ts';
@@ -52,6 +53,7 @@ export interface RecoverOptions extends DirectoryOptions {
 export async function readMemberData(dataDir: string, options: DirectoryOptions): Promise<MemberData> {
   const directories = resolveDirectories(dataDir, options.logDirectory);
   for (const path of [dataDir, directories.dataLogDir]) requireDirectory(path);
+  rejectVersionDirectories(directories);
   const last = await historyOf(directories, options)?.resolve(LATEST);
   const currentEpoch = readEpochOrZero(dataDir, 'currentEpoch') || epochOfData(directories);
   const acceptedEpoch = Math.max(readEpochOrZero(dataDir, 'acceptedEpoch'), epochOfData(directories));
@@ -172,8 +174,13 @@ function directoriesToReinstate(directories: DataDirectories, attempt: SetAside)
     const hasOldLog = isBeforeTimeline(epochOfData({ dataDir: dataLogDir, dataLogDir }), attempt.epoch);
     return hasOldLog ? { dataDir, dataLogDir: dataDir } : directories;
   }
-  if (dataLogDir !== dataDir) return directories;
-  throw restoreRejected(`the log of ${setAside} is in another directory; name it with --data-log-dir`);
+  if (dataLogDir === dataDir)
+    throw restoreRejected(`the log of ${setAside} is in another directory; name it with --data-log-dir`);
+  const log = subdirectories(directories, setAsideName(attempt)).dataLogDir;
+  if (existsSync(log)) return directories;
+  throw restoreRejected(
+    `the log of ${setAside} is not in ${log}; check --data-log-dir, or, if the log is lost, move the files of this member to another place`,
+  );
 }
 
 async function findConfirmedData(

@@ -58,6 +58,8 @@ test('a zxid, a time or latest selects the state, from either directory layout, 
   const warnings: string[] = [];
   await stateAt(data, 'latest', { onWarning: (message) => warnings.push(message) });
   assert.match(warnings.join(), /has no log; .* --data-log-dir/);
+  await stateAt(data, 'latest', { logDirectory: data, onWarning: (message) => warnings.push(message) });
+  assert.equal(warnings.length, 2, 'a wrong directory is reported too');
   writeFileSync(join(data, '.separate-log'), '');
   await assert.rejects(stateAt(data, 'latest'), { code: 'ZK_STORAGE_MISSING', message: /--data-log-dir/ });
 });

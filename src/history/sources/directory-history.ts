@@ -134,10 +134,9 @@ export class DirectoryHistory implements HistorySource {
           `${damage ? ` (${damage.message})` : ''}; if the log is in another directory, name it with --data-log-dir`,
       );
     }
-    if (this.#log.firstZxid === undefined && this.#options.logDirectory === undefined) {
-      this.#options.onWarning?.(
-        `${this.location} has no log; if it is in another directory, name that with --data-log-dir`,
-      );
+    if (this.#log.firstZxid === undefined) {
+      const { logDirectory = this.location, onWarning } = this.#options;
+      onWarning?.(`${logDirectory} has no log; if it is in another directory, name that with --data-log-dir`);
     }
     if (damage === undefined) return to;
     throw new CodedError(

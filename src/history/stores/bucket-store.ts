@@ -117,6 +117,9 @@ export class BucketStore implements SnapshotStore {
   }
 
   #alreadyExists(): CodedError {
-    return new CodedError('ZK_BACKUP_FAILED', `${this.location} exists and is not replaced; use another name`);
+    return new CodedError(
+      'ZK_BACKUP_FAILED',
+      `${this.location} exists and is not replaced; use another name, or --resume if an interrupted backup has stored it`,
+    );
   }
 }

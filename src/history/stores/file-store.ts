@@ -111,7 +111,10 @@ export class FileStore implements SnapshotStore {
   }
 
   #alreadyExists(): CodedError {
-    return new CodedError('ZK_BACKUP_FAILED', `${this.location} exists and is not replaced; use another name`);
+    return new CodedError(
+      'ZK_BACKUP_FAILED',
+      `${this.location} exists and is not replaced; use another name, or --resume if an interrupted backup has stored it`,
+    );
   }
 }
 

@@ -44,6 +44,14 @@ test('inspect resolves a time in an archive once, and a restore takes its zxid a
   assert.equal(json('recover', dataDir)['zxid'], '0x44c00000000');
 });
 
+test('a member that is restored from its own directory keeps the writes in its separate log', async (t) => {
+  const [dataDir, logDir] = [await temporaryDirectory(t), await temporaryDirectory(t)];
+  writeSnapshot(dataDir, []);
+  writeLog(logDir, creates(1, 2));
+  const restored = json('restore', dataDir, dataDir, '--data-log-dir', logDir, '--replace', '--epoch', '1100');
+  assert.equal(restored['zxid'], '0x100000002');
+});
+
 test('incomplete requests are rejected, and none changes a member of a bootstrapped ensemble', async (t) => {
   const dataDir = await temporaryDirectory(t);
   const backup = writeSnapshot(dataDir, []);

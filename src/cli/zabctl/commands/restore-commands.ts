@@ -1,3 +1,4 @@
+import { resolve } from 'node:path';
 import { Option, type Command } from 'commander';
 import { openHistory } from '../../../history/sources/open-history.ts';
 import { readMemberData, recoverEmpty, recoverSurvivor, reinstate } from '../../../history/restore/recover.ts';
@@ -75,6 +76,8 @@ function addRestoreCommand(program: Command): void {
       'after',
       `
 A restore never overwrites data. It leaves out sessions and ephemeral znodes.
+With --replace, it does nothing, and succeeds, if the member already has that --epoch or a later one.
+--data-log-dir belongs to dataDir. If the source is another data directory with a separate log, make a backup of it with --from-dir first.
 With --replace and without --new-timeline, tenants keep their present logins. Otherwise they have none.
 Pass the same --epoch on all members in two cases: the members run Apache ZooKeeper and have no myid,
 or the backup is read-only and was restored before.
@@ -93,7 +96,10 @@ ${examples(
         replace === true ? { replace, epoch: required(epoch, '--replace') } : { epoch, onlyIfEmpty: ifEmpty };
       const onWarning = printWarning;
       const restored = await abortOnSignal(async (signal) => {
-        const opener = (from: string) => () => openHistory(from, s3Options(options), signal, { onWarning });
+        const opener = (from: string) => () => {
+          const logDirectory = resolve(from) === resolve(dataDir) ? dataLogDir : undefined;
+          return openHistory(from, s3Options(options), signal, { onWarning, logDirectory });
+        };
         const openLogins = options.loginsFrom === undefined ? undefined : opener(options.loginsFrom);
         const common = { dataLogDir, sha256, target, timeline, newTimeline, openLogins, onWarning };
         return await restore(opener(location), dataDir, { ...mode, ...common });
