@@ -107,3 +107,23 @@ test('scaling, a backup and zabctl in a pod work nevertheless', async () => {
   const configuration = await kubectl(['-n', namespace, 'exec', 'zoo-0', '--', 'zabctl', 'get', '/zookeeper/config']);
   assert.equal(configuration.match(/^server\.\d=.*:participant$/gm)?.length, 3, configuration);
 });
+
+test('a port that exchanges allowFrom for a login stays closed until the members require the login', async () => {
+  const setListener = async (fields: object, usersSecret: string): Promise<void> => {
+    const spec = {
+      clientAuthentication: { usersSecret: { name: usersSecret } },
+      listeners: [{ name: 'client', port: 2181, ...fields }],
+    };
+    await kubectl(['-n', namespace, 'patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec })]);
+  };
+  await setListener({ allowFrom: [{ podSelector: { matchLabels: { app: 'bank' } } }] }, 'users');
+  await cluster.waitUntilReady();
+  await waitForOpenPorts('7000');
+  await setListener({ authentication: ['sasl'] }, 'later');
+  await cluster.waitForCondition('Accepted', { reason: 'ClientSecretUnusable' });
+  const path = 'jsonpath={.spec.ingress[?(@.ports[0].port==2181)].from[*].podSelector.matchLabels.app}';
+  assert.equal(await kubectl(['-n', namespace, 'get', 'networkpolicy', 'zoo-members', '-o', path]), 'bank');
+  await createSecret('later', { shop: 'secret' });
+  await cluster.waitUntilReady();
+  await waitForOpenPorts('2181 7000');
+});

@@ -29,11 +29,14 @@ const AMBIENT = {
 /**
  * Opens each port of the members to the pods that need it. Probes need no rule: Kubernetes always admits the node of a pod. Outgoing
  * connections are not restricted.
+ *
+ * @param kept Rules that stay in place of those that the manifest has for their port.
  */
 export function networkPolicy(
   cluster: CoordinationCluster,
   operatorNamespace: string,
   pods: readonly Pod[] = [],
+  kept: ReadonlyMap<Port, NetworkPolicy['spec']['ingress']> = new Map(),
 ): NetworkPolicy {
   const {
     listeners,
@@ -54,7 +57,8 @@ export function networkPolicy(
     ...listeners.flatMap(({ allowFrom, port }) => admit(allowFrom, port)),
     ...admitTenants(cluster),
     ...admitForTakeOver(cluster, operator),
-  ];
+  ].filter(({ ports }) => !ports.some(({ port }) => kept.has(port)));
+  ingress.push(...[...kept.values()].flat());
   const target = { podSelector, isInMesh: pods.some(isInAmbientMesh), probedPort: PORTS.admin };
   return buildPolicy(ownedMetadata(cluster, networkPolicyName(cluster)), ingress, target);
 }

@@ -26,7 +26,8 @@ import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { mounts } from '../state/observed-member.ts';
 import { SERVING_STAGES } from '../state/stage.ts';
 import { isObservedByKubernetes, observedSets } from '../state/stateful-sets.ts';
-import { memberServiceSteps, networkPolicySteps } from './network-objects.ts';
+import { memberServiceSteps } from './network-objects.ts';
+import { networkPolicySteps } from './network-policy.ts';
 
 /**
  * The Kubernetes objects of the cluster, in the order in which they must exist. During the bootstrap, members may begin with an empty disk

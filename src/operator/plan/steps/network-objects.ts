@@ -4,21 +4,12 @@ import type { Ensemble } from '../../resources/ensemble.ts';
 import type { Pod, Service } from '../../resources/kubernetes.ts';
 import { connectionDetails } from '../../resources/listeners/connection-details.ts';
 import { externalServices } from '../../resources/listeners/external-services.ts';
-import { clientServiceName, memberSlots, networkPolicyName, peerServiceName } from '../../resources/names.ts';
-import { networkPolicy } from '../../resources/network-policy.ts';
+import { clientServiceName, memberSlots, peerServiceName } from '../../resources/names.ts';
 import { multiClusterServices } from '../../resources/services.ts';
 import { caBundle } from '../../resources/tls/secrets.ts';
 import type { Step } from '../model/result.ts';
 import { apply, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-
-/** Applies the NetworkPolicy, or deletes it if the manifest has turned it off. */
-export function networkPolicySteps({ cluster, observed, settings }: ClusterState): readonly Step[] {
-  if (cluster.spec.networkPolicy.enabled) {
-    return [apply(networkPolicy(cluster, settings.operatorNamespace, observed.pods))];
-  }
-  return deleteIfUnchanged('NetworkPolicy', findObject(observed.existing, 'NetworkPolicy', networkPolicyName(cluster)));
-}
 
 /**
  * Applies the Services of `spec.multiCluster`. A new member needs its address first. A change of an existing Service comes last, so that
