@@ -8,10 +8,15 @@ import { sourceSecretProblem } from './take-over/credentials.ts';
 
 /** Reports Secrets of `spec.clientAuthentication` or of a source that members cannot use. No member is restarted meanwhile, since it could not start. */
 export function checkClientSecrets(state: ClusterState): DutyResult {
-  const problem = state.cluster.spec.hibernated ? undefined : (secretProblem(state) ?? sourceSecretProblem(state));
+  const problem = state.cluster.spec.hibernated ? undefined : clientSecretProblem(state);
   if (problem === undefined) return NOTHING_TO_DO;
   const message = `${problem}. Running members keep serving, and no member is restarted until the Secret is correct`;
   return { report: { reason: 'ClientSecretUnusable', message }, occupiesMembers: true };
+}
+
+/** Why a member could not start with the Secrets that it mounts for its clients. */
+export function clientSecretProblem(state: ClusterState): string | undefined {
+  return secretProblem(state) ?? sourceSecretProblem(state);
 }
 
 function secretProblem({ cluster, observed: { clientSecrets } }: ClusterState): string | undefined {

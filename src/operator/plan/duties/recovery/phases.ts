@@ -34,6 +34,12 @@ type Recovering = StateIn<'Recovering'>;
 export function advanceRecovery(state: Recovering): DutyResult {
   const { cluster, recovery } = state;
   const isWithdrawn = requestHash(cluster) !== recovery.request;
+  const needsMembers = recovery.phase === 'Reinstating' || (recovery.phase === 'Starting' && !isWithdrawn);
+  if (needsMembers && cluster.spec.hibernated) {
+    const message =
+      'The restore or recovery cannot go on while the ensemble is hibernated. Set spec.hibernated to false';
+    return hold('RecoveryBlocked', message);
+  }
   switch (recovery.phase) {
     case 'Stopping':
       return isWithdrawn

@@ -50,6 +50,37 @@ function assertReady(cluster: FakeCluster, lastWrites: readonly number[]): void 
   assert.equal(cluster.endpoints.length, lastWrites.length);
 }
 
+test('no request stops members that could not start again without a Secret', () => {
+  for (const [cluster, request] of [
+    [clusterWithWrites(), restore],
+    [withLostQuorum(), recover],
+  ] as const) {
+    const pods = () => [...cluster.pods.values()].map(({ metadata }) => metadata.uid);
+    const before = pods();
+    cluster.edit({ clientAuthentication: { usersSecret: { name: 'users' } } });
+    request(cluster);
+    cluster.run(20);
+    assert.deepEqual([cluster.status.recovery?.phase, pods()], ['Rejected', before]);
+    assert.match(cluster.status.recovery?.message ?? '', /^no member could start again\. Secret users /);
+  }
+});
+
+test('a restore that hibernation interrupts says so, also when it is cancelled, and then goes on', () => {
+  for (const isCancelled of [false, true]) {
+    const cluster = clusterWithWrites();
+    restore(cluster);
+    runUntil(cluster, 'Stopping');
+    cluster.edit({ hibernated: true });
+    runUntil(cluster, 'Starting');
+    if (isCancelled) cluster.edit({ restore: undefined });
+    cluster.run(20);
+    assert.match(cluster.status.message ?? '', /Set spec.hibernated to false$/);
+    cluster.edit({ hibernated: false });
+    runUntil(cluster, isCancelled ? 'Cancelled' : 'Completed');
+    assertReady(cluster, Array(3).fill(isCancelled ? 20 : SNAPSHOT_WRITE));
+  }
+});
+
 test('a restore in place keeps objects and volumes, restarts each member once, and happens once', () => {
   const cluster = clusterWithWrites({ observers: { replicas: 1 } });
   cluster.run(10);

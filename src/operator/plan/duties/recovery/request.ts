@@ -16,6 +16,7 @@ import { firstFailure, listAbsent, notReadyReason } from '../../state/member-hea
 import type { Member } from '../../state/members.ts';
 import { INITIAL_VERSION, isListed } from '../../state/membership.ts';
 import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
+import { clientSecretProblem } from '../listeners.ts';
 import { checkSource } from '../restore.ts';
 import { unreachableMajority } from './unreachable-volumes.ts';
 
@@ -47,6 +48,8 @@ export function acceptRequest(state: ClusterState): DutyResult {
   }
   if (hibernated)
     return reject(state, 'the ensemble is hibernated. Set spec.hibernated to false, and repeat the request');
+  const problem = clientSecretProblem(state);
+  if (problem !== undefined) return reject(state, `no member could start again. ${problem}. Then repeat the request`);
   return recover === undefined ? acceptRestore(state) : acceptRecovery(state, recover);
 }
 
