@@ -1,5 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { fenceAnnotation } from '../../src/operator/resources/names.ts';
+import { waitFor } from '../support/wait-for.ts';
 import type { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { kubectl } from './support/kubectl.ts';
@@ -77,9 +79,24 @@ test('trial, way back and completion lose no write and no session of clients tha
   assert.doesNotMatch(zooCfg, /quorum\.auth|ssl\.quorum\.[\w.]+=\/etc\/zabkeeper-source/);
 });
 
+test('the Service of Strimzi sends no clients to a fenced member', async () => {
+  const slices = ['endpointslices', '-l', 'kubernetes.io/service-name=my-cluster-zookeeper-client'];
+  const endpoints = async (): Promise<string> =>
+    (await run('get', ...slices, '-o', 'jsonpath={..targetRef.name}')).split(' ').toSorted().join();
+  const waitForEndpoints = (expected: string) =>
+    waitFor(`the endpoints are ${expected}`, async () => (await endpoints()) === expected, {
+      timeoutMs: 60_000,
+      explain: endpoints,
+    });
+  await run('annotate', 'cc', cluster.name, `${fenceAnnotation('zoo-10')}=true`);
+  await waitForEndpoints('zoo-11,zoo-12');
+  await run('annotate', 'cc', cluster.name, `${fenceAnnotation('zoo-10')}-`);
+  await waitForEndpoints('zoo-10,zoo-11,zoo-12');
+});
+
 test('without clientTls, the members no longer need the Secrets of Strimzi', async () => {
   const patch = (takeOver: object, ...options: string[]) => {
-    const spec = { listeners: [{ name: 'brokers', port: 2182, tls: 'Required' }], bootstrap: { takeOver } };
+    const spec = { listeners: [{ name: 'brokers', port: 2281, tls: 'Required' }], bootstrap: { takeOver } };
     return run('patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec }), ...options);
   };
   await assert.rejects(patch({ clientTls: null, statefulSet: 'other' }), /the source .* cannot be changed/);

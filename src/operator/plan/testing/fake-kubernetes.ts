@@ -217,8 +217,9 @@ export class FakeKubernetes extends FakeApiServer {
 
   protected newPod(set: StatefulSet, name: string, claimName: string): FakePod {
     const { template } = set.spec;
-    const config = this.objects.get(`ConfigMap/${template.spec.volumes[0]?.configMap?.name ?? ''}`) as
-      ConfigMap | undefined;
+    const config = this.objects.get(
+      `ConfigMap/${template.spec.volumes.find(({ configMap }) => configMap)?.configMap?.name ?? ''}`,
+    ) as ConfigMap | undefined;
     assert.ok(config, `the ConfigMap that ${name} mounts exists`);
     const initialConfiguration = configurationIn(config.data['zoo.cfg'] ?? '');
     const { voters, observers } = initialConfiguration;

@@ -8,6 +8,7 @@ import { DAY_MS } from '../../tls/validity.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from '../duty.ts';
 import { mixedTimelines } from '../mixed-timelines.ts';
 import { occupantOfNode } from '../rebuild.ts';
+import { missingSourceFile } from '../take-over/credentials.ts';
 import { CAUSES, failureOf, isRequested } from './failure.ts';
 
 /** A new pod needs time for its volume, its image and its name in DNS, however short `afterSeconds` is. */
@@ -94,9 +95,12 @@ function obstacleTo({ member, cause }: Candidate, state: ClusterState): string |
   if (spansClusters(state)) {
     return 'the ensemble spans several clusters, where a stand-in may have no address or free server id. Repair the member';
   }
-  if (isAmong(wantedSlots(cluster, [...replacedPods(replacements), slot.podName]), slot)) {
+  const withStandIn = wantedSlots(cluster, [...replacedPods(replacements), slot.podName]);
+  if (isAmong(withStandIn, slot)) {
     return 'no server id is left for a stand-in. Repair this member, or a member that is set aside';
   }
+  const missing = missingSourceFile(state, withStandIn);
+  if (missing !== undefined) return `its stand-in could not start. ${missing}`;
   // An observer that has failed with the same node must not delay the repair of the quorum.
   const others = members.filter((one) => one !== member && one.isListed && (one.isVoter || slot.role === 'observer'));
   const absent = others.filter((one) => isAmong(wanted, one.slot) && !one.isInSync);

@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { selectorLabels } from '../../../resources/names.ts';
+import type { Pod } from '../../../resources/kubernetes.ts';
+import { CLIENT_TRAFFIC_LABEL, selectorLabels } from '../../../resources/names.ts';
 import type { SourceService } from '../../../resources/take-over/source-objects.ts';
 import type { Step } from '../../model/result.ts';
 import { FakeCluster } from '../../testing/fake-cluster.ts';
@@ -43,7 +44,7 @@ test('a Service that the old manifest has taken back is repaired, and restarts w
   cluster.edit({ image: 'good:2' });
   cluster.run(25);
   assert.deepEqual(cluster.service.spec, {
-    selector: selectorLabels(cluster.resource),
+    selector: { ...selectorLabels(cluster.resource), [CLIENT_TRAFFIC_LABEL]: 'true' },
     ports: [{ port: 2181, targetPort: 2181 }],
   });
   assert.deepEqual([cluster.condition('Ready').reason, cluster.restarted], ['ClientServiceRepaired', []]);
@@ -67,4 +68,29 @@ test('a Service without a client port is reported, and stays as it is', () => {
   cluster.applyOldManifest([{ port: 80, targetPort: 'http' }]);
   cluster.run(3);
   assert.deepEqual([cluster.condition('Ready').reason, cluster.patches], ['ClientServiceDiverted', 0]);
+  assert.match(cluster.status.message ?? '', /remove spec.bootstrap$/);
+});
+
+test('the advice does not take the certificates of the source away from its clients', () => {
+  const cluster = new TakenOver();
+  const clientTls = { keyStore: 'old/tls.crt', trustStore: 'old/ca.crt' };
+  const sourceSecrets = { files: new Set(Object.values(clientTls)), hasClientLogins: false };
+  cluster.overrideObserved((observed) => ({ ...observed, redirectedServices: [cluster.service], sourceSecrets }));
+  cluster.edit({ bootstrap: { takeOver: { goal: 'Complete', statefulSet: 'zk', clientTls } } });
+  cluster.applyOldManifest([{ port: 80, targetPort: 'http' }]);
+  cluster.run(3);
+  assert.match(cluster.status.message ?? '', /give it another name$/);
+});
+
+test('a Service whose members take no clients at present is not diverted', () => {
+  const cluster = new TakenOver();
+  cluster.applyOldManifest();
+  cluster.run();
+  const closed = (pod: Pod): Pod => ({
+    ...pod,
+    metadata: { ...pod.metadata, labels: { ...pod.metadata.labels, [CLIENT_TRAFFIC_LABEL]: 'false' } },
+  });
+  for (const [name, pod] of cluster.pods) cluster.pods.set(name, { ...pod, ...closed(pod) });
+  cluster.run(2);
+  assert.deepEqual([cluster.status.phase, cluster.patches], ['Ready', 1]);
 });

@@ -1,8 +1,10 @@
 import { DEFAULT_CLIENT_PORT } from '../../../../api/ports.ts';
 import type { TakeOverStatus } from '../../../../api/take-over.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
-import { selectorLabels, selectorString } from '../../../resources/names.ts';
+import { CLIENT_TRAFFIC_LABEL, selectorString } from '../../../resources/names.ts';
+import { clientService } from '../../../resources/services.ts';
 import { takeOverRecord } from '../../../resources/take-over/member-config.ts';
+import { sourceCredentials } from '../../../resources/take-over/source-files.ts';
 import type { SourceService } from '../../../resources/take-over/source-objects.ts';
 import { otherTlsListeners } from '../../../resources/take-over/source-security.ts';
 import type { PlannedEvent, Step } from '../../model/result.ts';
@@ -40,7 +42,10 @@ export function redirectServices(state: TakeOverState): Action | undefined {
 function redirect({ cluster }: ClusterState, { service, clientPorts }: ClientService, announce: PlannedEvent): Step {
   const { name, resourceVersion } = service.metadata;
   const removed = Object.keys(service.spec.selector ?? {}).map((key) => [key, null] as const);
-  const spec = { selector: { ...Object.fromEntries(removed), ...selectorLabels(cluster) }, ports: clientPorts };
+  const spec = {
+    selector: { ...Object.fromEntries(removed), ...clientService(cluster, true).spec.selector },
+    ports: clientPorts,
+  };
   return { do: 'patchService', name, resourceVersion, spec, announce };
 }
 
@@ -50,7 +55,7 @@ export function checkOtherServices(state: TakeOverState): Action | undefined {
   if (name === undefined) return undefined;
   return hold(
     'TakeOverStalled',
-    `Service ${name} would lose its endpoints when the old pods stop, and the operator has no permission to change it. Delete the Service, or redirect it to the new members. The goal Revert undoes neither. To redirect the Service, set its targetPort to ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(state.cluster)}`,
+    `Service ${name} would lose its endpoints when the old pods stop, and the operator has no permission to change it. Delete the Service, or redirect it to the new members. The goal Revert undoes neither. To redirect the Service, set its targetPort to ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${clientSelector(state)}`,
   );
 }
 
@@ -77,10 +82,12 @@ export function repairRedirectedServices(state: ClusterState): DutyResult {
   if (first === undefined) return isRecent ? { report: REPAIRED, occupiesMembers: true } : NOTHING_TO_DO;
 
   const { name } = first.metadata;
+  // Without `clientTls`, the members would present certificates that the clients may not trust.
+  const mayRemove = record.stage === 'Completed' && sourceCredentials(cluster).clientTls === undefined;
   const message =
     `Service ${name} no longer selects the members, so its clients cannot reconnect, and no member is restarted. Stop applying the old manifest. ` +
-    `If the operator cannot repair the Service, set its targetPort to ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${selectorString(cluster)}. ` +
-    'If the Service has another purpose now, remove spec.bootstrap';
+    `If the operator cannot repair the Service, set its targetPort to ${DEFAULT_CLIENT_PORT} and run: kubectl set selector service ${name} ${clientSelector(state)}. ` +
+    `If the Service has another purpose now, ${mayRemove ? 'remove spec.bootstrap' : 'give it another name'}`;
   const result = { report: { reason: 'ClientServiceDiverted', message }, occupiesMembers: true } as const;
   const steps = isRecent ? [] : diverted.flatMap((service) => repair(state, service, record));
   if (steps.length === 0) return result;
@@ -135,8 +142,13 @@ function clientServices(state: TakeOverState): ClientService[] {
     .filter(({ clientPorts }) => clientPorts.length > 0);
 }
 
+function clientSelector({ cluster }: ClusterState): string {
+  return `${selectorString(cluster)},${CLIENT_TRAFFIC_LABEL}=true`;
+}
+
+/** Also pods that take no clients at present, as after a restore. */
 function selectsAny({ spec }: SourceService, pods: readonly Pod[]): boolean {
-  const entries = Object.entries(spec.selector ?? {});
+  const entries = Object.entries(spec.selector ?? {}).filter(([key]) => key !== CLIENT_TRAFFIC_LABEL);
   return (
     entries.length > 0 && pods.some(({ metadata }) => entries.every(([key, value]) => metadata.labels?.[key] === value))
   );

@@ -1,4 +1,4 @@
-import { memberSlots } from '../../../resources/names.ts';
+import { memberSlots, type MemberSlot } from '../../../resources/names.ts';
 import { allFiles, locate, sourceCredentials } from '../../../resources/take-over/source-files.ts';
 import { identities } from '../../../resources/tls/identities.ts';
 import type { ClusterState } from '../../state/cluster-state.ts';
@@ -12,21 +12,26 @@ import { keytabProblem } from './kerberos.ts';
 
 /** Why pods could not start with the credentials of the source, or the operator cannot connect with them. */
 export function sourceSecretProblem(state: ClusterState): string | undefined {
-  const { cluster, observed, source } = state;
+  return missingSourceFile(state, state.wanted) ?? state.source?.storeProblem ?? keytabProblem(state);
+}
+
+/** Names a file of the source that these members of a running ensemble would need and lack. */
+export function missingSourceFile(state: ClusterState, wanted: readonly MemberSlot[]): string | undefined {
+  const { cluster, observed } = state;
   const needed = allFiles(sourceCredentials(cluster)).flatMap((file) =>
-    podsWithFiles(state).map((pod) => locate(file, pod)),
+    podsWithFiles(state, wanted).map((pod) => locate(file, pod)),
   );
   const missing = needed.find(({ secret, key }) => observed.sourceSecrets?.files.has(`${secret}/${key}`) !== true);
-  if (missing === undefined) return source?.storeProblem ?? keytabProblem(state);
+  if (missing === undefined) return undefined;
   return `Secret ${missing.secret} of spec.bootstrap.takeOver is missing or has no key ${missing.key}. Create the Secret with that key, or correct the manifest`;
 }
 
 /** The pods whose names replace `{pod}`. */
-function podsWithFiles({ cluster, source }: ClusterState): string[] {
+function podsWithFiles({ cluster, source, stage }: ClusterState, wanted: readonly MemberSlot[]): string[] {
   const { bootstrap, replicas, observers } = cluster.spec;
   if (bootstrap?.takeOver?.statefulSet === undefined) {
     const sizes = { participant: replicas, observer: source === undefined ? observers.replicas : 0 };
-    return memberSlots(cluster, sizes).map(({ podName }) => podName);
+    return (stage === 'Running' ? wanted : memberSlots(cluster, sizes)).map(({ podName }) => podName);
   }
   const oldPods = sourcePodNames(cluster, source?.set);
   // The members use only the files of the first one.

@@ -4,6 +4,7 @@ import type { Listener } from '../../../../api/listeners.ts';
 import type { TakeOver } from '../../../../api/take-over.ts';
 import { parseSettings } from '../../../../client/take-over/source-ensemble.ts';
 import type { ConfigMap, Pod } from '../../../resources/kubernetes.ts';
+import { replaceAnnotation } from '../../../resources/names.ts';
 import type { SourceContainer, SourceService } from '../../../resources/take-over/source-objects.ts';
 import { clusterReferences } from '../../restrictions/references.ts';
 import { readyCluster, type FakeCluster } from '../../testing/fake-cluster.ts';
@@ -279,3 +280,23 @@ function assertConnects(from: Record<string, string>, to: Record<string, string>
   const logsIn = from['quorum.auth.learnerRequireSasl'] === 'true';
   assert.ok(logsIn ? to['quorum.auth.enableSasl'] === 'true' : to['quorum.auth.serverRequireSasl'] !== 'true');
 }
+
+it('a member is replaced only once the Secret of clientTls has the files of its stand-in', () => {
+  const cluster = readyCluster({ serverIdOffset: 10, listeners: [{ ...PLAIN, tls: 'Required' }] });
+  const filesOf = (pod: string) => [`nodes/${pod}.crt`, `nodes/${pod}.key`];
+  const files = new Set(['ca/ca.crt', ...MEMBERS.flatMap(filesOf)]);
+  cluster.overrideObserved((observed) => ({ ...observed, sourceSecrets: { files, hasClientLogins: false } }));
+  const { status, metadata } = cluster.resource;
+  const source = { startedAt: cluster.now, zxid: '0x1', reconfigEnabled: false, attachOnly: false, servers: [] };
+  const takeOver = { ...source, id: metadata.uid ?? '', stage: 'Completed' as const, replicas: 3 };
+  cluster.resource = { ...cluster.resource, status: { ...status, takeOver } };
+  cluster.edit({ bootstrap: { takeOver: { goal: 'Complete', servers: ['old:2181'], clientTls: STORES } } });
+  cluster.run();
+  cluster.annotate(replaceAnnotation('test-11'), cluster.claims.get('data-test-11')?.metadata.uid ?? '');
+  cluster.run();
+  assert.deepEqual([...cluster.pods.keys()].toSorted(), MEMBERS);
+  assert.match(cluster.status.message ?? '', /^test-11 .* its stand-in could not start\. .* no key test-13\.crt/);
+  for (const file of filesOf('test-13')) files.add(file);
+  cluster.run(3);
+  assert.ok(cluster.pods.has('test-13'));
+});
