@@ -101,11 +101,13 @@ test('promote makes the member with the lowest id the leader, which an election 
 });
 
 test('fence takes the leadership and the clients from a member, and unfence returns it to the Service', async (t) => {
+  const clientPrints = startZab(t, 'connect --member zoo-0 --timeout 60', 'watch -R /app');
+  await clientPrints(/watching \/app/);
   await zab('fence zoo-0');
+  await clientPrints(/the connection was lost/);
   await waitFor('the status names another leader', async () => (await cluster.leader()) !== 'zoo-0', WAIT);
   await cluster.waitUntilReady();
   await waitForEndpoints(['zoo-1', 'zoo-2']);
-  await startZab(t, 'connect --member zoo-0 --timeout 60', 'watch /app')(/exists \/app/);
   const { members } = parse(await zab('status zoo -o yaml')) as { members: unknown[] };
   assert.partialDeepStrictEqual(members[0], { role: 'follower', ready: true, fenced: true, clients: 1 });
   await zab('fence zoo-0');

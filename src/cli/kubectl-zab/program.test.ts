@@ -3,7 +3,7 @@ import { test, type TestContext } from 'node:test';
 import { AdminClient } from '../../client/admin-client.ts';
 import { CodedError } from '../../common/errors.ts';
 import { readyCluster } from '../../operator/plan/testing/fake-cluster.ts';
-import { fenceAnnotation } from '../../operator/resources/names.ts';
+import { CLIENT_TRAFFIC_LABEL, fenceAnnotation } from '../../operator/resources/names.ts';
 import { status } from './commands/status.ts';
 import { completeForKubectl } from './completion.ts';
 import { Kubectl } from './kubectl.ts';
@@ -52,6 +52,21 @@ test('a sick member is not promoted', async (t) => {
   const transfer = t.mock.method(AdminClient.prototype, 'transferLeadership', () => Promise.resolve());
   await assert.rejects(run('promote test-0'), /test-0 is sick: its replies were late; choose another member/);
   assert.equal(transfer.mock.callCount(), 0);
+});
+
+test('a leader in another cluster is named, because waiting would not help', async (t) => {
+  withClusters(t, readyCluster().resource);
+  t.mock.method(Kubectl.prototype, 'forward', () => Promise.resolve({ address: 'member:1', close: () => undefined }));
+  t.mock.method(AdminClient.prototype, 'status', () => Promise.resolve({ serving: true, leaderId: 21 }));
+  await assert.rejects(run('promote test-0'), /server 21 leads, and is not a member of test; /);
+});
+
+test('a fence that fails after it was set says that it stays', async (t) => {
+  withClusters(t, readyCluster().resource);
+  const object = { data: { username: '', password: '' }, metadata: { labels: { [CLIENT_TRAFFIC_LABEL]: 'false' } } };
+  t.mock.method(Kubectl.prototype, 'list', () => Promise.resolve([readyCluster().resource]));
+  t.mock.method(Kubectl.prototype, 'run', () => Promise.resolve(JSON.stringify(object)));
+  await assert.rejects(run('fence test-1'), /forbidden.*; test-1 stays fenced/);
 });
 
 test('the last ready member is not fenced', async (t) => {

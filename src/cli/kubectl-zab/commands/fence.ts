@@ -1,4 +1,5 @@
 import { setTimeout as delay } from 'node:timers/promises';
+import { CodedError } from '../../../common/errors.ts';
 import { CLIENT_TRAFFIC_LABEL, fenceAnnotation, isFenced } from '../../../operator/resources/names.ts';
 import { STOP_DELAY_MS } from '../../../operator/resources/pod-template.ts';
 import {
@@ -41,11 +42,14 @@ export async function fence(target: MemberTarget, options: WaitOptions): Promise
       await delay(STOP_DELAY_MS);
       const { state, clients } = await readLiveStatus(target, name);
       const successor = others.find(({ voting }) => voting === true);
-      // An election disconnects the clients too.
+      // Clients stay connected through the election. They move after it, so that another member can serve them at once.
       if (state === 'leader' && successor !== undefined) await promote({ ...target, member: successor }, options);
-      else if (clients > 0) await askMember(target, name, (admin) => admin.disconnectClients(), credentials);
+      if (clients > 0) await askMember(target, name, (admin) => admin.disconnectClients(), credentials);
     };
-    await explainInterruption(kubectl, () => otherwise, moveClients);
+    await explainInterruption(kubectl, () => otherwise, moveClients).catch((error: unknown) => {
+      if (!(error instanceof CodedError) || error.message.includes(otherwise)) throw error;
+      throw new CodedError(error.code, `${error.message}; ${otherwise}`, { cause: error });
+    });
   }
   return {
     text: kubectl.withOptions(`${name} is fenced. Undo it with kubectl zab unfence ${name}`),

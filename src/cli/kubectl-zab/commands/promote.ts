@@ -1,3 +1,4 @@
+import { SUCCESSOR_PARAMETER, TRANSFER_LEADERSHIP } from '../../../common/admin-api.ts';
 import { isFenced } from '../../../operator/resources/names.ts';
 import { membersOf, nameOf, rejected, type MemberTarget } from '../clusters.ts';
 import type { Result } from '../format.ts';
@@ -15,8 +16,13 @@ export async function promote(target: MemberTarget, { timeoutMs }: WaitOptions):
   if (before.sickness !== undefined) {
     throw rejected(`${name} is sick: ${before.sickness.evidence}; choose another member, or wait until it is ready`);
   }
-  if (!before.serving || leader === undefined) {
+  if (!before.serving) {
     throw rejected(`${name} is not synchronized with a leader; wait until kubectl zab status shows it as ready`);
+  }
+  if (leader === undefined) {
+    throw rejected(
+      `server ${before.leaderId} leads, and is not a member of ${nameOf(cluster)}; if it runs zabkeeper, send POST /commands/${TRANSFER_LEADERSHIP}?${SUCCESSOR_PARAMETER}=${id} to its admin port`,
+    );
   }
   const data = { cluster: nameOf(cluster), leader: name, previousLeader: leader.name };
   if (leader.id === id) return { text: `${name} is already the leader`, data };
