@@ -19,6 +19,13 @@ export class ZooKeeperError extends Error {
     this.failure = failure;
     this.path = path;
   }
+
+  /** The same failure, with what a command of several operations has done before it. */
+  after(progress: string): ZooKeeperError {
+    const error = new ZooKeeperError(this.failure, this.path);
+    error.message = `${this.message}; ${progress}`;
+    return error;
+  }
 }
 
 /** The error for a reply code of the server. */

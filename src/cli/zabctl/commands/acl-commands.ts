@@ -3,7 +3,7 @@ import { isFailure, ZooKeeperError } from '../../../client/errors.ts';
 import type { ZooKeeper } from '../../../client/zookeeper.ts';
 import { printableLine } from '../../../common/text.ts';
 import { isSystemPath, SYSTEM_PATH } from '../../../history/changes/write-plan.ts';
-import type { Acl } from '../../../protocol/records.ts';
+import type { Stat } from '../../../protocol/records.ts';
 import { ABOUT_ACLS, formatAcl, parseAcl } from '../../command-line/acl-text.ts';
 import { parseZnodeVersion, versionOption } from '../../command-line/arguments.ts';
 import { examples } from '../../command-line/help.ts';
@@ -60,8 +60,20 @@ export function addAclCommands(program: Command, context: CommandContext): void 
       context.run(async (zk, signal) => {
         const acl = parseAcl(text);
         const version = parseZnodeVersion(options.version);
-        const skipped = options.recursive === true ? await setDescendants(zk, path, { acl, version }, signal) : [];
-        const stat = await zk.setAcl(path, acl, version);
+        let changed = 0;
+        const set = async (each: string): Promise<Stat> => {
+          const stat = await zk.setAcl(each, acl, version);
+          changed++;
+          return stat;
+        };
+        const explain = (error: unknown): never => {
+          const isPartial = error instanceof ZooKeeperError && changed > 0;
+          throw isPartial
+            ? error.after(`znodes below ${path} that already have the new ACL: ${formatCount(changed)}`)
+            : error;
+        };
+        const skipped = options.recursive === true ? await setDescendants(zk, path, set, signal).catch(explain) : [];
+        const stat = await set(path).catch(explain);
         if (skipped[0] === undefined)
           return options.output === 'json' ? jsonLine({ path, ...statFields(stat) }) : statIfAsked(options, stat);
         const details = `znodes with another aclVersion keep their ACL (${formatCount(skipped.length)}), and all others have the new one`;
@@ -103,7 +115,7 @@ async function* aclLines(zk: ZnodeReader, root: string, { output }: OutputArgume
 async function setDescendants(
   zk: ZooKeeper,
   root: string,
-  { acl, version }: { readonly acl: readonly Acl[]; readonly version: number },
+  set: (path: string) => Promise<unknown>,
   signal: AbortSignal,
 ): Promise<string[]> {
   const skipped: string[] = [];
@@ -119,11 +131,13 @@ async function setDescendants(
       signal.throwIfAborted();
       show(`${formatCount(paths.length)} ACLs remain`);
       const writes = paths.splice(-BATCH_SIZE).map((path) =>
-        zk.setAcl(path, acl, version).catch((error: unknown) => {
+        set(path).catch((error: unknown) => {
           if (isFailure(error, 'badVersion')) skipped.push(path);
           else if (!isFailure(error, 'noNode')) throw error;
         }),
       );
+      // All replies first, so that an error can say how many were changed.
+      await Promise.allSettled(writes);
       await Promise.all(writes);
     }
   });

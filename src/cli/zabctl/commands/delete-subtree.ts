@@ -22,6 +22,7 @@ export async function deleteSubtree(
   batchSteps?: number,
 ): Promise<void> {
   checkRoot(zk, root);
+  let hasDeleted = false;
   await withProgress(async (show) => {
     for (let round = 1; ; round++) {
       const steps: WriteStep[] = [];
@@ -29,12 +30,18 @@ export async function deleteSubtree(
         signal.throwIfAborted();
         show(`Listed ${formatCount(steps.push({ type: 'delete', path, seen: undefined }))} znodes`);
       }
-      const onProgress = (count: number): void => show(`Deleted ${formatCount(count)} of ${formatCount(steps.length)}`);
+      const onProgress = (count: number): void => {
+        hasDeleted ||= count > 0;
+        show(`Deleted ${formatCount(count)} of ${formatCount(steps.length)}`);
+      };
       const [kept] = await writeSteps(zk, steps.reverse(), { signal, batchSteps, onProgress });
       if (kept === undefined) return;
       if (round < ROUNDS) continue;
       throw new ZooKeeperError('notEmpty', kept.path, 'this login may not list it, or a client keeps adding to it');
     }
+  }).catch((error: unknown) => {
+    const isPartial = error instanceof ZooKeeperError && hasDeleted;
+    throw isPartial ? error.after(`other znodes below ${root} are already deleted`) : error;
   });
 }
 

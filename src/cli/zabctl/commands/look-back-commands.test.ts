@@ -94,6 +94,7 @@ test('undo creates what is missing, also below an ACL that locks the caller out,
     first.stdout,
     /^Create: 2\n[^]*--overwrite: 1\n {2}\/app\/config \(written at [^]*Done; conflicts: 1\n$/,
   );
+  assert.ok(first.stderr.includes(`After an interruption, repeat the command with --to ${good}\n`), first.stderr);
   assert.deepEqual((await zk.getAcl('/app/queue')).acl, ALICE);
   assert.equal((await zk.get('/app/config')).stat.version, 1);
 

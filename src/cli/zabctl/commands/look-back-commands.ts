@@ -212,6 +212,7 @@ async function undo(
     mayChangeTenant: options.tenant !== undefined,
     mistake,
     fields,
+    fixedPoints: `--to ${fields.zxid}${until === undefined ? '' : ` --until ${formatZxid(until.zxid)}`}`,
     confirm,
   };
   await context.run((zk, signal) => writeSubtree(zk, write, options, signal));

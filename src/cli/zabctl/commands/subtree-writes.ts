@@ -32,6 +32,8 @@ export interface SubtreeWrite extends Pick<PlanOptions, 'mayHideLifetimes'> {
   readonly mistake?: TreeView | undefined;
   /** Further fields of the result in JSON. */
   readonly fields?: object;
+  /** The options that name the same points later, which a relative time does not. */
+  readonly fixedPoints?: string;
   /** Called after the plan is shown, unless it is empty. Throws to stop. */
   readonly confirm?: (() => Promise<void>) | undefined;
 }
@@ -82,7 +84,7 @@ export async function readBoundaries(zk: ZooKeeper): Promise<TenantBoundary[]> {
  */
 export async function writeSubtree(
   zk: ZooKeeper,
-  { root, wanted, tenants, mayChangeTenant, mistake, mayHideLifetimes, fields, confirm }: SubtreeWrite,
+  { root, wanted, tenants, mayChangeTenant, mistake, mayHideLifetimes, fields, fixedPoints, confirm }: SubtreeWrite,
   options: PlanArguments,
   signal: AbortSignal,
 ): Promise<string> {
@@ -112,7 +114,7 @@ export async function writeSubtree(
   else if (isWritten && confirm !== undefined) for (const line of planLines(plan)) printProgress(line);
   if (schemes?.every((scheme) => scheme === 'ip') === true) requireNoLogin(plan);
   if (isWritten) await confirm?.();
-  const concurrent = isWritten ? await write(zk, plan, signal) : [];
+  const concurrent = isWritten ? await write(zk, plan, signal, fixedPoints) : [];
   if (output === 'json') return jsonLine({ path: root, ...fields, dryRun, ...planFields(plan, concurrent) });
   if (!isWritten) return '';
   const kept = plan.conflicts.length + concurrent.length;
@@ -137,7 +139,13 @@ function requireNoLogin({ steps }: WritePlan): void {
   );
 }
 
-async function write(zk: ZooKeeper, { steps }: WritePlan, signal: AbortSignal): ReturnType<typeof writeSteps> {
+async function write(
+  zk: ZooKeeper,
+  { steps }: WritePlan,
+  signal: AbortSignal,
+  fixedPoints: string | undefined,
+): ReturnType<typeof writeSteps> {
+  if (fixedPoints !== undefined) printProgress(`After an interruption, repeat the command with ${fixedPoints}`);
   let written = 0;
   try {
     return await withProgress((show) =>
@@ -154,6 +162,7 @@ async function write(zk: ZooKeeper, { steps }: WritePlan, signal: AbortSignal): 
     if (!(error instanceof ZooKeeperError) && !signal.aborted) throw error;
     const cause = error instanceof ZooKeeperError ? formatError(error) : 'interrupted.';
     const progress = `stopped after ${formatCount(written)} of ${formatCount(steps.length)} writes`;
-    throw new CodedError('ZK_WRITE_INCOMPLETE', `${progress}: ${cause} The same command continues`, { cause: error });
+    const remedy = `The same command continues${fixedPoints === undefined ? '' : `, with ${fixedPoints}`}`;
+    throw new CodedError('ZK_WRITE_INCOMPLETE', `${progress}: ${cause} ${remedy}`, { cause: error });
   }
 }

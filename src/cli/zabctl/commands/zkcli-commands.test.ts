@@ -3,6 +3,7 @@ import { stat, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { digestIdentity } from '../../../common/digest-hashes.ts';
+import { Perm } from '../../../protocol/opcodes.ts';
 import { serverForTests, SUPER_USER } from './testing.ts';
 
 // e2e/interop/zkcli.test.ts compares the effects with those of Apache ZooKeeper's zkCli, and has SASL and read-only members.
@@ -239,4 +240,18 @@ test('on the command line, create -s is sequential, and create -t warns', async 
   const { stdout, stderr } = await zabctl(['create', '-t', '50', '/letter']);
   assert.equal(stdout, '/letter\n');
   assert.match(stderr, /^warning: .*--timeout.*--ttl.*\n$/);
+});
+
+test('a recursive command that is refused at its root says what it has changed before', async () => {
+  await zk.create('/kept', null, { acl: [{ perms: Perm.read | Perm.create, scheme: 'world', id: 'anyone' }] });
+  await zk.create('/kept/app', null, { acl: [{ perms: Perm.all & ~Perm.admin, scheme: 'world', id: 'anyone' }] });
+  await Promise.all(Array.from({ length: 1500 }, (_, index) => zk.create(`/kept/app/${index}`, null)));
+  const changed = await zabctl(['set-acl', '-R', '/kept/app', 'world:anyone:r']);
+  assert.match(
+    changed.stderr,
+    /^noAuth: \/kept\/app; znodes below \/kept\/app that already have the new ACL: 1,500\. /,
+  );
+  const deleted = await zabctl(['delete-all', '/kept/app']);
+  assert.match(deleted.stderr, /^noAuth: \/kept\/app; other znodes below \/kept\/app are already deleted\. /);
+  assert.doesNotMatch((await zabctl(['delete-all', '/kept/app'])).stderr, /already deleted/);
 });
