@@ -80,7 +80,9 @@ export const coordinationBackupScheduleSpec = z.object({
   concurrencyPolicy: z
     .enum(['Forbid', 'Allow'])
     .default('Forbid')
-    .describe('Forbid: a backup is skipped while another one of this schedule is running. Allow: both run.'),
+    .describe(
+      'Forbid: a backup is skipped while another one of this schedule is running. Allow: both run, but a backup is still skipped while another one is Pending.',
+    ),
   retention: retention.optional(),
   backupTemplate: z
     .object({

@@ -135,6 +135,13 @@ describe('a schedule', () => {
     assert.deepEqual(created(plan(schedule(), minutes(10), { backups: ofOtherCluster })), ['nightly-202603010010']);
   });
 
+  test('lets no backups pile up while the cluster cannot serve one, whatever concurrencyPolicy says', () => {
+    const backups = [finishedBackup('nightly-202603010000', 1, 'Pending')];
+    const skipped = plan(schedule({ concurrencyPolicy: 'Allow' }), minutes(10), { backups });
+    assert.deepEqual(created(skipped), []);
+    assert.match(skipped.events[0]?.message ?? '', /skipped: nightly-202603010000 has not started yet$/);
+  });
+
   test('records a backup that it created before a crash, whatever has become of it', () => {
     for (const phase of ['Running', 'Complete', 'Failed'] as const) {
       for (const concurrencyPolicy of ['Forbid', 'Allow']) {

@@ -203,9 +203,13 @@ function decide(
     return skip(`the operator was late by more than spec.startingDeadlineSeconds (${spec.startingDeadlineSeconds} s)`);
   // Backups of a cluster that the schedule was for before an edit do not count.
   const clusterName = spec.backupTemplate.clusterRef.name;
-  const running = backups.find(
+  const unfinished = backups.filter(
     (backup) => !isTerminating(backup) && !isFinished(backup) && backup.spec.clusterRef.name === clusterName,
   );
+  // After a long outage, all that had waited would store the same moment, and retention would keep those in place of the older ones.
+  const waiting = unfinished.find(({ status }) => status?.phase === 'Pending');
+  if (waiting !== undefined) return skip(`${waiting.metadata.name} has not started yet`);
+  const [running] = unfinished;
   return spec.concurrencyPolicy === 'Forbid' && running ? skip(`${running.metadata.name} is still running`) : event;
 }
 
