@@ -318,7 +318,7 @@ export const CLUSTER_REASONS = {
   LoadingCertificates: waiting('Updating', 'Members load new certificates, without a restart.'),
   RotatingCa: waiting(
     'Updating',
-    'The CA is replaced in three passes, without a restart. Each pass waits for the members that the message names.',
+    'The CA is replaced in three passes, without a restart. Each pass waits for the members that the message names. A host name that is added meanwhile waits for the new CA.',
   ),
   ChangingTlsMode: waiting('Updating', 'spec.tls.enabled has changed. Every member restarts three times.'),
   WaitingForIssuer: waiting(

@@ -154,6 +154,23 @@ for (const [clientGracePeriodHours, activation] of [
   });
 }
 
+test('a host name that has to wait for the new CA is reported, with a way to end the wait', () => {
+  const listener = { name: 'secure', port: 2281, tls: 'Required' };
+  const cluster = readyCluster({ listeners: [listener] });
+  rotate(cluster);
+  runConnected(cluster);
+  cluster.edit({
+    listeners: cluster.resource.spec.listeners.map((one) =>
+      Object.assign({}, one, { advertisedHost: 'zk.example.com' }),
+    ),
+  });
+  cluster.run();
+  assert.match(cluster.condition('TlsHealthy').message, /lack the name zk.example.com until the new CA is used/);
+  cluster.edit({ tls: { ...cluster.resource.spec.tls, clientGracePeriodHours: 0 } });
+  cluster.run();
+  assert.equal(cluster.condition('TlsHealthy').reason, 'CertificatesCurrent');
+});
+
 for (const names of [['tls'], ['admin-tls'], ['ca', 'tls'], ['ca', 'admin-tls'], ['ca', 'tls', 'admin-tls']]) {
   test(`the cluster recovers if these Secrets are deleted: ${names.join(', ')}`, () => {
     const cluster = readyCluster();

@@ -1,4 +1,5 @@
 import type { ClusterTlsStatus } from '../../../api/tls.ts';
+import { identities } from '../../resources/tls/identities.ts';
 import { mountsCertificates, tlsModeOf } from '../../resources/tls/mode.ts';
 import { adminSecretName, memberSecretName } from '../../resources/tls/secrets.ts';
 import type { Report } from '../model/result.ts';
@@ -55,9 +56,19 @@ function loading(state: ClusterState, isChanging: boolean): Report | undefined {
     const message = `${slot.podName} rejects Secret ${secret} and keeps its previous certificate (${error}). Check the issuer of the certificate, and the clock on the node of that member`;
     return { reason: 'CertificateInvalid', message };
   }
-  return behind.length === 0
-    ? undefined
-    : { reason, message: `Waiting for ${listPods(behind)} to load Secret ${secret}` };
+  if (behind.length > 0) return { reason, message: `Waiting for ${listPods(behind)} to load Secret ${secret}` };
+  return caActivationMs === undefined ? undefined : namesAwaitingCa(state, caActivationMs);
+}
+
+/** The old CA issues no more certificates, so a name that is added meanwhile comes with the new one. */
+function namesAwaitingCa({ cluster, observed }: ClusterState, activationMs: number): Report | undefined {
+  const published = publishedKeyPairs(observed.tls);
+  const missing = identities(cluster).flatMap(({ file, names }) =>
+    names.filter((name) => published.get(file)?.names.includes(name) === false),
+  );
+  if (missing.length === 0) return undefined;
+  const message = `The certificates lack the name ${missing[0]} until the new CA is used, at ${formatTime(activationMs)}. If all clients trust that CA already, set spec.tls.clientGracePeriodHours to 0`;
+  return { reason: 'RotatingCa', message };
 }
 
 function overdueRenewal({ cluster, observed, now }: ClusterState): Report | undefined {

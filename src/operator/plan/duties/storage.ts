@@ -97,6 +97,6 @@ function expanding(volumes: readonly PersistentVolumeClaim[]): Report | undefine
     return [`${claim.metadata.name} (${present} of ${requested})`];
   });
   if (small.length === 0) return undefined;
-  const message = `Volumes are expanding: ${small.join(', ')}. If that takes long, see kubectl describe pvc`;
+  const message = `Volumes are expanding: ${small.join(', ')}. If that takes long, see kubectl describe pvc. If the storage cannot provide the size, lower it in the manifest. Then lower the request of each claim to a size above its capacity, which needs Kubernetes 1.32, or replace its member with kubectl zab replace`;
   return { reason: 'VolumesExpanding', message };
 }
