@@ -108,7 +108,7 @@ spec:
                   type: integer
                 concurrencyPolicy:
                   default: Forbid
-                  description: "Forbid: a backup is skipped while another one of this schedule is running. Allow: both run, but a backup is still skipped while another one is Pending. Default: Forbid."
+                  description: "Forbid: a backup is skipped while another one of this schedule is running. Allow: both run, but a backup is still skipped while another one with the same spec is Pending. Default: Forbid."
                   type: string
                   enum:
                     - Forbid

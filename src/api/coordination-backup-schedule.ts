@@ -81,7 +81,7 @@ export const coordinationBackupScheduleSpec = z.object({
     .enum(['Forbid', 'Allow'])
     .default('Forbid')
     .describe(
-      'Forbid: a backup is skipped while another one of this schedule is running. Allow: both run, but a backup is still skipped while another one is Pending.',
+      'Forbid: a backup is skipped while another one of this schedule is running. Allow: both run, but a backup is still skipped while another one with the same spec is Pending.',
     ),
   retention: retention.optional(),
   backupTemplate: z

@@ -80,7 +80,7 @@ export const HISTORY: LookBackCommand = {
 export const UNDO: LookBackCommand = {
   summary: 'bring a subtree back as it was',
   description:
-    'Create the znodes of a subtree that existed at a point and are missing now, with their ACLs and sequence counters. Znodes that differ are reported and kept, unless an option says otherwise. The plan is shown first. After an interruption, run the same command again, with the zxid that it has printed in place of a relative time.',
+    'Create the znodes of a subtree that existed at a point and are missing now, with their ACLs and sequence counters. Znodes that differ are reported and kept, unless an option says otherwise. The plan is shown first. After an interruption, run the same command again, with the options that it has printed in place of a relative time.',
   options: () => [
     pointOption(
       '--to',

@@ -113,6 +113,16 @@ test('paths of the past are relative to the chroot of the client', async () => {
   assert.equal((await zk.get('/app/config')).stat.dataLength, 3);
 });
 
+test('the options with which undo continues name the timeline of an archive', async (t) => {
+  const archive = `${await temporaryDirectory(t)}/`;
+  const builder = new ArchiveBuilder(new DirectoryObjects(archive), 'first');
+  await builder.beginRange(0);
+  builder.commit(1000, createTxn('/archived'));
+  await builder.sync(2000);
+  const { stderr } = await zabctl(['undo', '/archived', '--from', archive, '--to', 'latest', '--yes']);
+  assert.match(stderr, /repeat the command with --to 0x100000001 --timeline first$/m);
+});
+
 test('history names the timelines that it leaves out', async (t) => {
   const archive = `${await temporaryDirectory(t)}/`;
   for (const [timeline, epoch, timeMs] of [

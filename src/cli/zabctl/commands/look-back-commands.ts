@@ -212,7 +212,12 @@ async function undo(
     mayChangeTenant: options.tenant !== undefined,
     mistake,
     fields,
-    fixedPoints: `--to ${fields.zxid}${until === undefined ? '' : ` --until ${formatZxid(until.zxid)}`}`,
+    fixedPoints: [
+      `--to ${fields.zxid}`,
+      ...(until === undefined ? [] : [`--until ${formatZxid(until.zxid)}`]),
+      // An ensemble that began empty in the same archive has the same zxids.
+      ...(past.source.kind === 'archive' ? [`--timeline ${to.timeline}`] : []),
+    ].join(' '),
     confirm,
   };
   await context.run((zk, signal) => writeSubtree(zk, write, options, signal));

@@ -36,7 +36,7 @@ const exportFile = () => import('./export-file.ts');
 const ABOUT_SOURCES =
   'Ephemeral znodes are left out. Containers and TTL znodes become persistent, unless they are read from the past.';
 const ABOUT_PLANS =
-  'Znodes that exist and differ are reported and kept, unless an option says otherwise. After an interruption, run the same command again, with a zxid in place of a relative time.';
+  'Znodes that exist and differ are reported and kept, unless an option says otherwise. After an interruption, run the same command again, with an absolute time in place of a relative one.';
 
 /** What is copied or exported. */
 interface Source extends TreeView<LiveZnode> {

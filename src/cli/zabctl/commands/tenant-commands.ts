@@ -102,7 +102,7 @@ export function addTenantCommands(program: Command, context: CommandContext): vo
   add(
     'revoke <name>',
     'end the previous password',
-    'End the previous password after a rotation, and close the connections that have logged in with it.',
+    'End the previous password after a rotation, and the sessions that still use it. Their ephemeral znodes are deleted.',
     'zabctl tenant revoke shop',
   )
     .option('--newest', 'end the new password instead, for example because it was lost')

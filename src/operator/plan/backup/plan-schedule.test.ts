@@ -136,10 +136,13 @@ describe('a schedule', () => {
   });
 
   test('lets no backups pile up while the cluster cannot serve one, whatever concurrencyPolicy says', () => {
-    const backups = [finishedBackup('nightly-202603010000', 1, 'Pending')];
-    const skipped = plan(schedule({ concurrencyPolicy: 'Allow' }), minutes(10), { backups });
+    const concurrent = schedule({ concurrencyPolicy: 'Allow' });
+    const waiting = { ...finishedBackup('nightly-202603010000', 1, 'Pending'), spec: concurrent.spec.backupTemplate };
+    const skipped = plan(concurrent, minutes(10), { backups: [waiting] });
     assert.deepEqual(created(skipped), []);
-    assert.match(skipped.events[0]?.message ?? '', /skipped: nightly-202603010000 has not started yet$/);
+    assert.match(skipped.events[0]?.message ?? '', /skipped: nightly-202603010000 has not started yet/);
+    const beforeEdit = { ...waiting, spec: { ...waiting.spec, destination: { volume: { claimName: 'typo' } } } };
+    assert.deepEqual(created(plan(concurrent, minutes(10), { backups: [beforeEdit] })), ['nightly-202603010010']);
   });
 
   test('records a backup that it created before a crash, whatever has become of it', () => {

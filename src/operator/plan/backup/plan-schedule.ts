@@ -9,6 +9,7 @@ import {
 import { withFormerScheduleFields } from '../../../api/former-names.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { apiVersionOf, type KubeObject } from '../../../api/objects.ts';
+import { canonicalJson } from '../../resources/fingerprint.ts';
 import { scheduleLabels } from '../../resources/names.ts';
 import type { PlanSettings } from '../model/observed.ts';
 import { REQUEUE, type PlannedEvent, type Step } from '../model/result.ts';
@@ -207,8 +208,10 @@ function decide(
     (backup) => !isTerminating(backup) && !isFinished(backup) && backup.spec.clusterRef.name === clusterName,
   );
   // After a long outage, all that had waited would store the same moment, and retention would keep those in place of the older ones.
-  const waiting = unfinished.find(({ status }) => status?.phase === 'Pending');
-  if (waiting !== undefined) return skip(`${waiting.metadata.name} has not started yet`);
+  // One from before an edit of the template may never start.
+  const template = canonicalJson(spec.backupTemplate);
+  const waiting = unfinished.find((one) => one.status?.phase === 'Pending' && canonicalJson(one.spec) === template);
+  if (waiting !== undefined) return skip(`${waiting.metadata.name} has not started yet, and its status says why`);
   const [running] = unfinished;
   return spec.concurrencyPolicy === 'Forbid' && running ? skip(`${running.metadata.name} is still running`) : event;
 }
