@@ -1,5 +1,6 @@
 import { readFile } from 'node:fs/promises';
 import { CertificateAuthority } from '../../../support/certificates.ts';
+import { waitFor } from '../../../support/wait-for.ts';
 import { ClientPod } from '../client-pod.ts';
 import { runKindScript } from '../kind.ts';
 import { apply, get, kubectl } from '../kubectl.ts';
@@ -57,6 +58,16 @@ export async function installStrimziEnsemble(namespace: string): Promise<ClientP
   const broker = await startBroker(namespace, authority);
   const ready = ['wait', 'pod', ...STRIMZI_PODS, '--for=condition=Ready', '--timeout=150s'];
   await kubectl(['-n', namespace, ...ready], { timeoutMs: 160_000 });
+  // Strimzi's probe passes without a quorum too.
+  const srvr = 'exec 3<>/dev/tcp/127.0.0.1/12181; printf srvr >&3; cat <&3';
+  for (const pod of STRIMZI_PODS) {
+    const ask = (): Promise<string> => kubectl(['-n', namespace, 'exec', pod, '--', 'bash', '-c', srvr]);
+    await waitFor(`${pod} serves`, async () => (await ask()).includes('Mode: '), {
+      timeoutMs: 150_000,
+      intervalMs: 1000,
+      explain: ask,
+    });
+  }
   return broker;
 }
 
