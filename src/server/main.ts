@@ -31,6 +31,7 @@ import { applyDynamicConfiguration } from './net/dynamic-configuration.ts';
 import { AuditLog } from './net/audit/audit-log.ts';
 import { createLogs } from './net/logger.ts';
 import { restoreServerId } from './net/lost-server-id.ts';
+import { checkPreviousStart } from './net/previous-start.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
@@ -152,6 +153,12 @@ async function main(): Promise<void> {
   const { logger, writeAudit } = createLogs(process.env['LOG_LEVEL'] || (image?.logLevel ?? 'info'), own.id);
   if (config.auditEnabled) auditLog = new AuditLog(writeAudit);
   for (const warning of warnings) logger.warn(warning);
+  checkPreviousStart(config, logger);
+  if (podUid === undefined && !config.reconfigEnabled && config.ensemble !== configured.ensemble) {
+    logger.warn(
+      `the servers in ${file} are ignored, because zoo.cfg.dynamic.* in dataDir is newer: check that all members use the same servers`,
+    );
+  }
   if (idConflict !== undefined) logger.warn(idConflict);
   if (id !== storedId) logger.warn('myid was lost with the volume and is restored; synchronizing from the leader');
   const isBootstrapped = isMarkedBootstrapped(process.env);

@@ -223,6 +223,20 @@ test('reinstate never separates the snapshots from their log', async (t) => {
   assert.deepEqual(liveFiles(member), original);
 });
 
+test('an interrupted reinstate is not completed with another directory for the log', async (t) => {
+  for (const phase of ['out', 'in']) {
+    const member = await createMember(t);
+    await ATTEMPTS['recover --empty'](member, 1100);
+    const journal = { phase, incoming: 'set-aside.1.1100', outgoing: 'set-aside.2.1100', hasLogDirectory: true };
+    fs.writeFileSync(join(member.dataDir, '.replacement'), JSON.stringify(journal));
+    const before = filesBelow(member.root);
+    assert.throws(() => finishReplacement({ ...member, dataLogDir: member.root }), {
+      code: 'ZK_REPLACEMENT_UNFINISHED',
+    });
+    assert.deepEqual(filesBelow(member.root), before);
+  }
+});
+
 test('the version-2 of a member is not taken for an empty member', async (t) => {
   const member = await createMember(t);
   const original = filesBelow(member.root);

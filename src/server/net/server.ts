@@ -23,6 +23,7 @@ import { acceptTls } from './admin/admin-tls.ts';
 import { answerOrReject, logRejectedRequests } from './admin/rejected-requests.ts';
 import type { AuditLog } from './audit/audit-log.ts';
 import { mayVoteAtStart, recordBootstrapped } from './bootstrap.ts';
+import { recordStart } from './previous-start.ts';
 import { ClientListener } from './client-port/client-listener.ts';
 import { ClientPorts } from './client-port/client-ports.ts';
 import { prepareDirectories, readRetention } from './data-directory.ts';
@@ -406,6 +407,8 @@ export class ZooServer {
     if (role.state === 'looking' || !role.serving) return;
     this.#election.endElection();
     recordBootstrapped(config);
+    // The operator writes zoo.cfg itself, and a take-over changes it on purpose.
+    if (this.#options.podUid === undefined) recordStart(config, logger);
     this.#setAside.serving(role.epoch);
   }
 

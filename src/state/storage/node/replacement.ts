@@ -71,6 +71,15 @@ export function finishReplacement(directories: DataDirectories): void {
     throw unfinished(dataDir, 'it needs the directory of the log; set dataLogDir, or --data-log-dir, as before');
   }
   const affected = journal.hasLogDirectory ? directories : { dataDir, dataLogDir: dataDir };
+  // Among the subdirectories of the log, one that must exist by now.
+  const known = journal.phase === 'in' ? journal.outgoing : journal.incoming;
+  const hasLog = journal.phase === 'in' || existsSync(join(dataDir, known, LOG_SET_ASIDE_FILE));
+  if (journal.hasLogDirectory && hasLog && !existsSync(subdirectories(directories, known).dataLogDir)) {
+    throw unfinished(
+      dataDir,
+      `it did not begin with the log in ${dataLogDir}; set dataLogDir, or --data-log-dir, as before`,
+    );
+  }
   // A killed process may not have synced the journal's name.
   fsyncPath(dataDir);
   if (journal.phase === 'out') {

@@ -1,0 +1,57 @@
+import assert from 'node:assert/strict';
+import { rm } from 'node:fs/promises';
+import { join } from 'node:path';
+import { test } from 'node:test';
+import { ZooKeeper } from '../../src/client/zookeeper.ts';
+import { Ensemble } from '../support/ensemble.ts';
+import type { Member } from '../support/member.ts';
+
+// Edits of zoo.cfg after which a server would silently lack acknowledged writes.
+
+async function through<T>(member: Member, use: (zk: ZooKeeper) => Promise<T>): Promise<T> {
+  await member.untilServing();
+  const zk = new ZooKeeper(`127.0.0.1:${member.clientPort}`);
+  try {
+    return await use(zk);
+  } finally {
+    await zk.close();
+  }
+}
+
+async function assertRejected(member: Member, message: RegExp): Promise<void> {
+  await member.start();
+  assert.equal((await member.untilExit())?.code, 2);
+  assert.match(await member.logTail(1), message);
+}
+
+test('a member that has run without its server lines returns only with the data of the others', async (t) => {
+  const ensemble = await Ensemble.start({ kind: 'zabkeeper' });
+  t.after(() => ensemble.stop());
+  const { serverLines } = ensemble.member(1).spec;
+  await through(ensemble.member(1), (zk) => zk.create('/before', null));
+  await ensemble.member(1).stop();
+  const alone = ensemble.redefine(1, { serverLines: [] });
+  await alone.start();
+  await through(alone, (zk) => zk.create('/alone', null));
+  await alone.stop();
+  await through(await ensemble.leader(), (zk) => zk.create('/acknowledged', null));
+
+  const member = ensemble.redefine(1, { serverLines });
+  await assertRejected(member, /ZK_CONFIG_INVALID: .* has been served standalone/);
+  for (const parent of [member.dataDir, member.dataLogDir]) await rm(join(parent, 'version-2'), { recursive: true });
+  await member.start();
+  const { children } = await through(member, (zk) => zk.children('/'));
+  assert.deepEqual(children.toSorted(), ['acknowledged', 'before', 'zookeeper']);
+});
+
+test('a server does not start with its snapshots alone after dataLogDir is removed', async (t) => {
+  const ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 1 });
+  t.after(() => ensemble.stop());
+  const { dataDir, dataLogDir } = ensemble.member(1);
+  await through(ensemble.member(1), (zk) => zk.create('/acknowledged', null));
+  await ensemble.member(1).kill();
+  await assertRejected(ensemble.configure(1, { dataLogDir: dataDir }), /ZK_CONFIG_INVALID: .* Set dataLogDir again/);
+  const member = ensemble.configure(1, { dataLogDir });
+  await member.start();
+  assert.ok(await through(member, (zk) => zk.exists('/acknowledged')));
+});
