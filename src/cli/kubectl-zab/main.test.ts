@@ -5,6 +5,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
+import { RESTART_ANNOTATION } from '../../operator/resources/names.ts';
 
 const CONFIRM = 't1';
 const REQUEST = { restore: { backup: { name: 'monday' }, confirm: CONFIRM } };
@@ -20,9 +21,13 @@ case "$*" in
 esac
 `;
 
-function clusterWith(spec: object, status: object = {}): string {
+function clusterWith(spec: object, status: object = {}, annotations: object = {}): string {
   const known = { observedGeneration: 1, confirmationToken: CONFIRM, message: 'Waiting, see kubectl logs zoo-0' };
-  return JSON.stringify({ metadata: { name: 'zoo', generation: 1 }, spec, status: { ...known, ...status } });
+  return JSON.stringify({
+    metadata: { name: 'zoo', generation: 1, annotations },
+    spec,
+    status: { ...known, ...status },
+  });
 }
 
 /** Runs the plugin, and sends it the signal once it waits. */
@@ -59,8 +64,14 @@ for (const [signal, phase] of [
 }
 
 test('after Ctrl-C, the plugin says that a restart continues', async (t) => {
-  const { stderr } = await run(t, 'restart zoo', clusterWith({}), 'SIGINT');
+  const { stderr } = await run(t, 'restart zoo', clusterWith({}, {}, { [RESTART_ANNOTATION]: 'now' }), 'SIGINT');
   assert.match(stderr, /Interrupted: the restart continues; follow it with kubectl zab --namespace=kafka status zoo/);
+});
+
+test('a restart whose annotation was removed is not reported as done', async (t) => {
+  const { code, stderr } = await run(t, 'restart zoo', clusterWith({}));
+  assert.equal(code, 1);
+  assert.match(stderr, /the request was removed, perhaps by a GitOps tool/);
 });
 
 test('a request that was removed before it was accepted ends the wait', async (t) => {

@@ -59,8 +59,10 @@ export async function submitRequest(target: Target, request: RecoveryRequest, op
       ? (cluster.spec.restore ?? cluster.spec.recover)?.confirm === confirm
       : isDeepStrictEqual(requestsOf(cluster), written);
   const submit = async (): Promise<Result> => {
+    // Another request may have been accepted since the cluster was read.
+    const isCurrent = { op: 'test', path: '/status/confirmationToken', value: confirm };
     written = requestsOf(
-      JSON.parse(await kubectl.run(patchArguments(target.cluster, additions))) as CoordinationCluster,
+      JSON.parse(await kubectl.run(patchArguments(target.cluster, [isCurrent, ...additions]))) as CoordinationCluster,
     );
     if (options.wait === false) return { text: `The request for ${name} is written`, data: { cluster: name, confirm } };
     const record = await awaitEnd(target, { confirm, isOwn }, options);

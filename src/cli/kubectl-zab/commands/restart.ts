@@ -1,7 +1,16 @@
 import { holdsPlace } from '../../../api/replacement.ts';
 import { isPodReady } from '../../../operator/resources/kubernetes.ts';
 import { RESTART_ANNOTATION } from '../../../operator/resources/names.ts';
-import { annotate, findCluster, listPods, membersOf, nameOf, requireActive, type Target } from '../clusters.ts';
+import {
+  annotate,
+  findCluster,
+  listPods,
+  membersOf,
+  nameOf,
+  rejected,
+  requireActive,
+  type Target,
+} from '../clusters.ts';
 import type { Result } from '../format.ts';
 import { waitUntilDone, type WaitOptions } from '../wait.ts';
 
@@ -25,6 +34,9 @@ async function pendingRestart(target: Target): Promise<string | undefined> {
   const pending = cluster.status?.message ?? 'Waiting for the operator';
   if (cluster.status?.operation !== undefined) return pending;
   const requested = cluster.metadata.annotations?.[RESTART_ANNOTATION];
+  // A later restart replaces the value, and includes this one.
+  if (requested === undefined || requested === target.cluster.metadata.annotations?.[RESTART_ANNOTATION])
+    throw rejected('the request was removed, perhaps by a GitOps tool, so not all members may have restarted');
   const restarted = (await listPods(target))
     .filter((pod) => isPodReady(pod) && pod.metadata.annotations?.[RESTART_ANNOTATION] === requested)
     .map(nameOf);

@@ -1,6 +1,7 @@
+import { isDeepStrictEqual } from 'node:util';
 import { createInterface } from 'node:readline/promises';
 import { invalidArgument } from '../../command-line/arguments.ts';
-import { nameOf, rejected, type Target } from '../clusters.ts';
+import { findCluster, nameOf, rejected, type Target } from '../clusters.ts';
 import type { Result } from '../format.ts';
 import { requireToken, submitRequest } from '../recovery-request.ts';
 import type { WaitOptions } from '../wait.ts';
@@ -23,8 +24,14 @@ export async function restore(target: Target, options: RestoreOptions): Promise<
   if (backup === undefined && target.cluster.spec.archive === undefined) {
     throw invalidArgument(`${name} has no spec.archive; use --backup NAME, or name another archive in spec.restore`);
   }
-  requireToken(target);
-  if (!yes) await confirmByName(name);
+  const token = requireToken(target);
+  if (!yes) {
+    await confirmByName(name);
+    const current = await findCluster(target.kubectl, name);
+    const requests = ({ cluster: { spec } }: Target): unknown => [spec.restore, spec.recover];
+    if (requireToken(current) !== token || !isDeepStrictEqual(requests(current), requests(target)))
+      throw rejected(`nothing was changed: ${name} got another request meanwhile; see kubectl zab status ${name}`);
+  }
   const source = backup === undefined ? { archive: { to, timeline } } : { backup: { name: backup } };
   return await submitRequest(target, { restore: source }, options);
 }
