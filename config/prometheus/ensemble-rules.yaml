@@ -127,22 +127,26 @@ spec:
             description: A client loses its connection whenever it reads a list above its own jute.maxbuffer. Find the znode with zabctl status, and delete children.
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperchildlistlarge
         - alert: ZabkeeperDiskSpaceLow
-          expr: zabkeeper_data_dir_free_bytes{job="zabkeeper"} / zabkeeper_data_dir_volume_bytes{job="zabkeeper"} < 0.15
+          expr: |
+            zabkeeper_data_dir_free_bytes{job="zabkeeper"} / zabkeeper_data_dir_volume_bytes{job="zabkeeper"} < 0.15
+            or zabkeeper_data_log_dir_free_bytes{job="zabkeeper"} / zabkeeper_data_log_dir_volume_bytes{job="zabkeeper"} < 0.15
           for: 5m
           labels:
             severity: warning
           annotations:
             summary: "The volume of member {{ $labels.namespace }}/{{ $labels.pod }} has only {{ $value | humanizePercentage }} free space."
-            description: Raise spec.storage.size. If the StorageClass does not allow volume expansion, restore a backup into a cluster with larger volumes.
+            description: Raise spec.storage.size, or transactionLog.size for the volume of the log. If the StorageClass does not allow volume expansion, restore a backup into a cluster with larger volumes.
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperdiskspacelow
         - alert: ZabkeeperDiskFull
-          expr: zabkeeper_data_dir_free_bytes{job="zabkeeper"} / zabkeeper_data_dir_volume_bytes{job="zabkeeper"} < 0.03
+          expr: |
+            zabkeeper_data_dir_free_bytes{job="zabkeeper"} / zabkeeper_data_dir_volume_bytes{job="zabkeeper"} < 0.03
+            or zabkeeper_data_log_dir_free_bytes{job="zabkeeper"} / zabkeeper_data_log_dir_volume_bytes{job="zabkeeper"} < 0.03
           for: 1m
           labels:
             severity: critical
           annotations:
             summary: "The volume of member {{ $labels.namespace }}/{{ $labels.pod }} is full ({{ $value | humanizePercentage }} free): the member stops when it cannot write its log."
-            description: Raise spec.storage.size now. If the StorageClass does not allow volume expansion, restore a backup into a cluster with larger volumes.
+            description: Raise spec.storage.size now, or transactionLog.size for the volume of the log. If the StorageClass does not allow volume expansion, restore a backup into a cluster with larger volumes.
             runbook_url: https://zabkeeper.dev/docs/reference/alerts#zabkeeperdiskfull
         - alert: ZabkeeperOutstandingRequestsHigh
           expr: avg_over_time(outstanding_requests{job="zabkeeper"}[5m]) > 100

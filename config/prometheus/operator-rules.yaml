@@ -140,6 +140,7 @@ spec:
           expr: |
             max by (namespace, name) (zabkeeper_operator_backup_schedule_last_timestamp_seconds)
             unless max by (namespace, name) (zabkeeper_operator_backup_schedule_last_success_timestamp_seconds)
+            unless max by (namespace, name) (zabkeeper_operator_backup_schedule_suspended) == 1
           for: 2h
           labels:
             severity: critical

@@ -218,6 +218,14 @@ export const cases: readonly Case[] = [
     alerts: ['ZabkeeperDiskFull', 'ZabkeeperDiskSpaceLow'],
   },
   {
+    when: 'the volume of the log is full',
+    series: {
+      [first('zabkeeper_data_log_dir_free_bytes')]: always(0),
+      [first('zabkeeper_data_log_dir_volume_bytes')]: always(1e10),
+    },
+    alerts: ['ZabkeeperDiskFull', 'ZabkeeperDiskSpaceLow'],
+  },
+  {
     when: '200 requests are outstanding',
     series: { [first('outstanding_requests')]: always(200) },
     alerts: ['ZabkeeperOutstandingRequestsHigh'],
@@ -360,6 +368,11 @@ export const cases: readonly Case[] = [
     when: 'no backup has succeeded',
     series: { [schedule('last_success_timestamp_seconds')]: undefined },
     alerts: ['ZabkeeperNoBackup'],
+  },
+  {
+    when: 'a schedule has been suspended from the start',
+    series: { [schedule('last_success_timestamp_seconds')]: undefined, [schedule('suspended')]: always(1) },
+    alerts: [],
   },
   {
     when: 'a schedule is invalid',
