@@ -3665,7 +3665,7 @@ spec:
                       type: string
                       maxLength: 4096
                 clusterDomain:
-                  description: "The DNS domain of the Kubernetes cluster. It is part of the addresses of the members, and cannot be changed once the ensemble is formed. Default: the domain that the operator detects in its own pod, which status.clusterDomain shows."
+                  description: "The DNS domain of the Kubernetes cluster. It is part of the addresses of the members, and cannot be changed once the ensemble is formed. Default: that of the pod of the operator, which status.clusterDomain shows."
                   x-kubernetes-validations:
                     - rule: self.matches('^[a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?([.][a-z0-9]([-a-z0-9]{0,61}[a-z0-9])?)*$')
                       message: clusterDomain must be a DNS domain such as cluster.local
@@ -6248,10 +6248,10 @@ spec:
               message: "restore and recover cannot both be set: remove the earlier request"
               fieldPath: .spec.restore
             - rule: has(self.spec.archive) || !self.spec.?restore.?archive.hasValue() || has(self.spec.restore.archive.destination)
-              message: "restore.archive needs a destination, because spec.archive is not set: name one, or remove a restore that has completed"
+              message: "restore.archive needs a destination without spec.archive: name one, or remove the restore"
               fieldPath: .spec.restore
             - rule: has(self.spec.archive) || !self.spec.?bootstrap.?restore.?archive.hasValue() || has(self.spec.bootstrap.restore.archive.destination)
-              message: "bootstrap.restore.archive needs a destination, because spec.archive is not set: name one, or remove a restore that has completed"
+              message: "bootstrap.restore.archive needs a destination without spec.archive: name one, or remove the restore"
               fieldPath: .spec.bootstrap.restore
             - rule: "!self.spec.?tenants.?listener.hasValue() || self.spec.listeners.exists(one, one.name == self.spec.tenants.listener && (size(one.authentication) == 0 || one.authentication.exists(scheme, scheme != 'x509')))"
               message: "tenants.listener must name one of spec.listeners that accepts passwords: one without authentication, or with sasl or digest"

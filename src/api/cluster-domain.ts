@@ -20,7 +20,7 @@ export const clusterDomain = z
   .max(200)
   .optional()
   .describe(
-    'The DNS domain of the Kubernetes cluster. It is part of the addresses of the members, and cannot be changed once the ensemble is formed. Default: the domain that the operator detects in its own pod, which status.clusterDomain shows.',
+    'The DNS domain of the Kubernetes cluster. It is part of the addresses of the members, and cannot be changed once the ensemble is formed. Default: that of the pod of the operator, which status.clusterDomain shows.',
   )
   .meta(
     validated(

@@ -57,7 +57,7 @@ export const RECOVERY_RULES: readonly ValidationRule[] = [
   ...['restore', 'bootstrap.restore'].map((field) =>
     rule(
       `has(self.spec.archive) || !self.spec.?${field.replace('.', '.?')}.?archive.hasValue() || has(self.spec.${field}.archive.destination)`,
-      `${field}.archive needs a destination, because spec.archive is not set: name one, or remove a restore that has completed`,
+      `${field}.archive needs a destination without spec.archive: name one, or remove the restore`,
       `.spec.${field}`,
     ),
   ),
