@@ -145,7 +145,8 @@ function recordOf({ status }: CoordinationCluster, confirm: string): RecoverySta
   return status?.recovery?.token === confirm ? status.recovery : undefined;
 }
 
-function requestsOf({ spec: { restore, recover } }: CoordinationCluster): Requests {
+/** The requests in the manifest. */
+export function requestsOf({ spec: { restore, recover } }: CoordinationCluster): Requests {
   return { restore, recover };
 }
 

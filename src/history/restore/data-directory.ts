@@ -60,7 +60,7 @@ export async function changeDataDirectory<T>(
 }
 
 /**
- * The commands that only read accept a member's `version-2` too. Here it would pass for an empty member, whose lock is free.
+ * A source of history may be a member's `version-2`. As the member's own directory, it would pass for an empty member, whose lock is free.
  * @throws CodedError ZK_RESTORE_REJECTED
  */
 export function rejectVersionDirectories({ dataDir, dataLogDir }: DataDirectories): void {

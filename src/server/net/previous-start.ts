@@ -3,17 +3,18 @@ import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import type { Logger } from '../../common/types.ts';
 import { createEmptyFile } from '../../state/storage/bootstrap-files.ts';
-import { logFiles, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
+import {
+  IN_ENSEMBLE_FILE,
+  LEFT_ENSEMBLE_FILE,
+  LOG_ELSEWHERE_FILE,
+  logFiles,
+  VERSION_DIRECTORY,
+} from '../../state/storage/formats/file-names.ts';
 import { NodeDisk } from '../../state/storage/node/node-disk.ts';
 import { resolveDirectories } from '../../state/storage/node/replacement.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
 
-// An edit of zoo.cfg can lose acknowledged writes without an error. These empty files record how the data was served before. They lie beside
-// the snapshots, so that they go wherever the data goes.
-
-const IN_ENSEMBLE = 'in-ensemble';
-const LEFT_ENSEMBLE = 'left-ensemble';
-const LOG_ELSEWHERE = 'log-elsewhere';
+// An edit of zoo.cfg can lose acknowledged writes without an error, so the server records how its data was served.
 
 type Settings = Pick<ZooConfig, 'dataDir' | 'dataLogDir' | 'standalone'>;
 
@@ -26,20 +27,20 @@ export function checkPreviousStart(config: Settings, logger: Logger): void {
   const directory = join(dataDir, VERSION_DIRECTORY);
   if (!existsSync(join(directory, 'currentEpoch'))) return;
   const names = readdirSync(directory);
-  if (!config.standalone && names.includes(LEFT_ENSEMBLE)) {
+  if (!config.standalone && names.includes(LEFT_ENSEMBLE_FILE)) {
     throw new CodedError(
       'ZK_CONFIG_INVALID',
       `the data in ${dataDir} has been served standalone since it was in an ensemble, and could replace newer data of the other members. ` +
         `Move ${VERSION_DIRECTORY} out of dataDir and dataLogDir, and the member synchronizes from the leader. ` +
-        `If all other members are to begin empty and take this data, remove ${join(directory, LEFT_ENSEMBLE)} instead`,
+        `If all other members are to begin empty and take this data, remove ${join(directory, LEFT_ENSEMBLE_FILE)} instead`,
     );
   }
-  if (!names.includes(LOG_ELSEWHERE)) return;
+  if (!names.includes(LOG_ELSEWHERE_FILE)) return;
   if (dataLogDir === dataDir && logFiles(names).length === 0) {
     throw new CodedError(
       'ZK_CONFIG_INVALID',
       `the log of ${dataDir} is in another directory. Set dataLogDir again, or move the log files to ${directory}. ` +
-        `To start with the snapshots alone and lose newer transactions, remove ${join(directory, LOG_ELSEWHERE)}`,
+        `To start with the snapshots alone and lose newer transactions, remove ${join(directory, LOG_ELSEWHERE_FILE)}`,
     );
   }
   // No error: containers without a volume for the log start like this, as with Apache ZooKeeper. `db.autocreate=false` rejects it.
@@ -52,17 +53,17 @@ export function recordStart(config: Settings, logger: Logger): void {
   const { dataDir, dataLogDir } = resolveDirectories(config.dataDir, config.dataLogDir);
   const directory = join(dataDir, VERSION_DIRECTORY);
   const has = (name: string): boolean => existsSync(join(directory, name));
-  const hasLeft = config.standalone && has(IN_ENSEMBLE);
+  const hasLeft = config.standalone && has(IN_ENSEMBLE_FILE);
   if (hasLeft) logger.warn('this data was in an ensemble, and cannot return to it after being served standalone');
   const wanted = {
-    [IN_ENSEMBLE]: !config.standalone,
-    [LEFT_ENSEMBLE]: hasLeft,
-    [LOG_ELSEWHERE]: dataLogDir !== dataDir,
+    [IN_ENSEMBLE_FILE]: !config.standalone,
+    [LEFT_ENSEMBLE_FILE]: hasLeft,
+    [LOG_ELSEWHERE_FILE]: dataLogDir !== dataDir,
   };
   try {
     for (const [name, isWanted] of Object.entries(wanted))
       if (isWanted && !has(name)) createEmptyFile(new NodeDisk(directory), name);
-    if (dataLogDir === dataDir) rmSync(join(directory, LOG_ELSEWHERE), { force: true });
+    if (dataLogDir === dataDir) rmSync(join(directory, LOG_ELSEWHERE_FILE), { force: true });
   } catch (error) {
     logger.warn('cannot record the settings of this start', { directory, reason: String(error) });
   }

@@ -3,7 +3,7 @@ import { createInterface } from 'node:readline/promises';
 import { invalidArgument } from '../../command-line/arguments.ts';
 import { findCluster, nameOf, rejected, type Target } from '../clusters.ts';
 import type { Result } from '../format.ts';
-import { requireToken, submitRequest } from '../recovery-request.ts';
+import { requestsOf, requireToken, submitRequest } from '../recovery-request.ts';
 import type { WaitOptions } from '../wait.ts';
 
 /** The options of `kubectl zab restore`. */
@@ -28,8 +28,7 @@ export async function restore(target: Target, options: RestoreOptions): Promise<
   if (!yes) {
     await confirmByName(name);
     const current = await findCluster(target.kubectl, name);
-    const requests = ({ cluster: { spec } }: Target): unknown => [spec.restore, spec.recover];
-    if (requireToken(current) !== token || !isDeepStrictEqual(requests(current), requests(target)))
+    if (requireToken(current) !== token || !isDeepStrictEqual(requestsOf(current.cluster), requestsOf(target.cluster)))
       throw rejected(`nothing was changed: ${name} got another request meanwhile; see kubectl zab status ${name}`);
   }
   const source = backup === undefined ? { archive: { to, timeline } } : { backup: { name: backup } };

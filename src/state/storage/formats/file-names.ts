@@ -12,6 +12,14 @@ export const MEMBER_FILE = '.member';
 /** An empty file in dataDir which records that the log was moved to dataLogDir. */
 export const SEPARATE_LOG_FILE = '.separate-log';
 
+/**
+ * Empty files beside the snapshots, so that they go wherever the data goes. The data was served in an ensemble, standalone after that, or
+ * with a separate dataLogDir.
+ */
+export const IN_ENSEMBLE_FILE = 'in-ensemble';
+export const LEFT_ENSEMBLE_FILE = 'left-ensemble';
+export const LOG_ELSEWHERE_FILE = 'log-elsewhere';
+
 /** A file beside the snapshots, with `ReplacedTenants` as JSON. */
 export const REPLACED_TENANTS_FILE = 'replaced-tenants.json';
 
