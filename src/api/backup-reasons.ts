@@ -29,10 +29,11 @@ export type BackupReason = keyof typeof BACKUP_REASONS;
 /** Reasons of the condition `Active` of a CoordinationBackupSchedule. */
 export const SCHEDULE_REASONS = {
   Scheduled: 'Backups are created as the schedule says.',
-  Suspended: 'spec.suspend is true: no backup is created.',
+  Suspended: 'No backup is created, because spec.suspend is true or an earlier backup waits for a hibernated cluster.',
   ClusterNotFound:
     'backupTemplate.clusterRef names no CoordinationCluster of this namespace. Create it, or correct the name.',
   LastBackupFailed: 'The newest finished backup has failed. Correct what the message names; the schedule continues.',
+  BackupNotStarted: 'Backups are skipped, because an earlier one has not started. Correct what the message names.',
   ScheduleInvalid: 'spec.schedule or spec.timeZone cannot be used. The message says why.',
   NotAllowed: BACKUP_REASONS.NotAllowed,
   StepRejected: BACKUP_REASONS.StepRejected,

@@ -337,6 +337,24 @@ describe('a schedule is not Active', () => {
     assert.match(result.status?.message ?? '', /^CoordinationCluster zoo does not exist/);
   });
 
+  test('from the first backup that it skips for one that has not started', () => {
+    const pending = finishedBackup('nightly-202603010010', 10, 'Pending');
+    const waitingFor = (reason: string) => {
+      const condition = { type: 'Complete', status: 'False' as const, reason, message: '', lastTransitionTime: '' };
+      const status = { ...pending.status, message: 'why', conditions: [condition] };
+      return { backups: [{ ...pending, spec: schedule().spec.backupTemplate, status }] };
+    };
+    const first = after(schedule(), plan(schedule(), minutes(10)));
+    assert.deepEqual(active(plan(first, minutes(15), waitingFor('ClusterNotAvailable'))), ['True Scheduled']);
+    const skipped = plan(first, minutes(20), waitingFor('ClusterNotAvailable'));
+    assert.equal(skipped.status?.message, 'Backups are skipped until nightly-202603010010 has started. why');
+    const later = after(first, skipped);
+    assert.deepEqual(active(plan(later, minutes(25), waitingFor('ClusterNotAvailable'))), ['False BackupNotStarted']);
+    assert.deepEqual(active(plan(later, minutes(25), waitingFor('ClusterHibernated'))), ['False Suspended']);
+    const backups = [finishedBackup(pending.metadata.name, 24, 'Running')];
+    assert.deepEqual(active(plan(later, minutes(25), { backups })), ['True Scheduled']);
+  });
+
   test('from a failed backup until the next complete one, and continues meanwhile', () => {
     const backups = [finishedBackup('b0', 0), finishedBackup('b1', 1, 'Failed')];
     const result = plan(schedule(), minutes(10), { backups });

@@ -59,6 +59,7 @@ const WARNINGS: ReadonlySet<string> = new Set<ScheduleReason>([
   'ScheduleInvalid',
   'ClusterNotFound',
   'LastBackupFailed',
+  'BackupNotStarted',
 ]);
 
 /**
@@ -93,7 +94,7 @@ export function planSchedule(
       `${name} does not match the schema of this operator, so the operator ignores it. Install the same version of the operator and its CRDs`,
   );
   const notes = [...kept, ...earlier.map((event) => event.message), ...ignored];
-  const problem = schedule.spec.suspend ? undefined : backupProblem(schedule, observed);
+  const problem = schedule.spec.suspend ? undefined : backupProblem(schedule, observed, due ?? last);
   const remarks = [problem?.message ?? [], notes].flat();
   const message = remarks.length === 0 ? undefined : remarks.join('. ');
   const state = schedule.spec.suspend
@@ -121,16 +122,27 @@ export function planSchedule(
   };
 }
 
-/** Why the schedule yields no snapshots, although it creates backups. */
+/** Why the schedule yields no snapshots, although it is not suspended. */
 function backupProblem(
-  { spec }: CoordinationBackupSchedule,
+  schedule: CoordinationBackupSchedule,
   { cluster, backups }: ObservedSchedule,
+  lastTime: string | undefined,
 ): ConditionValue | undefined {
-  const { name } = spec.backupTemplate.clusterRef;
+  const { name } = schedule.spec.backupTemplate.clusterRef;
   if (cluster === undefined) {
     return inactive(
       'ClusterNotFound',
       `CoordinationCluster ${name} does not exist in this namespace. Create it, or correct spec.backupTemplate.clusterRef`,
+    );
+  }
+  const waiting = waitingBackup(schedule, backups);
+  if (waiting !== undefined && lastTime !== undefined && waiting.metadata.name !== scheduledName(schedule, lastTime)) {
+    const isHibernated = waiting.status?.conditions?.some(({ reason }) => reason === 'ClusterHibernated') === true;
+    const skipped = `Backups are skipped until ${waiting.metadata.name} has started`;
+    // Tools for GitOps count Suspended as healthy, as they do a hibernated cluster.
+    return inactive(
+      isHibernated ? 'Suspended' : 'BackupNotStarted',
+      [skipped, waiting.status?.message ?? []].flat().join('. '),
     );
   }
   const last = newestFirst(backups).find((backup) => isFinished(backup) && backup.spec.clusterRef.name === name);
@@ -202,18 +214,26 @@ function decide(
   // Without the exact delay: repeated after a crash, it must be the same Event.
   if (lateSeconds > spec.startingDeadlineSeconds)
     return skip(`the operator was late by more than spec.startingDeadlineSeconds (${spec.startingDeadlineSeconds} s)`);
+  // After a long outage, all that had waited would store the same moment, and retention would keep those in place of the older ones.
+  const waiting = waitingBackup(schedule, backups);
+  if (waiting !== undefined) return skip(`${waiting.metadata.name} has not started yet, and its status says why`);
   // Backups of a cluster that the schedule was for before an edit do not count.
   const clusterName = spec.backupTemplate.clusterRef.name;
-  const unfinished = backups.filter(
+  const running = backups.find(
     (backup) => !isTerminating(backup) && !isFinished(backup) && backup.spec.clusterRef.name === clusterName,
   );
-  // After a long outage, all that had waited would store the same moment, and retention would keep those in place of the older ones.
-  // One from before an edit of the template may never start.
-  const template = canonicalJson(spec.backupTemplate);
-  const waiting = unfinished.find((one) => one.status?.phase === 'Pending' && canonicalJson(one.spec) === template);
-  if (waiting !== undefined) return skip(`${waiting.metadata.name} has not started yet, and its status says why`);
-  const [running] = unfinished;
   return spec.concurrencyPolicy === 'Forbid' && running ? skip(`${running.metadata.name} is still running`) : event;
+}
+
+/** A backup from before an edit of the template does not count, because it may never start. */
+function waitingBackup(
+  { spec }: CoordinationBackupSchedule,
+  backups: readonly CoordinationBackup[],
+): CoordinationBackup | undefined {
+  const template = canonicalJson(spec.backupTemplate);
+  return backups.find(
+    (backup) => !isTerminating(backup) && backup.status?.phase === 'Pending' && canonicalJson(backup.spec) === template,
+  );
 }
 
 function hasBackup({ backups, unsupportedBackups }: ObservedSchedule, name: string): boolean {
