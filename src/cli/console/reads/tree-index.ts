@@ -56,6 +56,12 @@ export class TreeIndex {
     }
   }
 
+  /** The paths that were added last, the newest first. The oldest of all is `/`. */
+  *newestPaths(): Generator<string> {
+    for (const page of this.#pages.toReversed()) yield* page.split(SEPARATOR).slice(1, -1).reverse();
+    yield '/';
+  }
+
   /** The paths that contain a text, in any case. */
   *search(text: string): Generator<string> {
     const pattern = new RegExp(RegExp.escape(text), 'i');

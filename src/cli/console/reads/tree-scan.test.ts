@@ -93,3 +93,38 @@ for (const hasLogin of [true, false]) {
     assert.deepEqual([...index.search('.*')], []);
   });
 }
+
+test('a walk counts each znode once if whole pages before its place are deleted', async (t) => {
+  const { ensemble, zk, create } = await startEnsemble(t, true);
+  const items = childrenOf('/a', 1000);
+  await create(['/a', ...items], 0);
+  const { member } = await ensemble.reader();
+  const subtree = member.subtree.bind(member);
+  let deleted = 0;
+  member.subtree = async (query) => {
+    const place = items.indexOf(query.after);
+    if (place > 700 && deleted++ === 0)
+      await zk.multi(items.slice(place - 300, place + 1).map((path) => ({ type: 'delete', path })));
+    return await subtree(query);
+  };
+  const { index } = await untilScan(new TreeScan(ensemble), 'the end', ({ state }) => state === 'complete');
+  await ensemble.close();
+  assert.ok(deleted > 0);
+  assert.deepEqual([...index.search('/a/')], items);
+});
+
+test('a walk ends although the last znode of the tree is replaced before each request', async (t) => {
+  const { ensemble, zk, create } = await startEnsemble(t, true);
+  await create(['/q', ...childrenOf('/q', 500), '/q/lock-0'], 0);
+  const { member } = await ensemble.reader();
+  const subtree = member.subtree.bind(member);
+  let lock = 0;
+  member.subtree = async (query) => {
+    await zk.delete(`/q/lock-${lock}`);
+    await zk.create(`/q/lock-${++lock}`);
+    return await subtree(query);
+  };
+  const { index } = await untilScan(new TreeScan(ensemble), 'the end', ({ state }) => state === 'complete');
+  await ensemble.close();
+  assert.equal(index.sizes('/q', 'znodes').total?.znodes, 502);
+});

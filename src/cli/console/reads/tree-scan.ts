@@ -1,7 +1,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isFailure } from '../../../client/errors.ts';
 import type { EventLoopTimes, SubtreeEntry } from '../../../common/admin-api.ts';
-import { childPath, parentOf } from '../../../state/replay/tree.ts';
+import { childPath } from '../../../state/replay/tree.ts';
 import type { MemberView, ScanProgress } from '../api.ts';
 import { isOutage, Outage, reasonOf } from '../failures.ts';
 import { isServing, type Ensemble } from './ensemble.ts';
@@ -24,6 +24,9 @@ const KEEP_MS_MIN = 5000;
 const OUTDATED_SHARE = 0.1;
 /** The admin port omits what is below a path of this length. */
 const PAGED_PATH_LENGTH_MAX = 1024;
+/** The admin port fills each page but the last with this many znodes, or with paths of this total length. */
+const FULL_PAGE_ZNODES = 250;
+const FULL_PAGE_LENGTH = 64 * 1024;
 
 type TreeSize = Pick<MemberView, 'znodes' | 'data'>;
 
@@ -74,31 +77,35 @@ class Walk {
 
   /** False if the member has no pages for this console. */
   async #walkPages(): Promise<boolean> {
-    let cursors = ['/'];
-    let recent = new Set<string>();
-    for (let after = cursors.pop(); after !== undefined; after = cursors.pop()) {
+    let after = '/';
+    let stepsBack = 1;
+    // The walk has gone back over these znodes, so later pages repeat them.
+    const counted = new Set<string>();
+    for (;;) {
       const query = { path: '/', after };
       const page = await this.#paced(
         async () => {
           const answer = await (await this.#member()).subtree(query);
-          if (answer === undefined && recent.size > 0) throw new Outage('the admin port does not answer');
+          if (answer === undefined && this.index.znodes > 1) throw new Outage('the admin port does not answer');
           return answer;
         },
         (answer) => answer?.eventLoop,
       );
       if (page === undefined) return false;
       if (page.znodes === undefined) {
-        // The znode was deleted meanwhile. Go back to an earlier one, and at last to its parent.
-        if (cursors.length === 0) cursors = [parentOf(after)];
+        // The znode was deleted meanwhile. Go back, twice as far with each attempt.
+        stepsBack *= 2;
+        for (after of this.index.newestPaths().take(stepsBack)) counted.add(after);
         continue;
       }
-      if (page.znodes.length === 0) break;
-      this.index.add(page.znodes.filter(([path]) => !recent.has(path)));
+      this.index.add(page.znodes.filter(([path]) => !counted.has(path)));
       if (page.znodes.some(([path, , children]) => children > 0 && path.length >= PAGED_PATH_LENGTH_MAX))
         this.#omission = 'The walk omits the znodes below very long paths.';
       const paths = page.znodes.map(([path]) => path);
-      recent = new Set(paths);
-      cursors = paths.filter((_, index) => (paths.length - 1 - index) % 32 === 0);
+      // A request for an empty page could follow a busy lock at the end of the tree forever.
+      if (paths.length < FULL_PAGE_ZNODES && paths.join('').length < FULL_PAGE_LENGTH) break;
+      after = paths.at(-1) ?? after;
+      stepsBack = 1;
       if (this.index.znodes < ZNODES_MAX) continue;
       this.#omission = `The walk stops after ${ZNODES_MAX.toLocaleString('en-US')} znodes.`;
       break;

@@ -15,7 +15,10 @@ import { openConnections } from './connection-report.ts';
 
 // The commands `sessions` and `subtree`, for the console.
 
-/** A page is read in one turn of the event loop, which these limits keep below a millisecond. */
+/**
+ * A page is read in one turn of the event loop, which these limits keep below a millisecond. Do not lower them: the console takes a page
+ * below both for the last one.
+ */
 const PAGE_ZNODES_MAX = 250;
 const PAGE_LENGTH_MAX = 64 * 1024;
 /** The way back from a deep znode takes time for each level and each character. */
