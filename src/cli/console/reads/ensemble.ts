@@ -84,7 +84,13 @@ export function isServing(view: MemberView): boolean {
   return isInQuorum(view) && view.sickness === undefined;
 }
 
+/** The standalone servers among several. Each has a tree of its own. */
+function standaloneAmong(members: readonly MemberView[]): string[] {
+  return members.length < 2 ? [] : members.filter(({ role }) => role === 'standalone').map(({ name }) => name);
+}
+
 function healthOf(members: readonly MemberView[]): EnsembleView['health'] {
+  if (standaloneAmong(members).length > 0) return 'degraded';
   if (members.some(isInQuorum)) return members.every(isServing) ? 'serving' : 'degraded';
   return members.some(({ role }) => role === 'looking') ? 'noQuorum' : 'unreachable';
 }
@@ -102,6 +108,12 @@ function notesAbout(statuses: readonly MemberStatus[]): string[] {
   const limited = serving.filter(({ admin }) => admin === undefined).map(({ view }) => view);
   const isApache = ({ version = '' }: MemberView): boolean => version.startsWith('Apache');
   const notes = [];
+  const standalone = standaloneAmong(statuses.map(({ view }) => view));
+  if (standalone.length > 0) {
+    notes.push(
+      `The servers are not one ensemble, because these run standalone and replicate nothing: ${standalone.join(', ')}. Check their addresses, and the server.N lines in their zoo.cfg.`,
+    );
+  }
   if (limited.some(isApache)) {
     notes.push(
       'Apache ZooKeeper does not report its data limit, memory, disk, certificates, the identities of clients, or watches on children.',
