@@ -1,4 +1,5 @@
 import { counterOf, epochOf, formatZxid } from '../../../common/zxid.ts';
+import { votersOf } from '../../config/ensemble.ts';
 import { formatHostPort } from '../../config/servers.ts';
 import type { HostPort, ServerEntry } from '../../config/servers.ts';
 import type { ServerView } from '../server-view.ts';
@@ -69,7 +70,7 @@ export function zabState(view: ServerView): Fields {
     quorum_address: addressFields(addresses.map(({ host, quorumPort: port }) => ({ host, port }))),
     election_address: addressFields(addresses.map(({ host, electionPort: port }) => ({ host, port }))),
     client_address: formatHostPort(own.client),
-    voting: own.entry?.role !== 'observer',
+    voting: votersOf(view.config.ensemble.servers).some(({ id }) => id === own.id),
     last_zxid: formatZxid(lastZxid),
     zab_epoch: epochOf(lastZxid),
     zab_counter: counterOf(lastZxid),

@@ -41,10 +41,10 @@ export function zabkeeperMetrics(view: ServerView): readonly Metric[] {
   const { connections, meter } = view;
   const serving = isServing(view);
   const leading = serving && view.status().role.state === 'leading';
-  const votes = view.own.entry?.role !== 'observer';
+  const { voting } = view.ensemble();
   list.gauge('zabkeeper_serving', Number(serving), '1 if the server is part of a quorum and answers clients, else 0');
   list.gauge('zabkeeper_leading', Number(leading), '1 if the server is the leader of a quorum, else 0');
-  list.gauge('zabkeeper_voter', Number(votes), '1 if the server votes, 0 if it is an observer');
+  list.gauge('zabkeeper_voter', Number(voting), '1 if the server counts in quorums, else 0');
   const { sizeBytes, sizeBytesMax = 0, counts, sickness, patience, greedyClients } = view.status();
   const sicknesses = Object.entries(counts.sicknesses);
   list.gauges(
