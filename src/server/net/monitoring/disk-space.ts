@@ -11,33 +11,41 @@ const MAX_AGE_MS = 5_000;
 /** The free space on the volumes of the data directories. Returns the last measurement, so that no request waits for a slow disk. */
 export class DiskSpace {
   readonly #directories: ReadonlySet<string>;
-  #refreshedAtMs = -Infinity;
-  #fullest: VolumeSpace | undefined;
+  readonly #spaces = new Map<string, VolumeSpace>();
+  #refreshAtMs = -Infinity;
 
   constructor({ dataDir, dataLogDir }: ZooConfig) {
     this.#directories = new Set([dataDir, dataLogDir]);
     void this.#refresh();
   }
 
-  /** The volume with the smallest fraction of free space; undefined before the first measurement. */
+  /** The volume of a data directory; undefined before its first measurement, and after one that has failed. */
+  of(directory: string): VolumeSpace | undefined {
+    if (performance.now() > this.#refreshAtMs) void this.#refresh();
+    return this.#spaces.get(directory);
+  }
+
+  /** The volume with the smallest fraction of free space; undefined unless all volumes are measured. */
   get fullest(): VolumeSpace | undefined {
-    if (performance.now() - this.#refreshedAtMs > MAX_AGE_MS) void this.#refresh();
-    return this.#fullest;
+    const spaces = Array.from(this.#directories, (directory) => this.of(directory));
+    if (!spaces.every((space) => space !== undefined)) return undefined;
+    return spaces.toSorted((a, b) => a.freeBytes / a.bytes - b.freeBytes / b.bytes)[0];
   }
 
   async #refresh(): Promise<void> {
-    this.#refreshedAtMs = performance.now();
+    // No further calls queue up behind one that hangs.
+    this.#refreshAtMs = Infinity;
+    await Promise.all(Array.from(this.#directories, (directory) => this.#measure(directory)));
+    this.#refreshAtMs = performance.now() + MAX_AGE_MS;
+  }
+
+  async #measure(directory: string): Promise<void> {
     try {
-      const spaces = await Promise.all([...this.#directories].map(spaceOf));
-      this.#fullest = spaces.toSorted((a, b) => a.freeBytes / a.bytes - b.freeBytes / b.bytes)[0];
+      const { bsize, blocks, bavail } = await inLane(() => statfs(directory));
+      this.#spaces.set(directory, { bytes: blocks * bsize, freeBytes: bavail * bsize });
     } catch {
       // A disk that cannot be measured has failed, which the storage detects and reports itself.
-      this.#fullest = undefined;
+      this.#spaces.delete(directory);
     }
   }
-}
-
-export async function spaceOf(directory: string): Promise<VolumeSpace> {
-  const { bsize, blocks, bavail } = await inLane(() => statfs(directory));
-  return { bytes: blocks * bsize, freeBytes: bavail * bsize };
 }
