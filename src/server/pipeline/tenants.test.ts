@@ -139,6 +139,35 @@ test('at its limit of znodes or bytes, a tenant can still delete, and others can
   assert.equal(world.status('a', world.ensemble.leader).counts.writesRejected, 3);
 });
 
+test('a multi reuses the room that it frees of the same tenant, and a failed one frees nothing', () => {
+  const world = new TenantEnsemble(3);
+  for (const name of ['a', 'b']) {
+    world.add(name);
+    world.code(world.admin, send.create(world.admin, `/t/${name}/1`));
+    const { znodes, bytes } = world.status(name).usage;
+    world.change(name, { limits: { znodes, bytes } });
+  }
+  const isApplied = (...paths: string[]): boolean => {
+    const operations = paths.map((path) =>
+      path.startsWith('-')
+        ? { type: OpCode.delete, path: path.slice(1), version: -1 }
+        : { type: OpCode.create, path, data: null, acl: OPEN_ACL, flags: CreateMode.persistent },
+    );
+    world.code(world.admin, send.multi(world.admin, operations));
+    return (
+      world.ensemble
+        .member(1)
+        .inspect()
+        .znode(paths.at(-1) ?? '') !== undefined
+    );
+  };
+  assert.equal(isApplied('-/t/a/1', '/t/a/2', '/t/a/3'), false);
+  assert.equal(isApplied('-/t/a/1', '/t/a/longer'), false);
+  assert.equal(isApplied('-/t/a/1', '/t/b/2'), false);
+  assert.equal(isApplied('/t/a/2'), false);
+  assert.equal(isApplied('-/t/a/1', '/t/a/2'), true);
+});
+
 test('the usage that follows the writes equals the one that is counted in a snapshot', () => {
   const world = new TenantEnsemble(3, { snapshotEveryTransactions: 2 });
   send.create(world.admin, '/t/a');

@@ -1,5 +1,4 @@
-import { encodeUtf8, utf8LengthMax } from '../../../common/utf8.ts';
-import { aclTextBytes } from '../../../state/database/tenant-table.ts';
+import { utf8LengthMax } from '../../../common/utf8.ts';
 import { CONTAINER_OWNER, TTL_MAX_MS, ttlOwner } from '../../../state/database/tree/ephemeral-owner.ts';
 import { aclBytes, ZNODE_BYTES } from '../../../state/database/tree/size-estimate.ts';
 import type { CreateRequest, CreateTtlRequest } from '../../../protocol/client/requests.ts';
@@ -11,7 +10,7 @@ import { isValidPath } from '../../../protocol/valid-path.ts';
 import { parentPath, sequentialPath } from './paths.ts';
 import { isEphemeralOwner, type Prepared, type PrepareContext, type PrepareSettings } from './prepare-context.ts';
 import type { QuotaCheck } from './quota-check.ts';
-import type { SpaceLimits } from './space-limits.ts';
+import { tenantBytes, type SpaceLimits } from './space-limits.ts';
 
 /** The four requests that create a znode. */
 export type AnyCreateRequest =
@@ -52,7 +51,7 @@ export function prepareCreate(
   }
   const dataLength = data?.length ?? 0;
   if (!quotas.allows(path, { znodes: 1, bytes: dataLength })) return ReplyCode.quotaExceeded;
-  const bytes = space.hasTenants ? encodeUtf8(path).length + dataLength + aclTextBytes(acl) : 0;
+  const bytes = space.hasTenants ? tenantBytes(path, dataLength, acl) : 0;
   const memoryBytes = ZNODE_BYTES + utf8LengthMax(path) + dataLength + aclBytes(acl);
   if (!space.reserve(path, 1, bytes, memoryBytes, context.zxid)) return ReplyCode.quotaExceeded;
 

@@ -193,6 +193,7 @@ export class Preparer {
     if (this.changes.hasChildren(record)) return ReplyCode.notEmpty;
     const tableCode = this.#tenantWrites.checkDelete(record, context);
     if (tableCode !== ReplyCode.ok) return tableCode;
+    if (this.#space.hasTenants) this.#space.free(record, context.zxid);
     this.changes.recordDelete(record, parentRecord, context.zxid);
     return { type: OpCode.delete, path };
   }
