@@ -63,7 +63,7 @@ export const ERROR_CODES = {
   },
   ZK_TENANT_CONFLICT: {
     meaning:
-      'A tenant cannot be created or changed: its name or its root is taken, its root has data, or it does not exist. Nothing is changed.',
+      'A tenant cannot be created or changed: its name or its root is taken, its root has data or would be pruned, or it does not exist. Nothing is changed.',
     remedy: 'Compare with `zabctl tenant list`, and do what the message says.',
   },
   ZK_TENANT_EXPOSED: {

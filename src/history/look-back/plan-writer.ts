@@ -41,7 +41,9 @@ export async function writeSteps(
   steps: readonly WriteStep[],
   options: WriterOptions,
 ): Promise<Conflict[]> {
-  return await new PlanWriter(zk, options).write(steps);
+  const writer = new PlanWriter(zk, options);
+  await writer.write(steps);
+  return writer.conflicts;
 }
 
 class PlanWriter {
@@ -56,16 +58,35 @@ class PlanWriter {
     this.#options = options;
   }
 
-  async write(steps: readonly WriteStep[]): Promise<Conflict[]> {
-    while (this.#done < steps.length) {
+  get conflicts(): Conflict[] {
+    return [...this.#conflicts].map((path) => ({ path, reason: 'concurrent' }));
+  }
+
+  async write(steps: readonly WriteStep[]): Promise<void> {
+    for (let start = 0; start < steps.length;) {
       this.#options.signal.throwIfAborted();
-      const batch = steps.slice(this.#done, batchEnd(steps, this.#done, this.#batchBytes, this.#options.batchSteps));
+      const batch = steps.slice(start, batchEnd(steps, start, this.#batchBytes, this.#options.batchSteps));
       const current = await this.#withoutOutdated(batch);
-      if (!(await this.#writeTogether(current))) await this.#writeSingly(current);
-      await this.#completeCounters(current);
+      try {
+        if (!(await this.#writeTogether(current))) await this.#writeSingly(current);
+        await this.#completeCounters(current);
+      } catch (error) {
+        if (!isFailure(error, 'quotaExceeded')) throw error;
+        return await this.#writeDeletionsFirst(steps.slice(start), error);
+      }
+      start += batch.length;
       this.#options.onProgress((this.#done += batch.length));
     }
-    return [...this.#conflicts].map((path) => ({ path, reason: 'concurrent' }));
+  }
+
+  /** The znodes that are to be pruned may be what has filled a limit. */
+  async #writeDeletionsFirst(steps: readonly WriteStep[], quotaError: unknown): Promise<void> {
+    const { deletions, others } = Object.groupBy(steps, ({ type }, index) =>
+      type === 'delete' && !isReplacement(steps, index + 1) ? 'deletions' : 'others',
+    );
+    if (deletions === undefined || others === undefined) throw quotaError;
+    await this.write(deletions);
+    await this.write(others);
   }
 
   /** A version alone does not reveal that a znode was deleted and created again, for example while the user read the plan. */

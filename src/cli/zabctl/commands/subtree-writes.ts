@@ -80,7 +80,7 @@ export async function readBoundaries(zk: ZooKeeper): Promise<TenantBoundary[]> {
 
 /**
  * Plans the writes, shows the plan, and carries it out. Returns what remains to print.
- * @throws CodedError ZK_WRITE_INCOMPLETE, ZK_TENANT_EXPOSED, ZK_CLI_ARGUMENTS
+ * @throws CodedError ZK_WRITE_INCOMPLETE, ZK_TENANT_EXPOSED, ZK_TENANT_CONFLICT, ZK_CLI_ARGUMENTS
  */
 export async function writeSubtree(
   zk: ZooKeeper,
@@ -98,10 +98,11 @@ export async function writeSubtree(
     chroot: zk.chroot,
     isSuperUser: schemes?.includes('super') ?? false,
   });
-  if (options.release !== true && tenants.length > 0) {
-    const exposed = findExposed(plan.steps, tenants, await readBoundaries(zk), mayChangeTenant);
-    if (exposed !== undefined) throw exposureError(exposed, zk);
-  }
+  const guarded = options.release === true ? [] : tenants;
+  const boundaries = guarded.length > 0 || options.prune === true ? await readBoundaries(zk) : [];
+  const exposed = findExposed(plan.steps, guarded, boundaries, mayChangeTenant);
+  if (exposed !== undefined) throw exposureError(exposed, zk);
+  requireRootsKept(plan, boundaries);
   const parent = parentOf(root);
   if (wanted.znode(parent) === undefined && wanted.znode(root) !== undefined) {
     const existing = live.znode(parent);
@@ -128,6 +129,19 @@ function exposureError({ name, root }: TenantBoundary, { chroot }: ZooKeeper): C
     `nothing was changed: other clients could reach the znodes of tenant ${name} at ${path}; ` +
       `first create its CoordinationTenant or run zabctl tenant create ${name} --root ${path}, ` +
       'and log in as the super user; or add --release to leave the znodes to their ACLs',
+  );
+}
+
+/** The leader refuses to delete the root of a tenant, but only after the plan has deleted what is below it. */
+function requireRootsKept({ steps }: WritePlan, boundaries: readonly TenantBoundary[]): void {
+  const deleted = new Set(steps.flatMap(({ type, path }) => (type === 'delete' ? [path] : [])));
+  // The boundary `/` stands for any chroot inside a tenant.
+  const tenant = boundaries.find(({ root }) => root !== '/' && deleted.has(root));
+  if (tenant === undefined) return;
+  throw new CodedError(
+    'ZK_TENANT_CONFLICT',
+    `nothing was changed: --prune would delete ${tenant.root}, the root of tenant ${tenant.name}; ` +
+      'name a path beside it, leave out --prune, or first delete the tenant with its znodes',
   );
 }
 
