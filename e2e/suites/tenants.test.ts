@@ -260,6 +260,8 @@ test('a subtree is adopted only with permission, roots do not nest, and the poli
   await inner.apply({ root: '/legacy/settings' });
   assert.match(await inner.waitFor('TenantConflict'), /overlaps with \/legacy,/);
   await inner.delete();
+  // Their listing is longer than the operator's other replies may be.
+  for (let index = 0; index < 10; index++) await zabctl('create', `/legacy/${String(index).repeat(60_000)}`);
   await outer.delete();
   assert.doesNotMatch(await zabctl('ls', '/'), /legacy/);
 });

@@ -13,6 +13,12 @@ const CLOSE_TIMEOUT_MS = 1_000;
 /** Enough for any configuration. The member may run an image that the manifest has chosen. */
 const REPLY_BYTES_MAX = 512 * 1024;
 
+interface SessionOptions {
+  readonly tls?: ClientTls | undefined;
+  readonly sasl?: SaslLogin | undefined;
+  readonly replyBytesMax?: number | undefined;
+}
+
 /**
  * Runs `work` in a session of its own, as the super user.
  *
@@ -21,13 +27,13 @@ const REPLY_BYTES_MAX = 512 * 1024;
 export async function withSuperUser<T>(
   address: string,
   { username, password }: SuperUser,
-  security: { readonly tls?: ClientTls | undefined; readonly sasl?: SaslLogin | undefined },
+  { replyBytesMax = REPLY_BYTES_MAX, ...security }: SessionOptions,
   work: (zk: ZooKeeper) => Promise<T>,
 ): Promise<T> {
   const done = new AbortController();
   const client = new ZooKeeper(address, {
     requestTimeoutMs: ANSWER_TIMEOUT_MS,
-    replyBytesMax: REPLY_BYTES_MAX,
+    replyBytesMax,
     signal: done.signal,
     ...security,
   });

@@ -13,10 +13,17 @@ export interface EnsembleLogin {
   readonly cluster: CoordinationCluster;
   readonly superUser: SuperUser;
   readonly tls: Pick<ObservedTls, 'admin'>;
+  /** In place of the small default. */
+  readonly replyBytesMax?: number;
 }
 
 /** Runs `work` in a session of the super user at one member. It ends within seconds, so that no write outlives the lease. */
 export type InSession = <T>(login: EnsembleLogin, pod: Pod, work: (zk: ZooKeeper) => Promise<T>) => Promise<T>;
 
-export const inSession: InSession = async ({ cluster, superUser, tls }, pod, work) =>
-  await withSuperUser(`${hostOf(pod)}:${PORTS.operator}`, superUser, { tls: adminTls(cluster, tls, pod) }, work);
+export const inSession: InSession = async ({ cluster, superUser, tls, replyBytesMax }, pod, work) =>
+  await withSuperUser(
+    `${hostOf(pod)}:${PORTS.operator}`,
+    superUser,
+    { tls: adminTls(cluster, tls, pod), replyBytesMax },
+    work,
+  );

@@ -22,6 +22,9 @@ import { adminTls, observeCertificates } from '../observe/observe-tls.ts';
 import { cachedMembers, readSuperUser, type ObservationSources } from '../observe/observe.ts';
 import type { InSession } from './member-session.ts';
 
+/** The deletion of a tenant lists its znodes. This is enough for 200,000 children whose names are UUIDs. */
+const LISTING_BYTES_MAX = 8 * 1024 * 1024;
+
 /** What {@link observeTenant} reads with. */
 export interface TenantSources extends Pick<ObservationSources, 'client' | 'caches' | 'readMembers' | 'pki'> {
   readonly inSession: InSession;
@@ -109,7 +112,10 @@ async function readEnsemble(
   };
   return {
     ensemble,
-    table: { entry, inSession: async (work) => await inSession(login, first.pod, work) },
+    table: {
+      entry,
+      inSession: async (work) => await inSession({ ...login, replyBytesMax: LISTING_BYTES_MAX }, first.pod, work),
+    },
   };
 }
 

@@ -1,5 +1,5 @@
 import type { CoordinationTenant } from '../../../api/coordination-tenant.ts';
-import { rootOf, TENANT_FINALIZER } from '../../resources/tenants.ts';
+import { rootOf, TENANT_FINALIZER, userOf } from '../../resources/tenants.ts';
 import { hasFinalizer, isTerminating } from '../shared/objects.ts';
 import { accessObstacle } from './ensemble-access.ts';
 import type { ObservedTenant, TableWrite, TenantOutcome, TenantPlan } from './model.ts';
@@ -35,7 +35,11 @@ export function planTenantDeletion(tenant: CoordinationTenant, observed: Observe
   return {
     steps: [],
     write: deletes ? { do: 'deleteTenantWithData' } : END_LOGIN,
-    conclude: (failure) =>
-      failure === undefined ? released(message) : tenantOutcome(tenant, observed, failureFinding(tenant, failure)),
+    conclude: (failure) => {
+      if (failure === undefined) return released(message);
+      const finding = failureFinding(tenant, failure);
+      const remedy = `. If that lasts, the administrator can run zabctl tenant delete ${userOf(tenant)} --delete-data`;
+      return tenantOutcome(tenant, observed, { ...finding, message: `${finding.message}${deletes ? remedy : ''}` });
+    },
   };
 }
