@@ -67,6 +67,11 @@ export interface TenantGrant {
 /** What a tenant uses of its limits, as one member sees it. */
 export type TenantUsage = Readonly<Record<Exclude<TenantLimit, 'requestsPerSecond'>, number>>;
 
+/** Whether a record has a login, or awaits one after a restore. */
+export function hasLogin({ passwordHashes, isSuspended }: TenantRecord): boolean {
+  return passwordHashes.length > 0 || isSuspended === true;
+}
+
 export function tenantPath(name: string): string {
   return `${TENANTS_PATH}/${name}`;
 }

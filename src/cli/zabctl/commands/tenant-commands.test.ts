@@ -117,3 +117,66 @@ test('with -o json, a change prints what is stored afterwards', async () => {
   assert.partialDeepStrictEqual(await json('revoke billing'), { name: 'billing', passwords: 1 });
   assert.deepEqual(await json('delete billing'), { name: 'billing', root: '/tenants/billing', znodes: 'kept' });
 });
+
+/** Returns the arguments of an `undo` back to the present state. */
+async function undoToNow(path: string): Promise<string[]> {
+  const { mzxid } = await zk.set('/', null);
+  return ['undo', path, '--from', directory, '--to', `0x${mzxid.toString(16)}`, '--yes'];
+}
+
+test('an undo that would delete the root of a tenant changes nothing', async () => {
+  await zk.create('/teams');
+  const undo = await undoToNow('/teams');
+  await newPassword('create', 'newer', '--root', '/teams/newer');
+  await zk.multi(Array.from({ length: 1001 }, (_, index) => ({ type: 'create', path: `/teams/newer/${index}` })));
+  const { stderr } = await zabctl(['--auth', SUPER_USER, ...undo, '--prune']);
+  assert.match(stderr, /nothing was changed: .* \/teams\/newer, the root of tenant newer/);
+  assert.equal((await zk.exists('/teams/newer'))?.numChildren, 1001);
+});
+
+test('an undo brings back parents of locks that fit the limit of their tenant', async () => {
+  await newPassword('create', 'locks', '--znodes', '10');
+  const paths = [1, 2, 3, 4, 5, 6].map((index) => `/tenants/locks/${index}`);
+  for (const path of paths) {
+    await zk.create(path);
+    await zk.create(`${path}/holder`);
+    await zk.delete(`${path}/holder`);
+  }
+  const undo = await undoToNow('/tenants/locks');
+  for (const path of paths) await zk.delete(path);
+  await asSuper(...undo);
+  assert.equal((await zk.exists('/tenants/locks'))?.numChildren, 6);
+});
+
+test('an undo with --prune repairs a tenant that is full', async () => {
+  await newPassword('create', 'full', '--znodes', '3');
+  await zk.create('/tenants/full/wanted');
+  const undo = await undoToNow('/tenants/full');
+  await zk.delete('/tenants/full/wanted');
+  for (const name of ['junk1', 'junk2']) await zk.create(`/tenants/full/${name}`);
+  assert.match((await zabctl(['--auth', SUPER_USER, ...undo])).stderr, /stopped after 0 of 1 writes: .*quota/i);
+  await asSuper(...undo, '--prune');
+  assert.deepEqual((await zk.children('/tenants/full')).children, ['wanted']);
+});
+
+test('rotate takes a tenant without a login from the operator, which would end the new one', async () => {
+  const grant = { tenant: 'team/shop', cluster: 'default/zoo', clusterUid: 'uid' };
+  const ownerAfterRotation = async (name: string, fields: object) => {
+    const record = { root: `/${name}`, passwordHashes: [], limits: {}, owner: 'uid', grant, ...fields };
+    await createTenant(zk, name, record, false);
+    const { stderr } = await zabctl(['--auth', SUPER_USER, 'tenant', 'rotate', name]);
+    const tenant = await readTenant(zk, name);
+    return [tenant?.owner, tenant?.grant, /no longer manages|reverts/.exec(stderr)?.[0]];
+  };
+  assert.deepEqual(await ownerAfterRotation('deleted', {}), [undefined, undefined, 'no longer manages']);
+  assert.deepEqual(await ownerAfterRotation('restored', { isSuspended: true }), ['uid', grant, 'reverts']);
+});
+
+test('delete does not promise that the operator brings back the znodes or their boundary', async () => {
+  for (const option of ['--delete-data', '--release']) {
+    const record = { root: '/managed', passwordHashes: ['0'.repeat(32)], limits: {}, owner: 'uid' };
+    await createTenant(zk, 'managed', record, false);
+    const { stderr } = await zabctl(['--auth', SUPER_USER, 'tenant', 'delete', 'managed', option]);
+    assert.match(stderr, /the operator manages tenant managed, and cannot revert this/);
+  }
+});

@@ -2,7 +2,7 @@ import { Option, type Command } from 'commander';
 import * as tenants from '../../../client/tenants.ts';
 import type { ZooKeeper } from '../../../client/zookeeper.ts';
 import { CodedError } from '../../../common/errors.ts';
-import { canBeTenantRoot, defaultTenantRoot, PASSWORDS_MAX, TENANT_LIMITS } from '../../../common/tenants.ts';
+import { canBeTenantRoot, defaultTenantRoot, hasLogin, PASSWORDS_MAX, TENANT_LIMITS } from '../../../common/tenants.ts';
 import type { TenantLimit, TenantLimits } from '../../../common/tenants.ts';
 import { invalidArgument, parseAmount, parsePath } from '../../command-line/arguments.ts';
 import { examples } from '../../command-line/help.ts';
@@ -44,15 +44,13 @@ export function addTenantCommands(program: Command, context: CommandContext): vo
       .description(description)
       .addHelpText('after', examples(...lines));
   const change =
-    <Options>(run: (zk: ZooKeeper, tenant: tenants.StoredTenant, options: Options) => Promise<string>) =>
+    <Options extends DeleteArguments>(
+      run: (zk: ZooKeeper, tenant: tenants.StoredTenant, options: Options) => Promise<string>,
+    ) =>
     (name: string, options: Options): Promise<void> =>
       context.run(async (zk) => {
         const tenant = await findTenant(zk, name);
-        if (tenant.owner !== undefined && tenant.passwordHashes.length > 0) {
-          printWarning(
-            `the operator manages tenant ${name}, and reverts this change while its CoordinationTenant exists`,
-          );
-        }
+        if (tenant.owner !== undefined && hasLogin(tenant)) printWarning(managedWarning(name, options));
         return await run(zk, tenant, options);
       });
 
@@ -120,6 +118,12 @@ export function addTenantCommands(program: Command, context: CommandContext): vo
     .option('--release', 'keep its znodes as ordinary ones, which only their ACLs protect')
     .addOption(outputOption())
     .action(change(remove));
+}
+
+function managedWarning(name: string, { deleteData, release }: DeleteArguments): string {
+  const effect =
+    (deleteData ?? release) ? 'cannot revert this change' : 'reverts this change while its CoordinationTenant exists';
+  return `the operator manages tenant ${name}, and ${effect}`;
 }
 
 function withLimits(command: Command): Command {
@@ -195,7 +199,12 @@ async function rotate(zk: ZooKeeper, tenant: tenants.StoredTenant, options: Outp
   }
   const password = tenants.newTenantPassword();
   const hash = tenants.tenantPasswordHash(name, password);
-  await tenants.updateTenant(zk, tenant, { passwordHashes: [hash, ...passwordHashes] });
+  // The operator ends every login whose owner is gone.
+  const isOrphan = tenant.owner !== undefined && !hasLogin(tenant);
+  const release = isOrphan && { owner: undefined, grant: undefined };
+  await tenants.updateTenant(zk, tenant, { passwordHashes: [hash, ...passwordHashes], ...release });
+  if (isOrphan)
+    printWarning(`the operator no longer manages tenant ${name}; a CoordinationTenant would have to adopt it`);
   return loginText(name, root, password, options);
 }
 

@@ -2,13 +2,14 @@ import { COORDINATION_CLUSTER, type CoordinationCluster } from '../../../api/coo
 import { clusterOfTenant, COORDINATION_TENANT, parseCoordinationTenant } from '../../../api/coordination-tenant.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { readTenants, updateTenant } from '../../../client/tenants.ts';
+import { hasLogin } from '../../../common/tenants.ts';
 import type { Logger } from '../../../common/types.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { EventRecorder } from '../../kube/event-recorder.ts';
 import { keyOf, type ReadableCache } from '../../kube/informer/object-cache.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import { whyClosed } from '../../plan/tenant/ensemble-access.ts';
-import { hasLogin, planOrphans } from '../../plan/tenant/grants.ts';
+import { planOrphans } from '../../plan/tenant/grants.ts';
 import type { Pod } from '../../resources/kubernetes.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import { parseResource } from '../loop/parse-resource.ts';

@@ -1,6 +1,6 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { CoordinationTenant } from '../../../api/coordination-tenant.ts';
-import type { TenantGrant } from '../../../common/tenants.ts';
+import { hasLogin, type TenantGrant } from '../../../common/tenants.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import { rootOf } from '../../resources/tenants.ts';
 import type { TableEntry } from './model.ts';
@@ -27,11 +27,6 @@ export function inherits(
   now: string,
 ): boolean {
   return grant?.tenant === fullName(tenant) && root === rootOf(tenant) && isRebuilding(cluster, grant, now);
-}
-
-/** Whether a record has a login, or awaits one after a restore. */
-export function hasLogin({ passwordHashes, isSuspended }: TableEntry): boolean {
-  return passwordHashes.length > 0 || isSuspended === true;
 }
 
 /**

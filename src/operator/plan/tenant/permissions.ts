@@ -66,7 +66,8 @@ export function claimObstacle(
   if (entry !== undefined && entry.root !== root) {
     return conflict(`The ensemble has a tenant ${user} with another root, ${entry.root}`, entry);
   }
-  if (entry !== undefined && !isPermitted) {
+  // A login without an owner was granted with zabctl, and may be in use. That of an earlier resource is about to end.
+  if (entry !== undefined && !isPermitted && (entry.owner !== undefined || entry.passwordHashes.length === 0)) {
     const message = `${root} has the znodes of an earlier tenant ${user}. ${askToAdopt(tenant)}, or to delete them with zabctl tenant delete ${user} --delete-data`;
     return { reason: 'DataRetained', message };
   }

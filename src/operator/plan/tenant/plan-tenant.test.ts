@@ -170,6 +170,12 @@ describe('an adoption', () => {
     assert.deepEqual(hashes(fake, 'kafka'), ['uid1/1']);
   });
 
+  test('is not offered, and neither is a deletion, while the tenant at the default root is in use', () => {
+    const fake = new FakeTenant();
+    fake.table.set(USER, { name: USER, root: ROOT, passwordHashes: ['valid'], limits: {}, version: 3, changedAtMs: 0 });
+    expect(fake, 'TenantConflict', /still has a login(?!.*--delete-data)/);
+  });
+
   test('is also needed for znodes at the default root', () => {
     const fake = new FakeTenant();
     fake.roots.add(ROOT);
@@ -234,6 +240,7 @@ describe('a deletion', () => {
       fake.setCluster({});
       fake.failure = { cause: 'interrupted', detail: 'connectionLoss' };
       assert.equal(isReleased(fake.settle()), false);
+      expect(fake, 'ClusterNotAvailable', deletionPolicy === 'Delete' ? /team.shop --delete-data$/ : /tries again$/);
       fake.failure = undefined;
       fake.reconcile({ crashes: true });
       assert.equal(isReleased(fake.settle()), true);

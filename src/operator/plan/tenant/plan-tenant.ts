@@ -1,11 +1,12 @@
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import type { CoordinationTenant } from '../../../api/coordination-tenant.ts';
+import { hasLogin } from '../../../common/tenants.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import { namespaceOf } from '../../resources/names.ts';
 import { bindingSecret, bindingSecretName, rootOf, TENANT_FINALIZER, tenantListener } from '../../resources/tenants.ts';
 import { addFinalizer, isTerminating } from '../shared/objects.ts';
 import { accessObstacle } from './ensemble-access.ts';
-import { grantOf, hasLogin, inherits } from './grants.ts';
+import { grantOf, inherits } from './grants.ts';
 import type { ObservedEnsemble, ObservedTenant, TenantFinding, TenantPlan, TenantWrite } from './model.ts';
 import { claimObstacle, describeCluster, grantedLimits, isNamespaceAllowed, ownEntry } from './permissions.ts';
 import { END_LOGIN, planTenantDeletion } from './tenant-deletion.ts';
