@@ -22,6 +22,8 @@ export interface ProbeOptions extends PortAccess {
 const ANSWER_LENGTH_MAX = 16 * 2 ** 20;
 /** A manifest can make the operator probe dozens of hostile servers at once. */
 const PROBE_BYTES_MAX = 512 * 1024;
+/** `mntr` has ten lines for each namespace, so its answer can be longer than a probe may keep. */
+const UNUSED_METRICS = /^(?!zk_approximate_data_size\s).*\n/gm;
 /** The handshake, sync, getConfig, the test of the credentials, and closeSession. */
 const REQUESTS_PER_SESSION = 5;
 const MODES = ['leader', 'follower', 'observer', 'standalone'] as const;
@@ -36,14 +38,15 @@ export async function sendFourLetterWord(
   timeoutMs: number,
   tls?: ClientTls,
 ): Promise<string | undefined> {
-  return (await exchange(address, word, { timeoutMs, tls }, ANSWER_LENGTH_MAX)).answer;
+  return (await exchange(address, word, { timeoutMs, tls }, { lengthMax: ANSWER_LENGTH_MAX })).answer;
 }
 
+/** What matches `dropped` is left out of the answer, and does not count towards `lengthMax`. */
 async function exchange(
   address: string,
   word: string,
   { timeoutMs, tls }: ProbeOptions,
-  lengthMax = PROBE_BYTES_MAX,
+  { lengthMax = PROBE_BYTES_MAX, dropped }: { lengthMax?: number; dropped?: RegExp } = {},
 ): Promise<{ answer?: string; tlsError?: string }> {
   let socket: Socket | undefined;
   try {
@@ -54,7 +57,8 @@ async function exchange(
     let answer = '';
     for await (const chunk of socket) {
       answer += String(chunk);
-      if (answer.length > lengthMax) return {};
+      if (dropped !== undefined) answer = answer.replaceAll(dropped, '');
+      if (answer.length > lengthMax || socket.bytesRead > ANSWER_LENGTH_MAX) return {};
     }
     // In TLS 1.3, a server checks the certificate of a client after the client has completed its handshake.
     return tls !== undefined && answer === '' ? { tlsError: 'it closed the connection' } : { answer };
@@ -67,13 +71,18 @@ async function exchange(
 
 /** Examines a server of Apache ZooKeeper or zabkeeper through its client port, and changes no znode. Undefined if it does not answer. */
 export async function probeServer(address: string, options: ProbeOptions): Promise<ServerProbe | undefined> {
-  const send = async (word: string) => (await exchange(address, word, options)).answer;
   // The only command that every server allows.
   const { answer: summary, tlsError } = await exchange(address, 'srvr', options);
   if (summary === undefined) return tlsError === undefined ? undefined : { tlsError };
   const mode = MODES.find((each) => summary.includes(`\nMode: ${each}\n`));
   if (mode === undefined) return {};
-  const [conf = '', mntr = ''] = options.withDetails === true ? await Promise.all(['conf', 'mntr'].map(send)) : [];
+  const [conf, mntr] =
+    options.withDetails === true
+      ? await Promise.all([
+          exchange(address, 'conf', options),
+          exchange(address, 'mntr', options, { dropped: UNUSED_METRICS }),
+        ])
+      : [];
   return {
     version: /^Zookeeper version: (\d+\.\d+\.\d+)/.exec(summary)?.[1] ?? 'unknown',
     isZabkeeper: summary.includes('-zabkeeper-'),
@@ -81,8 +90,8 @@ export async function probeServer(address: string, options: ProbeOptions): Promi
     zxid: numberAfter('Zxid:', summary),
     znodes: numberAfter('Node count:', summary),
     connections: numberAfter('Connections:', summary),
-    dataBytes: numberAfter('zk_approximate_data_size', mntr),
-    settings: parseSettings(conf),
+    dataBytes: numberAfter('zk_approximate_data_size', mntr?.answer ?? ''),
+    settings: parseSettings(conf?.answer ?? ''),
     ...(options.withDetails === true && (await probeDemands(address, options))),
     ...(await probeInSession(address, options)),
   };

@@ -145,9 +145,9 @@ const MEBIBYTES_MIN = 128;
 const BYTES_PER_ZNODE = 200;
 
 /** A member rejects writes when its data takes a quarter of its memory. This leaves room for twice the present data. */
-const MEMORY_PER_DATA = 8;
+export const MEMORY_PER_DATA = 8;
 
-/** How much memory a member should have for the tree of this server, in MiB. */
+/** How much memory a member should have for the tree of this server, in MiB. Without `dataBytes`, it covers only the znodes. */
 export function requiredMebibytes({ znodes = 0, dataBytes = 0 }: ServerProbe): number {
   return Math.max(MEBIBYTES_MIN, Math.ceil(((znodes * BYTES_PER_ZNODE + dataBytes) * MEMORY_PER_DATA) / 2 ** 20));
 }

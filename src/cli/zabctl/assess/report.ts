@@ -5,6 +5,7 @@ import {
   explainNotReadyAddresses,
   freeIdOffset,
   isDynamic,
+  MEMORY_PER_DATA,
   requiredMebibytes,
   requiredSchemes,
   SOURCE_VOTERS_MIN,
@@ -58,7 +59,7 @@ export function describeEnsemble({ leader, connections, acls }: AssessedEnsemble
   const unreadable = acls.unreadable === 0 ? '' : `; ${acls.unreadable} are not readable without --auth`;
   return [
     `Znodes: ${znodes}`,
-    `Data: ${dataBytes === undefined ? unknown('mntr') : `${dataBytes} bytes`}`,
+    `Data: ${dataBytes === undefined ? 'unknown (mntr is not allowed, or has not answered)' : `${dataBytes} bytes`}`,
     `Clients: ${allowsCons(connections) ? clients.join(', ') || 'none' : unknown('cons')}`,
     `Data directory: ${settings['dataDir'] ?? unknown('conf')}`,
     `Reconfiguration: ${configuration !== undefined && isDynamic(configuration) ? 'enabled' : 'disabled'}`,
@@ -102,7 +103,8 @@ export function describeManifest(ensemble: AssessedEnsemble): string[] {
     );
   return [
     '',
-    `Each member needs ${requiredMebibytes(leader)} MiB of memory or more for this tree. The spec of the CoordinationCluster needs:`,
+    ...describeMemory(leader),
+    'The spec of the CoordinationCluster needs:',
     `  serverIdOffset: ${freeIdOffset(servers)}`,
     ...(voters > SOURCE_VOTERS_MIN ? [`  replicas: ${voters}`] : []),
     ...(observers > 0 ? [`  observers: { replicas: ${observers} }`] : []),
@@ -135,6 +137,15 @@ export function describeManifest(ensemble: AssessedEnsemble): string[] {
       : [
           '  Unless it shows them, set bootstrap.takeOver.directories to dataDir and dataLogDir of zoo.cfg. That needs no restart.',
         ]),
+  ];
+}
+
+function describeMemory(leader: ServerProbe): string[] {
+  const required = `Each member needs ${requiredMebibytes(leader)} MiB of memory`;
+  if (leader.dataBytes !== undefined) return [`${required} or more for this tree.`];
+  return [
+    `${required} for the znodes alone. This figure leaves out their data, whose size is unknown.`,
+    `  Add ${MEMORY_PER_DATA} MiB for each MiB that zabctl du reports, or allow mntr in ${WHITELIST_KEY} and assess again.`,
   ];
 }
 

@@ -130,6 +130,10 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
     /does not show its dataDir and dataLogDir/,
   ],
   'a tree that is too large': [{ answers: () => ({ dataBytes: 2 ** 30 }) }, /limits.memory to 8192Mi/],
+  'too many znodes, with data of an unknown size': [
+    { answers: () => ({ znodes: 2 ** 23, dataBytes: undefined }) },
+    /limits.memory to 12800Mi plus 8Mi for each MiB of data/,
+  ],
   'no volumes': [{ container: mounts(), files: { 'zoo.cfg': 'skipACL=yes' } }, /no persistent volumes/],
   'an unknown data directory': [{ container: mounts('/data') }, /does not show its dataDir/],
   'an unknown user': [{ container: mounts('/data'), files: { 'zoo.cfg': 'dataDir=/data' } }, /does not show the user/],

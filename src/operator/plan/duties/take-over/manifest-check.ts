@@ -3,6 +3,7 @@ import { DEFAULT_CLIENT_PORT } from '../../../../api/ports.ts';
 import {
   equivalentVoters,
   freeIdOffset,
+  MEMORY_PER_DATA,
   requiredMebibytes,
   requiredSchemes,
   type ServerProbe,
@@ -64,7 +65,11 @@ export function checkManifest(
   const memory = spec.resources.limits?.['memory'];
   const required = requiredMebibytes(leader);
   if (memory !== undefined && parseQuantity(String(memory)) < required * 2 ** 20) {
-    fields.push(`spec.resources.limits.memory to ${required}Mi or more`);
+    const more =
+      leader.dataBytes === undefined
+        ? `plus ${MEMORY_PER_DATA}Mi for each MiB of data (the source does not report its size, but zabctl du measures it)`
+        : 'or more';
+    fields.push(`spec.resources.limits.memory to ${required}Mi ${more}`);
   }
   if (fields.length === 0) return undefined;
   return hold(

@@ -1,0 +1,15 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { serverForTests } from '../commands/testing.ts';
+
+const withMntr = await serverForTests('4lw.commands.whitelist=mntr');
+const withoutMntr = await serverForTests('4lw.commands.whitelist=srvr');
+
+async function reportOf({ address, zabctl }: typeof withMntr): Promise<string> {
+  return (await zabctl(['assess', address])).stdout;
+}
+
+test('the report says if the figure for memory leaves out the data', async () => {
+  assert.match(await reportOf(withoutMntr), /128 MiB of memory for the znodes alone.*8 MiB for each MiB.*zabctl du/s);
+  assert.match(await reportOf(withMntr), /128 MiB of memory or more for this tree/);
+});
