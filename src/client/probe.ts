@@ -136,8 +136,9 @@ async function probeInSession(address: string, options: ProbeOptions): Promise<S
   try {
     await client.sync();
     const configuration = parseSourceConfiguration(await client.getConfig());
-    if (credentials === undefined) return { configuration };
-    return { configuration, acceptsCredentials: await mayReconfigure(client, credentials) };
+    const serverId = Number(BigInt.asUintN(8, client.sessionId >> 56n));
+    if (credentials === undefined) return { configuration, serverId };
+    return { configuration, serverId, acceptsCredentials: await mayReconfigure(client, credentials) };
   } catch (error) {
     return sasl !== undefined && isFailure(error, 'authFailed') ? { isLoginRejected: true } : {};
   } finally {

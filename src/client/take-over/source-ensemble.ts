@@ -9,6 +9,8 @@ export interface ServerProbe {
   readonly connections?: number | undefined;
   /** Read in a new session after a `sync`. So the server is part of a working quorum, and up to date. */
   readonly configuration?: SourceConfiguration | undefined;
+  /** The lowest byte of its id, which a server puts into the highest byte of the id of that session. */
+  readonly serverId?: number | undefined;
   /** Whether it accepts the credentials of the probe for a reconfiguration. */
   readonly acceptsCredentials?: boolean | undefined;
   /** The answer to `conf`; empty if the server does not allow that command. */
@@ -205,6 +207,10 @@ function ensembleProblems(probes: ReadonlyMap<string, ServerProbe | undefined>):
   );
   const [first] = serving;
   if (first === undefined) return [];
+  const duplicates = duplicateProblems(serving, first.configuration);
+  // A leader with two names is not two leaders.
+  if (duplicates.length > 0 && serving.every((each) => hasSameServers(each.configuration, first.configuration)))
+    return duplicates;
   const leaders = serving.filter(({ mode }) => mode === 'leader');
   const stranger = serving.find((each) => !hasSameServers(each.configuration, first.configuration)) ?? leaders[1];
   // The other checks assume one ensemble.
@@ -225,6 +231,20 @@ function ensembleProblems(probes: ReadonlyMap<string, ServerProbe | undefined>):
     problems.push({ reason: 'SourceInconsistent', message });
   }
   return problems;
+}
+
+/** With two names for one server, the number of names can be right although another server was never examined. */
+function duplicateProblems(
+  serving: readonly (ServerProbe & { readonly name: string })[],
+  { servers }: SourceConfiguration,
+): SourceProblem[] {
+  // Larger ids can share their lowest byte, and are an obstacle anyway.
+  if (servers.some(({ id }) => id > SOURCE_ID_MAX)) return [];
+  return servers.flatMap(({ id }): SourceProblem[] => {
+    const names = serving.filter(({ serverId }) => serverId === id).map(({ name }) => name);
+    const message = `${names.join(' and ')} reach the same server, server.${id}. Name each server exactly once, by an address that reaches only that server`;
+    return names.length > 1 ? [{ reason: 'SourceInconsistent', message }] : [];
+  });
 }
 
 /** What is wrong with a server whose probe has no configuration, and what to do. */

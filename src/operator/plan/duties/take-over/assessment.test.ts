@@ -63,6 +63,14 @@ const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
     { answers: (pod) => (pod === 'zk-2' ? { configuration: otherEnsemble } : {}) },
     /^SourceInconsistent.*zk-2/,
   ],
+  'two names for one server': [
+    { answers: (pod) => ({ serverId: pod === 'zk-0' ? 1 : 3 }) },
+    /^SourceInconsistent: zk-1 and zk-2 reach the same server, server.3\./,
+  ],
+  'ids that differ only above their lowest byte': [
+    { answers: () => ({ ...withIds(1, 257, 513)(), serverId: 1 }) },
+    /^SourceUnsupported: zk-0 .*server.257/,
+  ],
   'two leaders': [{ answers: () => ({ mode: 'leader' }) }, /^SourceInconsistent/],
   'hierarchical quorums': [
     { answers: () => ({ configuration: parseSourceConfiguration('group.1=1:2:3') }) },
