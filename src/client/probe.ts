@@ -41,6 +41,11 @@ export async function sendFourLetterWord(
   return (await exchange(address, word, { timeoutMs, tls }, { lengthMax: ANSWER_LENGTH_MAX })).answer;
 }
 
+/** Why a server has rejected a four-letter word, if the whitelist is not the reason. Only zabkeeper has such reasons. */
+export function restrictionIn(answer: string): string | undefined {
+  return /^\w{4} is not executed because (the ensemble has tenants|this port requires a login)/.exec(answer)?.[1];
+}
+
 /** What matches `dropped` is left out of the answer, and does not count towards `lengthMax`. */
 async function exchange(
   address: string,

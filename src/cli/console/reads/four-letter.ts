@@ -1,6 +1,7 @@
 import { addAbortSignal } from 'node:stream';
 import { text } from 'node:stream/consumers';
 import { parseConnectString } from '../../../client/connect-string.ts';
+import { restrictionIn } from '../../../client/probe.ts';
 import { openSocket } from '../../../client/tls.ts';
 import { MEMBER_STATES, type ConnectedSession } from '../../../common/admin-api.ts';
 import { treeBytes } from '../../../state/replay/znode-size.ts';
@@ -19,6 +20,9 @@ export async function askWord(
   const socket = openSocket(parseConnectString(address).servers[0], tls, socketPath);
   addAbortSignal(signal, socket).write(word);
   const answer = await text(socket);
+  const restriction = restrictionIn(answer);
+  if (restriction !== undefined)
+    throw new Refusal(`${restriction}, so the console needs the admin port, and the super user in --auth`);
   if (answer.startsWith(`${word} is not executed`)) throw new Refusal(`add ${word} to 4lw.commands.whitelist`);
   if (answer.startsWith('This ZooKeeper instance is not currently serving')) throw new Outage('it has no quorum');
   if (answer === '') throw new Error('the connection was closed without an answer');

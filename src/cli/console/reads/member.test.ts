@@ -3,8 +3,9 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import { createServer as createTcpServer, type AddressInfo } from 'node:net';
 import { test } from 'node:test';
+import { createTenant } from '../../../client/tenants.ts';
 import { until } from '../../../common/testing/until.ts';
-import { startSecuredServer, SUPER_USER } from '../../../server/net/testing/secured-server.ts';
+import { directoryWith, startSecuredServer, SUPER_USER } from '../../../server/net/testing/secured-server.ts';
 import { Member } from './member.ts';
 
 test('a member of a release without a recorder still answers the other commands', async (t) => {
@@ -49,3 +50,19 @@ test('Apache ZooKeeper, which logs an error for it, gets only one HTTP request a
   });
   assert.equal(words.filter((word) => word === 'GET ').length, 1);
 });
+
+for (const whitelist of ['srvr', '*']) {
+  test(`with tenants and the whitelist ${whitelist}, the remedy for missing sessions is the super user`, async (t) => {
+    const secret = `sessionPassword.secretFile=${directoryWith(t, { secret: 's'.repeat(32) })}/secret`;
+    const { port, connect } = await startSecuredServer(t, secret, `4lw.commands.whitelist=${whitelist}`);
+    const endpoints = { name: 'one', client: async () => ({ address: `127.0.0.1:${port}` }), admin: undefined };
+    const member = new Member(endpoints, undefined);
+    if (whitelist !== '*') await assert.rejects(member.sessions(), /add cons to 4lw.commands.whitelist/);
+    const zk = connect();
+    zk.addAuth('digest', SUPER_USER.credentials);
+    await createTenant(zk, 'shop', { root: '/shop', passwordHashes: [], limits: {} }, false);
+    await assert.rejects(member.sessions(), /has tenants.*super user/);
+    await assert.rejects(member.ephemerals(), /has tenants.*super user/);
+    await new Member(endpoints, `digest:${SUPER_USER.credentials}`).sessions();
+  });
+}

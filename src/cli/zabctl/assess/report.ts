@@ -1,4 +1,5 @@
 import { DEFAULT_CLIENT_PORT } from '../../../api/ports.ts';
+import { restrictionIn } from '../../../client/probe.ts';
 import {
   DNS_CACHE_MS,
   equivalentVoters,
@@ -56,11 +57,14 @@ export function describeEnsemble({ leader, connections, acls }: AssessedEnsemble
   const hosts = [...connections.matchAll(/^ \/(\S+):\d+\[.*sid=/gm)].map(([, host = '']) => host);
   const clients = [...Map.groupBy(hosts, (host) => host)].map(([host, { length }]) => `${host} (${length})`);
   const unknown = (word: string): string => `unknown (the servers do not allow ${word})`;
+  const restriction = restrictionIn(connections);
+  const unknownClients =
+    restriction === undefined ? unknown('cons') : `unknown (${restriction}; run zabctl sessions as the super user)`;
   const unreadable = acls.unreadable === 0 ? '' : `; ${acls.unreadable} are not readable without --auth`;
   return [
     `Znodes: ${znodes}`,
     `Data: ${dataBytes === undefined ? 'unknown (mntr is not allowed, or has not answered)' : `${dataBytes} bytes`}`,
-    `Clients: ${allowsCons(connections) ? clients.join(', ') || 'none' : unknown('cons')}`,
+    `Clients: ${allowsCons(connections) ? clients.join(', ') || 'none' : unknownClients}`,
     `Data directory: ${settings['dataDir'] ?? unknown('conf')}`,
     `Reconfiguration: ${configuration !== undefined && isDynamic(configuration) ? 'enabled' : 'disabled'}`,
     `ACL schemes: ${[...acls.schemes.keys()].join(', ')} (in ${acls.znodes} znodes${unreadable})`,

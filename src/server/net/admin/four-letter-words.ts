@@ -66,11 +66,12 @@ export function answerFourLetterWord(word: string, argument: Uint8Array, view: S
   const always = Object.hasOwn(ALWAYS, word) ? ALWAYS[word] : undefined;
   const whileServing = Object.hasOwn(WHILE_SERVING, word) ? WHILE_SERVING[word] : undefined;
   if (always === undefined && whileServing === undefined) return undefined;
-  if (!isWhitelisted(word, view)) {
-    return `${word} is not executed because it is not in the whitelist.\n`;
-  }
+  // This reason comes first, because a longer whitelist would not help.
   if (REVEALS_TENANTS.has(word) && view.status().hasTenants) {
     return `${word} is not executed because the ensemble has tenants. Use /commands/${word} at the admin port.\n`;
+  }
+  if (!isWhitelisted(word, view)) {
+    return `${word} is not executed because it is not in the whitelist.\n`;
   }
   if (always !== undefined) return always(view, argument);
   return whileServing !== undefined && answersCommand(word, view) ? whileServing(view, argument) : `${NOT_SERVING}\n`;
