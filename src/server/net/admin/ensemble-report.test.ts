@@ -51,7 +51,7 @@ test('a member that was removed from the configuration reports everywhere that i
   const { client, votesOf } = await startServers(t, [1, 2, 3]);
   assert.deepEqual(await votesOf(2), { status: true, zabstate: true, metric: '1' });
   client.addAuth('digest', SUPER_USER.credentials);
-  await client.reconfig({ leaving: ['2'] });
+  await client.reconfig({ leaving: [2] });
   await until('server 2 has the new configuration', async () => !(await votesOf(2)).status);
   assert.deepEqual(await votesOf(2), { status: false, zabstate: false, metric: '0' });
 });
