@@ -266,6 +266,15 @@ export interface ConnectedSession {
   readonly operations?: readonly ClientOperation[] | undefined;
 }
 
+/** These limits keep a page below a millisecond of the event loop. Never lower them: the console takes a page that is not full for the last. */
+export const SUBTREE_PAGE = {
+  znodesMax: 250,
+  /** Of all its paths. */
+  lengthMax: 64 * 1024,
+  /** What is below a path of this length is omitted, because the way back from a deep znode takes time for each level and character. */
+  descendLengthMax: 1024,
+} as const;
+
 /**
  * One page of the znodes below the query parameter `path`: parents first, and siblings in the order of their creation. `after` is the last
  * path of the previous page. With `children`, it has only the first level. It omits what is below a path of 1,024 characters.

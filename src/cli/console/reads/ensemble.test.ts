@@ -10,7 +10,11 @@ async function viewOf(ports: readonly number[]) {
     client: async () => ({ address: `127.0.0.1:${port}` }),
   }));
   const ensemble = new Ensemble({ describe: async () => ({ members, notes: [] }) } as unknown as Deployment);
-  return await ensemble.view().finally(() => ensemble.close());
+  try {
+    return await ensemble.view();
+  } finally {
+    await ensemble.close();
+  }
 }
 
 test('a standalone server is healthy alone, and degraded beside another server', async (t) => {

@@ -1,6 +1,6 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { isFailure } from '../../../client/errors.ts';
-import type { EventLoopTimes, SubtreeEntry } from '../../../common/admin-api.ts';
+import { SUBTREE_PAGE, type EventLoopTimes, type SubtreeEntry } from '../../../common/admin-api.ts';
 import { childPath } from '../../../state/replay/tree.ts';
 import type { MemberView, ScanProgress } from '../api.ts';
 import { isOutage, Outage, reasonOf } from '../failures.ts';
@@ -22,11 +22,6 @@ const KEEP_MS_MIN = 5000;
 
 /** A walk is outdated when the member's count or size of znodes has changed by this share. */
 const OUTDATED_SHARE = 0.1;
-/** The admin port omits what is below a path of this length. */
-const PAGED_PATH_LENGTH_MAX = 1024;
-/** The admin port fills each page but the last with this many znodes, or with paths of this total length. */
-const FULL_PAGE_ZNODES = 250;
-const FULL_PAGE_LENGTH = 64 * 1024;
 
 type TreeSize = Pick<MemberView, 'znodes' | 'data'>;
 
@@ -99,11 +94,11 @@ class Walk {
         continue;
       }
       this.index.add(page.znodes.filter(([path]) => !counted.has(path)));
-      if (page.znodes.some(([path, , children]) => children > 0 && path.length >= PAGED_PATH_LENGTH_MAX))
+      if (page.znodes.some(([path, , children]) => children > 0 && path.length >= SUBTREE_PAGE.descendLengthMax))
         this.#omission = 'The walk omits the znodes below very long paths.';
       const paths = page.znodes.map(([path]) => path);
       // A request for an empty page could follow a busy lock at the end of the tree forever.
-      if (paths.length < FULL_PAGE_ZNODES && paths.join('').length < FULL_PAGE_LENGTH) break;
+      if (paths.length < SUBTREE_PAGE.znodesMax && paths.join('').length < SUBTREE_PAGE.lengthMax) break;
       after = paths.at(-1) ?? after;
       stepsBack = 1;
       if (this.index.znodes < ZNODES_MAX) continue;

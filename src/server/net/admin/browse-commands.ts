@@ -5,6 +5,7 @@ import type {
   SubtreeEntry,
   SubtreeResponse,
 } from '../../../common/admin-api.ts';
+import { SUBTREE_PAGE } from '../../../common/admin-api.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
 import { ancestorsOf, childPath, isAtOrBelow, parentOf } from '../../../state/replay/tree.ts';
 import type { Inspection } from '../../pipeline/member-status.ts';
@@ -14,15 +15,6 @@ import type { ServerView } from '../server-view.ts';
 import { openConnections } from './connection-report.ts';
 
 // The commands `sessions` and `subtree`, for the console.
-
-/**
- * A page is read in one turn of the event loop, which these limits keep below a millisecond. Do not lower them: the console takes a page
- * below both for the last one.
- */
-const PAGE_ZNODES_MAX = 250;
-const PAGE_LENGTH_MAX = 64 * 1024;
-/** The way back from a deep znode takes time for each level and each character. */
-const DESCEND_LENGTH_MAX = 1024;
 
 export function sessionsFields(view: ServerView, query: URLSearchParams): CommandFields<SessionsResponse> {
   const { hasWatch, watchedPathCountOf, watchedPaths } = view.inspect();
@@ -79,7 +71,7 @@ function* entriesAfter(
   isRecursive: boolean,
 ): Generator<SubtreeEntry> {
   const following = (path: string): string | undefined => {
-    const descends = path === root || (isRecursive && path.length < DESCEND_LENGTH_MAX);
+    const descends = path === root || (isRecursive && path.length < SUBTREE_PAGE.descendLengthMax);
     const [child] = descends ? (znode(path)?.children ?? []) : [];
     if (child !== undefined) return childPath(path, child);
     for (let at = path; at !== root; at = parentOf(at)) {
@@ -101,7 +93,7 @@ function firstPage<T>(items: Iterable<T>, lengthOf: (item: T) => number): T[] {
   let length = 0;
   for (const item of items) {
     length += lengthOf(item);
-    if (page.push(item) === PAGE_ZNODES_MAX || length > PAGE_LENGTH_MAX) break;
+    if (page.push(item) === SUBTREE_PAGE.znodesMax || length > SUBTREE_PAGE.lengthMax) break;
   }
   return page;
 }
