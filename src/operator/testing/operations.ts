@@ -4,7 +4,7 @@ import { isTerminating } from '../plan/shared/objects.ts';
 import { fenceAnnotation, replaceAnnotation, RESTART_ANNOTATION } from '../resources/names.ts';
 import { SimulatedTenant } from './world/tenant.ts';
 import type { World } from './world/world.ts';
-import { RESOURCES } from './world/world.ts';
+import { RESOURCES, WITH_LOGIN, WITH_PEERS } from './world/world.ts';
 
 /** Something that a seed draws. It returns what it has done, or undefined if that is not possible now. */
 export type Action = (world: World) => string | undefined;
@@ -38,6 +38,12 @@ function outsideTakeOver(action: Action): Action {
 export const correctManifest = edit(({ manifest }) =>
   isMistaken(manifest) ? { image: 'good:0', resources: RESOURCES } : undefined,
 );
+
+/** Each image comes with its own protection of the client port: a login, or a list of peers. */
+const update = edit(({ random }) => {
+  const version = random.between(1, 3);
+  return { image: `good:${version}`, ...(version === 2 ? WITH_LOGIN : WITH_PEERS) };
+});
 
 const SNAPSHOTS = [{ s3: { bucket: 'backups', key: 'zoo.gz' } }, { volume: { claimName: 'disk', file: 'zoo.gz' } }];
 
@@ -149,7 +155,7 @@ function annotate(world: World, key: string, value: string): string {
 export const OPERATIONS: readonly (readonly [number, Action])[] = [
   [6, outsideTakeOver(edit(({ random }) => ({ replicas: random.pick([1, 3, 3, 5, 5]) })))],
   [2, outsideTakeOver(edit(({ random }) => ({ observers: { replicas: random.between(0, 2) } })))],
-  [4, edit(({ random }) => ({ image: `good:${random.between(1, 3)}` }))],
+  [4, update],
   [2, onMember((world) => annotate(world, RESTART_ANNOTATION, world.now))],
   [3, edit(({ random }) => random.pick(MISTAKES))],
   [12, correctManifest],

@@ -7,6 +7,7 @@ import { checkStatus } from '../plan/testing/safety-rules.ts';
 import { SOURCE_PODS } from '../plan/testing/sources.ts';
 import { followAdvice, followLastResort } from './administrator.ts';
 import {
+  checkClientPort,
   checkDecisions,
   checkQuorum,
   checkTemplates,
@@ -184,6 +185,7 @@ export class Run {
     const durationMs = isQuiet ? Math.max(STEP_MS, Math.min(3 * (this.#quietMs + STEP_MS), leftMs)) : STEP_MS;
     world.advance(durationMs);
     checkTimeline(world);
+    checkClientPort(world);
     this.#trace?.pods();
     const isSame = pods.length === world.pods.size && pods.every((pod) => world.pods.get(pod.metadata.name) === pod);
     this.#quietMs = isQuiet && isSame ? this.#quietMs + durationMs : 0;

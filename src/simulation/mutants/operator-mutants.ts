@@ -14,6 +14,11 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     inPlan('duties/rival-pods.ts', 'steps: isDue ?', 'steps: false ?'),
   ),
   mutant(
+    'opens a port before its members require a login',
+    'a member that requires no login',
+    inPlan('steps/network-policy.ts', 'apply(build(kept))', 'apply(build())'),
+  ),
+  mutant(
     'restarts one of two voters',
     'a restart takes the quorum',
     inPlan('gate/rules.ts', 'voters.length !== 2 || isMeant', 'true'),

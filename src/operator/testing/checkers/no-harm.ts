@@ -5,6 +5,7 @@ import { TLS_MODES } from '../../../api/tls.ts';
 import type { Step } from '../../plan/model/result.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
 import { serverId } from '../../plan/testing/fake-pod.ts';
+import type { NetworkPolicy } from '../../resources/kubernetes.ts';
 import { replaceAnnotation } from '../../resources/names.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
@@ -108,6 +109,20 @@ export function checkTemplates(world: World): void {
   const voters = [...world.pods].filter(([name, { process }]) => world.isVoter(name) && process === 'running');
   const modes = voters.map(([, pod]) => TLS_MODES.indexOf(tlsModeOf(pod)));
   assert.ok(Math.max(...modes) - Math.min(...modes) <= 1, 'harm: voters run in TLS modes that cannot connect');
+}
+
+/** Every manifest protects the client port, so no member serves strangers while one protection replaces the other. */
+export function checkClientPort(world: World): void {
+  if (world.isGone || isTerminating(world.resource)) return;
+  const policy = world.objects.get('NetworkPolicy/test-members') as NetworkPolicy | undefined;
+  const isOpen = policy?.spec.ingress.some(({ from, ports }) => !from && ports.some(({ port }) => port === 2181));
+  const lacksLogin = [...world.pods.values()].some(
+    ({ metadata, process, containers }) =>
+      metadata.name.startsWith('test-') &&
+      process === 'running' &&
+      !containers.volumes.some(({ name }) => name === 'zabkeeper-client-users'),
+  );
+  assert.ok(isOpen === false || !lacksLogin, 'harm: everybody can reach a member that requires no login');
 }
 
 /** The voter that has data, and would have a node if the pods without a vote did not exist. */

@@ -1,5 +1,6 @@
 import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
 import type { CoordinationClusterSpec } from '../../../api/coordination-cluster.ts';
+import { listeners } from '../../../api/listeners.ts';
 import type { SeededRandom } from '../../../common/testing/seeded-random.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import type { Step } from '../../plan/model/result.ts';
@@ -7,6 +8,7 @@ import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import type { FakeServer } from '../../plan/testing/fake-ensemble.ts';
 import { serverId, type FakePod } from '../../plan/testing/fake-pod.ts';
 import { BACKUP_CLAIM } from '../../plan/testing/fake-snapshot-checks.ts';
+import type { Secret } from '../../resources/kubernetes.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';
 import { Backups } from './backups.ts';
 import { SimulatedKubernetes } from './kubernetes.ts';
@@ -20,6 +22,18 @@ const AUTOSCALER_MS = 240_000;
 
 /** Each member requests this much. */
 export const RESOURCES = { requests: { memory: '1Gi' }, limits: { memory: '1Gi' } };
+
+const CLIENT_PORT = { name: 'client', port: 2181 };
+
+/** The two ways in which a manifest keeps strangers from the client port. */
+export const WITH_PEERS = {
+  listeners: listeners.parse([{ ...CLIENT_PORT, allowFrom: [{ podSelector: { matchLabels: { app: 'shop' } } }] }]),
+  clientAuthentication: {},
+};
+export const WITH_LOGIN = {
+  listeners: listeners.parse([{ ...CLIENT_PORT, authentication: ['sasl'] }]),
+  clientAuthentication: { usersSecret: { name: 'users' } },
+};
 
 const labelSelector = { matchLabels: { 'app.kubernetes.io/instance': 'test' } };
 
@@ -74,6 +88,13 @@ export class World extends FakeCluster {
     this.snapshotChecks.outcome = { sha256: 'ab'.repeat(32), nextEpoch: 1001 };
     this.restrictions = { trustedNamespaces: ['default'] };
     this.restoreClaim = BACKUP_CLAIM;
+    const users: Secret = {
+      apiVersion: 'v1',
+      kind: 'Secret',
+      metadata: { name: 'users' },
+      stringData: { shop: 'password' },
+    };
+    this.kubernetes.apply(users);
     const { servers, statefulSet } = this.manifest.bootstrap?.takeOver ?? {};
     if (servers !== undefined) this.source = sourceServers();
     if (statefulSet !== undefined) {
@@ -209,6 +230,7 @@ function drawManifest(random: SeededRandom): object {
   return {
     replicas: random.pick([1, 3, 3, 3, 3, 5]),
     resources: RESOURCES,
+    ...WITH_PEERS,
     tenants: { namespaces: [{ name: 'team' }] },
     scheduling: random.pick([{}, ONE_PER_NODE, ONE_PER_NODE, EVEN_ZONES, { ...ONE_PER_NODE, ...EVEN_ZONES }]),
     storage: { whenScaled: random.pick(['Retain', 'Delete']), whenDeleted: random.chance(0.15) ? 'Delete' : 'Retain' },
