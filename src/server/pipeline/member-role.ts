@@ -243,6 +243,7 @@ export class MemberRole {
     const { text, version } = this.#membership;
     if (text !== '') database.setConfig(text, version, step.wallMs);
     this.#tenants.update();
+    this.#localSessions.resolveDoubts(role.epoch);
     let service: QuorumService;
     if (role.state === 'leading') {
       const ensemble = {
@@ -269,13 +270,20 @@ export class MemberRole {
 
   /** Unless the clients are kept, their outstanding requests are dropped without a reply, because the outcome is unknown. */
   #stopServing(contact: Contact | undefined): void {
-    const { clients, keptClients } = this.#dependencies;
+    const { config, clients, keptClients } = this.#dependencies;
     if (!clients.serving) return;
     clients.stopServing();
     this.#leader?.end();
     const [former, role] = [this.#leader ?? this.#learner, this.#current];
     this.#leader = undefined;
     this.#learner = undefined;
+    if (config.zab.hasObserverMasters === true && role.state !== 'looking') {
+      const writes = former?.unanswered().filter(({ type }) => type !== OpCode.sync) ?? [];
+      this.#localSessions.doubt(
+        writes.map(({ sessionId }) => sessionId),
+        role.epoch,
+      );
+    }
     const mayKeep = contact !== undefined && !clients.isShuttingDown;
     if (mayKeep && former !== undefined && role.state !== 'looking') keptClients.keep(former, role.epoch, contact);
     else clients.closeAll(QUORUM_LOST);

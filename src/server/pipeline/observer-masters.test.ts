@@ -47,6 +47,23 @@ test('heartbeats reach the leader through the master, and a silent session expir
   assert.deepEqual([...ensemble.member(ensemble.leader).inspect().sessions.keys()], [active.sessionId]);
 });
 
+test('a local session expires if a master that its observer has left may still forward one of its writes', () => {
+  const config = { observers: 1, hasObserverMasters: true, localSessions: { canUpgrade: true } };
+  const ensemble = Ensemble.startServing(4, config);
+  const [writer, reader] = [1, 2].map(() => ensemble.connectClient(4, { timeoutMs: 30_000 }));
+  assert.ok(writer?.connection && reader?.connection);
+  const master = masterOf(ensemble, 4);
+  ensemble.pause(master);
+  send.create(writer, '/late');
+  ensemble.until('the observer has another master', () => {
+    const { role } = ensemble.member(4).status();
+    return role.state === 'observing' && role.serving && role.observerMaster !== master;
+  });
+  const session = writer.connection;
+  assert.throws(() => ensemble.connectClient(4, { session }), /has expired/);
+  assert.equal(ensemble.connectClient(4, { session: reader.connection }).sessionId, reader.sessionId);
+});
+
 test('a late write is rejected after its session has moved from an observer to its master', () => {
   const ensemble = start();
   const former = ensemble.connectClient(4);

@@ -13,6 +13,7 @@ interface LocalSession extends Expirable {
 export class LocalSessions {
   readonly #sessions = new Map<SessionId, LocalSession>();
   readonly #expiry: ExpiryQueue<LocalSession>;
+  #doubted: { readonly ids: readonly SessionId[]; readonly epoch: number } | undefined;
 
   constructor(tickTimeMs: number) {
     this.#expiry = new ExpiryQueue(tickTimeMs);
@@ -44,6 +45,20 @@ export class LocalSessions {
   /** Gives every session its full timeout, because no client could reach this member before. */
   restart(nowMs: number): void {
     for (const session of this.#sessions.values()) this.#expiry.touch(session, nowMs, session.timeoutMs);
+  }
+
+  /**
+   * Notes the sessions whose writes an observer master may still forward in this epoch, after this member has left that master. The
+   * leader knows no owner of a local session, so it would accept such a write after later ones.
+   */
+  doubt(ids: readonly SessionId[], epoch: number): void {
+    this.#doubted = { ids, epoch };
+  }
+
+  /** Call this before the member serves again. In the same epoch, the doubted sessions expire. */
+  resolveDoubts(epoch: number): void {
+    if (this.#doubted?.epoch === epoch) for (const id of this.#doubted.ids) this.remove(id);
+    this.#doubted = undefined;
   }
 
   /** How many sessions have not expired. */
