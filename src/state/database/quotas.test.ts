@@ -75,6 +75,15 @@ test('deleting the limits deletes the quota', () => {
   assert.equal(statsOf(db, '/app'), 'count=3,bytes=5');
 });
 
+test('limits outside of /zookeeper/quota neither end nor start a quota', () => {
+  const db = databaseWithQuota();
+  for (const root of ['/zookeeper-other', '/zookeeper/other', '/zookeeper/quota2']) {
+    for (const path of ['', '/app', '/app/zookeeper_limits']) create(db, `${root}${path}`);
+    apply(db, { type: OpCode.delete, path: `${root}/app/zookeeper_limits` });
+    assert.equal(db.quotaPath('/app/x'), '/app');
+  }
+});
+
 test('loading a snapshot restores its quotas and recounts their usage', () => {
   const source = databaseWithQuota();
   apply(source, {

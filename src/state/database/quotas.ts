@@ -5,7 +5,7 @@ import { IntField, NO_NODE, type NodeId, walkSubtree } from './tree/node-records
 import type { Quota, QuotaAmount } from './types.ts';
 import { hashByte, type PathKey, SLASH } from './tree/path-key.ts';
 
-const SYSTEM_ROOT = '/zookeeper';
+const QUOTA_PREFIX = `${QUOTA_ROOT}/`;
 
 /**
  * Quotas limit the number of znodes and the data below a path. The limits for `/a` are the data of
@@ -66,7 +66,7 @@ export class Quotas {
 
   /** To be called after a znode was created. */
   onCreate(path: string, dataLength: number): void {
-    if (path.startsWith(QUOTA_ROOT)) {
+    if (path.startsWith(QUOTA_PREFIX)) {
       const { parent, name } = splitPath(path);
       const quotaPath = parent.slice(QUOTA_ROOT.length);
       if (name === LIMITS_NAME && quotaPath !== '') this.#add(quotaPath);
@@ -77,7 +77,7 @@ export class Quotas {
 
   /** To be called after a znode was deleted. */
   onDelete(path: string, dataLength: number): void {
-    if (path.startsWith(SYSTEM_ROOT)) {
+    if (path.startsWith(QUOTA_PREFIX)) {
       const { parent, name } = splitPath(path);
       if (name === LIMITS_NAME) this.#remove(parent.slice(QUOTA_ROOT.length));
     }
