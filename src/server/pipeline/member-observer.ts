@@ -78,7 +78,7 @@ export interface MemberObserver {
   /**
    * A write of a client of this member is completed, even if the client has disconnected.
    *
-   * @param error The ReplyCode, `ok` unless the leader rejected the request.
+   * @param error The ReplyCode, `ok` unless the leader or this member rejected the request.
    */
   writeCompleted?(write: ClientWrite, error: number, applied: ApplyResult | undefined): void;
   /** A session has ended, and these ephemeral znodes with it. Every member that serves reports it. */

@@ -242,6 +242,9 @@ export class Clients {
   completeRequest(request: PendingRequest, error: number, result: ApplyResult | undefined): void {
     const { client } = request;
     this.#shares.releaseWrite(request);
+    // A write with a transaction is reported when that is committed.
+    if (result === undefined && request.type !== OpCode.sync)
+      this.#step.observer.writeCompleted?.(request, error, result);
     if (client.phase === 'closed') return;
     if (request.type === OpCode.createSession) this.completeHandshake(client, error === ReplyCode.ok);
     else this.#order.complete(request, error, result, this.#router.service);

@@ -57,11 +57,21 @@ export class RequestRouter {
   }
 
   #rejectLate(client: Client, frame: Uint8Array): void {
-    const { step, order } = this.#parts;
+    const { step } = this.#parts;
     step.counts.requestsThrottled++;
     const fields = { address: client.address, session: formatSessionId(client.sessionId) };
     step.logLimit('throttledOpWaitTime', 'requests fail with ThrottledOp because they waited too long', fields);
-    order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);
+    this.#reject(client, typeInDialect(readRequestType(frame), client.dialect), frame, ReplyCode.throttledOp);
+  }
+
+  #reject(client: Client, type: number, frame: Uint8Array, error: number): void {
+    const { step, order } = this.#parts;
+    const { sessionId, identities } = client;
+    if (requestKind(type) === 'write') {
+      const write = { client, sessionId, identities, type, frame, offset: REQUEST_HEADER_BYTES };
+      step.observer.writeCompleted?.(write, error, undefined);
+    }
+    order.reject(client, readRequestXid(frame), frame, error);
   }
 
   #processRequest(client: Client, frame: Uint8Array, service: RequestService): void {
@@ -93,7 +103,7 @@ export class RequestRouter {
       return close(client, { code: 'unsupportedRequest', text: `request type ${type} is not supported` });
     }
     const code = tenants.boundary.isActive ? tenants.check(client, acceptedType, frame) : ReplyCode.ok;
-    if (code !== ReplyCode.ok) order.reject(client, xid, frame, code);
+    if (code !== ReplyCode.ok) this.#reject(client, acceptedType, frame, code);
     else if (kind === 'read') order.handleRead(client, xid, acceptedType, frame);
     else order.handleWrite(client, xid, acceptedType, frame, service);
   }
