@@ -168,12 +168,21 @@ test('no request of a tenant reads, changes or reveals a znode outside its root'
 
 test('the ancestors of its root exist for a tenant, and reveal nothing else', () => {
   const world = startWorld(1);
+  // The first operation of each multi fails, so nothing may change.
+  world.code(world.admin, send.create(world.admin, '/t/a/first'));
   const before = dump(world);
   const foreign = probe(world, 'a:password', '/t/a', '/open', true);
   for (const path of ['/', '/t']) {
     for (const [index, { name, replies }] of probe(world, 'a:password', '/t/a', path, true).entries()) {
       const isCreation = name.startsWith('create') && foreign[index]?.replies[0]?.error === ReplyCode.noAuth;
-      if (isCreation) assert.deepEqual(replies, [{ error: ReplyCode.nodeExists, bytes: 0 }], name);
+      if (name.startsWith('createIfNotExists')) {
+        const expected = name.endsWith('multiRead') ? ReplyCode.marshallingError : ReplyCode.ok;
+        assert.deepEqual(
+          replies.map(({ error }) => error),
+          [expected],
+          name,
+        );
+      } else if (isCreation) assert.deepEqual(replies, [{ error: ReplyCode.nodeExists, bytes: 0 }], name);
       else if (name !== 'exists') assert.deepEqual(replies, foreign[index]?.replies, name);
     }
     const client = world.connect('a:password');

@@ -16,7 +16,7 @@ import { QUOTA_ROOT } from '../../../protocol/quota-format.ts';
 import type { Identity } from '../../../protocol/records.ts';
 
 /** What a request does with the path at the start of its body. */
-type PathUse = 'read' | 'readSubtree' | 'change' | 'create' | 'delete' | 'deleteSubtree';
+type PathUse = 'read' | 'readSubtree' | 'change' | 'create' | 'createIfMissing' | 'delete' | 'deleteSubtree';
 
 /**
  * What a request can reach: a path, the paths of its `operations`, the whole `ensemble`, or only its own `session`. The paths of
@@ -44,7 +44,7 @@ const REACHES = {
   create2: 'create',
   createContainer: 'create',
   createTTL: 'create',
-  createIfNotExists: 'create',
+  createIfNotExists: 'createIfMissing',
   delete: 'delete',
   deleteContainer: 'delete',
   removeRecursive: 'deleteSubtree',
@@ -162,7 +162,8 @@ export class Boundary {
 
   #checkPath(tenant: Tenant | undefined, use: PathUse, path: string): number {
     if (tenant === undefined) return this.#reachesTenant(use, path) ? ReplyCode.noAuth : ReplyCode.ok;
-    if (path === tenant.root || (use === 'create' && isAboveRoot(path, tenant))) return checkOwnRoot(use);
+    const creates = use === 'create' || use === 'createIfMissing';
+    if (path === tenant.root || (creates && isAboveRoot(path, tenant))) return checkOwnRoot(use);
     if (isInRoot(path, tenant.root)) return ReplyCode.ok;
     return use === 'read' && SHARED_PATHS.has(path) ? ReplyCode.ok : ReplyCode.noAuth;
   }
@@ -196,6 +197,9 @@ function checkOwnRoot(use: PathUse): number {
     case 'read':
     case 'readSubtree':
     case 'change':
+      return ReplyCode.ok;
+    // The znode exists, so the leader changes nothing.
+    case 'createIfMissing':
       return ReplyCode.ok;
     // Applications create their chroot when they start. With a sequence number, the name would be that of a sibling.
     case 'create':

@@ -71,6 +71,9 @@ export class KeeperWrites {
   #createIfNotExists(request: CreateRequest): Prepared {
     const { path, flags } = request;
     if (flags !== CreateMode.persistent && flags !== CreateMode.ephemeral) return ReplyCode.badArguments;
+    // ClickHouse sends this for each ancestor of a znode, and a tenant may create nothing above its root.
+    const isTenant = this.#context.identities.some(({ scheme }) => scheme === 'tenant');
+    if (isTenant && this.#changes.get(path) !== undefined) return unchanged(path);
     const prepared = this.#prepareOrdinary({ ...request, type: OpCode.create });
     return prepared === ReplyCode.nodeExists ? unchanged(path) : prepared;
   }
