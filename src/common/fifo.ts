@@ -38,6 +38,14 @@ export class Fifo<T> {
     return item;
   }
 
+  /** Removes and returns the newest item, if it meets the condition. */
+  popIf(condition: (item: T) => boolean): T | undefined {
+    const item = this.#head < this.#tail ? this.#items[this.#tail - 1] : undefined;
+    if (item === undefined || !condition(item)) return undefined;
+    this.#items[--this.#tail] = undefined;
+    return item;
+  }
+
   /** The items, oldest first. */
   toArray(): T[] {
     return this.#items.slice(this.#head, this.#tail) as T[];

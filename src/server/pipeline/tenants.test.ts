@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { tenantPath, TENANTS_ACL, TENANTS_PATH } from '../../common/tenants.ts';
+import { ROOT_PARENT_ACL, tenantPath, TENANTS_ACL, TENANTS_PATH } from '../../common/tenants.ts';
 import { encodeUtf8 } from '../../common/utf8.ts';
 import { readSaslToken, writeSaslToken } from '../../protocol/client/requests.ts';
 import { CreateMode, OpCode, Perm, ReplyCode } from '../../protocol/opcodes.ts';
@@ -8,6 +8,7 @@ import { SASL_CRYPTO } from '../../security/sasl-crypto.ts';
 import { CLIENT_LOGIN_TARGET, DigestMd5Client } from '../../security/sasl/digest-md5.ts';
 import { apachePassword } from './sessions/session-password.ts';
 import type { Ensemble } from './testing/ensemble.ts';
+import { keeper, type Request } from './testing/keeper-requests.ts';
 import { OPEN_ACL, send } from './testing/requests.ts';
 import { replyTo } from './testing/single-member.ts';
 import { FOR_TENANTS, recordOf, TenantEnsemble } from './testing/tenants.ts';
@@ -166,6 +167,36 @@ test('a multi reuses the room that it frees of the same tenant, and a failed one
   assert.equal(isApplied('-/t/a/1', '/t/b/2'), false);
   assert.equal(isApplied('/t/a/2'), false);
   assert.equal(isApplied('-/t/a/1', '/t/a/2'), true);
+});
+
+test('a multi that fails takes no room from the writes behind it', () => {
+  const world = new TenantEnsemble(3);
+  world.add('a', { limits: { znodes: 2 } });
+  const client = world.connect('a:password');
+  const create = { type: OpCode.create, path: '/t/a/1', data: null, acl: OPEN_ACL, flags: CreateMode.persistent };
+  send.multi(client, [create, { type: OpCode.check, path: '/t/a/missing', version: -1 }]);
+  const xids = ['2', '3'].map((name) => send.create(client, `/t/a/${name}`));
+  assert.deepEqual(
+    xids.map((xid) => world.code(client, xid)),
+    [ReplyCode.ok, ReplyCode.quotaExceeded],
+  );
+});
+
+test('ClickHouse creates the missing ancestors of a znode from the top, without a chroot', () => {
+  const world = new TenantEnsemble(3, { clickHouseKeeperEnabled: true });
+  world.add('a');
+  world.code(world.admin, send.setAcl(world.admin, '/t', ROOT_PARENT_ACL));
+  const client = world.connect('a:password');
+  const call = (request: Request): number => world.code(client, client.request(...request));
+  call(keeper.read(OpCode.getData, '/keeper/feature_flags'));
+  assert.equal(
+    call(keeper.multi(['/t', '/t/a', '/t/a/x'].map((path) => keeper.createIfNotExists(path)))),
+    ReplyCode.ok,
+  );
+  assert.equal(call(keeper.createIfNotExists('/t/a', CreateMode.persistentSequential)), ReplyCode.badArguments);
+  assert.equal(call(keeper.createIfNotExists('/t/b')), ReplyCode.noAuth);
+  const tree = world.ensemble.member(1).inspect();
+  assert.deepEqual([[...(tree.znode('/t')?.children ?? [])], world.status('a').usage.znodes], [['a'], 2]);
 });
 
 test('the usage that follows the writes equals the one that is counted in a snapshot', () => {

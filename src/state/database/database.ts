@@ -1,6 +1,7 @@
 import type { SessionId } from '../../common/types.ts';
 import type { Zxid } from '../../common/zxid.ts';
 import { OpCode } from '../../protocol/opcodes.ts';
+import type { Acl } from '../../protocol/records.ts';
 import type { Txn, TxnHeader } from '../../protocol/transactions.ts';
 import { SnapshotBodyLoader } from './snapshot/snapshot-loader.ts';
 import { SnapshotBodyWriter } from './snapshot/snapshot-writer.ts';
@@ -81,6 +82,10 @@ class TreeDatabase implements Database {
 
   get dataBytes(): number {
     return this.#tree.pathAndDataBytes;
+  }
+
+  hasAcl(acl: readonly Acl[]): boolean {
+    return this.#tree.acls.has(acl);
   }
 
   get sizeBytes(): number {

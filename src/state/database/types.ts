@@ -36,6 +36,9 @@ export interface Database {
   /** See `DatabaseOptions`. Other tables of paths can use it too. */
   readonly hashSeed: number;
 
+  /** Whether the ACL is stored already, so that another znode needs no memory for it. */
+  hasAcl(acl: readonly Acl[]): boolean;
+
   /** The longest lists of children, the longest first. Lists of fewer than 64 children are left out. */
   longestChildLists(count: number): ChildListSize[];
 

@@ -106,6 +106,7 @@ test('above the limit, clients can still connect, read, overwrite and delete, an
   const client = connect();
   await assert.rejects(client.create('/c'), { failure: 'quotaExceeded' });
   await client.set('/a', (await client.get('/b')).data);
+  await client.setAcl('/a', (await client.getAcl('/b')).acl);
   await client.delete('/b');
   await client.create('/c');
 });

@@ -249,7 +249,8 @@ export class Preparer {
     if (isTenantsAcl(record.acl)) return ReplyCode.noAuth;
     if (!versionMatches(record.aversion, request.version)) return ReplyCode.badVersion;
     const addedBytes = aclTextBytes(acl) - aclTextBytes(record.acl);
-    if (!this.#space.reserve(path, 0, addedBytes, aclBytes(acl), context.zxid)) return ReplyCode.quotaExceeded;
+    const memoryBytes = this.#database.hasAcl(acl) ? 0 : aclBytes(acl);
+    if (!this.#space.reserve(path, 0, addedBytes, memoryBytes, context.zxid)) return ReplyCode.quotaExceeded;
     const version = nextVersion(record.aversion);
     this.changes.recordChange(record, context.zxid);
     record.aversion = version;
@@ -271,7 +272,7 @@ export class Preparer {
   #multi(operations: readonly MultiOperation[], context: PrepareContext): Prepared {
     // ZooKeeper already fails to deserialize such a request, before it checks any operation.
     if (!operations.every(isMultiWrite)) return ReplyCode.marshallingError;
-    const parts = this.#prepareParts(operations, (operation) => this.#prepareMultiWrite(operation, context));
+    const parts = this.#prepareParts(operations, context, (operation) => this.#prepareMultiWrite(operation, context));
     return { type: OpCode.multi, parts };
   }
 
@@ -282,12 +283,12 @@ export class Preparer {
     const writes = new KeeperWrites(this.changes, this.#access, context, spareBytes, (operation) =>
       this.#prepareMultiWrite(operation, context),
     );
-    const parts = this.#prepareParts(operations, (operation) => writes.prepare(operation));
+    const parts = this.#prepareParts(operations, context, (operation) => writes.prepare(operation));
     return { type: OpCode.multi, parts: flattenParts(parts) };
   }
 
   /** Prepares all operations or none: if one fails, the changes of those before it are reverted. */
-  #prepareParts<T>(operations: readonly T[], prepare: (operation: T) => Prepared): Txn[] {
+  #prepareParts<T>(operations: readonly T[], { zxid }: PrepareContext, prepare: (operation: T) => Prepared): Txn[] {
     const parts: Txn[] = [];
     let failed = false;
     let aclLength = 0;
@@ -299,8 +300,10 @@ export class Preparer {
       failed = typeof prepared === 'number';
       parts.push(toTxn(prepared));
     }
-    if (failed) this.changes.rollbackMulti();
-    else this.changes.commitMulti();
+    if (failed) {
+      this.changes.rollbackMulti();
+      this.#space.cancel(zxid);
+    } else this.changes.commitMulti();
     return parts;
   }
 

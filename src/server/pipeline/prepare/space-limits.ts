@@ -19,6 +19,11 @@ interface Reserved {
   bytes: number;
 }
 
+interface Reservation extends QuotaAmount {
+  readonly zxid: Zxid;
+  readonly total: Reserved;
+}
+
 /** What a znode counts for the limit of its tenant. */
 export function tenantBytes(path: string, dataLength: number, acl: readonly Acl[]): number {
   return encodeUtf8(path).length + dataLength + aclTextBytes(acl);
@@ -35,7 +40,7 @@ export function tenantBytes(path: string, dataLength: number, acl: readonly Acl[
 export class SpaceLimits {
   readonly #database: Database;
   readonly #settings: SpaceSettings;
-  readonly #reservations = new Fifo<QuotaAmount & { readonly zxid: Zxid; readonly total: Reserved }>();
+  readonly #reservations = new Fifo<Reservation>();
   readonly #ofAll: Reserved = { znodes: 0, bytes: 0 };
   /** By the usage of a tenant, which stays the same object when its record changes. */
   readonly #ofTenants = new WeakMap<QuotaAmount, Reserved>();
@@ -60,8 +65,17 @@ export class SpaceLimits {
     if (memoryBytes <= 0 || sizeBytesMax === undefined) return true;
     const fits = this.#database.sizeBytes + this.#ofAll.bytes + memoryBytes <= sizeBytesMax;
     if (fits) this.#add(this.#ofAll, 0, memoryBytes, zxid);
-    else onDataFull(path);
+    else {
+      this.cancel(zxid);
+      onDataFull(path);
+    }
     return fits;
+  }
+
+  /** Gives back what the latest proposal has reserved, because it has failed. */
+  cancel(zxid: Zxid): void {
+    const isOwn = (reservation: Reservation): boolean => reservation.zxid === zxid;
+    for (let last = this.#reservations.popIf(isOwn); last; last = this.#reservations.popIf(isOwn)) release(last);
   }
 
   /** Notes that the proposal `zxid` deletes a znode. */
@@ -103,8 +117,12 @@ export class SpaceLimits {
     const { lastZxid } = this.#database;
     for (let next = reservations.peek(); next !== undefined && next.zxid <= lastZxid; next = reservations.peek()) {
       reservations.shift();
-      next.total.znodes -= next.znodes;
-      next.total.bytes -= next.bytes;
+      release(next);
     }
   }
+}
+
+function release({ total, znodes, bytes }: Reservation): void {
+  total.znodes -= znodes;
+  total.bytes -= bytes;
 }

@@ -47,6 +47,10 @@ export class AclTable {
     return this.#entry(index).acl;
   }
 
+  has(acl: readonly Acl[]): boolean {
+    return sameAcl(acl, OPEN_ACL_UNSAFE) || this.#byKey.has(contentKey(acl));
+  }
+
   /** Finds or adds an ACL and counts one more znode for it. */
   acquire(acl: readonly Acl[]): AclIndex {
     const recent = this.#entries[this.#recent];
