@@ -67,11 +67,14 @@ class PlanWriter {
       this.#options.signal.throwIfAborted();
       const batch = steps.slice(start, batchEnd(steps, start, this.#batchBytes, this.#options.batchSteps));
       const current = await this.#withoutOutdated(batch);
+      const conflictsBefore = this.#conflicts.size;
       try {
         if (!(await this.#writeTogether(current))) await this.#writeSingly(current);
         await this.#completeCounters(current);
       } catch (error) {
         if (!isFailure(error, 'quotaExceeded')) throw error;
+        // A znode whose parent had no room is no conflict.
+        for (const path of this.#conflicts.values().drop(conflictsBefore)) this.#conflicts.delete(path);
         return await this.#writeDeletionsFirst(steps.slice(start), error);
       }
       start += batch.length;
@@ -79,12 +82,12 @@ class PlanWriter {
     }
   }
 
-  /** The znodes that are to be pruned may be what has filled a limit. */
+  /** The znodes that are to be pruned may be what has filled a limit. They stay if the other steps might not fit into their room. */
   async #writeDeletionsFirst(steps: readonly WriteStep[], quotaError: unknown): Promise<void> {
     const { deletions, others } = Object.groupBy(steps, ({ type }, index) =>
       type === 'delete' && !isReplacement(steps, index + 1) ? 'deletions' : 'others',
     );
-    if (deletions === undefined || others === undefined) throw quotaError;
+    if (deletions === undefined || others === undefined || grows(steps)) throw quotaError;
     await this.write(deletions);
     await this.write(others);
   }
@@ -186,6 +189,18 @@ class PlanWriter {
   #shrinkBatches(): void {
     this.#batchBytes = Math.max(BATCH_BYTES_MIN, this.#batchBytes / 4);
   }
+}
+
+/** Whether the steps add znodes or bytes in sum. */
+function grows(steps: readonly WriteStep[]): boolean {
+  let [znodes, bytes] = [0, 0];
+  for (const step of steps) {
+    const added = step.type === 'create' ? 1 : step.type === 'delete' ? -1 : 0;
+    znodes += added;
+    bytes += added * step.path.length + ('data' in step ? (step.data?.length ?? 0) : 0);
+    if (step.type === 'setData' || step.type === 'delete') bytes -= step.seen?.dataLength ?? 0;
+  }
+  return znodes > 0 || bytes > 0;
 }
 
 /** The index after the last step that goes into one request. A `multi` cannot set ACLs, so those steps have batches of their own. */

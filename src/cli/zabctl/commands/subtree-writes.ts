@@ -5,7 +5,14 @@ import { isFailure, ZooKeeperError } from '../../../client/errors.ts';
 import type { ZooKeeper } from '../../../client/zookeeper.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { findExposed, rebaseBoundaries, type TenantBoundary } from '../../../history/tenants/boundaries.ts';
-import { lifetimeOf, parentOf, rebasePath, type TreeView, type ZnodeContent } from '../../../state/replay/tree.ts';
+import {
+  isAtOrBelow,
+  lifetimeOf,
+  parentOf,
+  rebasePath,
+  type TreeView,
+  type ZnodeContent,
+} from '../../../state/replay/tree.ts';
 import { isSystemPath, OWN_ACCESS, planWrites, SYSTEM_PATH } from '../../../history/changes/write-plan.ts';
 import type { LiveZnode, PlanOptions, WritePlan } from '../../../history/changes/write-plan.ts';
 import { invalidArgument, parsePath } from '../../command-line/arguments.ts';
@@ -102,7 +109,10 @@ export async function writeSubtree(
   const boundaries = guarded.length > 0 || options.prune === true ? await readBoundaries(zk) : [];
   const exposed = findExposed(plan.steps, guarded, boundaries, mayChangeTenant);
   if (exposed !== undefined) throw exposureError(exposed, zk);
-  requireRootsKept(plan, boundaries);
+  const isPruned = (tenant: TenantBoundary): boolean =>
+    // The boundary `/` stands for any chroot inside a tenant.
+    tenant.root !== '/' && isAtOrBelow(tenant.root, root) && wanted.znode(tenant.root) === undefined;
+  requireNoDeletion(plan, boundaries.filter(isPruned));
   const parent = parentOf(root);
   if (wanted.znode(parent) === undefined && wanted.znode(root) !== undefined) {
     const existing = live.znode(parent);
@@ -132,11 +142,11 @@ function exposureError({ name, root }: TenantBoundary, { chroot }: ZooKeeper): C
   );
 }
 
-/** The leader refuses to delete the root of a tenant, but only after the plan has deleted what is below it. */
-function requireRootsKept({ steps }: WritePlan, boundaries: readonly TenantBoundary[]): void {
-  const deleted = new Set(steps.flatMap(({ type, path }) => (type === 'delete' ? [path] : [])));
-  // The boundary `/` stands for any chroot inside a tenant.
-  const tenant = boundaries.find(({ root }) => root !== '/' && deleted.has(root));
+/** @param tenants Those whose root is not wanted. The leader would keep such a root, but none of the znodes below it. */
+function requireNoDeletion({ steps }: WritePlan, tenants: readonly TenantBoundary[]): void {
+  const tenant = tenants.find(({ root }) =>
+    steps.some(({ type, path }) => type === 'delete' && isAtOrBelow(path, root)),
+  );
   if (tenant === undefined) return;
   throw new CodedError(
     'ZK_TENANT_CONFLICT',

@@ -6,6 +6,8 @@ import { after, test } from 'node:test';
 import { digestMd5Login } from '../../../client/sasl.ts';
 import { createTenant, deleteTenantWithData, readTenant } from '../../../client/tenants.ts';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
+import type { WriteStep } from '../../../history/changes/write-plan.ts';
+import { writeSteps } from '../../../history/look-back/plan-writer.ts';
 import { serverForTests, SUPER_USER } from './testing.ts';
 
 const secrets = await mkdtemp(join(tmpdir(), 'zabctl-secret-'));
@@ -129,9 +131,14 @@ test('an undo that would delete the root of a tenant changes nothing', async () 
   const undo = await undoToNow('/teams');
   await newPassword('create', 'newer', '--root', '/teams/newer');
   await zk.multi(Array.from({ length: 1001 }, (_, index) => ({ type: 'create', path: `/teams/newer/${index}` })));
-  const { stderr } = await zabctl(['--auth', SUPER_USER, ...undo, '--prune']);
-  assert.match(stderr, /nothing was changed: .* \/teams\/newer, the root of tenant newer/);
-  assert.equal((await zk.exists('/teams/newer'))?.numChildren, 1001);
+  const prune = async (): Promise<string> => (await zabctl(['--auth', SUPER_USER, ...undo, '--prune'])).stderr;
+  assert.match(await prune(), /nothing was changed: .* \/teams\/newer, the root of tenant newer/);
+  // The plan keeps an ephemeral znode, and with it the root.
+  await zk.create('/teams/newer/lock', null, { mode: 'ephemeral' });
+  assert.match(await prune(), /nothing was changed/);
+  assert.equal((await zk.exists('/teams/newer'))?.numChildren, 1002);
+  await asSuper(...undo.with(1, '/teams/newer/0'), '--prune');
+  assert.equal(await zk.exists('/teams/newer/0'), undefined);
 });
 
 test('an undo brings back parents of locks that fit the limit of their tenant', async () => {
@@ -157,6 +164,41 @@ test('an undo with --prune repairs a tenant that is full', async () => {
   assert.match((await zabctl(['--auth', SUPER_USER, ...undo])).stderr, /stopped after 0 of 1 writes: .*quota/i);
   await asSuper(...undo, '--prune');
   assert.deepEqual((await zk.children('/tenants/full')).children, ['wanted']);
+});
+
+test('an undo with --prune deletes nothing if its result may not fit', async () => {
+  await newPassword('create', 'shrunk');
+  const wanted = [1, 2, 3].map((index) => `/tenants/shrunk/${index}`);
+  for (const path of wanted) await zk.create(path);
+  const undo = await undoToNow('/tenants/shrunk');
+  for (const path of wanted) await zk.delete(path);
+  await zk.create('/tenants/shrunk/in-use');
+  await asSuper('tenant', 'set-limits', 'shrunk', '--znodes', '2');
+  assert.match((await zabctl(['--auth', SUPER_USER, ...undo, '--prune'])).stderr, /stopped after 0 of 4 writes/);
+  assert.deepEqual((await zk.children('/tenants/shrunk')).children, ['in-use']);
+});
+
+test('a child is written after the deletions have made room for its parent', async () => {
+  await newPassword('create', 'nested', '--znodes', '5');
+  const at = (name: string): string => `/tenants/nested/${name}`;
+  for (const name of ['done', 'junk1', 'junk2', 'junk3']) await zk.create(at(name));
+  const { acl } = await zk.getAcl(at('done'));
+  const steps: WriteStep[] = [
+    // It exists, so the steps are written one by one.
+    ...['done', 'a', 'a/b'].map((name): WriteStep => ({
+      type: 'create',
+      path: at(name),
+      data: null,
+      acl,
+      lifetime: { mode: 'persistent' },
+    })),
+    ...['junk1', 'junk2', 'junk3'].map((name): WriteStep => ({ type: 'delete', path: at(name), seen: undefined })),
+  ];
+  assert.deepEqual(
+    await writeSteps(zk, steps, { signal: new AbortController().signal, onProgress: () => undefined }),
+    [],
+  );
+  assert.notEqual(await zk.exists(at('a/b')), undefined);
 });
 
 test('rotate takes a tenant without a login from the operator, which would end the new one', async () => {
