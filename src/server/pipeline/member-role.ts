@@ -277,7 +277,7 @@ export class MemberRole {
     const [former, role] = [this.#leader ?? this.#learner, this.#current];
     this.#leader = undefined;
     this.#learner = undefined;
-    if (config.zab.hasObserverMasters === true && role.state !== 'looking') {
+    if (config.zab.hasObserverMasters === true && role.state === 'observing') {
       const writes = former?.unanswered().filter(({ type }) => type !== OpCode.sync) ?? [];
       this.#localSessions.doubt(
         writes.map(({ sessionId }) => sessionId),

@@ -64,6 +64,20 @@ test('a local session expires if a master that its observer has left may still f
   assert.equal(ensemble.connectClient(4, { session: reader.connection }).sessionId, reader.sessionId);
 });
 
+test('a local session on a follower outlasts a new connection to the leader', () => {
+  const ensemble = Ensemble.startServing(3, { hasObserverMasters: true, localSessions: { canUpgrade: true } });
+  const [follower = 0] = ensemble.followers;
+  const client = ensemble.connectClient(follower, { timeoutMs: 30_000 });
+  assert.ok(client.connection);
+  ensemble.pause(ensemble.leader);
+  send.create(client, '/unanswered');
+  ensemble.run();
+  ensemble.input(follower, { type: 'leaderClosed', reason: 'reset' });
+  for (const id of ensemble.running) ensemble.resume(id);
+  ensemble.advance(2000);
+  assert.equal(ensemble.connectClient(follower, { session: client.connection }).sessionId, client.sessionId);
+});
+
 test('a late write is rejected after its session has moved from an observer to its master', () => {
   const ensemble = start();
   const former = ensemble.connectClient(4);
