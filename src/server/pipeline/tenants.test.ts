@@ -199,6 +199,20 @@ test('ClickHouse creates the missing ancestors of a znode from the top, without 
   assert.deepEqual([[...(tree.znode('/t')?.children ?? [])], world.status('a').usage.znodes], [['a'], 2]);
 });
 
+test('a deleted tenant cannot create its root again through a member that is behind', () => {
+  const world = new TenantEnsemble(3, { clickHouseKeeperEnabled: true });
+  world.add('a');
+  const client = world.connect('a:password', world.ensemble.followers[0]);
+  world.code(client, send.getData(client, '/keeper/feature_flags'));
+  send.multi(
+    world.admin,
+    [tenantPath('a'), '/t/a'].map((path) => ({ type: OpCode.delete, path, version: -1 })),
+  );
+  client.request(...keeper.createIfNotExists('/t/a'));
+  world.ensemble.run();
+  assert.equal(world.ensemble.member(1).inspect().znode('/t/a'), undefined);
+});
+
 test('the usage that follows the writes equals the one that is counted in a snapshot', () => {
   const world = new TenantEnsemble(3, { snapshotEveryTransactions: 2 });
   send.create(world.admin, '/t/a');

@@ -1,3 +1,4 @@
+import { tenantPath } from '../../../common/tenants.ts';
 import { encodeUtf8 } from '../../../common/utf8.ts';
 import type { KeeperWrite, RemoveRecursiveRequest } from '../../../protocol/client/keeper.ts';
 import type { CreateRequest, PathVersionRequest } from '../../../protocol/client/requests.ts';
@@ -72,8 +73,10 @@ export class KeeperWrites {
     const { path, flags } = request;
     if (flags !== CreateMode.persistent && flags !== CreateMode.ephemeral) return ReplyCode.badArguments;
     // ClickHouse sends this for each ancestor of a znode, and a tenant may create nothing above its root.
-    const isTenant = this.#context.identities.some(({ scheme }) => scheme === 'tenant');
-    if (isTenant && this.#changes.get(path) !== undefined) return unchanged(path);
+    const tenant = this.#context.identities.find(({ scheme }) => scheme === 'tenant');
+    if (tenant !== undefined && this.#changes.get(path) !== undefined) return unchanged(path);
+    // The client's member may not know yet that the tenant was deleted with its root.
+    if (tenant !== undefined && this.#changes.get(tenantPath(tenant.id)) === undefined) return ReplyCode.noAuth;
     const prepared = this.#prepareOrdinary({ ...request, type: OpCode.create });
     return prepared === ReplyCode.nodeExists ? unchanged(path) : prepared;
   }
