@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
@@ -110,6 +110,34 @@ test('a mounted zoo.cfg replaces the variables, and java.env has flags', (t) => 
     () => readImageConfiguration({ ZOO_CONF_DIR, ZOO_ENABLE_AUTH: 'yes' }),
     /ZOO_ENABLE_AUTH has no effect/,
   );
+});
+
+test('a configuration that is named or mounted, but cannot be read, stops the start', (t) => {
+  const ZOO_CONF_DIR = folderWith(t, {});
+  assert.equal(readImageConfiguration({ ZOO_CONF_DIR, ZOOCFG: 'zoo.cfg' }).file, 'the environment');
+  assert.throws(() => readImageConfiguration({ ZOO_CONF_DIR, ZOOCFG: 'secure.cfg' }), /ZOOCFG names secure\.cfg/);
+  // Root may enter a closed folder, but no user can follow this link.
+  const loop = join(ZOO_CONF_DIR, 'loop');
+  symlinkSync(loop, loop);
+  assert.throws(() => readImageConfiguration({ ZOO_CONF_DIR: loop }), /cannot be looked up/);
+  symlinkSync('missing', join(ZOO_CONF_DIR, 'zoo.cfg'));
+  assert.throws(() => readImageConfiguration({ ZOO_CONF_DIR }), /cannot read .*zoo\.cfg/);
+});
+
+test('a script that reads another one gets a warning', (t) => {
+  const ZOO_CONF_DIR = folderWith(t, { 'java.env': '. /etc/default/zookeeper\n' });
+  assert.match(readImageConfiguration({ ZOO_CONF_DIR }).warnings.join(), /java\.env has commands that need a shell/);
+});
+
+test('every variable can have its value in a file', (t) => {
+  const folder = folderWith(t, { flags: '-Djute.maxbuffer=300\n', count: '7\n', extra: 'maxCnxns=2\n' });
+  const { config, warnings } = readImageConfiguration({
+    SERVER_JVMFLAGS_FILE: join(folder, 'flags'),
+    ZOO_CFG_snapCount_FILE: join(folder, 'count'),
+    ZOO_CFG_EXTRA_FILE: join(folder, 'extra'),
+  });
+  const { frameBytesMax, snapshotEveryTransactions, connectionsMax } = config;
+  assert.deepEqual([frameBytesMax, snapshotEveryTransactions, connectionsMax, warnings], [300, 7, 2, []]);
 });
 
 test('an error names the variable', (t) => {

@@ -24,6 +24,8 @@ export interface ImageConfiguration extends ParsedZooCfg {
   readonly logLevel: string | undefined;
 }
 
+/** The file that the other images write from the variables. With any other name that is missing, they do not start. */
+const GENERATED_FILE = 'zoo.cfg';
 const ID_VARIABLES = ['ZOO_MY_ID', 'ZOO_SERVER_ID'];
 const BITNAMI_VARIABLES = [...ANONYMOUS_SWITCHES, 'ZOO_ENABLE_AUTH', 'ZOO_SERVER_ID', 'ZOO_PORT_NUMBER'];
 /** For Java, its log files, and the client in Bitnami's image. */
@@ -43,7 +45,14 @@ export function readImageConfiguration(environment: Environment): ImageConfigura
   );
   const logLevel = readLogLevel(variables);
 
-  const [mounted] = inConfFolders([variables.text('ZOOCFG') ?? 'zoo.cfg'], variables);
+  const fileName = variables.text('ZOOCFG') ?? GENERATED_FILE;
+  const [mounted] = inConfFolders([fileName], variables);
+  if (mounted === undefined && fileName !== GENERATED_FILE) {
+    throwInvalidConfig(
+      'ZOOCFG',
+      `names ${fileName}, which is in no folder for configuration: mount that file, or remove ZOOCFG`,
+    );
+  }
   const flavor = isForBitnami(environment) ? 'bitnami' : 'official';
   const settings =
     mounted === undefined ? readImageSettings(variables, flavor, defaultDirectories(environment), warnings) : undefined;

@@ -6,9 +6,10 @@ const STATEMENT =
 
 /**
  * Applies a script that zkServer.sh would run before Java, such as `java.env`. The image has no shell, so only assignments work.
+ * @param warnings Gets a line if the script does more.
  * @throws CodedError ZK_CONFIG_INVALID if the script does more, and may set flags that way.
  */
-export function applyJavaEnv(script: string, file: string, environment: Environment): Environment {
+export function applyJavaEnv(script: string, file: string, environment: Environment, warnings: string[]): Environment {
   const result = { ...environment };
   for (const [, name, word = ''] of script.matchAll(STATEMENT)) {
     if (name === undefined) continue;
@@ -29,6 +30,11 @@ export function applyJavaEnv(script: string, file: string, environment: Environm
   const needsShell = /\S/.test(script.replaceAll(STATEMENT, '')) || /\$\(|\$\{\w+[^\w}:-]/.test(code);
   if (needsShell && /-D|JVMFLAGS/.test(code)) {
     throwInvalidConfig(file, 'needs a shell, which this image does not have: write only lines such as JVMFLAGS="..."');
+  }
+  if (needsShell) {
+    warnings.push(
+      `${file} has commands that need a shell, which this image does not have: if they set flags, write those as JVMFLAGS="..."`,
+    );
   }
   return result;
 }

@@ -39,7 +39,7 @@ export function readImageSettings(
   // In this order, ZOO_CFG_* replaces the other variables.
   const names = variables.unread.toSorted((a, b) => Number(isCfg(a)) - Number(isCfg(b)));
   const direct = names.flatMap((name) => {
-    const variable = isCfg(name) ? name : name.replace(/_FILE$/, '');
+    const variable = name.replace(/_FILE$/, '');
     const key = keyOfVariable(variable);
     return key === undefined ? [] : variables.property(variable, key);
   });

@@ -1,6 +1,13 @@
-import { existsSync } from 'node:fs';
+import { lstatSync } from 'node:fs';
 import { join } from 'node:path';
-import { JAVA_VARIABLES, parseJvmFlags, type Environment, type JvmFlags } from '../config/jvm-flags.ts';
+import { throwInvalidConfig } from '../config/invalid-config.ts';
+import {
+  JAVA_VARIABLES,
+  JVM_FLAG_VARIABLES,
+  parseJvmFlags,
+  type Environment,
+  type JvmFlags,
+} from '../config/jvm-flags.ts';
 import { parseZooCfg, type ParsedZooCfg } from '../config/zoo-cfg.ts';
 import { readConfigFile } from '../net/config-file.ts';
 import { applyJavaEnv } from './java-env.ts';
@@ -10,12 +17,24 @@ import { VariableReader } from './variable-reader.ts';
 
 const BITNAMI_CONF = '/opt/bitnami/zookeeper/conf';
 
-/** The paths of those files that exist in the folders for configuration. */
+/**
+ * The paths of those files that exist in the folders for configuration.
+ * @throws CodedError ZK_CONFIG_INVALID
+ */
 export function inConfFolders(names: readonly string[], variables: VariableReader): string[] {
   const ofImage = variables.text('ZOO_CONF_DIR') ?? '/conf';
   return [variables.text('ZOOCFGDIR') ?? ofImage, BITNAMI_CONF]
     .flatMap((folder) => names.map((name) => join(folder, name)))
-    .filter((path) => existsSync(path));
+    .filter(isPresent);
+}
+
+/** A closed folder or a broken link must not count as no file: the server would start without the logins that the file requires. */
+function isPresent(path: string): boolean {
+  try {
+    return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
+  } catch (error) {
+    return throwInvalidConfig(path, `cannot be looked up (${String(error)}): correct the permissions of its folder`);
+  }
 }
 
 /**
@@ -24,8 +43,8 @@ export function inConfFolders(names: readonly string[], variables: VariableReade
  */
 export function readJavaFlags(environment: Environment, warnings: string[], variables: VariableReader): JvmFlags {
   const withScripts = inConfFolders(['zookeeper-env.sh', 'java.env'], variables).reduce<Environment>(
-    (before, script) => applyJavaEnv(readConfigFile(script), script, before),
-    { ...environment, JVMFLAGS: variables.text('JVMFLAGS') },
+    (before, script) => applyJavaEnv(readConfigFile(script), script, before, warnings),
+    { ...environment, ...Object.fromEntries(JVM_FLAG_VARIABLES.map((name) => [name, variables.text(name)])) },
   );
   return parseJvmFlags(withScripts, JAVA_VARIABLES, warnings);
 }
