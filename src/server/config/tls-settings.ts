@@ -52,7 +52,9 @@ export function readTls(settings: Settings, prefix: Prefix, neededBy: string): T
   const keyStore =
     readStore(settings, `${prefix}.keyStore`) ??
     throwInvalidConfig(neededBy, `needs a TLS certificate: write ${prefix}.keyStore.location=FILE`);
-  const ciphers = settings.list(`${prefix}.ciphersuites`)?.map(openSslName) ?? DEFAULT_CIPHERS;
+  // Java lists a signal among its suites (RFC 5746, section 3.3), which would pass for a suite of TLS 1.3.
+  const suites = settings.list(`${prefix}.ciphersuites`)?.filter((name) => !name.endsWith('_SCSV'));
+  const ciphers = suites?.map(openSslName) ?? DEFAULT_CIPHERS;
   return {
     keyStore: { ...keyStore, keyLocation: settings.text(`${prefix}.keyStore.keyLocation`) },
     trustStore: readStore(settings, `${prefix}.trustStore`),

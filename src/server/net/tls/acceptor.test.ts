@@ -155,7 +155,7 @@ test('a version without a configured cipher suite is disabled', async (t) => {
     ['TLS_ECDHE_ECDSA_WITH_AES_256_GCM_SHA384', { minVersion: 'TLSv1.3' }],
     ['TLS_AES_128_GCM_SHA256', { maxVersion: 'TLSv1.2' }],
   ] as const) {
-    const port = await startEchoPort(t, `${zooCfg}ssl.ciphersuites=${suite}`);
+    const port = await startEchoPort(t, `${zooCfg}ssl.ciphersuites=${suite},TLS_EMPTY_RENEGOTIATION_INFO_SCSV`);
     const socket = port.connect(alice);
     assert.ok(await echoes(socket));
     assert.equal(socket.getCipher().standardName, suite);
