@@ -4,7 +4,13 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { readDynamicConfiguration, writeDynamicConfiguration } from './dynamic-configuration.ts';
+import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
+import { parseZooCfg } from '../config/zoo-cfg.ts';
+import {
+  applyDynamicConfiguration,
+  readDynamicConfiguration,
+  writeDynamicConfiguration,
+} from './dynamic-configuration.ts';
 
 test('only the newest configuration is kept, in the format of ZooKeeper', (t) => {
   const directory = mkdtempSync(join(tmpdir(), 'zabkeeper-dynamic-'));
@@ -39,4 +45,20 @@ test('if the disk is too full for a new configuration, the write fails and the p
   assert.notEqual(status, 0);
   assert.match(stderr, /cannot write .*zoo\.cfg\.dynamic\.200000005/);
   assert.equal(readDynamicConfiguration(directory)?.version, 0x100000005);
+});
+
+test('a client port that a reconfiguration has moved requires the same login after a restart', async (t) => {
+  const dataDir = await temporaryDirectory(t);
+  const servers = (port: number): string => `server.1=a:2888:3888;${port}\nserver.2=b:2888:3888;2181`;
+  const listeners = 'listener.a.port=2181\nlistener.a.requireAuth=super\nlistener.b.port=2190';
+  const text = `dataDir=${dataDir}\ninitLimit=10\nsyncLimit=5\n${servers(2181)}\n${listeners}`;
+  const configured = parseZooCfg(text, 'zoo.cfg', () => '').config;
+  const portsAfterMove = (port: number): string[] => {
+    writeDynamicConfiguration(dataDir, servers(port), 0x100000000 + port);
+    const { config, own } = applyDynamicConfiguration(configured, 1, 'zoo.cfg');
+    assert.equal(own.client.port, port);
+    return config.clientPorts.listeners.map((listener) => [listener.port, ...listener.requiredLogins].join(' '));
+  };
+  assert.deepEqual(portsAfterMove(2182), ['2182 super', '2190']);
+  assert.deepEqual(portsAfterMove(2190), ['2181 super', '2190']);
 });

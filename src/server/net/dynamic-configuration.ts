@@ -32,8 +32,19 @@ export function applyDynamicConfiguration(
   // server was removed.
   const isInZooCfg = configured.ensemble.servers.some((server) => server.id === id);
   const isInEnsemble = ensemble.servers.some((server) => server.id === id);
-  const own = findOwnServer(isInEnsemble && !isInZooCfg ? config : configured, id, file);
-  return { config, own: withEnsembleEntry(own, ensemble, config) };
+  const written = findOwnServer(isInEnsemble && !isInZooCfg ? config : configured, id, file);
+  const own = withEnsembleEntry(written, ensemble, config);
+  // Without a client port, the server only uses its first listener in that place.
+  const hasClientPort = (written.entry?.client ?? config.clientAddress) !== undefined;
+  return { config: hasClientPort ? withMovedListener(config, written.client.port, own.client.port) : config, own };
+}
+
+/** A client port that a reconfiguration has moved keeps its TLS and its required logins, as it did before the restart. */
+function withMovedListener(config: ZooConfig, from: number, to: number): ZooConfig {
+  const { listeners } = config.clientPorts;
+  if (listeners.some(({ port }) => port === to)) return config;
+  const moved = listeners.map((listener) => (listener.port === from ? { ...listener, port: to } : listener));
+  return { ...config, clientPorts: { ...config.clientPorts, listeners: moved } };
 }
 
 /**
