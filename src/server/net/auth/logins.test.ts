@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import { rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { Connection, Request } from '../../../client/connection.ts';
 import { findOwnServer } from '../../config/own-server.ts';
@@ -12,6 +14,7 @@ import { memberConfig } from '../member-config.ts';
 import { handshake } from '../testing/handshake.ts';
 import { directoryWith, startSecuredServer } from '../testing/secured-server.ts';
 import { SILENT } from '../../../common/testing/silent-logger.ts';
+import { until } from '../../../common/testing/until.ts';
 import { SASL_CRYPTO } from '../../../security/sasl-crypto.ts';
 
 const LOGIN_REQUIRED = { failure: 'sessionClosedRequireSaslAuth' };
@@ -93,6 +96,17 @@ test('a server does not start with settings that protect less than they seem to'
     };
     assert.throws(load, { code: 'ZK_CONFIG_INVALID', message });
   }
+});
+
+test('a user that is removed beside an unreadable file loses the login, and the user of that file keeps it', async (t) => {
+  const directory = directoryWith(t, { alice: 'a', bob: 'b' });
+  const { port } = await startSecuredServer(t, `sasl.usersDirectory=${directory}`, 'maxClientCnxns=0');
+  for (const user of ['alice', 'bob']) rmSync(join(directory, user));
+  for (const user of ['bob', 'carol']) symlinkSync(user, join(directory, user));
+  await until('alice cannot log in', async () => (await login(port, 'alice', 'a').catch(() => [])).length === 0);
+  await assert.rejects(login(port, 'alice', 'a'), { failure: 'authFailed' });
+  assert.deepEqual(await login(port, 'bob', 'b'), ['sasl:bob']);
+  await assert.rejects(login(port, 'carol', ''));
 });
 
 test('blank lines and a byte order mark are no part of a password, but one that has them keeps working', async (t) => {

@@ -15,6 +15,9 @@ import { SASL_CRYPTO } from '../../../security/sasl-crypto.ts';
 
 type Passwords = ReadonlyMap<string, readonly string[]>;
 
+/** The passwords of a user whose file cannot be read. */
+type Fallback = (user: string, error: unknown) => readonly string[];
+
 /** A login reads the files again if they were last read this long ago. */
 const RELOAD_AFTER_MS = 1000;
 
@@ -78,32 +81,40 @@ class FileUsers implements Users {
 
   #reload(): void {
     this.#readAtMs = performance.now();
+    const failures: unknown[] = [];
+    // One unreadable file must not keep the changed and the removed passwords of other users valid.
+    const keepPrevious: Fallback = (user, error) => {
+      failures.push(error);
+      return this.#passwords.get(user) ?? [];
+    };
     try {
-      this.#passwords = readPasswords(readSection(this.#config), this.#config) ?? new Map();
-      this.#isFailureLogged = false;
+      this.#passwords = readPasswords(readSection(this.#config), this.#config, keepPrevious) ?? new Map();
     } catch (error) {
-      if (this.#isFailureLogged) return;
-      this.#isFailureLogged = true;
-      this.#logger.error('cannot reload the SASL users, keeping the previous ones', { reason: String(error) });
+      failures.push(error);
     }
+    if (failures.length > 0 && !this.#isFailureLogged) {
+      this.#logger.error('cannot reload the SASL users, keeping the previous ones', { reason: String(failures[0]) });
+    }
+    this.#isFailureLogged = failures.length > 0;
   }
 }
 
 function readPasswords(
   section: JaasSection | undefined,
   { logins: { usersDirectory } }: ZooConfig,
+  fallback?: Fallback,
 ): Passwords | undefined {
   try {
     const sources = [
       section && Array.from(usersOf(section), ([user, password]) => [user, [password]] as const),
-      usersDirectory === undefined ? undefined : readDirectory(usersDirectory),
+      usersDirectory === undefined ? undefined : readDirectory(usersDirectory, fallback),
     ].filter((source) => source !== undefined);
     if (sources.length === 0) return undefined;
     // A file that is being written can be empty, which must not allow a login without a password.
     return new Map(
       sources
         .flatMap((source) => Array.from<readonly [string, readonly string[]]>(source))
-        .filter(([, [password]]) => password !== ''),
+        .filter(([, [password = '']]) => password !== ''),
     );
   } catch (error) {
     return throwInvalidConfig('the SASL users', `cannot be read (${String(error)}): correct sasl.usersDirectory`);
@@ -116,9 +127,17 @@ function readSection({ jaas, logins }: ZooConfig): JaasSection | undefined {
 }
 
 /** In a mounted Secret, the kubelet's own entries begin with a dot, and the link of a removed key dangles for a moment. */
-function readDirectory(directory: string): Passwords {
-  const users = readdirSync(directory).filter(
-    (name) => !name.startsWith('.') && statSync(join(directory, name), { throwIfNoEntry: false })?.isFile() === true,
-  );
-  return new Map(users.map((user) => [user, readingsOfSecret(readFileSync(join(directory, user)))]));
+function readDirectory(directory: string, fallback: Fallback | undefined): Passwords {
+  const passwords = new Map<string, readonly string[]>();
+  for (const user of readdirSync(directory).filter((name) => !name.startsWith('.'))) {
+    const file = join(directory, user);
+    try {
+      if (statSync(file, { throwIfNoEntry: false })?.isFile() !== true) continue;
+      passwords.set(user, readingsOfSecret(readFileSync(file)));
+    } catch (error) {
+      if (fallback === undefined) throw error;
+      passwords.set(user, fallback(user, error));
+    }
+  }
+  return passwords;
 }
