@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
+import { temporaryDirectory } from '../../../common/testing/temporary-directory.ts';
 import { logFiles, snapshotFiles } from '../../../state/storage/formats/file-names.ts';
 import { serverForTests, zabctlInProcess } from './testing.ts';
 
@@ -21,4 +22,10 @@ test('purge keeps the newest valid snapshots of a running server, with their log
   assert.ok([3, 4].includes(snapshotFiles(names()).length));
   assert.ok(logFiles(names()).length <= 5);
   assert.match(await zabctlInProcess('ls', '/', '--from', directory), /last/);
+});
+
+test('purge rejects the data directory of another member as the directory of the log', async (t) => {
+  const dataDir = await temporaryDirectory(t);
+  mkdirSync(join(dataDir, 'version-2'));
+  await assert.rejects(zabctlInProcess('purge', dataDir, '--data-log-dir', directory), /has snapshots of its own/);
 });

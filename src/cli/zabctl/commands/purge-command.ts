@@ -31,8 +31,11 @@ export function addPurgeCommand(program: Command): void {
       if (count === 0) throw invalidArgument('--keep 0 would delete all data; keep at least one snapshot');
       const directory = versionDirectory(dataDir);
       const disks = { snapshots: new NodeDisk(directory), logs: new NodeDisk(versionDirectory(dataLogDir)) };
-      if (logFiles(disks.snapshots.list()).length > 0 && !isSame(dataDir, dataLogDir)) {
-        throw invalidArgument(`${dataDir} has a log of its own; check --data-log-dir`);
+      if (!isSame(dataDir, dataLogDir)) {
+        if (logFiles(disks.snapshots.list()).length > 0)
+          throw invalidArgument(`${dataDir} has a log of its own; check --data-log-dir`);
+        if (snapshotFiles(disks.logs.list()).length > 0)
+          throw invalidArgument(`${dataLogDir} has snapshots of its own, which may need its log; check --data-log-dir`);
       }
       if (logFiles(disks.logs.list()).length === 0) printWarning(`${dataLogDir} has no log; check --data-log-dir`);
       const oldestZxid = await findOldestKept(directory, count);
