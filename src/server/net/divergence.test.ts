@@ -5,6 +5,7 @@ import { dirname, join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { temporaryDirectory } from '../../common/testing/temporary-directory.ts';
 import type { DataDirectories } from '../../state/storage/node/set-aside.ts';
+import { apacheSnapshot } from '../../state/storage/testing/apache-files.ts';
 import { mayVoteAtStart } from './bootstrap.ts';
 import { expireDiverged, readDivergence, recordDivergence, setDivergedDataAside } from './divergence.ts';
 
@@ -12,9 +13,9 @@ const DIVERGENCE = { atMs: 1, zxid: '0x5', hashes: { 1: 'a', 2: 'b', 3: 'b' } };
 
 const DAY_MS = 24 * 3_600_000;
 
-function createFile(directory: string, name: string): void {
+function createFile(directory: string, name: string, content: string | Uint8Array = ''): void {
   mkdirSync(dirname(join(directory, name)), { recursive: true });
-  writeFileSync(join(directory, name), '');
+  writeFileSync(join(directory, name), content);
 }
 
 /** A member with a separate log, which a quorum has just outvoted. */
@@ -71,13 +72,14 @@ test('a second divergence replaces the files of the first, also in a single dire
   }
 });
 
-test('only the newest snapshot and its logs are kept, unless purging is off', async (t) => {
+test('only the newest valid snapshot and its logs are kept, unless purging is off', async (t) => {
   for (const [purge, expected] of [
-    [true, ['currentEpoch', 'snapshot.7', 'log.5', 'log.9']],
-    [false, ['currentEpoch', 'snapshot.0', 'snapshot.7', 'log.1', 'log.5', 'log.9']],
+    [true, ['currentEpoch', 'snapshot.7', 'snapshot.a', 'log.5', 'log.9']],
+    [false, ['currentEpoch', 'snapshot.0', 'snapshot.7', 'snapshot.a', 'log.1', 'log.5', 'log.9']],
   ] as const) {
     const directories = { ...(await outvoted(t)), purge };
-    for (const name of ['snapshot.0', 'snapshot.7']) createFile(directories.dataDir, `version-2/${name}`);
+    for (const zxid of [0, 7]) createFile(directories.dataDir, `version-2/snapshot.${zxid}`, apacheSnapshot('', zxid));
+    createFile(directories.dataDir, 'version-2/snapshot.a', 'damaged');
     for (const name of ['log.5', 'log.9']) createFile(directories.dataLogDir, `version-2/${name}`);
     setDivergedDataAside(directories);
     assert.deepEqual(keptFiles(directories), expected);

@@ -9,12 +9,16 @@ import {
   DIVERGED_DIRECTORY,
   DIVERGENCE_FILE,
   PENDING_DIVERGENCE_FILE,
+  snapshotFiles,
   VERSION_DIRECTORY,
+  type SnapshotFileName,
 } from '../../state/storage/formats/file-names.ts';
 import { createDataFile, createDataSubdirectory, fsyncPath } from '../../state/storage/node/durable-files.ts';
+import { gunzip } from '../../state/storage/node/gunzip.ts';
 import { NodeDisk } from '../../state/storage/node/node-disk.ts';
 import type { DataDirectories } from '../../state/storage/node/set-aside.ts';
 import { purge } from '../../state/storage/retention.ts';
+import { readSnapshot } from '../../state/storage/snapshot-files.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
 
 /*
@@ -98,12 +102,25 @@ function moveFiles(files: string): void {
 }
 
 /**
- * A member's snapshots and logs may take half of its volume, so a second set would fill it. The newest snapshot and its logs still have the
- * whole tree. This comes after the order is completed: a failure ends only this start.
+ * A member's snapshots and logs may take half of its volume, so a second set would fill it. The newest valid snapshot and its logs still
+ * have the whole tree. This comes after the order is completed: a failure ends only this start.
  */
 function purgeDiverged({ dataDir, dataLogDir }: DataDirectories): void {
   const diskOf = (directory: string): NodeDisk => NodeDisk.create(join(keptDirectoryOf(directory), VERSION_DIRECTORY));
-  runBlocking(purge({ snapshots: diskOf(dataDir), logs: diskOf(dataLogDir) }, 1));
+  const disks = { snapshots: diskOf(dataDir), logs: diskOf(dataLogDir) };
+  const newestValid = snapshotFiles(disks.snapshots.list()).findIndex((file) => isReadable(disks.snapshots, file));
+  if (newestValid >= 0) runBlocking(purge(disks, newestValid + 1));
+}
+
+/** The bad memory that changed the tree may have damaged a snapshot too. */
+function isReadable(disk: NodeDisk, snapshot: SnapshotFileName): boolean {
+  try {
+    readSnapshot(disk, snapshot, gunzip, () => undefined);
+    return true;
+  } catch (error) {
+    if (error instanceof CodedError && error.code === 'ZK_SNAPSHOT_CORRUPT') return false;
+    throw error;
+  }
 }
 
 /** Deletes the files of a divergence after a week. Call it only after the member was rebuilt. @returns the deleted directories. */
