@@ -35,7 +35,7 @@ import { checkPreviousStart } from './net/previous-start.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
-import { setUnreadableDataAside } from './net/unreadable-data.ts';
+import { findImmovable, setUnreadableDataAside } from './net/unreadable-data.ts';
 import { commandLine } from './runtime/command-line.ts';
 import { guardMemory } from './runtime/memory-guard.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
@@ -73,6 +73,13 @@ function fail(error: unknown): never {
 
 /** Starts again without the unreadable files. */
 function rebuild(config: ZooConfig): void {
+  const immovable = findImmovable(config);
+  if (immovable !== undefined) {
+    process.stderr.write(
+      `${REBUILD_VARIABLE}: ${immovable} is a link or a mount point, so it stays; move the files out of it yourself\n`,
+    );
+    return;
+  }
   const directories = setUnreadableDataAside(config);
   if (directories.length === 0) return;
   process.stderr.write(

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { fileURLToPath } from 'node:url';
@@ -15,9 +15,16 @@ import { MEMBER_FILE } from '../../state/storage/formats/file-names.ts';
 const PROGRAM = fileURLToPath(new URL('../../zabkeeper.ts', import.meta.url));
 
 /** Starts one member of three, with a damaged snapshot. @param hasLostLog Its log has a volume of its own, which is empty. */
-async function startDamaged(t: TestContext, rebuild: string, autocreate: boolean, hasLostLog = false) {
+async function startDamaged(
+  t: TestContext,
+  rebuild: string,
+  autocreate: boolean,
+  hasLostLog = false,
+  isLinked = false,
+) {
   const dataDir = await temporaryDirectory(t);
-  mkdirSync(join(dataDir, 'version-2'));
+  if (isLinked) symlinkSync(await temporaryDirectory(t), join(dataDir, 'version-2'));
+  else mkdirSync(join(dataDir, 'version-2'));
   const files = { myid: '1', 'version-2/currentEpoch': '1', 'version-2/snapshot.100000001': 'damaged' };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(dataDir, name), text);
   if (hasLostLog) writeFileSync(join(dataDir, MEMBER_FILE), '');
@@ -68,4 +75,12 @@ test('the files stay without the request, and on a member that would vote with a
     assert.equal((await exit)[0], SERVER_EXIT_CODES.dataCorrupt);
     assert.ok(existsSync(join(dataDir, 'version-2', 'snapshot.100000001')));
   }
+});
+
+test('a version-2 that is a link stays, because new files would leave its volume', async (t) => {
+  const { dataDir, child, exit, output } = await startDamaged(t, 'true', false, false, true);
+  await until('the server has decided', () => output().includes(REBUILD_VARIABLE)).finally(() => child.kill('SIGKILL'));
+  await exit;
+  assert.match(output(), /version-2 is a link or a mount point/);
+  assert.ok(existsSync(join(dataDir, 'version-2', 'snapshot.100000001')));
 });

@@ -1,5 +1,5 @@
-import { existsSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, lstatSync, renameSync, rmSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
 import { INITIALIZE_FILE, VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
 import { fsyncPath } from '../../state/storage/node/durable-files.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
@@ -21,4 +21,14 @@ export function setUnreadableDataAside({ dataDir, dataLogDir, mayVoteWithoutData
     fsyncPath(directory);
     return [join(directory, name)];
   });
+}
+
+/** A `version-2` that is a link or a mount point. The one cannot be renamed without leaving its volume, and the other not at all. */
+export function findImmovable({ dataDir, dataLogDir }: ZooConfig): string | undefined {
+  return [dataDir, dataLogDir]
+    .map((directory) => join(directory, VERSION_DIRECTORY))
+    .find((path) => {
+      const entry = lstatSync(path, { throwIfNoEntry: false });
+      return entry !== undefined && (entry.isSymbolicLink() || entry.dev !== statSync(dirname(path)).dev);
+    });
 }
