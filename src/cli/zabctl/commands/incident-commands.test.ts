@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
-import { test } from 'node:test';
+import { test, type TestContext } from 'node:test';
 import { AdminClient } from '../../../client/admin-client.ts';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
 import { MISDIRECTED } from '../../../common/admin-api.ts';
@@ -92,6 +92,44 @@ test('credentials do not go to a port that the member does not have', async (t) 
   );
   await assert.rejects(new AdminClient(`127.0.0.1:${mappedPort}`, { auth: SUPER_USER }).recorder(), /another program/);
   assert.deepEqual(logins, [undefined]);
+});
+
+/** The admin port of the real server, with changed answers. */
+async function changedMember(t: TestContext, change: (answer: object, url: URL) => object): Promise<string> {
+  const server = createServer(({ url = '', headers: { authorization = '' } }, response) => {
+    const target = new URL(url, `http://${adminAddress}`);
+    void fetch(target, { headers: { authorization } })
+      .then(async (answer) => change((await answer.json()) as object, target))
+      .then((answer) => response.end(JSON.stringify(answer)));
+  });
+  t.after(() => server.close().closeAllConnections());
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+test('status names a member that --server leaves out, and a rebuild of the last day', async (t) => {
+  const servers = [1, 2, 3].map((id) => ({ id, address: '127.0.0.1:1:2', role: 'participant' }));
+  const member = (serverId: number, ageHours: number): Promise<string> =>
+    changedMember(t, (status) => ({
+      ...status,
+      serverId,
+      configuration: { version: '0', servers },
+      divergence: { atMs: Date.now() - ageHours * 3_600_000, zxid: '0x1', hashes: {} },
+    }));
+  const output = await zabctlInProcess('--server', `${await member(1, 1)},${await member(2, 25)}`, 'status');
+  assert.match(output, /the result lacks member 3/);
+  assert.deepEqual(output.match(/Member \d had a tree that differed/g), ['Member 1 had a tree that differed']);
+});
+
+test('status shows the figures of a member whose clock is behind', async (t) => {
+  const server = await changedMember(t, (answer, { searchParams }) => {
+    if (!searchParams.has('since')) return answer;
+    const nowMs = Date.now() - 3_600_000;
+    const samples = Number(searchParams.get('since')) <= nowMs ? [{ atMs: nowMs, requestsPerSecond: 77 }] : [];
+    return { ...answer, nowMs, samples };
+  });
+  const output = await zabctlInProcess('--server', server, '--auth', SUPER_USER, 'status', '-o', 'json');
+  assert.equal((JSON.parse(output) as EnsembleReport).members[0]?.sample?.requestsPerSecond, 77);
 });
 
 test('a recursive watch prints each change of a subtree', async () => {

@@ -73,6 +73,11 @@ export async function findMembers(options: GlobalOptions): Promise<Members> {
   const unreachable = answers.filter((answer) => 'error' in answer);
   const byId = new Map(answers.filter((answer) => 'status' in answer).map((each) => [each.status.serverId, each]));
   if (byId.size === 0) throw noAnswer(unreachable);
+  const configured = [...byId.values()].flatMap(({ status }) => status.configuration.servers.map(({ id }) => id));
+  const absent = [...new Set(configured)].filter((id) => !byId.has(id));
+  if (absent.length > unreachable.length) {
+    printWarning(`the result lacks member ${absent.join(' and ')}; name all members in --server, or only one`);
+  }
   return { reached: [...byId.values()].sort((a, b) => a.status.serverId - b.status.serverId), unreachable };
 }
 

@@ -1,3 +1,4 @@
+import type { AdminClient } from '../../../client/admin-client.ts';
 import type { AdminStatus } from '../../../common/admin-api.ts';
 import { describeGreed } from '../../../common/greed.ts';
 import { isInPeriod, summarizeEvents } from '../../../common/incidents.ts';
@@ -24,6 +25,9 @@ const FULL_SHARE = 0.8;
 /** A limit that still applies has an event in this time. */
 const RECENT_MS = LIMIT_EVENT_INTERVAL_MS + 2 * SAMPLE_INTERVAL_MS;
 
+/** A member reports its last divergence for ever. */
+const DIVERGENCE_NEWS_MS = 24 * 3_600_000;
+
 /** The JSON of `zabctl status`: never rename or remove a field. */
 export interface EnsembleReport {
   readonly members: readonly MemberReport[];
@@ -44,9 +48,7 @@ export async function readStatus(options: GlobalOptions): Promise<EnsembleReport
   const { reached, unreachable } = await findMembers(options);
   // An admin port takes no SASL login.
   const asked = /^(digest|x509|ip):/.test(options.auth ?? '') ? reached : [];
-  const records = await askEach({ reached: asked, unreachable: [] }, options, (admin) =>
-    admin.recorder({ sinceMs: Date.now() - RECENT_MS }),
-  );
+  const records = await askEach({ reached: asked, unreachable: [] }, options, readRecent);
   for (const { address, error } of records.unreachable) printWarning(`${address} has not sent its figures: ${error}`);
   const members = reached.map(({ address, status }): MemberReport => {
     const record = records.answers.find(({ serverId }) => serverId === status.serverId);
@@ -62,6 +64,14 @@ export async function readStatus(options: GlobalOptions): Promise<EnsembleReport
     ),
   ];
   return { members, unreachable, problems };
+}
+
+/** Recent by the clock of the member, which wrote the times in its record. */
+async function readRecent(admin: AdminClient): Promise<RecorderResponse> {
+  const nowMs = Date.now();
+  const record = await admin.recorder({ sinceMs: nowMs - RECENT_MS });
+  const clocksAgree = Math.abs(record.nowMs - nowMs) < SAMPLE_INTERVAL_MS;
+  return clocksAgree ? record : admin.recorder({ sinceMs: record.nowMs - RECENT_MS });
 }
 
 export function statusText({ members, problems }: EnsembleReport): string {
@@ -103,7 +113,7 @@ export function statusText({ members, problems }: EnsembleReport): string {
 }
 
 function* problemsOf(status: AdminStatus): Generator<string> {
-  const { sickness, dataSize, volume, treeComparison } = status;
+  const { sickness, dataSize, volume, treeComparison, divergence } = status;
   const member = `Member ${status.serverId}`;
   if (sickness !== undefined) {
     const { symptom, remedy } = explainSickness(sickness.cause);
@@ -117,6 +127,8 @@ function* problemsOf(status: AdminStatus): Generator<string> {
     yield `${member} has only ${formatBytes(volume.freeBytes)} free on a volume of ${formatBytes(volume.bytes)}. Free space or enlarge the volume.`;
   if (treeComparison?.outcome === 'undecided')
     yield `${member} found that the trees differ: ${describeHashes(treeComparison)}. Bring absent members back, so that a quorum can decide.`;
+  if (divergence !== undefined && Date.now() - divergence.atMs < DIVERGENCE_NEWS_MS)
+    yield `${member} had a tree that differed from that of a quorum at ${new Date(divergence.atMs).toISOString()}, and set its files aside. Check the memory and the disk of its machine.`;
 }
 
 /** The newest event of each limit of a tenant, and the slowdowns that still last. */
