@@ -35,7 +35,7 @@ import { checkPreviousStart } from './net/previous-start.ts';
 import { prepareSeparateLog } from './net/separate-log.ts';
 import { ZooServer } from './net/server.ts';
 import { prepareTimeline } from './net/timeline.ts';
-import { findImmovable, setUnreadableDataAside } from './net/unreadable-data.ts';
+import { findImmovable, mayRebuild, setUnreadableDataAside } from './net/unreadable-data.ts';
 import { commandLine } from './runtime/command-line.ts';
 import { guardMemory } from './runtime/memory-guard.ts';
 import { tuneMemory } from './runtime/memory-tuning.ts';
@@ -150,7 +150,7 @@ async function main(): Promise<void> {
   if (process.env[REJECT_LINKS_VARIABLE] === 'true') rejectLinks(configured);
   const timelineEpoch = await prepareTimeline(configured, parseTimelineEpoch(process.env[TIMELINE_EPOCH_VARIABLE]));
   await prepareSeparateLog(configured, flags['move-log']);
-  if (process.env[REBUILD_VARIABLE] === 'true') rebuildable = configured;
+  if (process.env[REBUILD_VARIABLE] === 'true' && mayRebuild(configured)) rebuildable = configured;
   prepareDirectories(configured);
   const idConflict = image && initializeVolume(image);
   const storedId = readServerId(configured.dataDir, flags['my-id-from-hostname']);

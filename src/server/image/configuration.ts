@@ -50,7 +50,7 @@ export function readImageConfiguration(environment: Environment): ImageConfigura
   if (mounted === undefined && fileName !== GENERATED_FILE) {
     throwInvalidConfig(
       'ZOOCFG',
-      `names ${fileName}, which is in no folder for configuration: mount that file, or remove ZOOCFG`,
+      `names ${fileName}, which is in no folder for configuration: mount that file, and write its name without a folder`,
     );
   }
   const flavor = isForBitnami(environment) ? 'bitnami' : 'official';

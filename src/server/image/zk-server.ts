@@ -33,7 +33,10 @@ function isPresent(path: string): boolean {
   try {
     return lstatSync(path, { throwIfNoEntry: false }) !== undefined;
   } catch (error) {
-    return throwInvalidConfig(path, `cannot be looked up (${String(error)}): correct the permissions of its folder`);
+    return throwInvalidConfig(
+      path,
+      `cannot be looked up (${String(error)}): correct the path or the permissions of its folder`,
+    );
   }
 }
 

@@ -42,8 +42,9 @@ export function applyDynamicConfiguration(
 /** A client port that a reconfiguration has moved keeps its TLS and its required logins, as it did before the restart. */
 function withMovedListener(config: ZooConfig, from: number, to: number): ZooConfig {
   const { listeners } = config.clientPorts;
-  if (listeners.some(({ port }) => port === to)) return config;
-  const moved = listeners.map((listener) => (listener.port === from ? { ...listener, port: to } : listener));
+  const main = listeners.find(({ port }) => port === from);
+  if (main === undefined || listeners.some(({ port }) => port === to)) return config;
+  const moved = listeners.with(listeners.indexOf(main), { ...main, port: to });
   return { ...config, clientPorts: { ...config.clientPorts, listeners: moved } };
 }
 

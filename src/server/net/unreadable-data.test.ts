@@ -77,6 +77,12 @@ test('the files stay without the request, and on a member that would vote with a
   }
 });
 
+test('a member that would vote with an empty disk gets no advice to remove its files', async (t) => {
+  const { child, output } = await startDamaged(t, 'true', true, false, true);
+  await once(child, 'close');
+  assert.doesNotMatch(output(), /move the files out of it/);
+});
+
 test('a version-2 that is a link stays, because new files would leave its volume', async (t) => {
   const { dataDir, child, exit, output } = await startDamaged(t, 'true', false, false, true);
   await until('the server has decided', () => output().includes(REBUILD_VARIABLE)).finally(() => child.kill('SIGKILL'));

@@ -4,14 +4,18 @@ import { INITIALIZE_FILE, VERSION_DIRECTORY } from '../../state/storage/formats/
 import { fsyncPath } from '../../state/storage/node/durable-files.ts';
 import type { ZooConfig } from '../config/zoo-cfg.ts';
 
+/** A server that would vote with an empty disk could lose acknowledged writes. */
+export function mayRebuild({ mayVoteWithoutData, standalone }: ZooConfig): boolean {
+  return !mayVoteWithoutData && !standalone;
+}
+
 /**
  * Renames the snapshots and logs of a member that cannot read them, so that it synchronizes from the leader. Its id and its
  * configuration stay, because Apache ZooKeeper may run in this directory again.
  *
- * @returns the new directories; none for a server that would vote with an empty disk, which could lose acknowledged writes.
+ * @returns the new directories.
  */
-export function setUnreadableDataAside({ dataDir, dataLogDir, mayVoteWithoutData, standalone }: ZooConfig): string[] {
-  if (mayVoteWithoutData || standalone) return [];
+export function setUnreadableDataAside({ dataDir, dataLogDir }: ZooConfig): string[] {
   rmSync(join(dataDir, INITIALIZE_FILE), { force: true });
   const name = `unreadable.${Date.now()}`;
   // dataDir is first: once its epoch files are gone, the member does not vote, whatever a crash leaves of the rest.

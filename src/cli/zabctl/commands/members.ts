@@ -76,7 +76,7 @@ export async function findMembers(options: GlobalOptions): Promise<Members> {
   const configured = [...byId.values()].flatMap(({ status }) => status.configuration.servers.map(({ id }) => id));
   const absent = [...new Set(configured)].filter((id) => !byId.has(id));
   if (absent.length > unreachable.length) {
-    printWarning(`the result lacks member ${absent.join(' and ')}; name all members in --server, or only one`);
+    printWarning(`the result lacks member ${absent.join(' and ')}, because not all members were asked`);
   }
   return { reached: [...byId.values()].sort((a, b) => a.status.serverId - b.status.serverId), unreachable };
 }
