@@ -30,8 +30,8 @@ export const THROTTLE_MUTANTS: readonly Mutant[] = [
     replacements: [
       replace(
         'server/pipeline/clients/request-router.ts',
-        'order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);',
-        'order.reject(client, readRequestXid(frame), frame, ReplyCode.throttledOp);\n    this.process(client, frame, 0);',
+        'this.#reject(client, typeInDialect(readRequestType(frame), client.dialect), frame, ReplyCode.throttledOp);',
+        'this.#reject(client, typeInDialect(readRequestType(frame), client.dialect), frame, ReplyCode.throttledOp);\n    this.process(client, frame, 0);',
       ),
     ],
   },
