@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import { waitFor } from '../support/wait-for.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
 import { apply, kubectl } from './support/kubectl.ts';
@@ -45,7 +46,16 @@ after(async () => {
 });
 
 test('zabctl assess finds no obstacle, and asks for the logins', async () => {
-  assert.match(await followGuide(namespace, 'Assess'), /No obstacle[^]*serverIdOffset: 10[^]*usersSecret: /);
+  // The servers look each other up before their names exist, and each CoreDNS remembers that answer for 30 s.
+  const report = await waitFor(
+    'all three servers serve under their names',
+    async () => {
+      const output = await followGuide(namespace, 'Assess');
+      return output.match(/ {2}(leader|follower), /g)?.length === SOURCE_PODS.length ? output : undefined;
+    },
+    { timeoutMs: 90_000 },
+  );
+  assert.match(report, /No obstacle[^]*serverIdOffset: 10[^]*usersSecret: /);
 });
 
 test('nothing changes without the consent of the source, or without its logins', async () => {
