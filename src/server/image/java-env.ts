@@ -6,8 +6,8 @@ const STATEMENT =
 
 /**
  * Applies a script that zkServer.sh would run before Java, such as `java.env`. The image has no shell, so only assignments work.
- * @param warnings Gets a line if the script does more.
- * @throws CodedError ZK_CONFIG_INVALID if the script does more, and may set flags that way.
+ * @param warnings Gets a line if the script has other commands, but names no flags.
+ * @throws CodedError ZK_CONFIG_INVALID if the script has other commands, and names flags.
  */
 export function applyJavaEnv(script: string, file: string, environment: Environment, warnings: string[]): Environment {
   const result = { ...environment };

@@ -27,7 +27,7 @@ export function setUnreadableDataAside({ dataDir, dataLogDir }: ZooConfig): stri
   });
 }
 
-/** A `version-2` that is a link or a mount point. The one cannot be renamed without leaving its volume, and the other not at all. */
+/** A `version-2` that is a link or on another device. Renaming a link would put the new files on another volume, and a mount point cannot be renamed. */
 export function findImmovable({ dataDir, dataLogDir }: ZooConfig): string | undefined {
   return [dataDir, dataLogDir]
     .map((directory) => join(directory, VERSION_DIRECTORY))
