@@ -60,6 +60,38 @@ for (const [what, damage, message] of BAD_FILES) {
   });
 }
 
+for (const [what, damage, message] of BAD_FILES.slice(0, 3)) {
+  test(`${what} keeps only the CA of the certificate in use trusted after its removal`, async (t) => {
+    const files = new StoreFiles(own, [ca, nextCa]);
+    const port = await startEchoPort(t, files.zooCfg('ssl'));
+    const other = await issue(nextCa);
+    const [kept, revoked] = [port.connect(own), port.connect(other)];
+    assert.ok((await echoes(kept)) && (await echoes(revoked)));
+    damage(files);
+    files.trust([ca]);
+    await port.context.reload();
+    assert.match(port.context.status().reloadError ?? '', message);
+    assert.ok(!(await echoes(revoked)));
+    assert.ok(!(await echoes(port.connect(other))));
+    assert.ok(await echoes(port.connect(own, { ca: ca.certificate, rejectUnauthorized: true })));
+
+    files.trust([nextCa]);
+    await port.context.reload();
+    assert.ok(await echoes(kept));
+  });
+}
+
+test('a port with a CA only for its clients changes that CA while its key store is unusable', async (t) => {
+  const files = new StoreFiles(own, [nextCa]);
+  const port = await startEchoPort(t, files.zooCfg('ssl'));
+  const thirdCa = await testCa('third CA');
+  rmSync(files.keyStore);
+  files.trust([thirdCa]);
+  await port.context.reload();
+  assert.ok(await echoes(port.connect(await issue(thirdCa))));
+  assert.ok(!(await echoes(port.connect(await issue(nextCa)))));
+});
+
 test('a server starts with an expired certificate, and logs it', async (t) => {
   const port = await startEchoPort(t, new StoreFiles(expired, [ca]).zooCfg('ssl'));
   assert.match(port.lines.join(), /certificate of this server is not valid.*expired at/);
@@ -122,4 +154,7 @@ test('the CAs of extraLocation are trusted beside the trust store, once the file
   await port.context.reload();
   assert.ok(await echoes(port.connect(next)));
   assert.ok(await echoes(port.connect(own)));
+  writeFileSync(extra, 'no certificate');
+  await port.context.reload();
+  assert.match(port.context.status().reloadError ?? '', /extra\.pem .*extraLocation has no password/);
 });

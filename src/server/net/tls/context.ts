@@ -3,13 +3,13 @@ import type { TLSSocket } from 'node:tls';
 import { CodedError } from '../../../common/errors.ts';
 import type { TlsStoreStatus } from '../../../common/tls-status.ts';
 import type { Logger } from '../../../common/types.ts';
-import { withoutBlocking } from '../../../security/key-stores/legacy-pkcs12.ts';
+import { withoutBlocking, type LegacyDecryption } from '../../../security/key-stores/legacy-pkcs12.ts';
 import type { TlsConfig } from '../../config/tls-settings.ts';
 import { certificateInfo, peerChain, trustedPath } from './certificates.ts';
 import type { Remote, TlsFailures } from './failures.ts';
 import { problemOf, untrusted, validityProblem, type TlsProblem } from './problems.ts';
 import type { RevocationChecker } from './revocation/checker.ts';
-import { loadStores, storesVersion, type Stores } from './stores.ts';
+import { loadStores, loadTrustStores, storesVersion, type Stores } from './stores.ts';
 
 /** An open connection whose certificate was verified. */
 interface Authenticated {
@@ -111,7 +111,10 @@ export class TlsContext {
   async reload(): Promise<void> {
     const version = await storesVersion(this.config);
     if (version !== this.#version || this.#reloadError !== undefined) {
-      this.#reloadError = await this.#load();
+      this.#reloadError = await attempt((decrypt) => this.#useAll(loadStores(this.config, decrypt)));
+      // An unusable key store must not keep a removed CA trusted.
+      if (this.#reloadError !== undefined)
+        await attempt((decrypt) => this.#useTrust(loadTrustStores(this.config, this.#stores, decrypt)));
       if (this.#reloadError !== undefined && version !== this.#version) {
         const fields = { store: this.#name, reason: this.#reloadError };
         this.#logger.error('cannot reload the TLS certificates, keeping the previous ones', fields);
@@ -121,27 +124,27 @@ export class TlsContext {
     this.#checkValidity();
   }
 
-  /** Returns why the files are not loaded. */
-  async #load(): Promise<string | undefined> {
-    try {
-      return await withoutBlocking((decrypt) => this.#use(loadStores(this.config, decrypt)));
-    } catch (error) {
-      if (error instanceof CodedError) return error.message;
-      throw error;
-    }
+  /** Returns why the stores are not used. */
+  #useAll(next: Stores): string | undefined {
+    const problem = validityProblem(next.certificate);
+    if (problem !== undefined && validityProblem(this.#stores.certificate) === undefined) return problem.detail;
+    this.#use(next);
+    return undefined;
   }
 
-  /** Returns why the stores are not used. */
-  #use(next: Stores): string | undefined {
+  /** The CA of the certificate in use stays. The same mistake is often on all members, which would then reject each other. */
+  #useTrust(next: Stores): undefined {
+    const trustsItself = ({ chain, trusted }: Stores): boolean => trustedPath(chain, trusted).length > 0;
+    if (fingerprints(next) === fingerprints(this.#stores)) return;
+    if (trustsItself(next) || !trustsItself(this.#stores)) this.#use(next);
+  }
+
+  #use(next: Stores): void {
     const previous = this.#stores;
-    const problem = validityProblem(next.certificate);
-    if (problem !== undefined && validityProblem(previous.certificate) === undefined) return problem.detail;
     this.#stores = next;
-    if (fingerprints(previous) !== fingerprints(this.#stores)) {
-      this.#logLoaded();
-      this.#closeUntrusted();
-    }
-    return undefined;
+    if (fingerprints(previous) === fingerprints(next)) return;
+    this.#logLoaded();
+    this.#closeUntrusted();
   }
 
   /** Removing a CA revokes a stolen key, so it must also end the connections of that key. */
@@ -170,6 +173,16 @@ export class TlsContext {
     const trustedCas = this.#stores.trusted.length;
     this.#logger.info('loaded TLS certificates', { store: this.#name, subject, serialNumber, notAfter, trustedCas });
     for (const warning of this.#stores.warnings) this.#logger.warn(warning);
+  }
+}
+
+/** Returns why the files are not loaded. */
+async function attempt(load: (decrypt: LegacyDecryption) => string | undefined): Promise<string | undefined> {
+  try {
+    return await withoutBlocking(load);
+  } catch (error) {
+    if (error instanceof CodedError) return error.message;
+    throw error;
   }
 }
 

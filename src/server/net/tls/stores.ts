@@ -18,6 +18,8 @@ const inLane = createLane();
 /** The content of a key store and its trust store. */
 export interface Stores {
   readonly certificate: X509Certificate;
+  /** The certificate, followed by the issuers that the server presents. */
+  readonly chain: readonly X509Certificate[];
   readonly trusted: readonly X509Certificate[];
   readonly options: SecureContextOptions;
   readonly secureContext: SecureContext;
@@ -31,12 +33,11 @@ export interface Stores {
  */
 export function loadStores(config: TlsConfig, decrypt: LegacyDecryption = decryptNow): Stores {
   const warnings: string[] = [];
-  const trusted = [config.trustStore, extraTrustStore(config, warnings)].flatMap((store) =>
-    store === undefined ? [] : withPassword(store, (opened) => readTrustStore(opened, warnings, decrypt)),
-  );
-  const { certificate, ...own } = withPassword(config.keyStore, (opened) => readKeyStore(opened, warnings, decrypt));
+  const trusted = readTrusted(config, warnings, decrypt);
+  const { certificate, chain, key } = withPassword(config.keyStore, (store) => readKeyStore(store, warnings, decrypt));
   const options: SecureContextOptions = {
-    ...own,
+    cert: chain.join(''),
+    key,
     ca: trusted.map(String),
     // As in Java, every entry is an anchor: also an intermediate CA, and a single certificate of a peer.
     allowPartialTrustChain: true,
@@ -49,7 +50,18 @@ export function loadStores(config: TlsConfig, decrypt: LegacyDecryption = decryp
   const secureContext = explained(config.keyStore.location, 'check the size of its key, and the cipher suites', () =>
     nodeTls().createSecureContext(options),
   );
-  return { certificate, trusted, options, secureContext, warnings };
+  return { certificate, chain, trusted, options, secureContext, warnings };
+}
+
+/**
+ * The key and the certificate of `previous`, with the CAs that the files have now.
+ * @throws CodedError ZK_CONFIG_INVALID that names the file.
+ */
+export function loadTrustStores(config: TlsConfig, previous: Stores, decrypt: LegacyDecryption): Stores {
+  const warnings: string[] = [];
+  const trusted = readTrusted(config, warnings, decrypt);
+  const options = { ...previous.options, ca: trusted.map(String) };
+  return { ...previous, trusted, options, secureContext: nodeTls().createSecureContext(options), warnings };
 }
 
 /** A value that changes with any of the files. It follows symbolic links, which the kubelet swaps to update a Secret. */
@@ -70,11 +82,13 @@ export async function storesVersion({ keyStore, trustStore, extraTrustLocation }
 const ENCRYPTED_KEY_REMEDY =
   'check the password, and that the key belongs to the certificate. A key that is encrypted with DES, RC2 or RC4 cannot be read: convert it with openssl pkcs8 -topk8 -v2 aes256 -provider legacy -provider default';
 
+const EXTRA_TRUST_REMEDY = 'trustStore.extraLocation has no password, so store its certificates as PEM';
+
 function readKeyStore(
   store: TlsConfig['keyStore'],
   warnings: string[],
   decrypt: LegacyDecryption,
-): { readonly certificate: X509Certificate; readonly cert: string; readonly key: string } {
+): Pick<Stores, 'certificate' | 'chain'> & { readonly key: string } {
   const { location, keyLocation = location } = store;
   const { key: stored, certificates, isPem, passphrase } = readStore(store, 'keyStore', decrypt);
   const pem =
@@ -95,7 +109,7 @@ function readKeyStore(
         `${pathOf(location)} may have several keys: using the first, with ${certificateLabel(certificate)}. Java may choose another one: remove the others with keytool -delete`,
       );
     }
-    return { certificate, cert: chain.join(''), key: key.export({ type: 'pkcs8', format: 'pem' }) };
+    return { certificate, chain, key: key.export({ type: 'pkcs8', format: 'pem' }) };
   });
 }
 
@@ -106,15 +120,25 @@ function chainOf(certificate: X509Certificate, all: readonly X509Certificate[]):
   return [certificate, ...(issuer === undefined ? [] : chainOf(issuer, others))];
 }
 
-function extraTrustStore({ extraTrustLocation: location }: TlsConfig, warnings: string[]): StoreConfig | undefined {
-  if (location === undefined) return undefined;
-  if (existsSync(pathOf(location))) return { location, password: undefined, passwordPath: undefined };
-  warnings.push(`${pathOf(location)} of trustStore.extraLocation does not exist: its CAs are trusted once it does`);
-  return undefined;
+function readTrusted(config: TlsConfig, warnings: string[], decrypt: LegacyDecryption): X509Certificate[] {
+  const { trustStore, extraTrustLocation: location } = config;
+  const trusted = trustStore ? [...withPassword(trustStore, (store) => readTrustStore(store, warnings, decrypt))] : [];
+  if (location === undefined) return trusted;
+  if (!existsSync(pathOf(location))) {
+    warnings.push(`${pathOf(location)} of trustStore.extraLocation does not exist: its CAs are trusted once it does`);
+    return trusted;
+  }
+  const extra = { location, password: undefined, passwordPath: undefined };
+  return [...trusted, ...readTrustStore(extra, warnings, decrypt, EXTRA_TRUST_REMEDY)];
 }
 
-function readTrustStore(store: StoreConfig, warnings: string[], decrypt: LegacyDecryption): readonly X509Certificate[] {
-  const { key, certificates } = readStore(store, 'trustStore', decrypt);
+function readTrustStore(
+  store: StoreConfig,
+  warnings: string[],
+  decrypt: LegacyDecryption,
+  remedy?: string,
+): readonly X509Certificate[] {
+  const { key, certificates } = readStore(store, 'trustStore', decrypt, remedy);
   if (key !== undefined && certificates.length > 1) {
     warnings.push(
       `the trust store ${pathOf(store.location)} has a private key: unlike Java, this server also trusts the CAs in its chain`,
@@ -139,13 +163,14 @@ function readStore(
   { location, password: passphrase = '', passwordPath }: StoreConfig,
   use: 'keyStore' | 'trustStore',
   decrypt: LegacyDecryption,
+  remedy?: string,
 ): StoreContent & { readonly isPem: boolean; readonly passphrase: string } {
   const bytes = read(location);
   const source =
     passwordPath === undefined
       ? `${use}.password`
       : `the password in ${pathOf(passwordPath)} (spaces and further lines are part of it)`;
-  return explained(location, `check ${source}, and that the file is JKS, PKCS12 or PEM`, () => {
+  return explained(location, remedy ?? `check ${source}, and that the file is JKS, PKCS12 or PEM`, () => {
     const content = parseStore(bytes, passphrase, use, decrypt);
     if (content.certificates.length === 0) {
       throw new Error(`it contains no certificate${use === 'keyStore' ? ' with a private key' : ''}`);
