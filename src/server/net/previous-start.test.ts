@@ -45,6 +45,27 @@ test('dataLogDir may be removed only together with a move of the log', async (t)
   start({ dataLogDir: dataDir });
 });
 
+test('dataLogDir may be changed only together with a move of the log', async (t) => {
+  const { dataLogDir, start, warnings } = await member(t);
+  const other = `${dataLogDir}s`;
+  start();
+  assert.throws(() => start({ dataLogDir: other }), { code: 'ZK_CONFIG_INVALID', message: /was in \S+\/log\. Set / });
+  renameSync(dataLogDir, other);
+  start({ dataLogDir: other });
+  assert.throws(start, { code: 'ZK_CONFIG_INVALID', message: /was in \S+\/logs\. Set / });
+  assert.deepEqual(warnings, []);
+});
+
+test('a record of dataLogDir that is empty or cut off rejects no start', async (t) => {
+  const { dataDir, dataLogDir, start, warnings } = await member(t);
+  rmSync(dataLogDir, { recursive: true });
+  for (const content of ['', dataLogDir.slice(0, -1)]) {
+    writeFileSync(join(dataDir, 'version-2/log-elsewhere'), content);
+    start();
+  }
+  assert.equal(warnings.length, 2);
+});
+
 test('a lost log is reported', async (t) => {
   const { dataLogDir, start, warnings } = await member(t);
   start();

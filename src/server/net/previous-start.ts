@@ -1,5 +1,5 @@
-import { existsSync, readdirSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import type { Logger } from '../../common/types.ts';
 import { createEmptyFile } from '../../state/storage/bootstrap-files.ts';
@@ -36,16 +36,28 @@ export function checkPreviousStart(config: Settings, logger: Logger): void {
     );
   }
   if (!names.includes(LOG_ELSEWHERE_FILE)) return;
-  if (dataLogDir === dataDir && logFiles(names).length === 0) {
+  const logDirectory = join(dataLogDir, VERSION_DIRECTORY);
+  if (dataLogDir === dataDir ? logFiles(names).length > 0 : existsSync(logDirectory)) return;
+  const marker = join(directory, LOG_ELSEWHERE_FILE);
+  const previous = readMarker(marker);
+  if (dataLogDir === dataDir || (previous !== '' && previous !== resolve(dataLogDir))) {
     throw new CodedError(
       'ZK_CONFIG_INVALID',
-      `the log of ${dataDir} is in another directory. Set dataLogDir again, or move the log files to ${directory}. ` +
-        `To start with the snapshots alone and lose newer transactions, remove ${join(directory, LOG_ELSEWHERE_FILE)}`,
+      `the log of ${dataDir} was in ${previous || 'another directory'}. Set dataLogDir again, or move the log files to ${logDirectory}. ` +
+        `To start with the snapshots alone and lose newer transactions, remove ${marker}`,
     );
   }
   // No error: containers without a volume for the log start like this, as with Apache ZooKeeper. `db.autocreate=false` rejects it.
-  if (!existsSync(join(dataLogDir, VERSION_DIRECTORY)))
-    logger.warn('the log is missing, and so are all transactions after the last snapshot', { dataLogDir });
+  logger.warn('the log is missing, and so are all transactions after the last snapshot', { dataLogDir });
+}
+
+/** Empty if the previous dataLogDir is unknown, also if a crash has cut its line off. */
+function readMarker(path: string): string {
+  try {
+    return /^(.+)\n$/.exec(readFileSync(path, 'utf8'))?.[1] ?? '';
+  } catch {
+    return '';
+  }
 }
 
 /** Call it whenever the server begins to serve. It writes only what has changed, and a full disk does not keep the server from serving. */
@@ -63,7 +75,9 @@ export function recordStart(config: Settings, logger: Logger): void {
   try {
     for (const [name, isWanted] of Object.entries(wanted))
       if (isWanted && !has(name)) createEmptyFile(new NodeDisk(directory), name);
-    if (dataLogDir === dataDir) rmSync(join(directory, LOG_ELSEWHERE_FILE), { force: true });
+    const marker = join(directory, LOG_ELSEWHERE_FILE);
+    if (dataLogDir === dataDir) rmSync(marker, { force: true });
+    else if (readMarker(marker) !== resolve(dataLogDir)) writeFileSync(marker, `${resolve(dataLogDir)}\n`);
   } catch (error) {
     logger.warn('cannot record the settings of this start', { directory, reason: String(error) });
   }

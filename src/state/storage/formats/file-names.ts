@@ -13,8 +13,8 @@ export const MEMBER_FILE = '.member';
 export const SEPARATE_LOG_FILE = '.separate-log';
 
 /**
- * Empty files beside the snapshots, so that they go wherever the data goes. The data was served in an ensemble, standalone after that, or
- * with a separate dataLogDir.
+ * Files beside the snapshots, so that they go wherever the data goes. The data was served in an ensemble, standalone after that, or
+ * with a separate dataLogDir. The last one has the path of that directory, or is empty like the others.
  */
 export const IN_ENSEMBLE_FILE = 'in-ensemble';
 export const LEFT_ENSEMBLE_FILE = 'left-ensemble';
