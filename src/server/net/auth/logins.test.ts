@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { rmSync, symlinkSync } from 'node:fs';
+import { readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import type { Connection, Request } from '../../../client/connection.ts';
@@ -10,6 +10,7 @@ import type { JuteReader } from '../../../protocol/jute-reader.ts';
 import { OpCode } from '../../../protocol/opcodes.ts';
 import { DigestMd5Client } from '../../../security/sasl/digest-md5.ts';
 import type { SaslStep } from '../../../security/sasl/mechanism.ts';
+import { loadUsers } from './users.ts';
 import { memberConfig } from '../member-config.ts';
 import { handshake } from '../testing/handshake.ts';
 import { directoryWith, startSecuredServer } from '../testing/secured-server.ts';
@@ -107,6 +108,27 @@ test('a user that is removed beside an unreadable file loses the login, and the 
   await assert.rejects(login(port, 'alice', 'a'), { failure: 'authFailed' });
   assert.deepEqual(await login(port, 'bob', 'b'), ['sasl:bob']);
   await assert.rejects(login(port, 'carol', ''));
+});
+
+test('a file that is read while it is empty does not reject its users for long, and is not read for each login', (t) => {
+  let nowMs = 0;
+  t.mock.method(performance, 'now', () => nowMs);
+  const setting = jaas(t);
+  const file = setting.slice(setting.indexOf('=') + 1);
+  const content = readFileSync(file);
+  const { config } = parseZooCfg(`dataDir=/data\nclientPort=2181\n${setting}`, 'zoo.cfg', () => '');
+  const users = loadUsers(config, SILENT);
+  const passwordsAt = (atMs: number, text: string | Buffer) => {
+    nowMs = atMs;
+    writeFileSync(file, text);
+    return users?.passwordsOf('alice');
+  };
+  assert.deepEqual(passwordsAt(1000, ''), []);
+  assert.deepEqual(passwordsAt(1020, content), ['secret']);
+  assert.deepEqual(passwordsAt(3000, ''), []);
+  assert.deepEqual(passwordsAt(3020, ''), []);
+  assert.deepEqual(passwordsAt(4000, content), []);
+  assert.deepEqual(passwordsAt(4020, content), ['secret']);
 });
 
 test('blank lines and a byte order mark are no part of a password, but one that has them keeps working', async (t) => {

@@ -20,6 +20,8 @@ type Fallback = (user: string, error: unknown) => readonly string[];
 
 /** A login reads the files again if they were last read this long ago. */
 const RELOAD_AFTER_MS = 1000;
+/** The same, if a user has just vanished: a file that is written in place is empty for a moment. */
+const CONFIRM_AFTER_MS = 20;
 
 /**
  * Reads the users that can log in with a password or with Kerberos. Returns undefined if zoo.cfg names no source of them.
@@ -49,7 +51,7 @@ class FileUsers implements Users {
   readonly #logger: Logger;
   readonly #kerberos: KerberosLogins | undefined;
   #passwords: Passwords;
-  #readAtMs = performance.now();
+  #reloadAtMs = performance.now() + RELOAD_AFTER_MS;
   #isFailureLogged = false;
 
   constructor(passwords: Passwords, kerberos: KerberosLogins | undefined, config: ZooConfig, logger: Logger) {
@@ -75,12 +77,12 @@ class FileUsers implements Users {
   }
 
   #currentPasswords(): Passwords {
-    if (performance.now() - this.#readAtMs >= RELOAD_AFTER_MS) this.#reload();
+    if (performance.now() >= this.#reloadAtMs) this.#reload();
     return this.#passwords;
   }
 
   #reload(): void {
-    this.#readAtMs = performance.now();
+    const users = [...this.#passwords.keys()];
     const failures: unknown[] = [];
     // One unreadable file must not keep the changed and the removed passwords of other users valid.
     const keepPrevious: Fallback = (user, error) => {
@@ -96,6 +98,8 @@ class FileUsers implements Users {
       this.#logger.error('cannot reload the SASL users, keeping the previous ones', { reason: String(failures[0]) });
     }
     this.#isFailureLogged = failures.length > 0;
+    const isUserLost = users.some((user) => !this.#passwords.has(user));
+    this.#reloadAtMs = performance.now() + (isUserLost ? CONFIRM_AFTER_MS : RELOAD_AFTER_MS);
   }
 }
 
