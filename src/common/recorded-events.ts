@@ -1,6 +1,13 @@
 import type { ClientOperation } from './client-operation.ts';
 import { describeGreed } from './greed.ts';
-import type { RecordedClient, RecordedEvent, RecorderResponse, SessionEnd, ThrottleLimit } from './recorder.ts';
+import {
+  markCrashes,
+  type RecordedClient,
+  type RecordedEvent,
+  type RecorderResponse,
+  type SessionEnd,
+  type ThrottleLimit,
+} from './recorder.ts';
 import { explainSickness } from './sickness.ts';
 import type { TenantLimit } from './tenants.ts';
 
@@ -42,14 +49,9 @@ export function mergeEvents(records: readonly Pick<RecorderResponse, 'serverId' 
   return [...others, ...[...ends.values()].flatMap(bestInformed)].sort((a, b) => a.atMs - b.atMs);
 }
 
+/** Members of earlier releases do not mark crashes themselves. */
 function eventsOf(serverId: number, events: readonly RecordedEvent[]): EnsembleEvent[] {
-  let isRunning = false;
-  return events.map((event) => {
-    const isAfterCrash = event.type === 'started' && isRunning;
-    // The end of a session has the time of another clock, so its place among the others proves nothing.
-    if (event.type !== 'sessionEnded') isRunning = event.type !== 'stopped';
-    return isAfterCrash ? { ...event, serverId, isAfterCrash } : { ...event, serverId };
-  });
+  return Array.from(markCrashes(events), (event) => ({ ...event, serverId }));
 }
 
 /**

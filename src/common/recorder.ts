@@ -99,7 +99,7 @@ export type Incident = { readonly durationMs: number } &
   );
 
 export type MemberEvent =
-  /** Only `mergeEvents` sets `isAfterCrash`, if the events before show no orderly stop. */
+  /** `isAfterCrash` is not stored, but set by {@link markCrashes}. */
   | { readonly type: 'started'; readonly version: string; readonly isAfterCrash?: boolean }
   | { readonly type: 'stopped' }
   /** The member has left its role. Further rounds are left out until it serves again, unless their reason is another one. */
@@ -183,4 +183,15 @@ export interface SessionEnd {
   /** The first of the ephemeral znodes that were deleted with the session. Long paths are shortened. */
   readonly ephemerals: readonly string[];
   readonly ephemeralCount: number;
+}
+
+/** Says of each start whether the events before it show no orderly stop. A start that says so already stays as it is. */
+export function markCrashes(events: readonly RecordedEvent[]): RecordedEvent[] {
+  let isRunning = false;
+  return events.map((event) => {
+    const isAfterCrash = isRunning;
+    // The end of a session has the time of another clock, so its place among the others proves nothing.
+    if (event.type !== 'sessionEnded') isRunning = event.type !== 'stopped';
+    return event.type === 'started' ? { isAfterCrash, ...event } : event;
+  });
 }

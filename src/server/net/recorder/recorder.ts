@@ -3,6 +3,7 @@ import type { CommandFields, Sickness } from '../../../common/admin-api.ts';
 import type { ClientOperation } from '../../../common/client-operation.ts';
 import type { Greed } from '../../../common/greed.ts';
 import {
+  markCrashes,
   SAMPLE_INTERVAL_MS,
   type MemberEvent,
   type RecordedEvent,
@@ -130,9 +131,10 @@ export class Recorder implements MemberObserver {
   read({ sinceMs = 0, untilMs = Infinity, session }: RecorderQuery): CommandFields<RecorderResponse> {
     const isInPeriod = ({ atMs }: Sample | RecordedEvent): boolean => atMs >= sinceMs && atMs <= untilMs;
     const samples = session === undefined ? this.#journal.lines('samples') : [];
-    const events = EVENT_TRACKS.flatMap((name) => this.#journal.lines(name))
-      .map((line) => JSON.parse(line) as RecordedEvent)
-      .filter((event) => session === undefined || ('session' in event && event.session === session));
+    // Before they are filtered and sorted: a period can begin after a crash, and the clock can step back.
+    const events = EVENT_TRACKS.flatMap((name) =>
+      markCrashes(this.#journal.lines(name).map((line) => JSON.parse(line) as RecordedEvent)),
+    ).filter((event) => session === undefined || ('session' in event && event.session === session));
     return {
       serverId: this.#options.serverId,
       nowMs: Date.now(),
