@@ -50,6 +50,9 @@ test('an operator that watches a list of namespaces has no permissions in others
   assert.ok(!chart.some(({ kind }) => kind === 'ClusterRoleBinding'));
   const namespaces = chart.filter(({ kind }) => kind === 'RoleBinding').map(({ metadata }) => metadata.namespace);
   assert.deepEqual(new Set(namespaces), new Set(['books', 'films', 'zabkeeper-system']));
+  const roles = JSON.stringify(chart.filter(({ kind }) => kind === 'Role'));
+  assert.match(roles, /"persistentvolumeclaims"/);
+  assert.doesNotMatch(roles, /"(nodes|persistentvolumes)"/);
 });
 
 test('watchNamespace, the former value, has the same effect as a list with that namespace', async () => {

@@ -8,9 +8,9 @@
   {{- else if eq .kind "ClusterRoleBinding" }}
     {{- $subjects = .subjects }}
   {{- else }}
-    {{- /* The Role includes Secrets, so the operator binds nothing itself. */}}
+    {{- /* The Role includes Secrets, so the operator binds nothing itself. A Role cannot grant nodes and volumes. */}}
     {{- range .rules }}
-      {{- if not (has "rbac.authorization.k8s.io" .apiGroups) }}
+      {{- if not (or (has "rbac.authorization.k8s.io" .apiGroups) (has "nodes" .resources) (has "persistentvolumes" .resources)) }}
         {{- $rules = append $rules . }}
       {{- end }}
     {{- end }}
