@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
-import { rm } from 'node:fs/promises';
+import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import type { Member } from '../support/member.ts';
+import { reconfigSettings, reconfigure } from './support/reconfiguration.ts';
 
-// Edits of zoo.cfg after which a server would silently lack acknowledged writes.
+// Edits of zoo.cfg after which a server would silently lack acknowledged writes, or ignore the edit.
 
 async function through<T>(member: Member, use: (zk: ZooKeeper) => Promise<T>): Promise<T> {
   await member.untilServing();
@@ -44,14 +45,39 @@ test('a member that has run without its server lines returns only with the data 
   assert.deepEqual(children.toSorted(), ['acknowledged', 'before', 'zookeeper']);
 });
 
-test('a server does not start with its snapshots alone after dataLogDir is removed', async (t) => {
+test('a server does not start with its snapshots alone after dataLogDir is removed or mistyped', async (t) => {
   const ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 1 });
   t.after(() => ensemble.stop());
   const { dataDir, dataLogDir } = ensemble.member(1);
   await through(ensemble.member(1), (zk) => zk.create('/acknowledged', null));
   await ensemble.member(1).kill();
-  await assertRejected(ensemble.configure(1, { dataLogDir: dataDir }), /ZK_CONFIG_INVALID: .* Set dataLogDir again/);
+  for (const wrong of [dataDir, `${dataLogDir}s`])
+    await assertRejected(ensemble.configure(1, { dataLogDir: wrong }), /ZK_CONFIG_INVALID: .* Set dataLogDir again/);
   const member = ensemble.configure(1, { dataLogDir });
   await member.start();
   assert.ok(await through(member, (zk) => zk.exists('/acknowledged')));
+});
+
+test('after a reconfiguration, the servers of zoo.cfg apply again as the warning advises', async (t) => {
+  const ensemble = await Ensemble.start({ kind: 'zabkeeper', settings: reconfigSettings });
+  t.after(() => ensemble.stop());
+  assert.doesNotMatch(await reconfigure(ensemble.members.slice(0, 2), { leaving: '3' }), /server\.3|Exception/);
+  await through(ensemble.member(1), (zk) => zk.create('/acknowledged', null));
+  await Promise.all(ensemble.members.map((member) => member.stop()));
+  for (const id of [1, 2, 3]) ensemble.configure(id, { reconfigEnabled: 'false' });
+  await Promise.all([1, 2].map((id) => ensemble.member(id).start()));
+  await ensemble.member(1).untilServing();
+  assert.match(await ensemble.member(1).logTail(100), /are ignored.*stop all members, and remove that file on each/);
+
+  await Promise.all([1, 2].map((id) => ensemble.member(id).stop()));
+  for (const { dataDir } of ensemble.members) {
+    for (const name of await readdir(dataDir)) if (name.startsWith('zoo.cfg.dynamic.')) await rm(join(dataDir, name));
+  }
+  await ensemble.startAll();
+  // Only with the vote of member 3 is there a quorum.
+  await ensemble.member(1).stop();
+  await ensemble.leader();
+  await through(ensemble.member(3), (zk) => zk.create('/acknowledged/later', null));
+  const { data } = await through(ensemble.member(3), (zk) => zk.get('/zookeeper/config'));
+  assert.match(Buffer.from(data ?? []).toString(), /server\.3=/);
 });

@@ -163,7 +163,7 @@ async function main(): Promise<void> {
   checkPreviousStart(config, logger);
   if (podUid === undefined && !config.reconfigEnabled && config.ensemble !== configured.ensemble) {
     logger.warn(
-      `the servers in ${file} are ignored, because zoo.cfg.dynamic.* in dataDir is newer: check that all members use the same servers`,
+      `the servers in ${file} are ignored, because zoo.cfg.dynamic.* in dataDir is newer. To use them, stop all members, and remove that file on each`,
     );
   }
   if (idConflict !== undefined) logger.warn(idConflict);
