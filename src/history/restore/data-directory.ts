@@ -27,6 +27,11 @@ import { diskErrorRemedy, errorCodeOf } from '../streams/disk-errors.ts';
 /** Writes the files of a `version-2` into an empty directory, and syncs each. */
 export type WriteData<T> = (directory: string) => Promise<T>;
 
+interface Replacing extends Pick<DirectoryOptions, 'onWarning'> {
+  /** The first epoch of the new timeline. */
+  readonly epoch: number;
+}
+
 /** Holds the new data until it replaces the old. */
 const INCOMING_DIRECTORY = 'restoring';
 
@@ -106,12 +111,11 @@ export async function fillEmpty<T>(directories: DataDirectories, write: WriteDat
 
 /**
  * Replaces the data of a member, all or nothing, and sets the old data aside. That is untouched until the new data is complete.
- * @param epoch The first epoch of the new timeline.
  * @returns also the directory with the old data.
  */
 export async function replaceWith<T>(
   directories: DataDirectories,
-  epoch: number,
+  { epoch, onWarning }: Replacing,
   write: WriteData<T>,
 ): Promise<T & { readonly setAside: string }> {
   checkIsReplaceable(directories);
@@ -129,8 +133,22 @@ export async function replaceWith<T>(
     throw error;
   }
   const outgoing = setAsideName({ sequence: nextSequence(dataDir), epoch, isSuperseded: false });
+  const warning = warningBeforeStart(directories);
   replaceData(directories, INCOMING_DIRECTORY, outgoing);
+  if (warning !== undefined) onWarning?.(warning);
   return { ...result, setAside: join(dataDir, outgoing) };
+}
+
+/** No error, because a new machine has no data either, and zoo.cfg may be up to date. */
+function warningBeforeStart(directories: DataDirectories): string | undefined {
+  const { dataDir } = directories;
+  const names = readdirSync(dataDir);
+  const [configuration] = dynamicConfigurationFiles(names);
+  if (configuration !== undefined) {
+    return `the list of servers in ${configuration.name} is set aside, so zoo.cfg applies again; before you start any member, list the same servers in the zoo.cfg of each`;
+  }
+  if (names.includes('myid') || hasHadData(directories)) return undefined;
+  return `${dataDir} had neither data nor myid; unless this member is new, check the path`;
 }
 
 /** Undefined if there is no data. */

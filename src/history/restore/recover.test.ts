@@ -255,3 +255,38 @@ test('reinstate rejects a directory that does not exist, and does not create it'
   await assert.rejects(reinstate(typo, undefined, 1100), { code: 'ZK_STORAGE_MISSING' });
   assert.equal(fs.existsSync(typo), false);
 });
+
+test('nextEpoch stays above a timeline that reinstate has discarded', async (t) => {
+  const member = await createMember(t);
+  const nextEpoch = async () => (await readMemberData(member.dataDir, { logDirectory: member.dataLogDir })).nextEpoch;
+  assert.equal(await nextEpoch(), 1100);
+  await ATTEMPTS['restore --replace'](member, 1100);
+  await forceBack(member, 1100);
+  assert.equal(await nextEpoch(), 2100);
+});
+
+test('a replacement warns of reconfigurations that it sets aside, and of a directory that may be mistyped', async (t) => {
+  const { root, backup, dataDir, dataLogDir } = await createMember(t);
+  const warningsOf = async (directory: string, logDirectory: string, epoch: number) => {
+    const warnings: string[] = [];
+    const onWarning = (warning: string) => void warnings.push(warning);
+    await restore(backupAt(backup), directory, { dataLogDir: logDirectory, replace: true, epoch, onWarning });
+    return warnings.join('\n');
+  };
+  assert.match(await warningsOf(dataDir, dataLogDir, 1100), /zoo\.cfg\.dynamic\.900000000 is set aside/);
+  assert.equal(await warningsOf(dataDir, dataLogDir, 2100), '');
+  const mistyped = join(root, 'date');
+  assert.match(await warningsOf(mistyped, mistyped, 3100), /date had neither data nor myid/);
+});
+
+test('a survivor whose log is in another directory is not recovered from its snapshots alone', async (t) => {
+  const { dataDir, dataLogDir } = await createMember(t);
+  fs.rmSync(join(dataDir, '.separate-log'));
+  writeDataFile(dataDir, 'log-elsewhere', `${dataLogDir}\n`);
+  const missing = { code: 'ZK_STORAGE_MISSING', message: /name it with --data-log-dir/ };
+  await assert.rejects(readMemberData(dataDir, {}), missing);
+  await assert.rejects(recoverSurvivor(dataDir, 0x900000001, { epoch: 1100 }), missing);
+  assert.equal((await readMemberData(dataDir, { logDirectory: dataLogDir })).last?.zxid, LAST_ZXID);
+  fs.rmSync(join(dataDir, 'version-2/log-elsewhere'));
+  assert.equal((await readMemberData(dataDir, {})).last?.zxid, 0x900000001);
+});

@@ -57,7 +57,9 @@ export async function readMemberData(dataDir: string, options: DirectoryOptions)
   const last = await historyOf(directories, options)?.resolve(LATEST);
   const currentEpoch = readEpochOrZero(dataDir, 'currentEpoch') || epochOfData(directories);
   const acceptedEpoch = Math.max(readEpochOrZero(dataDir, 'acceptedEpoch'), epochOfData(directories));
-  const nextEpoch = nextTimelineEpoch(Math.max(acceptedEpoch, readEpochOrZero(dataDir, 'timelineEpoch')));
+  // Clients may have seen the zxids of a timeline that `reinstate` has discarded.
+  const begun = listSetAside(dataDir).map(({ epoch }) => epoch);
+  const nextEpoch = nextTimelineEpoch(Math.max(acceptedEpoch, readEpochOrZero(dataDir, 'timelineEpoch'), ...begun));
   const setAside = unfinishedAttempts(dataDir).map((attempt) => join(dataDir, setAsideName(attempt)));
   return { currentEpoch, acceptedEpoch, last, nextEpoch, setAside };
 }
@@ -80,7 +82,7 @@ export async function recoverSurvivor(
     if (hasReachedEpoch(directories, epoch)) return undefined;
     const { source, point } = await findConfirmedData(directories, zxid, options);
     const timeline = branchAt(point, epoch, options.newTimeline);
-    return await replaceWith(directories, epoch, async (directory) => {
+    return await replaceWith(directories, options, async (directory) => {
       const started = await writeFirstSnapshot(directory, source, point, timeline);
       writeEpochs(directory, { acceptedEpoch: epoch, currentEpoch: epoch });
       return { ...started, point };
@@ -102,7 +104,7 @@ export async function recoverEmpty(
   checkFirstEpoch(epoch, 0);
   return await changeDataDirectory('recover', dataDir, options.logDirectory, async (directories) => {
     if (hasReachedEpoch(directories, epoch)) return undefined;
-    const { setAside } = await replaceWith(directories, epoch, async (directory) => {
+    const { setAside } = await replaceWith(directories, options, async (directory) => {
       if (options.keepsTenants === true) await keepReplacedTenants(directories, directory);
       writeEpochs(directory, { acceptedEpoch: 0, currentEpoch: 0, timelineEpoch: epoch });
       return {};

@@ -83,8 +83,7 @@ export async function restore(
       return await writeData(source, tenants, dataDir, directory, options);
     };
     if (options.replace === true) {
-      const { epoch } = options;
-      return hasReachedEpoch(directories, epoch) ? undefined : await replaceWith(directories, epoch, write);
+      return hasReachedEpoch(directories, options.epoch) ? undefined : await replaceWith(directories, options, write);
     }
     return options.onlyIfEmpty === true && hasHadData(directories) ? undefined : await fillEmpty(directories, write);
   });

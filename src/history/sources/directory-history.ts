@@ -19,6 +19,7 @@ import { runBlocking } from '../../state/storage/disk-work.ts';
 import { readEpoch } from '../../state/storage/epoch-files.ts';
 import {
   installingFiles,
+  LOG_ELSEWHERE_FILE,
   logFiles,
   SEPARATE_LOG_FILE,
   snapshotFiles,
@@ -92,6 +93,12 @@ export class DirectoryHistory implements HistorySource {
     this.#log = new LogHistory(installed.length > 0 ? [] : logDisks, zxids);
     if (logDirectory === undefined && existsSync(join(dirname(this.#directory), SEPARATE_LOG_FILE))) {
       throw missing(`the log of ${location} is in another directory; name it with --data-log-dir`);
+    }
+    const marker = join(this.#directory, LOG_ELSEWHERE_FILE);
+    if (logDirectory === undefined && installed.length + logFiles(disk.list()).length === 0 && existsSync(marker)) {
+      throw missing(
+        `the log of ${location} is in another directory; name it with --data-log-dir, or, if the log is lost, remove ${marker}`,
+      );
     }
   }
 

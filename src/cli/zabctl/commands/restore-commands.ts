@@ -210,7 +210,7 @@ function isBootstrapped(done: string): boolean {
 }
 
 function hasEpoch(dataDir: string, { epoch }: TimelineArguments): string {
-  return `${dataDir} already has epoch ${epoch} or a later one; for another attempt, use a higher --epoch`;
+  return `${dataDir} already has epoch ${epoch} or a later one. If an earlier run was interrupted, it is complete now. To begin again, use a higher --epoch on every member`;
 }
 
 function required(epoch: number | undefined, what: string): number {
