@@ -1,7 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { listeners } from '../../../api/listeners.ts';
+import type { KubeObject } from '../../../api/objects.ts';
 import type { NetworkPolicy } from '../../resources/kubernetes.ts';
+import type { Observed } from '../model/observed.ts';
 import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
 
 const SHOP = { podSelector: { matchLabels: { app: 'shop' } } };
@@ -39,6 +41,49 @@ for (const [name, [change, expected]] of Object.entries(CHANGES)) {
     assert.deepEqual([cluster.status.phase, peers(cluster)], ['Ready', expected]);
   });
 }
+
+const UNSEEN = {
+  'its pods': (observed: Observed) => ({ ...observed, pods: [] }),
+  'their zoo.cfg': (observed: Observed) => ({
+    ...observed,
+    existing: observed.existing.filter(({ kind }) => kind !== 'ConfigMap'),
+  }),
+};
+
+for (const [what, hide] of Object.entries(UNSEEN)) {
+  test(`a port that gets a login keeps its rule while a cache lacks ${what}`, () => {
+    const cluster = readyCluster(listener({ allowFrom: [SHOP] }));
+    cluster.edit({ ...USERS, ...listener(LOGIN) });
+    cluster.overrideObserved(hide);
+    cluster.run(1);
+    assert.deepEqual(peers(cluster), [SHOP]);
+  });
+}
+
+test('a port that gets a login keeps its rule until a member that is set aside has restarted too', () => {
+  const cluster = readyCluster({ ...listener({ allowFrom: [SHOP] }), replacement: { afterSeconds: 10 } });
+  cluster.disconnectNode(1);
+  cluster.run(20);
+  const before = cluster.observe();
+  cluster.edit({ ...USERS, ...listener(LOGIN) });
+  cluster.overrideObserved((observed) => ({ ...observed, clientSecrets: { hasUsers: true, hasCa: false } }));
+  cluster.run(60);
+  assert.deepEqual([cluster.status.replacements?.[0]?.phase, peers(cluster)], ['SetAside', ['all']]);
+
+  const after = cluster.observe();
+  const isAside = ({ metadata }: KubeObject): boolean => metadata.name === 'test-1';
+  const { steps } = cluster.plan({
+    ...after,
+    pods: [...before.pods.filter(isAside), ...after.pods.filter((pod) => !isAside(pod))],
+    existing: [
+      ...before.existing.filter(({ kind }) => kind === 'NetworkPolicy' || kind === 'ConfigMap'),
+      ...after.existing.filter(({ kind }) => kind !== 'NetworkPolicy'),
+    ],
+  });
+  cluster.objects.delete('NetworkPolicy/test-members');
+  for (const step of steps) if (step.do === 'apply' && step.kind === 'NetworkPolicy') cluster.perform(step);
+  assert.deepEqual(peers(cluster), [SHOP]);
+});
 
 test('a policy that is turned off stays unchanged while members have a port that the manifest closes', () => {
   const cluster = readyCluster({ ...listener({ allowFrom: [SHOP] }), networkPolicy: { members: [BANK] } });

@@ -1,3 +1,4 @@
+import { configMap } from '../../resources/config-map.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import type { ConfigMap, NetworkPolicy, Pod } from '../../resources/kubernetes.ts';
 import { listenerSettings } from '../../resources/listeners/member-ports.ts';
@@ -7,6 +8,7 @@ import type { Step } from '../model/result.ts';
 import { apply, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { mounts } from '../state/observed-member.ts';
+import { observedSets } from '../state/stateful-sets.ts';
 
 type Rules = NetworkPolicy['spec']['ingress'];
 
@@ -23,26 +25,38 @@ const ALL_PEERS: Rules = [{ ports: [] }];
  * its rules until every member has restarted: the policy may be all that protects it so far.
  */
 export function networkPolicySteps(state: ClusterState): readonly Step[] {
-  const { cluster, observed, settings, members } = state;
+  const { cluster, observed, settings } = state;
   const { enabled } = cluster.spec.networkPolicy;
   const present = findObject(observed.existing, 'NetworkPolicy', networkPolicyName(cluster));
   const build = (kept?: ReadonlyMap<number, Rules>): NetworkPolicy =>
     networkPolicy(cluster, settings.operatorNamespace, observed.pods, kept);
-  const outdated = members.flatMap(({ isOutdated, pod }) => (isOutdated && pod !== undefined ? [pod] : []));
   const kept = new Map(
-    [...new Set(outdated.flatMap((pod) => unprotectedPorts(pod, state)))].flatMap((port): [number, Rules][] => {
-      if (present === undefined) return [];
-      const rules = rulesFor(present as NetworkPolicy, port);
-      return admitsMore(enabled ? rulesFor(build(), port) : ALL_PEERS, rules) ? [[port, rules]] : [];
-    }),
+    [...new Set(outdatedSpecs(state).flatMap((spec) => unprotectedPorts(spec, state)))].flatMap(
+      (port): [number, Rules][] => {
+        if (present === undefined) return [];
+        const rules = rulesFor(present as NetworkPolicy, port);
+        return admitsMore(enabled ? rulesFor(build(), port) : ALL_PEERS, rules) ? [[port, rules]] : [];
+      },
+    ),
   );
   if (enabled) return [apply(build(kept))];
   // Not applied meanwhile: this manifest may no longer name the voters in other clusters.
   return kept.size > 0 ? [] : deleteIfUnchanged('NetworkPolicy', present);
 }
 
+/** Of the pods that run with earlier settings, or that a StatefulSet would still create with them. */
+function outdatedSpecs({ members, setAside, observed, ensemble }: ClusterState): Pod['spec'][] {
+  // A pod that is set aside may terminate for ever.
+  const outdated = [...members, ...setAside.filter(({ hasLivePod }) => hasLivePod)].filter(
+    ({ isOutdated }) => isOutdated,
+  );
+  const templates = observedSets(observed).map(({ spec }) => spec.template.spec);
+  const { name } = configMap(ensemble).metadata;
+  return [...outdated.map(({ pod }) => pod?.spec), ...templates.filter((spec) => !mounts(spec, name))];
+}
+
 /** The client ports of a pod that the manifest closes, or whose settings for TLS and logins the pod lacks. */
-function unprotectedPorts({ spec }: Pod, { cluster, observed }: ClusterState): number[] {
+function unprotectedPorts(spec: Pod['spec'], { cluster, observed }: ClusterState): number[] {
   const lines = new Set(
     observed.existing
       .filter(({ kind, metadata }) => kind === 'ConfigMap' && mounts(spec, metadata.name))
@@ -51,7 +65,9 @@ function unprotectedPorts({ spec }: Pod, { cluster, observed }: ClusterState): n
   const listening = [...lines].flatMap(
     (line) => /^listener\.(?!local\.|operator\.).+\.port=(\d+)$/.exec(line)?.[1] ?? [],
   );
-  return listening.map(Number).filter((port) => {
+  // A cache may not show the ConfigMap yet.
+  const ports = lines.size === 0 ? cluster.spec.listeners.map(({ port }) => port) : listening.map(Number);
+  return ports.filter((port) => {
     const listener = cluster.spec.listeners.find((one) => one.port === port);
     if (listener === undefined) return true;
     if (listener.tls === 'Disabled' && listener.authentication.length === 0) return false;
