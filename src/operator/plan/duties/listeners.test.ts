@@ -88,6 +88,15 @@ describe('listeners', () => {
     assert.equal(exposed(), 3);
   });
 
+  test('a load balancer waits for the password also while a cache lacks the pods', () => {
+    const cluster = readyCluster();
+    cluster.edit({ clientAuthentication: { usersSecret: { name: 'users' } } });
+    setListeners(cluster, { ...PLAIN, authentication: ['sasl'], type: 'LoadBalancer' });
+    cluster.overrideObserved((observed) => ({ ...observed, pods: [] }));
+    cluster.run(1);
+    assert.ok(services(cluster).every(({ spec }) => spec.type !== 'LoadBalancer'));
+  });
+
   const restricted = { name: 'outside', port: 2281, type: 'LoadBalancer', loadBalancerSourceRanges: ['10.0.0.0/8'] };
   for (const [what, change] of Object.entries({
     'another port': { port: PLAIN.port },

@@ -10,6 +10,7 @@ import { caBundle } from '../../resources/tls/secrets.ts';
 import type { Step } from '../model/result.ts';
 import { apply, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { outdatedSpecs } from './outdated-specs.ts';
 
 /**
  * Applies the Services of `spec.multiCluster`. A new member needs its address first. A change of an existing Service comes last, so that
@@ -44,7 +45,7 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
   ]);
   const unused = existing.filter(({ kind, metadata }) => kind === 'Service' && !needed.has(metadata.name));
   // A port that gets TLS or authentication together with its Service is still open on the members that have not restarted.
-  const outdated = state.members.flatMap(({ isOutdated, pod }) => (isOutdated && pod !== undefined ? [pod] : []));
+  const outdated = outdatedSpecs(state);
   const published = services.filter((service) => outdated.length === 0 || !widensAccess(service, existing, outdated));
   return [
     apply(connectionDetails(ensemble, existing, tls.members && caBundle(tls.members.trusted))),
@@ -55,7 +56,7 @@ export function listenerSteps(state: ClusterState, ensemble: Ensemble): readonly
 }
 
 /** Whether the Service is new, or lets clients outside the Kubernetes cluster reach more of these pods than before. */
-function widensAccess(service: Service, existing: readonly KubeObject[], pods: readonly Pod[]): boolean {
+function widensAccess(service: Service, existing: readonly KubeObject[], specs: readonly Pod['spec'][]): boolean {
   const before = findService(service, existing)?.spec;
   if (before === undefined) return true;
   const { type, ports, loadBalancerSourceRanges: ranges = [] } = service.spec;
@@ -65,7 +66,7 @@ function widensAccess(service: Service, existing: readonly KubeObject[], pods: r
     admitted.length > 0 &&
     (ranges.length === 0 || ranges.some((range) => !admitted.some((outer) => isSubnetOf(range, outer))));
   const port = ports[0]?.port;
-  const isOpen = pods.some(({ spec }) =>
+  const isOpen = specs.some((spec) =>
     spec?.containers?.flatMap(({ ports = [] }) => ports).some(({ containerPort }) => containerPort === port),
   );
   return isOpen && (before.type !== type || before.ports[0]?.port !== port || hasNewSources);

@@ -1,4 +1,3 @@
-import { configMap } from '../../resources/config-map.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import type { ConfigMap, NetworkPolicy, Pod } from '../../resources/kubernetes.ts';
 import { listenerSettings } from '../../resources/listeners/member-ports.ts';
@@ -8,7 +7,7 @@ import type { Step } from '../model/result.ts';
 import { apply, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { mounts } from '../state/observed-member.ts';
-import { observedSets } from '../state/stateful-sets.ts';
+import { outdatedSpecs } from './outdated-specs.ts';
 
 type Rules = NetworkPolicy['spec']['ingress'];
 
@@ -42,17 +41,6 @@ export function networkPolicySteps(state: ClusterState): readonly Step[] {
   if (enabled) return [apply(build(kept))];
   // Not applied meanwhile: this manifest may no longer name the voters in other clusters.
   return kept.size > 0 ? [] : deleteIfUnchanged('NetworkPolicy', present);
-}
-
-/** Of the pods that run with earlier settings, or that a StatefulSet would still create with them. */
-function outdatedSpecs({ members, setAside, observed, ensemble }: ClusterState): Pod['spec'][] {
-  // A pod that is set aside may terminate for ever.
-  const outdated = [...members, ...setAside.filter(({ hasLivePod }) => hasLivePod)].filter(
-    ({ isOutdated }) => isOutdated,
-  );
-  const templates = observedSets(observed).map(({ spec }) => spec.template.spec);
-  const { name } = configMap(ensemble).metadata;
-  return [...outdated.map(({ pod }) => pod?.spec), ...templates.filter((spec) => !mounts(spec, name))];
 }
 
 /** The client ports of a pod that the manifest closes, or whose settings for TLS and logins the pod lacks. */
