@@ -1,7 +1,7 @@
 import { isMeantToServe } from './checkers/no-harm.ts';
 import type { Action } from './operations.ts';
 import type { SimulatedNode } from './world/node.ts';
-import type { World } from './world/world.ts';
+import { USERS_SECRET, type World } from './world/world.ts';
 
 function onOneOf<T>(
   candidates: (world: World) => readonly T[],
@@ -128,6 +128,18 @@ const orphanPods: Action = ({ kubernetes, statefulSet, isTakingOver }) => {
 const addNode: Action = (world) => {
   world.addNode();
   return 'a node is added';
+};
+
+/** As when a tool that synchronizes Secrets prunes one. Running pods keep their files. */
+export const loseUsers: Action = ({ manifest, objects }) =>
+  manifest.clientAuthentication.usersSecret && objects.delete('Secret/users')
+    ? 'the Secret of the users is deleted'
+    : undefined;
+
+export const returnUsers: Action = ({ kubernetes, objects }) => {
+  if (objects.has('Secret/users')) return undefined;
+  kubernetes.apply(USERS_SECRET);
+  return 'the Secret of the users is created again';
 };
 
 /** What happens to nodes, pods, volumes and the operator's network, with weights. */

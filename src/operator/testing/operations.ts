@@ -45,6 +45,8 @@ const update = edit(({ random }) => {
   return { image: `good:${version}`, ...(version === 2 ? WITH_LOGIN : WITH_PEERS) };
 });
 
+export const requireLogin = outsideTakeOver(edit(() => WITH_LOGIN));
+
 const SNAPSHOTS = [{ s3: { bucket: 'backups', key: 'zoo.gz' } }, { volume: { claimName: 'disk', file: 'zoo.gz' } }];
 
 /** `kubectl zab restore`. */

@@ -10,6 +10,7 @@ import {
   checkClientPort,
   checkDecisions,
   checkQuorum,
+  checkRestart,
   checkTemplates,
   checkVolumes,
   displacedVoter,
@@ -17,8 +18,8 @@ import {
 } from './checkers/no-harm.ts';
 import { checkAtRest, isBeyondRepair } from './checkers/settles.ts';
 import { checkTimeline, checkTruth } from './checkers/true-status.ts';
-import { FAULTS, reconnectOperator, repairNode } from './faults.ts';
-import { applyAgain, correctManifest, OPERATIONS, setGoal, type Action } from './operations.ts';
+import { FAULTS, loseUsers, reconnectOperator, repairNode, returnUsers } from './faults.ts';
+import { applyAgain, correctManifest, OPERATIONS, requireLogin, setGoal, type Action } from './operations.ts';
 import { Trace } from './trace.ts';
 import { World } from './world/world.ts';
 
@@ -47,6 +48,9 @@ const SETTLING_ROUNDS_MAX = 500;
 /** In so many reconciles in a row, a pod without a vote may keep a voter from its node. */
 const DISPLACED_ROUNDS_MAX = 10;
 
+/** In one of so many seeds, clients log in, and the Secret of the users comes and goes between the events. */
+const LOST_USERS_EVERY_SEEDS = 20;
+
 /** What policies and webhooks do to the operator's writes. */
 interface Admission {
   /** These are rejected during the random events. */
@@ -60,6 +64,7 @@ export class Run {
   readonly #world: World;
   readonly #api: FakeClusterApi;
   readonly #admission: Admission;
+  readonly #losesUsers: boolean;
   readonly #trace: Trace | undefined;
   readonly #usedTokens = new Set<string>();
   #writes = 0;
@@ -71,6 +76,7 @@ export class Run {
   constructor(seed: number, print?: (line: string) => void, admission: Readonly<Admission> = {}) {
     const world = new World(new SeededRandom(seed));
     this.#world = world;
+    this.#losesUsers = seed % LOST_USERS_EVERY_SEEDS === 0;
     this.#admission = { ...admission };
     this.#api = new FakeClusterApi(world, this.#admission);
     this.#trace = print && new Trace(world, print);
@@ -80,6 +86,7 @@ export class Run {
         this.#steps++;
         this.#trace?.step(step);
         checkVolumes(world, step);
+        checkRestart(world, step);
         checkQuorum(world, step, execute);
         checkTemplates(world);
       },
@@ -98,8 +105,10 @@ export class Run {
   async play(): Promise<void> {
     const world = this.#world;
     const { random } = world;
+    if (this.#losesUsers) this.#act(requireLogin);
     await this.#pass(random.chance(0.9) ? 21_000 : random.between(0, 15_000));
     for (let left = random.between(3, 9); left > 0; left--) {
+      if (this.#losesUsers) this.#act(random.pick([requireLogin, loseUsers, loseUsers, returnUsers]));
       while (!this.#act(random.pick(ACTIONS)));
       await this.#pass(1000 * random.pick([0, 3, 9, 20, 70, 420, 800]));
     }
@@ -116,6 +125,7 @@ export class Run {
     this.#admission.forbidden = undefined;
     world.deleteNamesake();
     this.#act(reconnectOperator);
+    this.#act(returnUsers);
     if (!world.isGone && isTerminating(world.resource)) {
       await this.#settle();
       if (!(await this.#helpUntil(() => world.isGone))) return false;

@@ -14,6 +14,20 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     inPlan('duties/rival-pods.ts', 'steps: isDue ?', 'steps: false ?'),
   ),
   mutant(
+    'restores while the members lack a Secret',
+    'stopped although it cannot start again',
+    inPlan(
+      'duties/recovery/request.ts',
+      'if (problem !== undefined) return reject(state, `no member',
+      'if (false) return reject(state, `no member',
+    ),
+  ),
+  mutant(
+    'restarts a member that lacks a Secret',
+    'restarts although it cannot start again',
+    inPlan('duties/listeners.ts', 'message }, occupiesMembers: true }', 'message } }'),
+  ),
+  mutant(
     'opens a port before its members require a login',
     'a member that requires no login',
     inPlan('steps/network-policy.ts', 'apply(build(kept))', 'apply(build())'),

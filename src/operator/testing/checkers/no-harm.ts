@@ -4,7 +4,7 @@ import { ACTIVE_RECOVERY_PHASES } from '../../../api/recovery.ts';
 import { TLS_MODES } from '../../../api/tls.ts';
 import type { Step } from '../../plan/model/result.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
-import { serverId } from '../../plan/testing/fake-pod.ts';
+import { serverId, statefulSetOf } from '../../plan/testing/fake-pod.ts';
 import type { NetworkPolicy } from '../../resources/kubernetes.ts';
 import { replaceAnnotation } from '../../resources/names.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
@@ -39,6 +39,18 @@ export function checkQuorum(world: World, step: Step, execute: () => void): void
     assert.ok(world.margin >= 0, 'harm: a restart takes the quorum');
     assert.ok(votersUp.length === voters.length, 'harm: a voter restarts while another one is down');
   }
+}
+
+/** No step ends a serving member whose next pod would wait for a Secret. */
+export function checkRestart(world: World, step: Step): void {
+  if (step.do !== 'delete' || step.kind !== 'Pod' || !isMeantToServe(world)) return;
+  const isStranded = world.serving.includes(step.name) && lacksSecret(world, statefulSetOf(step.name));
+  assert.ok(!isStranded, 'harm: a member restarts although it cannot start again');
+}
+
+function lacksSecret({ kubernetes }: World, setName: string): boolean {
+  const set = kubernetes.statefulSet(setName);
+  return set !== undefined && kubernetes.lacksSecret(set.spec.template.spec);
 }
 
 /** No step deletes the last copies of a write, nor an intact volume of a member that the manifest still has. */
@@ -89,13 +101,14 @@ export function checkDecisions(
     assert.ok(recovery.restoreFrom, 'harm: an ensemble with a quorum is stopped for a recovery');
     const isStuck = [...pods.values()].some((pod) => kubernetes.nodeOf(pod)?.isReady === false);
     assert.ok(!isStuck, 'harm: a serving ensemble is stopped although one of its pods cannot end');
+    assert.ok(!lacksSecret(world, 'test'), 'harm: a serving ensemble is stopped although it cannot start again');
   }
   for (const { member, cause, phase, startedAt } of replacements) {
     const pod = pods.get(member);
     if (phase !== 'Replacing' || cause === 'Requested' || startedAt !== world.now || pod === undefined) continue;
     assert.ok(!world.serving.includes(member), 'harm: a member that serves is replaced');
     const areNodesWell = kubernetes.machines.every((node) => node.isUp && !node.isTainted);
-    const isShared = areNodesWell && isMistaken(pod.containers.containers[0]);
+    const isShared = areNodesWell && (isMistaken(pod.containers.containers[0]) || kubernetes.awaitsSecret(pod));
     assert.ok(!isShared, 'harm: a member is replaced for a cause that its stand-in would share');
   }
 }
@@ -138,6 +151,6 @@ export function displacedVoter(world: World): string | undefined {
   return pods.find((pod) => {
     const { name } = pod.metadata;
     const isWaiting = pod.spec?.nodeName === undefined && world.isVoter(name) && hasIntactData(world, name);
-    return isWaiting && kubernetes.nodesFor(pod, staying).length > 0;
+    return isWaiting && !kubernetes.lacksSecret(pod.containers) && kubernetes.nodesFor(pod, staying).length > 0;
   })?.metadata.name;
 }

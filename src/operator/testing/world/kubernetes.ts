@@ -69,6 +69,15 @@ export class SimulatedKubernetes extends FakeKubernetes {
     return this.hangingVolumes.has(this.claims.get(`${DATA_CLAIM}-${podName}`)?.metadata.uid);
   }
 
+  /** Whether a kubelet would wait for the Secret of the users. The operator's own Secrets are taken to return in time. */
+  lacksSecret({ volumes }: PodTemplate['spec']): boolean {
+    return !this.objects.has('Secret/users') && volumes.some(({ secret }) => secret?.secretName === 'users');
+  }
+
+  awaitsSecret(pod: FakePod): boolean {
+    return pod.process === 'pending' && this.nodeOf(pod)?.isUp === true && this.lacksSecret(pod.containers);
+  }
+
   nodeOf({ spec }: Pod): SimulatedNode | undefined {
     return this.machines.find(({ name }) => name === spec?.nodeName);
   }
@@ -147,7 +156,12 @@ export class SimulatedKubernetes extends FakeKubernetes {
       return set === undefined ? [] : [eventAbout(set, 'FailedCreate', message)];
     });
     const waiting = [...this.pods.values()].filter((pod) => this.#awaitsDetach(pod));
-    return [...rejections, ...waiting.map((pod) => eventAbout(pod, 'FailedAttachVolume', 'Multi-Attach error'))];
+    const unmounted = [...this.pods.values()].filter((pod) => this.awaitsSecret(pod));
+    return [
+      ...rejections,
+      ...waiting.map((pod) => eventAbout(pod, 'FailedAttachVolume', 'Multi-Attach error')),
+      ...unmounted.map((pod) => eventAbout(pod, 'FailedMount', 'MountVolume.SetUp failed: secret "users" not found')),
+    ];
   }
 
   /** The StorageClass has the mode WaitForFirstConsumer. */
@@ -247,6 +261,7 @@ export class SimulatedKubernetes extends FakeKubernetes {
     const { image } = pod.containers.containers[0];
     const failsLiveness = pod.process === 'hung' && !isPodReady(pod) && unchangedMs(pod, this.now) >= LIVENESS_MS;
     if ((pod.process !== 'pending' && !failsLiveness) || image.includes('missing') || this.#awaitsDetach(pod)) return;
+    if (this.awaitsSecret(pod)) return;
     const elsewhere = [...this.pods.values()].filter((one) => one.process !== 'pending' && this.nodeOf(one) !== node);
     if (waitsForSource(pod.containers, elsewhere)) return;
     for (const volume of this.#volumesOf(pod)) volume.attachedTo = node;

@@ -35,6 +35,13 @@ export const WITH_LOGIN = {
   clientAuthentication: { usersSecret: { name: 'users' } },
 };
 
+export const USERS_SECRET: Secret = {
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: 'users' },
+  stringData: { shop: 'password' },
+};
+
 const labelSelector = { matchLabels: { 'app.kubernetes.io/instance': 'test' } };
 
 /** The rules of docs/guide/production.md and docs/guide/configure.md. */
@@ -88,13 +95,7 @@ export class World extends FakeCluster {
     this.snapshotChecks.outcome = { sha256: 'ab'.repeat(32), nextEpoch: 1001 };
     this.restrictions = { trustedNamespaces: ['default'] };
     this.restoreClaim = BACKUP_CLAIM;
-    const users: Secret = {
-      apiVersion: 'v1',
-      kind: 'Secret',
-      metadata: { name: 'users' },
-      stringData: { shop: 'password' },
-    };
-    this.kubernetes.apply(users);
+    this.kubernetes.apply(USERS_SECRET);
     const { servers, statefulSet } = this.manifest.bootstrap?.takeOver ?? {};
     if (servers !== undefined) this.source = sourceServers();
     if (statefulSet !== undefined) {
