@@ -118,7 +118,7 @@ async function probeDemands(address: string, options: ProbeOptions): Promise<Ser
 
 async function requiresCertificate(address: string, { timeoutMs, tls }: ProbeOptions): Promise<boolean> {
   if (tls?.cert === undefined) return false;
-  const anonymous = { ...tls, cert: undefined, key: undefined };
+  const anonymous = { ...tls, cert: undefined, key: undefined, currentStores: undefined };
   return (await exchange(address, 'srvr', { timeoutMs, tls: anonymous })).answer === undefined;
 }
 

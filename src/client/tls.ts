@@ -12,11 +12,19 @@ export interface ClientTls {
   readonly servername?: string | undefined;
   /** Do not verify that name. Only for a server that is reached by its IP address, and whose names are unknown. */
   readonly acceptsAnyName?: boolean | undefined;
+  /** Replaces `ca`, `cert` and `key` for each new connection, so that a process can outlive its certificates. Must not throw. */
+  readonly currentStores?: (() => ClientStores) | undefined;
 }
 
+/** The part of {@link ClientTls} that a renewal changes. */
+export type ClientStores = Pick<ClientTls, 'ca' | 'cert' | 'key'>;
+
 /** The options for Node. As in Java, every entry of `ca` is an anchor: also an intermediate CA, and the server's own certificate. */
-export function tlsOptions(tls: ClientTls): ClientTls & { readonly allowPartialTrustChain: boolean } {
-  return { ...tls, allowPartialTrustChain: tls.ca !== undefined };
+export function tlsOptions({
+  currentStores,
+  ...tls
+}: ClientTls): ClientTls & { readonly allowPartialTrustChain: boolean } {
+  return { ...tls, ...currentStores?.(), allowPartialTrustChain: tls.ca !== undefined };
 }
 
 /** Starts to connect. With TLS, the event `secureConnect` follows when the server's certificate is verified. */

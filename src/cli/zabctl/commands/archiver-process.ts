@@ -52,7 +52,7 @@ export async function runArchiver(
 /** JSON lines have the keys of a member's log. */
 function createLogger(output: OutputFormat): Logger {
   // A log that cannot be written is no reason to stop archiving.
-  process.stdout.on('error', () => undefined);
+  for (const stream of [process.stdout, process.stderr]) stream.on('error', () => undefined);
   const at =
     (level: string): Logger['info'] =>
     (msg, fields = {}) => {
