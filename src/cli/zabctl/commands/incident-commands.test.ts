@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { AdminClient } from '../../../client/admin-client.ts';
 import { ZooKeeper } from '../../../client/zookeeper.ts';
-import { MISDIRECTED } from '../../../common/admin-api.ts';
+import { MISDIRECTED, type AdminStatus } from '../../../common/admin-api.ts';
 import { formatSessionId } from '../../../common/session-id.ts';
 import type { EnsembleReport } from './status-report.ts';
 import { serverForTests, SUPER_USER, zabctlInProcess } from './testing.ts';
@@ -119,6 +119,68 @@ test('status names a member that --server leaves out, and a rebuild of the last 
   const output = await zabctlInProcess('--server', `${await member(1, 1)},${await member(2, 25)}`, 'status');
   assert.match(output, /the result lacks member 3/);
   assert.deepEqual(output.match(/Member \d had a tree that differed/g), ['Member 1 had a tree that differed']);
+});
+
+function configurationOf(version: string, ...ids: readonly number[]): AdminStatus['configuration'] {
+  return { version, servers: ids.map((id) => ({ id, address: '127.0.0.1:1:2', role: 'participant' })) };
+}
+
+/** What status says of members 1, 2 and so on. Each gives its answers in turn, and repeats the last one. */
+async function problemsOf(t: TestContext, ...members: Partial<AdminStatus>[][]): Promise<string> {
+  const usual = {
+    state: 'follower',
+    lastZxid: '0x100000001',
+    volume: undefined,
+    configuration: configurationOf('0', 1, 2),
+  };
+  const servers = await Promise.all(
+    members.map((answers, index) =>
+      changedMember(t, (status) => ({
+        ...status,
+        ...usual,
+        serverId: index + 1,
+        ...(answers.length > 1 ? answers.shift() : answers[0]),
+      })),
+    ),
+  );
+  const output = await zabctlInProcess('--server', servers.join(), 'status', '-o', 'json');
+  return (JSON.parse(output.slice(output.indexOf('{'))) as EnsembleReport).problems.join('\n');
+}
+
+test('status names two leaders, but not a leader that an election has just deposed', async (t) => {
+  const leader = { state: 'leader', epoch: 1 } as const;
+  const rival = { ...leader, configuration: configurationOf('0', 2) };
+  assert.match(
+    await problemsOf(t, [leader], [rival]),
+    /^Two members are leaders.* voters 1, 2, and member 2 .* voters 2\./,
+  );
+  assert.match(await problemsOf(t, [leader], [{ ...rival, epoch: 2 }]), /^Two members are leaders/);
+  assert.equal(await problemsOf(t, [leader], [{ ...leader, epoch: 2 }]), '');
+  assert.equal(
+    await problemsOf(t, [leader], [{ ...leader, epoch: 2, configuration: configurationOf('100000002', 2) }]),
+    '',
+  );
+});
+
+test('status names a serving member outside the configuration, but not one that is just being added', async (t) => {
+  const outside = { configuration: configurationOf('0', 1) };
+  const leader = { ...outside, state: 'leader', learners: [{ id: 2, role: 'joining', lag: 0 }] } as const;
+  const sentence = /^Member 2 serves clients, but is not in the configuration\.[^\n]*$/;
+  assert.match(await problemsOf(t, [outside], [outside]), sentence);
+  assert.match(await problemsOf(t, [leader], [{}]), sentence);
+  assert.equal(await problemsOf(t, [leader, { state: 'leader' }], [outside, {}]), '');
+});
+
+test('status names the timeline that keeps a member out', async (t) => {
+  const restored = { timeline: { id: 'monday', branchZxid: '0x5', firstEpoch: 1100 } };
+  const looking = { state: 'looking', serving: false } as const;
+  const sentence =
+    /^Member 2 is not part of a quorum: its data is of timeline initial, .* member 1 is of timeline monday .*$/m;
+  assert.match(await problemsOf(t, [restored], [looking]), sentence);
+  assert.match(await problemsOf(t, [{ ...restored, ...looking }], [looking]), sentence);
+  for (const joining of [{ lastZxid: '0x0' }, restored]) {
+    assert.doesNotMatch(await problemsOf(t, [restored], [{ ...looking, ...joining }]), /timeline/);
+  }
 });
 
 test('status shows the figures of a member whose clock is behind', async (t) => {

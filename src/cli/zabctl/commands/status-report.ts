@@ -17,6 +17,7 @@ import type { GlobalOptions } from '../../command-line/global-options.ts';
 import { asLines, printWarning } from '../../command-line/output.ts';
 import { formatCount } from '../../command-line/progress.ts';
 import { formatBytes, table } from '../../command-line/table.ts';
+import { describeLeaderConflicts, describeOtherTimeline, describeOutsiders } from './member-conflicts.ts';
 import { askEach, findMembers, type Members } from './members.ts';
 
 /** From this share of a limit on, a member has a problem. The alerts use the same one. */
@@ -55,9 +56,14 @@ export async function readStatus(options: GlobalOptions): Promise<EnsembleReport
     const sample = record?.samples.findLast(({ atMs }) => record.nowMs - atMs < 2 * SAMPLE_INTERVAL_MS);
     return { address, status, sample, largeChildLists: record?.largeChildLists };
   });
+  const statuses = reached.map(({ status }) => status);
+  const askAgain = async (): Promise<AdminStatus[]> =>
+    (await askEach({ reached, unreachable: [] }, { ...options, auth: undefined }, (admin) => admin.status())).answers;
   const problems = [
+    ...describeLeaderConflicts(statuses),
     ...unreachable.map(({ address, error }) => `No answer from ${address}: ${error}.`),
-    ...members.flatMap(({ status }) => [...problemsOf(status)]),
+    ...statuses.flatMap((status) => [...problemsOf(status, statuses)]),
+    ...(await describeOutsiders(statuses, askAgain)),
     ...records.answers.flatMap(recentProblems),
     ...(members.find(({ largeChildLists }) => largeChildLists !== undefined)?.largeChildLists ?? []).map(
       describeChildList,
@@ -112,13 +118,16 @@ export function statusText({ members, problems }: EnsembleReport): string {
   return asLines([table(header, rows), ...(problems.length > 0 ? ['', ...problems.map(printableLine)] : [])]);
 }
 
-function* problemsOf(status: AdminStatus): Generator<string> {
+function* problemsOf(status: AdminStatus, all: readonly AdminStatus[]): Generator<string> {
   const { sickness, dataSize, volume, treeComparison, divergence } = status;
   const member = `Member ${status.serverId}`;
+  const otherTimeline = describeOtherTimeline(status, all);
+  if (otherTimeline !== undefined) yield otherTimeline;
   if (sickness !== undefined) {
     const { symptom, remedy } = explainSickness(sickness.cause);
     yield `${member} is sick, because ${symptom}: ${sickness.evidence}. ${remedy}.`;
-  } else if (!status.serving) yield `${member} is not part of a quorum. zabctl events shows why.`;
+  } else if (!status.serving && otherTimeline === undefined)
+    yield `${member} is not part of a quorum. zabctl events shows why.`;
   for (const greedy of status.greedyClients ?? [])
     yield `${member} slows the greedy client ${greedy.address}, which has ${describeGreed(greedy)}. zabctl sessions shows what it does.`;
   if (dataSize.bytesMax !== undefined && dataSize.bytes > FULL_SHARE * dataSize.bytesMax)
