@@ -178,7 +178,8 @@ async function inspect(
 }
 
 function addRemoveCommand(program: Command): void {
-  const description = 'Delete a backup, and its incomplete files or uploads. Succeeds if there is none.';
+  const description =
+    'Delete a backup, and its incomplete files or uploads. Succeeds if there is none. A local text file or transaction log is not deleted, unless its name ends in .gz.';
   storeCommand(program, 'remove-backup <location>', 'delete a backup', description)
     .addHelpText('after', examples('zabctl remove-backup s3://backups/monday.gz'))
     .action(async (location: string, options: OutputArguments & S3Arguments) => {
