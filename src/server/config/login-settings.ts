@@ -1,3 +1,4 @@
+import type { DigestAlgorithm } from '../../common/digest-auth.ts';
 import { parseRules, type NameMapping } from './auth-to-local.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
 import { parseChoice, parseChoices, type Settings } from './settings.ts';
@@ -72,9 +73,21 @@ export function readLogins(settings: Settings): LoginConfig {
 }
 
 function readRequiredLogins(settings: Settings): LoginConfig['requiredLogins'] {
-  if (settings.boolean('sessionRequireClientSASLAuth')) return ['sasl'];
-  if (!settings.boolean('enforce.auth.enabled')) return [];
   const where = settings.where('enforce.auth.schemes');
+  const named = settings.list('enforce.auth.schemes') ?? [];
+  if (settings.boolean('sessionRequireClientSASLAuth')) {
+    if (named.some((scheme) => scheme !== 'sasl')) {
+      settings.warnings.push(
+        `${where} has no effect, because sessionRequireClientSASLAuth=true accepts only sasl: remove one of these keys`,
+      );
+    }
+    return ['sasl'];
+  }
+  if (!settings.boolean('enforce.auth.enabled')) {
+    if (named.length > 0)
+      settings.warnings.push(`${where} has no effect, and keeps no client out: add enforce.auth.enabled=true`);
+    return [];
+  }
   const schemes = parseChoices({ where, value: settings.text('enforce.auth.schemes') ?? '' }, ENFORCEABLE_SCHEMES);
   if (schemes.includes('digest') || schemes.includes('ip')) {
     settings.warnings.push(
@@ -82,6 +95,34 @@ function readRequiredLogins(settings: Settings): LoginConfig['requiredLogins'] {
     );
   }
   return schemes;
+}
+
+/** A user and a hash of 20, 32 or 64 bytes in Base64. */
+const DIGEST_IDENTITIES: Readonly<Record<DigestAlgorithm, RegExp>> = {
+  'SHA-1': /^[^:]*:[A-Za-z\d+/]{27}=$/,
+  'SHA-256': /^[^:]*:[A-Za-z\d+/]{43}=$/,
+  'SHA-512': /^[^:]*:[A-Za-z\d+/]{86}==$/,
+  'SHA3-256': /^[^:]*:[A-Za-z\d+/]{43}=$/,
+};
+
+/**
+ * No warning has a part of the value, which may be a password.
+ * @param algorithm Undefined if the scheme `digest` is disabled.
+ */
+export function readSuperDigest(settings: Settings, algorithm: DigestAlgorithm | undefined): string | undefined {
+  const key = 'DigestAuthenticationProvider.superDigest';
+  const value = settings.text(key);
+  if (value === undefined) return undefined;
+  if (algorithm === undefined) {
+    settings.warnings.push(
+      `${settings.where(key)} has no effect with DigestAuthenticationProvider.enabled=false: remove one of these keys`,
+    );
+  } else if (!DIGEST_IDENTITIES[algorithm].test(value)) {
+    settings.warnings.push(
+      `${settings.where(key)} is not a user with a ${algorithm} digest, so no password logs in as the super user: write the output of zabctl digest --algorithm ${algorithm} USER:PASSWORD`,
+    );
+  }
+  return value;
 }
 
 /**

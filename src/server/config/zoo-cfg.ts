@@ -2,7 +2,7 @@ import { DIGEST_ALGORITHMS, digestAlgorithmOf } from '../../common/digest-auth.t
 import { readEnsembleSettings } from './ensemble-settings.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
 import { NO_JVM_FLAGS, type JvmFlags } from './jvm-flags.ts';
-import { readLogins, readSessionPasswords, type JaasConfig } from './login-settings.ts';
+import { readLogins, readSessionPasswords, readSuperDigest, type JaasConfig } from './login-settings.ts';
 import { readPeerSecurity } from './peer-security-settings.ts';
 import { readAdminTls, readClientPorts } from './port-settings.ts';
 import {
@@ -213,8 +213,9 @@ function digestAuth(settings: Settings): DigestAuthConfig | undefined {
   if (algorithm === undefined) {
     throwInvalidConfig(settings.where(key), `is '${name}': write ${DIGEST_ALGORITHMS.join(', ')}`);
   }
-  if (!settings.boolean('DigestAuthenticationProvider.enabled')) return undefined;
-  return { algorithm, superDigest: settings.text('DigestAuthenticationProvider.superDigest') };
+  const isEnabled = settings.boolean('DigestAuthenticationProvider.enabled');
+  const superDigest = readSuperDigest(settings, isEnabled ? algorithm : undefined);
+  return isEnabled ? { algorithm, superDigest } : undefined;
 }
 
 function ensembleNames(settings: Settings): readonly string[] | undefined {
