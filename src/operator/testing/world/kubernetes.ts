@@ -41,6 +41,8 @@ export class SimulatedKubernetes extends FakeKubernetes {
   readonly hangingVolumes = new Set<string | undefined>();
   /** By the UID of the claim, which is also the name of the volume. */
   readonly #volumes = new Map<string | undefined, Volume>();
+  /** The UIDs of pods whose last Event is about a missing Secret. */
+  readonly #failedMounts = new Set<string | undefined>();
   readonly #random: SeededRandom;
 
   constructor(volumeTopology: string, random: SeededRandom) {
@@ -71,7 +73,7 @@ export class SimulatedKubernetes extends FakeKubernetes {
 
   /** Whether a kubelet would wait for the Secret of the users. The operator's own Secrets are taken to return in time. */
   lacksSecret({ volumes }: PodTemplate['spec']): boolean {
-    return !this.objects.has('Secret/users') && volumes.some(({ secret }) => secret?.secretName === 'users');
+    return !this.objects.has('Secret/users') && volumes.some(({ name }) => name === 'zabkeeper-client-users');
   }
 
   awaitsSecret(pod: FakePod): boolean {
@@ -156,7 +158,9 @@ export class SimulatedKubernetes extends FakeKubernetes {
       return set === undefined ? [] : [eventAbout(set, 'FailedCreate', message)];
     });
     const waiting = [...this.pods.values()].filter((pod) => this.#awaitsDetach(pod));
-    const unmounted = [...this.pods.values()].filter((pod) => this.awaitsSecret(pod));
+    const unmounted = [...this.pods.values()].filter(
+      ({ process, metadata }) => process === 'pending' && this.#failedMounts.has(metadata.uid),
+    );
     return [
       ...rejections,
       ...waiting.map((pod) => eventAbout(pod, 'FailedAttachVolume', 'Multi-Attach error')),
@@ -261,7 +265,8 @@ export class SimulatedKubernetes extends FakeKubernetes {
     const { image } = pod.containers.containers[0];
     const failsLiveness = pod.process === 'hung' && !isPodReady(pod) && unchangedMs(pod, this.now) >= LIVENESS_MS;
     if ((pod.process !== 'pending' && !failsLiveness) || image.includes('missing') || this.#awaitsDetach(pod)) return;
-    if (this.awaitsSecret(pod)) return;
+    if (this.awaitsSecret(pod)) return void this.#failedMounts.add(pod.metadata.uid);
+    this.#failedMounts.delete(pod.metadata.uid);
     const elsewhere = [...this.pods.values()].filter((one) => one.process !== 'pending' && this.nodeOf(one) !== node);
     if (waitsForSource(pod.containers, elsewhere)) return;
     for (const volume of this.#volumesOf(pod)) volume.attachedTo = node;

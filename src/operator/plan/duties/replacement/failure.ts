@@ -96,7 +96,11 @@ function failingMs(pod: Pod, now: string): number {
   const { deletionTimestamp } = pod.metadata;
   const wasReady = pod.status?.conditions?.some(({ type, status }) => type === 'Ready' && status === 'True') === true;
   if (wasReady && deletionTimestamp !== undefined) return elapsedMs(deletionTimestamp, now);
+  // A pod that has long waited for a Secret is no failure in the seconds between its mounts and its start.
+  const mounted = pod.status?.conditions?.find(
+    ({ type, status }) => type === 'PodReadyToStartContainers' && status === 'True',
+  );
   // A container that keeps crashing runs now and then, but never for long.
-  const startedAt = runningSince(pod);
+  const startedAt = runningSince(pod) ?? mounted?.lastTransitionTime;
   return Math.min(unchangedMs(pod, now), startedAt === undefined ? Infinity : elapsedMs(startedAt, now));
 }
