@@ -1,6 +1,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { CertificateAuthority } from '../support/certificates.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { MemoryLimit, memoryLimitError, SMALL_MEMORY_BYTES } from '../support/lab/memory-limit.ts';
 import { ignoreClosed, RawConnection } from './raw/connection.ts';
@@ -22,19 +25,40 @@ const create = (path: string, data: Buffer | null = null) =>
 const multiRead = (replyBytes: number) =>
   ({ op: 'multiRead', parts: Array.from({ length: Math.floor(replyBytes / VALUE.length) }, () => READ) }) as const;
 
+function offerTls(directory: string) {
+  const authority = new CertificateAuthority('long-replies');
+  const { certificate, key } = authority.serverCertificate('localhost', '127.0.0.1');
+  const keyStore = join(directory, 'key-store.pem');
+  writeFileSync(keyStore, key + certificate);
+  return {
+    ca: authority.certificate,
+    settings: { 'client.portUnification': true, 'ssl.keyStore.location': keyStore, 'ssl.clientAuth': 'none' },
+  };
+}
+
 /** One server, whose data limit is filled with the children of one znode. */
-async function startFull(t: TestContext, isKeeper = false) {
+async function startFull(t: TestContext, { isKeeper = false, hasTls = false } = {}) {
   const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', size: 1 });
   const limit = new MemoryLimit(SMALL_MEMORY_BYTES);
   t.after(async () => {
     await ensemble.stop();
     limit.remove();
   });
-  const settings = { ...ensemble.member(1).spec.settings, tickTime: 2000, clickHouseKeeperEnabled: true };
+  const tls = hasTls ? offerTls(ensemble.directory) : undefined;
+  const settings = {
+    ...ensemble.member(1).spec.settings,
+    ...tls?.settings,
+    tickTime: 2000,
+    clickHouseKeeperEnabled: true,
+  };
   ensemble.redefine(1, { launcher: limit.launcher, settings });
   await ensemble.startAll();
   const open = async () => {
-    const connection = await RawConnection.open({ port: ensemble.member(1).clientPort, timeoutMs: 40_000 });
+    const connection = await RawConnection.open({
+      port: ensemble.member(1).clientPort,
+      timeoutMs: 40_000,
+      ca: tls?.ca,
+    });
     t.after(() => connection.drop());
     if (isKeeper) await connection.do({ ...READ, path: '/keeper/feature_flags' });
     return connection;
@@ -67,12 +91,12 @@ const LONGEST_READS = {
 describe('a member with little memory and a full tree', { skip: memoryLimitError(), timeout: 600_000 }, () => {
   for (const [name, read] of Object.entries(LONGEST_READS)) {
     it(`answers the longest ${name} of several clients`, async (t) => {
-      const { readers, children } = await startFull(t, name === 'filteredList');
+      const { readers, children } = await startFull(t, { isKeeper: name === 'filteredList' });
       for (let round = 0; round < ROUNDS; round++) await Promise.all(readers.map((reader) => read(reader, children)));
     });
 
     it(`answers the longest ${name} of several clients, each behind a write`, async (t) => {
-      const { readers, children } = await startFull(t, name === 'filteredList');
+      const { readers, children } = await startFull(t, { isKeeper: name === 'filteredList' });
       const write = { op: 'setData', path: '/', data: null, version: -1 } as const;
       for (let round = 0; round < ROUNDS; round++)
         await Promise.all(readers.flatMap((reader) => [reader.do(write), read(reader, children)]));
@@ -88,6 +112,24 @@ describe('a member with little memory and a full tree', { skip: memoryLimitError
       await Promise.all(readers.flatMap((reader) => [reader.do(write(VALUE)), reader.do(request)]));
     }
   });
+
+  for (const [transport, hasTls] of Object.entries({ plaintext: false, TLS: true })) {
+    it(`survives clients that disconnect in the middle of long replies, with ${transport}`, async (t) => {
+      const { open, readers } = await startFull(t, { hasTls });
+      // One such reply fits beside the tree, and two do not.
+      const request = { op: 'multiRead', parts: [LIST, ...multiRead(SMALL_MEMORY_BYTES / 12).parts] } as const;
+      const disconnectRepeatedly = async () => {
+        for (let round = 0; round < ROUNDS; round++) {
+          const reader = await open();
+          const { socket } = reader.socket;
+          socket.on('data', () => socket.bytesRead > VALUE.length && socket.destroy());
+          await reader.request(request).catch(ignoreClosed);
+        }
+      };
+      await Promise.all(Array.from({ length: READERS }, disconnectRepeatedly));
+      assert.equal((await readers[0]?.do(request))?.parts?.length, request.parts.length);
+    });
+  }
 
   for (const parts of [9, 4]) {
     it(`answers them while a client does not read a reply of 1/${parts} of the memory`, async (t) => {

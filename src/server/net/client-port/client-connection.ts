@@ -110,7 +110,11 @@ export class ClientConnection {
       this.#receive(chunk);
     });
     socket.on('error', (error) => this.#end({ code: undefined, text: error.message }));
-    socket.on('close', () => this.#end({ code: undefined, text: 'the client closed the connection' }));
+    socket.on('close', () => {
+      // A destroyed socket keeps its unfinished write until now, and with it the whole reply. A step can run in between.
+      memory.unsent.remove(this);
+      this.#end({ code: undefined, text: 'the client closed the connection' });
+    });
     socket.on('drain', () => this.#onDrain());
   }
 
@@ -203,7 +207,6 @@ export class ClientConnection {
 
   #end(reason: ConnectionEnd): void {
     this.#queue.clear();
-    this.#memory.unsent.remove(this);
     if (this.#closed) return;
     this.#stopReceiving();
     this.#unsent = [];

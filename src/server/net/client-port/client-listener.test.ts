@@ -52,7 +52,7 @@ async function startListener(limits: Partial<ClientLimits> = {}) {
   await listen(server, { host: '127.0.0.1', port: 0 }, 'clients');
   servers.push(server);
   listeners.push(listener);
-  return { listener, events, port: portOf(server) };
+  return { listener, events, server, port: portOf(server) };
 }
 
 async function connectTo(port: number): Promise<Socket> {
@@ -278,6 +278,18 @@ test('the unsent replies of a connection count until it has ended, also while it
   assert.deepEqual(events, ['behind 1', 'behind 2', 'socketsFull true']);
   socket.resetAndDestroy();
   await until('the memory is free', () => events.includes('socketsFull false'));
+});
+
+test('the reply to a client that disconnects counts until the socket has released its unfinished write', async () => {
+  const { listener, events, port, server } = await startListener({ unsentBytesMax: 1024 * 1024 });
+  server.on('connection', (accepted) => accepted.prependListener('close', () => events.push('socket closed')));
+  const socket = (await connectTo(port)).pause();
+  await until('the connection is accepted', () => listener.count === 1);
+  listener.send(1, Buffer.alloc(32 * 1024 * 1024));
+  listener.flush();
+  socket.resetAndDestroy();
+  await until('the memory is free', () => events.includes('socketsFull false'));
+  assert.deepEqual(events, ['behind 1', 'socketsFull true', 'socket closed', 'socketsFull false']);
 });
 
 test('no request is passed on after one for which there was no memory', async () => {
