@@ -1,17 +1,16 @@
 import assert from 'node:assert/strict';
 import { randomBytes } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { describe, it, type TestContext } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { until } from '../../src/common/testing/until.ts';
-import { CertificateAuthority } from '../support/certificates.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { MemoryLimit, memoryLimitError, SMALL_MEMORY_BYTES } from '../support/lab/memory-limit.ts';
-import type { Member, Settings } from '../support/member.ts';
+import type { Member } from '../support/member.ts';
 import { ignoreClosed, RawConnection } from './raw/connection.ts';
 import { requestFrame } from './raw/operations.ts';
 import { worldAll } from './raw/records.ts';
+import { offerTls } from './support/offer-tls.ts';
 
 const VALUE = randomBytes(900_000);
 
@@ -31,17 +30,6 @@ interface Herd {
   readonly herd: readonly RawConnection[];
   readonly bystander: RawConnection;
   readonly open: () => Promise<RawConnection>;
-}
-
-function offerTls(directory: string): { ca: string; settings: Settings } {
-  const authority = new CertificateAuthority('herds');
-  const { certificate, key } = authority.serverCertificate('localhost', '127.0.0.1');
-  const keyStore = join(directory, 'key-store.pem');
-  writeFileSync(keyStore, key + certificate);
-  return {
-    ca: authority.certificate,
-    settings: { 'client.portUnification': true, 'ssl.keyStore.location': keyStore, 'ssl.clientAuth': 'none' },
-  };
 }
 
 async function startHerd(

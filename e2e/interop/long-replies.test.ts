@@ -1,13 +1,11 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
-import { writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
-import { CertificateAuthority } from '../support/certificates.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { MemoryLimit, memoryLimitError, SMALL_MEMORY_BYTES } from '../support/lab/memory-limit.ts';
 import { ignoreClosed, RawConnection } from './raw/connection.ts';
 import { worldAll } from './raw/records.ts';
+import { offerTls } from './support/offer-tls.ts';
 
 const NAME_BYTES = 2000;
 const NAMES_PER_MULTI = 100;
@@ -24,17 +22,6 @@ const create = (path: string, data: Buffer | null = null) =>
 
 const multiRead = (replyBytes: number) =>
   ({ op: 'multiRead', parts: Array.from({ length: Math.floor(replyBytes / VALUE.length) }, () => READ) }) as const;
-
-function offerTls(directory: string) {
-  const authority = new CertificateAuthority('long-replies');
-  const { certificate, key } = authority.serverCertificate('localhost', '127.0.0.1');
-  const keyStore = join(directory, 'key-store.pem');
-  writeFileSync(keyStore, key + certificate);
-  return {
-    ca: authority.certificate,
-    settings: { 'client.portUnification': true, 'ssl.keyStore.location': keyStore, 'ssl.clientAuth': 'none' },
-  };
-}
 
 /** One server, whose data limit is filled with the children of one znode. */
 async function startFull(t: TestContext, { isKeeper = false, hasTls = false } = {}) {
