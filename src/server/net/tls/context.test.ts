@@ -10,6 +10,7 @@ import { echoes, startEchoPort } from './testing.ts';
 
 const ca = await testCa();
 const nextCa = await testCa('next CA');
+const thirdCa = await testCa('third CA');
 const own = await issue(ca);
 const renewed = await issue(ca, { commonName: 'renewed' });
 const expired = await issue(ca, days(-2, -1));
@@ -68,29 +69,30 @@ for (const [what, damage, message] of BAD_FILES.slice(0, 3)) {
     const [kept, revoked] = [port.connect(own), port.connect(other)];
     assert.ok((await echoes(kept)) && (await echoes(revoked)));
     damage(files);
-    files.trust([ca]);
+    files.trust([thirdCa]);
     await port.context.reload();
     assert.match(port.context.status().reloadError ?? '', message);
     assert.ok(!(await echoes(revoked)));
     assert.ok(!(await echoes(port.connect(other))));
-    assert.ok(await echoes(port.connect(own, { ca: ca.certificate, rejectUnauthorized: true })));
-
-    files.trust([nextCa]);
-    await port.context.reload();
     assert.ok(await echoes(kept));
+    assert.ok(await echoes(port.connect(own, { ca: ca.certificate, rejectUnauthorized: true })));
+    assert.ok(await echoes(port.connect(await issue(thirdCa))));
   });
 }
 
-test('a port with a CA only for its clients changes that CA while its key store is unusable', async (t) => {
-  const files = new StoreFiles(own, [nextCa]);
-  const port = await startEchoPort(t, files.zooCfg('ssl'));
-  const thirdCa = await testCa('third CA');
-  rmSync(files.keyStore);
-  files.trust([thirdCa]);
-  await port.context.reload();
-  assert.ok(await echoes(port.connect(await issue(thirdCa))));
-  assert.ok(!(await echoes(port.connect(await issue(nextCa)))));
-});
+for (const [store, trusted] of [
+  ['client', thirdCa],
+  ['quorum', nextCa],
+] as const) {
+  test(`beside an unusable key store, a ${store} store without its own CA trusts only the ${trusted === nextCa ? 'previous' : 'new'} CA`, async (t) => {
+    const files = new StoreFiles(own, [nextCa]);
+    const port = await startEchoPort(t, files.zooCfg('ssl'), {}, store);
+    rmSync(files.keyStore);
+    files.trust([thirdCa]);
+    await port.context.reload();
+    for (const each of [nextCa, thirdCa]) assert.equal(await echoes(port.connect(await issue(each))), each === trusted);
+  });
+}
 
 test('a server starts with an expired certificate, and logs it', async (t) => {
   const port = await startEchoPort(t, new StoreFiles(expired, [ca]).zooCfg('ssl'));

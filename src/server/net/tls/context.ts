@@ -1,7 +1,7 @@
 import type { X509Certificate } from 'node:crypto';
 import type { TLSSocket } from 'node:tls';
 import { CodedError } from '../../../common/errors.ts';
-import type { TlsStoreStatus } from '../../../common/tls-status.ts';
+import type { TlsStoreName, TlsStoreStatus } from '../../../common/tls-status.ts';
 import type { Logger } from '../../../common/types.ts';
 import { withoutBlocking, type LegacyDecryption } from '../../../security/key-stores/legacy-pkcs12.ts';
 import type { TlsConfig } from '../../config/tls-settings.ts';
@@ -32,7 +32,7 @@ type Admission =
 export class TlsContext {
   readonly config: TlsConfig;
   readonly failures: TlsFailures;
-  readonly #name: string;
+  readonly #name: TlsStoreName;
   readonly #logger: Logger;
   readonly #authenticated = new Map<TLSSocket, Authenticated>();
   readonly #revocation: Promise<RevocationChecker> | undefined;
@@ -42,7 +42,7 @@ export class TlsContext {
   #isValid = true;
 
   /** @throws CodedError ZK_CONFIG_INVALID if the files cannot be used. An expired certificate is only logged. */
-  constructor(name: string, config: TlsConfig, failures: TlsFailures, logger: Logger) {
+  constructor(name: TlsStoreName, config: TlsConfig, failures: TlsFailures, logger: Logger) {
     this.#name = name;
     this.config = config;
     this.failures = failures;
@@ -107,7 +107,7 @@ export class TlsContext {
     return { certificate, revocation: this.#revocation?.then((checker) => checker.check(path)) };
   }
 
-  /** Loads the files if they have changed. If they cannot be used, the previous ones stay in use, and the next call tries again. */
+  /** Loads the files if they have changed. What cannot be used stays as it was, and the next call tries again. */
   async reload(): Promise<void> {
     const version = await storesVersion(this.config);
     if (version !== this.#version || this.#reloadError !== undefined) {
@@ -132,11 +132,11 @@ export class TlsContext {
     return undefined;
   }
 
-  /** The CA of the certificate in use stays. The same mistake is often on all members, which would then reject each other. */
   #useTrust(next: Stores): undefined {
-    const trustsItself = ({ chain, trusted }: Stores): boolean => trustedPath(chain, trusted).length > 0;
-    if (fingerprints(next) === fingerprints(this.#stores)) return;
-    if (trustsItself(next) || !trustsItself(this.#stores)) this.#use(next);
+    // Members that list only each other's certificates may all have kept their previous ones.
+    const { chain, trusted } = this.#stores;
+    if (this.#name === 'quorum' && trustedPath(chain, trusted).length === 0) return;
+    if (fingerprints(next) !== fingerprints(this.#stores)) this.#use(next);
   }
 
   #use(next: Stores): void {

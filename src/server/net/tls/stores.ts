@@ -7,7 +7,7 @@ import { readingsOfSecret } from '../../../common/one-line-secret.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { StoreConfig, TlsConfig } from '../../config/tls-settings.ts';
 import { createLane } from '../../runtime/thread-pool.ts';
-import { certificateLabel } from './certificates.ts';
+import { certificateLabel, trustedPath } from './certificates.ts';
 import { nodeTls } from './node-tls.ts';
 import { decryptNow, type LegacyDecryption } from '../../../security/key-stores/legacy-pkcs12.ts';
 import { normalizePem } from '../../../security/key-stores/pem.ts';
@@ -54,12 +54,15 @@ export function loadStores(config: TlsConfig, decrypt: LegacyDecryption = decryp
 }
 
 /**
- * The key and the certificate of `previous`, with the CAs that the files have now.
+ * The key and the certificate of `previous`, with the CAs that the files have now. The CA of that certificate stays: the same mistake is
+ * often on all members, which would then reject each other.
  * @throws CodedError ZK_CONFIG_INVALID that names the file.
  */
 export function loadTrustStores(config: TlsConfig, previous: Stores, decrypt: LegacyDecryption): Stores {
   const warnings: string[] = [];
   const trusted = readTrusted(config, warnings, decrypt);
+  if (trustedPath(previous.chain, trusted).length === 0)
+    trusted.push(...trustedPath(previous.chain, previous.trusted).slice(-1));
   const options = { ...previous.options, ca: trusted.map(String) };
   return { ...previous, trusted, options, secureContext: nodeTls().createSecureContext(options), warnings };
 }

@@ -1,7 +1,7 @@
 import { createServer, type Socket } from 'node:net';
 import type { TestContext } from 'node:test';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
-import type { TlsFailureReason } from '../../../common/tls-status.ts';
+import type { TlsFailureReason, TlsStoreName } from '../../../common/tls-status.ts';
 import { parseProperties } from '../../config/properties.ts';
 import { Settings } from '../../config/settings.ts';
 import { readTls } from '../../config/tls-settings.ts';
@@ -14,13 +14,18 @@ import { TlsAcceptor, type AcceptorOptions } from './acceptor.ts';
 import { ServerTls } from './server-tls.ts';
 
 /** Starts a port with the `ssl.*` keys of a zoo.cfg, which returns all that it receives. */
-export async function startEchoPort(t: TestContext, zooCfg: string, options: Partial<AcceptorOptions> = {}) {
+export async function startEchoPort(
+  t: TestContext,
+  zooCfg: string,
+  options: Partial<AcceptorOptions> = {},
+  store: TlsStoreName = 'client',
+) {
   const lines: string[] = [];
   const log = (message: string, fields?: object): void => void lines.push(`${message} ${JSON.stringify(fields)}`);
   const logger = { ...SILENT, warn: log, error: log };
   const tls = new ServerTls(logger, new RejectionLog(logger));
   const config = readTls(new Settings(parseProperties(zooCfg, 'zoo.cfg'), 'zoo.cfg', []), 'ssl', 'clientPort');
-  const context = tls.context('client', config);
+  const context = tls.context(store, config);
   const subjects: (string | undefined)[] = [];
   const acceptor = new TlsAcceptor(
     context,
