@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import { readdir, rm } from 'node:fs/promises';
+import { readdir, readFile, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
@@ -64,20 +64,27 @@ test('after a reconfiguration, the servers of zoo.cfg apply again as the warning
   assert.doesNotMatch(await reconfigure(ensemble.members.slice(0, 2), { leaving: '3' }), /server\.3|Exception/);
   await through(ensemble.member(1), (zk) => zk.create('/acknowledged', null));
   await Promise.all(ensemble.members.map((member) => member.stop()));
-  for (const id of [1, 2, 3]) ensemble.configure(id, { reconfigEnabled: 'false' });
+  for (const id of [1, 2]) ensemble.configure(id, { reconfigEnabled: 'false' });
   await Promise.all([1, 2].map((id) => ensemble.member(id).start()));
   await ensemble.member(1).untilServing();
-  assert.match(await ensemble.member(1).logTail(100), /are ignored.*stop all members, and remove that file on each/);
+  assert.match(await ensemble.member(1).logTail(100), /are ignored.*copy the server lines.*stop all members/);
 
-  await Promise.all([1, 2].map((id) => ensemble.member(id).stop()));
-  for (const { dataDir } of ensemble.members) {
-    for (const name of await readdir(dataDir)) if (name.startsWith('zoo.cfg.dynamic.')) await rm(join(dataDir, name));
+  const saved = async ({ dataDir }: Member) =>
+    (await readdir(dataDir)).filter((name) => name.startsWith('zoo.cfg.dynamic.')).map((name) => join(dataDir, name));
+  for (const id of [1, 2]) {
+    await ensemble.member(id).stop();
+    const [file = ''] = await saved(ensemble.member(id));
+    ensemble.redefine(id, { serverLines: (await readFile(file, 'utf8')).trim().split('\n') });
+    await rm(file);
   }
-  await ensemble.startAll();
-  // Only with the vote of member 3 is there a quorum.
-  await ensemble.member(1).stop();
-  await ensemble.leader();
-  await through(ensemble.member(3), (zk) => zk.create('/acknowledged/later', null));
-  const { data } = await through(ensemble.member(3), (zk) => zk.get('/zookeeper/config'));
-  assert.match(Buffer.from(data ?? []).toString(), /server\.3=/);
+  await Promise.all([1, 2].map((id) => ensemble.member(id).start()));
+  await through(ensemble.member(2), (zk) => zk.create('/acknowledged/later', null));
+  const { data } = await through(ensemble.member(1), (zk) => zk.get('/zookeeper/config'));
+  assert.deepEqual(
+    Buffer.from(data ?? [])
+      .toString()
+      .match(/server\.\d/g),
+    ['server.1', 'server.2'],
+  );
+  assert.deepEqual(await saved(ensemble.member(1)), []);
 });

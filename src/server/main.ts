@@ -163,7 +163,7 @@ async function main(): Promise<void> {
   checkPreviousStart(config, logger);
   if (podUid === undefined && !config.reconfigEnabled && config.ensemble !== configured.ensemble) {
     logger.warn(
-      `the servers in ${file} are ignored, because zoo.cfg.dynamic.* in dataDir is newer. To use them, stop all members, and remove that file on each`,
+      `the servers in ${file} are ignored, because zoo.cfg.dynamic.* in dataDir is newer. To list them in zoo.cfg again, copy the server lines of zoo.cfg.dynamic.* into the zoo.cfg of every member, stop all members, and remove zoo.cfg.dynamic.* on each`,
     );
   }
   if (idConflict !== undefined) logger.warn(idConflict);
