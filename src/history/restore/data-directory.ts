@@ -1,6 +1,7 @@
 import { existsSync, lstatSync, readdirSync, renameSync, rmSync, statSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
+import { counterOf } from '../../common/zxid.ts';
 import {
   DIVERGENCE_FILE,
   dynamicConfigurationFiles,
@@ -144,8 +145,9 @@ function warningBeforeStart(directories: DataDirectories): string | undefined {
   const { dataDir } = directories;
   const names = readdirSync(dataDir);
   const [configuration] = dynamicConfigurationFiles(names);
-  if (configuration !== undefined) {
-    return `the list of servers in ${configuration.name} is set aside, so zoo.cfg applies again; before you start any member, list the same servers in the zoo.cfg of each`;
+  // The first leader saves the servers of zoo.cfg under the zxid with which its epoch begins.
+  if (configuration !== undefined && counterOf(configuration.zxid) > 0) {
+    return `the list of servers in ${configuration.name} is set aside, so zoo.cfg applies again; unless the operator writes zoo.cfg, list the same servers in that of every member before you start any`;
   }
   if (names.includes('myid') || hasHadData(directories)) return undefined;
   return `${dataDir} had neither data nor myid; unless this member is new, check the path`;
@@ -157,7 +159,11 @@ export function historyOf(directories: DataDirectories, options: DirectoryOption
   const { dataDir, dataLogDir } = directories;
   // A server creates it at its first start.
   const hasLogDirectory = dataLogDir !== dataDir && existsSync(join(dataLogDir, VERSION_DIRECTORY));
-  return new DirectoryHistory(dataDir, { ...options, logDirectory: hasLogDirectory ? dataLogDir : undefined });
+  return new DirectoryHistory(dataDir, {
+    ...options,
+    logDirectory: hasLogDirectory ? dataLogDir : undefined,
+    isLogLost: dataLogDir !== dataDir && !hasLogDirectory,
+  });
 }
 
 /** For the next directory that is set aside. */

@@ -273,8 +273,9 @@ test('a replacement warns of reconfigurations that it sets aside, and of a direc
     await restore(backupAt(backup), directory, { dataLogDir: logDirectory, replace: true, epoch, onWarning });
     return warnings.join('\n');
   };
-  assert.match(await warningsOf(dataDir, dataLogDir, 1100), /zoo\.cfg\.dynamic\.900000000 is set aside/);
-  assert.equal(await warningsOf(dataDir, dataLogDir, 2100), '');
+  assert.equal(await warningsOf(dataDir, dataLogDir, 1100), '');
+  fs.writeFileSync(join(dataDir, 'zoo.cfg.dynamic.44d00000003'), '');
+  assert.match(await warningsOf(dataDir, dataLogDir, 2100), /zoo\.cfg\.dynamic\.44d00000003 is set aside/);
   const mistyped = join(root, 'date');
   assert.match(await warningsOf(mistyped, mistyped, 3100), /date had neither data nor myid/);
 });
@@ -287,6 +288,9 @@ test('a survivor whose log is in another directory is not recovered from its sna
   await assert.rejects(readMemberData(dataDir, {}), missing);
   await assert.rejects(recoverSurvivor(dataDir, 0x900000001, { epoch: 1100 }), missing);
   assert.equal((await readMemberData(dataDir, { logDirectory: dataLogDir })).last?.zxid, LAST_ZXID);
+  await assert.rejects(recoverEmpty(dataDir, { epoch: 1100 }), { message: missing.message });
+  fs.rmSync(join(dataLogDir, 'version-2'), { recursive: true });
+  assert.equal((await readMemberData(dataDir, { logDirectory: dataLogDir })).last?.zxid, 0x900000001);
   fs.rmSync(join(dataDir, 'version-2/log-elsewhere'));
   assert.equal((await readMemberData(dataDir, {})).last?.zxid, 0x900000001);
 });

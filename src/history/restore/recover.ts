@@ -6,6 +6,7 @@ import { formatZxid, type Zxid } from '../../common/zxid.ts';
 import { checkFirstEpoch, nextTimelineEpoch } from '../timeline/new-timeline.ts';
 import type { HistoryPoint } from '../timeline/source.ts';
 import { LATEST } from '../timeline/target.ts';
+import { VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';
 import { epochOfData, readEpochOrZero } from '../../state/storage/node/directory-epochs.ts';
 import { replaceData, resolveDirectories } from '../../state/storage/node/replacement.ts';
 import {
@@ -27,7 +28,7 @@ import {
   replaceWith,
   restoreRejected,
 } from './data-directory.ts';
-import type { DirectoryHistory, DirectoryOptions } from '../sources/directory-history.ts';
+import { isLogElsewhere, type DirectoryHistory, type DirectoryOptions } from '../sources/directory-history.ts';
 import { keepReplacedTenants } from './replaced-tenants.ts';
 import type { RestoreResult } from './restore.ts';
 import { branchAt, writeEpochs, writeFirstSnapshot } from './timeline-files.ts';
@@ -104,6 +105,9 @@ export async function recoverEmpty(
   checkFirstEpoch(epoch, 0);
   return await changeDataDirectory('recover', dataDir, options.logDirectory, async (directories) => {
     if (hasReachedEpoch(directories, epoch)) return undefined;
+    // The member could not start with its old log and no snapshot.
+    if (directories.dataLogDir === dataDir && isLogElsewhere(join(dataDir, VERSION_DIRECTORY)))
+      throw restoreRejected(`the log of ${dataDir} is in another directory; name it with --data-log-dir`);
     const { setAside } = await replaceWith(directories, options, async (directory) => {
       if (options.keepsTenants === true) await keepReplacedTenants(directories, directory);
       writeEpochs(directory, { acceptedEpoch: 0, currentEpoch: 0, timelineEpoch: epoch });

@@ -33,6 +33,8 @@ import { checkSnapshot, INITIAL_SNAPSHOT, type DirectorySnapshot } from './direc
 export interface DirectoryOptions {
   /** `dataLogDir` of zoo.cfg, if it is set. */
   readonly logDirectory?: string | undefined;
+  /** The directory of the log was named, but has no log. */
+  readonly isLogLost?: boolean | undefined;
   readonly onWarning?: ((message: string) => void) | undefined;
   readonly signal?: AbortSignal | undefined;
 }
@@ -50,6 +52,11 @@ export function isDataDirectory(path: string): boolean {
   } catch {
     return false;
   }
+}
+
+/** Whether the server of this `version-2` has recorded a separate dataLogDir, and nobody has moved the log here since. */
+export function isLogElsewhere(directory: string): boolean {
+  return existsSync(join(directory, LOG_ELSEWHERE_FILE)) && logFiles(readdirSync(directory)).length === 0;
 }
 
 /** How far the log continues a snapshot. */
@@ -91,14 +98,11 @@ export class DirectoryHistory implements HistorySource {
     this.#files = installed.length > 0 ? installed.toReversed() : snapshotFiles(disk.list());
     const zxids = this.#files.map(({ zxid }) => zxid);
     this.#log = new LogHistory(installed.length > 0 ? [] : logDisks, zxids);
-    if (logDirectory === undefined && existsSync(join(dirname(this.#directory), SEPARATE_LOG_FILE))) {
-      throw missing(`the log of ${location} is in another directory; name it with --data-log-dir`);
-    }
-    const marker = join(this.#directory, LOG_ELSEWHERE_FILE);
-    if (logDirectory === undefined && installed.length + logFiles(disk.list()).length === 0 && existsSync(marker)) {
-      throw missing(
-        `the log of ${location} is in another directory; name it with --data-log-dir, or, if the log is lost, remove ${marker}`,
-      );
+    const isMoved = existsSync(join(dirname(this.#directory), SEPARATE_LOG_FILE));
+    const isElsewhere = options.isLogLost !== true && installed.length === 0 && isLogElsewhere(this.#directory);
+    if (logDirectory === undefined && (isMoved || isElsewhere)) {
+      const otherwise = isMoved ? '' : `, or, if the log is lost, remove ${join(this.#directory, LOG_ELSEWHERE_FILE)}`;
+      throw missing(`the log of ${location} is in another directory; name it with --data-log-dir${otherwise}`);
     }
   }
 

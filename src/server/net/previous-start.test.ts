@@ -50,6 +50,9 @@ test('dataLogDir may be changed only together with a move of the log', async (t)
   const other = `${dataLogDir}s`;
   start();
   assert.throws(() => start({ dataLogDir: other }), { code: 'ZK_CONFIG_INVALID', message: /was in \S+\/log\. Set / });
+  mkdirSync(join(other, 'version-2'), { recursive: true });
+  assert.throws(() => start({ dataLogDir: other }), { code: 'ZK_CONFIG_INVALID' });
+  rmSync(other, { recursive: true });
   renameSync(dataLogDir, other);
   start({ dataLogDir: other });
   assert.throws(start, { code: 'ZK_CONFIG_INVALID', message: /was in \S+\/logs\. Set / });

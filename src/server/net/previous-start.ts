@@ -37,10 +37,12 @@ export function checkPreviousStart(config: Settings, logger: Logger): void {
   }
   if (!names.includes(LOG_ELSEWHERE_FILE)) return;
   const logDirectory = join(dataLogDir, VERSION_DIRECTORY);
-  if (dataLogDir === dataDir ? logFiles(names).length > 0 : existsSync(logDirectory)) return;
+  if (hasLog(dataLogDir)) return;
   const marker = join(directory, LOG_ELSEWHERE_FILE);
   const previous = readMarker(marker);
-  if (dataLogDir === dataDir || (previous !== '' && previous !== resolve(dataLogDir))) {
+  const isChanged = previous !== '' && previous !== resolve(dataLogDir);
+  // The log is empty after a synchronization by snapshot, and may have been moved so.
+  if (dataLogDir === dataDir || (isChanged && (!existsSync(logDirectory) || hasLog(previous)))) {
     throw new CodedError(
       'ZK_CONFIG_INVALID',
       `the log of ${dataDir} was in ${previous || 'another directory'}. Set dataLogDir again, or move the log files to ${logDirectory}. ` +
@@ -48,7 +50,16 @@ export function checkPreviousStart(config: Settings, logger: Logger): void {
     );
   }
   // No error: containers without a volume for the log start like this, as with Apache ZooKeeper. `db.autocreate=false` rejects it.
-  logger.warn('the log is missing, and so are all transactions after the last snapshot', { dataLogDir });
+  if (!existsSync(logDirectory))
+    logger.warn('the log is missing, and so are all transactions after the last snapshot', { dataLogDir });
+}
+
+function hasLog(parent: string): boolean {
+  try {
+    return logFiles(readdirSync(join(parent, VERSION_DIRECTORY))).length > 0;
+  } catch {
+    return false;
+  }
 }
 
 /** Empty if the previous dataLogDir is unknown, also if a crash has cut its line off. */
