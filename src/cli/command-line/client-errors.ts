@@ -81,7 +81,7 @@ export const CLIENT_ERRORS: Readonly<Partial<Record<ZooKeeperFailure, ErrorDescr
   sessionClosedRequireSaslAuth: {
     meaning: 'This port requires a login, and the client has no valid one.',
     remedy:
-      'Log in with a method that the log of the member names: --auth sasl:user:password, or a certificate with --tls-cert. With sessionRequireClientSASLAuth=true, digest works only for the super user; listener.NAME.requireAuth=sasl,digest accepts both kinds of password login.',
+      'Log in with a method that the log of the member names: --auth sasl:user:password, or a certificate with --tls-cert. With sessionRequireClientSASLAuth=true, digest works only for the super user; a listener with both sasl and digest in listener.NAME.requireAuth accepts both kinds of password login.',
   },
   sessionExpired: {
     meaning: 'The ensemble ended the session, because it received nothing from this client for too long.',

@@ -178,6 +178,7 @@ test('status names the timeline that keeps a member out', async (t) => {
     /^Member 2 is not part of a quorum: its data is of timeline initial, .* member 1 is of timeline monday .*$/m;
   assert.match(await problemsOf(t, [restored], [looking]), sentence);
   assert.match(await problemsOf(t, [{ ...restored, ...looking }], [looking]), sentence);
+  assert.match(await problemsOf(t, [{}], [{ ...looking, ...restored }]), /Member 1 still serves the data from before/);
   for (const joining of [{ lastZxid: '0x0' }, restored]) {
     assert.doesNotMatch(await problemsOf(t, [restored], [{ ...looking, ...joining }]), /timeline/);
   }

@@ -40,7 +40,7 @@ export async function describeOutsiders(
   await delay(CONFIRM_AFTER_MS);
   return [...suspects.intersection(outsidersOf(await askAgain()))].map(
     (id) =>
-      `Member ${id} serves clients, but is not in the configuration. If the member is new, add it with zabctl reconfig. If it was removed, stop it.`,
+      `Member ${id} serves clients, but is not in the configuration. Unless the operator manages the ensemble, add a new member with zabctl reconfig, and stop a removed one.`,
   );
 }
 
@@ -60,7 +60,11 @@ export function describeOtherTimeline(status: AdminStatus, all: readonly AdminSt
   const [newest = status] = all.filter(hasData).toSorted((a, b) => firstEpochOf(b) - firstEpochOf(a));
   const other = all.find(({ serving }) => serving) ?? newest;
   if (isDeepStrictEqual(status.timeline, other.timeline)) return undefined;
-  return `Member ${status.serverId} is not part of a quorum: its data is of timeline ${timelineOf(status)}, and that of member ${other.serverId} is of timeline ${timelineOf(other)}. A restore or recovery has not reached all members alike. To keep the data of member ${other.serverId}, stop member ${status.serverId}, move its files to another place, and start it again.`;
+  const remedy =
+    firstEpochOf(status) > firstEpochOf(other)
+      ? `Member ${other.serverId} still serves the data from before it. Stop that member and its ensemble, and repeat the restore or recovery there.`
+      : `To keep the data of member ${other.serverId}, stop member ${status.serverId}, move its files to another place, and start it again.`;
+  return `Member ${status.serverId} is not part of a quorum: its data is of timeline ${timelineOf(status)}, and that of member ${other.serverId} is of timeline ${timelineOf(other)}. A restore or recovery has not reached all members alike. ${remedy}`;
 }
 
 function hasData({ lastZxid }: AdminStatus): boolean {
