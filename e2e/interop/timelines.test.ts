@@ -205,7 +205,10 @@ describe('timelines', () => {
     ];
     for (const member of [survivor, newSecond, newThird]) {
       await mkdir(member.dataLogDir, { recursive: true });
-      await zabctlJson('recover', ...directoriesOf(member), ...request, '--member', String(member.spec.id));
+      const name = ['--member', String(member.spec.id)];
+      const { exitCode, output } = await zabctl('recover', ...directoriesOf(member), ...request, ...name);
+      assert.equal(exitCode, 0, output);
+      assert.equal(/unless this member is new/.test(output), member !== survivor, output);
     }
 
     await t.test('the survivor forms no quorum with two old members, which form their own', async () => {
