@@ -14,7 +14,7 @@ spec:
     namespaceSelector: {}
     objectSelector: {}
     resourceRules:
-      # Everything that config/rbac lets the operator write, except Events, statuses and its Lease.
+      # Everything that config/rbac lets the operator write, except Events, statuses, evictions and its Lease.
       - operations: [CREATE, UPDATE, DELETE]
         scope: "*"
         apiVersions: ["*"]

@@ -7,6 +7,11 @@ rules:
   - apiGroups: [""]
     resources: [secrets]
     verbs: [get, create, patch]
+  # A voter restarts through its PodDisruptionBudget. An admission policy cannot see the labels of an evicted pod, so this right is
+  # limited to the same namespaces.
+  - apiGroups: [""]
+    resources: [pods/eviction]
+    verbs: [create]
 ---
 # Bound beside each CoordinationTenant. It reads no Secret: `patch` is missing because its answer has the content.
 apiVersion: rbac.authorization.k8s.io/v1

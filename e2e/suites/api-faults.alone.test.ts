@@ -52,6 +52,11 @@ async function isUpdated(): Promise<boolean> {
   return members.areAllReplaced && (await cluster.condition('Ready'))?.status === 'True';
 }
 
+async function allowsEviction(): Promise<boolean> {
+  const path = 'jsonpath={.status.disruptionsAllowed}';
+  return (await kubectl(['-n', namespace, 'get', 'pdb', cluster.name, '-o', path])) === '1';
+}
+
 test('three members are bootstrapped once', async () => {
   await cluster.create({ config });
   await cluster.waitUntilReady(SLOW.timeoutMs);
@@ -117,7 +122,8 @@ test('an operator with stale reads does not delete a pod that was created since'
   const enough = (report.injected['stale read'] ?? 0) + STALE_READS;
   await waitFor('the operator has reconciled with stale reads', async () => (await staleReads()) >= enough, SLOW);
   const deletions = (await operator.faultReport()).podDeletions.slice(report.podDeletions.length);
-  const successful = deletions.filter(({ status }) => status !== 409);
+  // The first eviction spends the budget although its UID is wrong, so the next ones get 429.
+  const successful = deletions.filter(({ status }) => status !== 409 && status !== 429);
   assert.deepEqual(successful, []);
   assert.equal((await cluster.pod(name)).metadata.uid, newPod.metadata.uid);
 
@@ -126,6 +132,32 @@ test('an operator with stale reads does not delete a pod that was created since'
   assert.deepEqual(members.podCounts, EACH_RESTARTED_ONCE, `${name} is not restarted a second time`);
   assert.equal(members.maxDown, 1);
   process.stdout.write(`stale reads: the API server rejected ${deletions.length} deletions of ${name}\n`);
+});
+
+test('a drain that evicts a member just before the operator restarts another one costs no quorum', async () => {
+  await operator.inject({ holdPodDeletions: true });
+  await waitFor('the budget allows an eviction', allowsEviction, SLOW);
+  members.reset();
+  await apply(cluster.manifest({ config: { ...config, snapCount: 70_000 } }));
+  const { path } = await waitFor('a restart is under way', async () => (await operator.faultReport()).held[0], SLOW);
+  const name = path.endsWith('/zoo-0') ? 'zoo-1' : 'zoo-0';
+  const input = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } });
+  await kubectl(['create', '--raw', `/api/v1/namespaces/${namespace}/pods/${name}/eviction`, '-f', '-'], { input });
+  await operator.inject({ holdPodDeletions: false });
+  await waitFor('every member is restarted', isUpdated, SLOW);
+  assert.equal(members.maxDown, 1);
+});
+
+test('a second budget, with which Kubernetes evicts no member, does not stop an update', async () => {
+  const selector = `--selector=app.kubernetes.io/instance=${cluster.name}`;
+  await kubectl(['-n', namespace, 'create', 'pdb', 'second', selector, '--max-unavailable=1']);
+  const { length } = (await operator.faultReport()).podDeletions;
+  members.reset();
+  await apply(cluster.manifest({ config: { ...config, snapCount: 80_000 } }));
+  await waitFor('every member is restarted', isUpdated, SLOW);
+  assert.deepEqual([members.podCounts, members.maxDown], [EACH_RESTARTED_ONCE, 1]);
+  const { podDeletions } = await operator.faultReport();
+  assert.ok(podDeletions.slice(length).some(({ status }) => status === 500));
 });
 
 test('no acknowledged write and no session is lost', async () => {

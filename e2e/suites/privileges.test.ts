@@ -115,6 +115,10 @@ describe('in kube-system, the operator cannot', () => {
     for (const verb of ['get', 'list', 'watch', 'patch'])
       assert.ok(!(await isAuthorized(operator, 'kube-system', `${verb} secrets`)), verb);
   });
+  test('evict a pod', async () => {
+    assert.ok(!(await isAuthorized(operator, 'kube-system', 'create pods --subresource=eviction')));
+    assert.ok(await isAuthorized(operator, namespace, 'create pods --subresource=eviction'));
+  });
   rejectsAll('kube-system', {
     'create a token Secret': [token, /cannot create resource "secrets"/],
     'grant itself Secrets': [roleBinding, /needs-cluster.*no params found/],

@@ -66,7 +66,8 @@ function crashAfterWrite(last: number, onCrash: () => void): () => void {
  */
 function describeChange({ request: { method, path, body }, response }: ConfirmedWrite): string {
   const { metadata = {} } = response as { readonly metadata?: { generation?: number; resourceVersion?: string } };
-  const { preconditions } = (body ?? {}) as { readonly preconditions?: { readonly uid?: string } };
+  const { deleteOptions = body ?? {} } = (body ?? {}) as { readonly deleteOptions?: object };
+  const { preconditions } = deleteOptions as { readonly preconditions?: { readonly uid?: string } };
   const isSpec = method === 'PATCH' && !path.endsWith('/status') && isApplied(body);
   const { generation, resourceVersion } = metadata;
   const state =

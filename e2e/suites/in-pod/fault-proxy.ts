@@ -14,8 +14,10 @@ interface Faults {
   truncateResponse: number;
   /** After an event, a watch ends, breaks, or sends nothing for a while. */
   interruptWatch: number;
-  /** Every deletion is answered with 500, and not forwarded. */
+  /** Every deletion and eviction is answered with 500, and not forwarded. */
   rejectDeletions: boolean;
+  /** Deletions and evictions of pods wait until this is false. */
+  holdPodDeletions: boolean;
   /** Reads get the last response from before this was set, and watches send nothing. Writes are forwarded. */
   staleReads: boolean;
 }
@@ -36,6 +38,7 @@ const faults: Faults = {
   truncateResponse: 0,
   interruptWatch: 0,
   rejectDeletions: false,
+  holdPodDeletions: false,
   staleReads: false,
 };
 const injected: Record<string, number> = {};
@@ -43,6 +46,8 @@ const injected: Record<string, number> = {};
 const rejectedDeletions: string[] = [];
 /** Deletions of pods that reached the API server, with the status of its response. */
 const podDeletions: { readonly path: string; readonly status: number }[] = [];
+/** The requests that `holdPodDeletions` keeps waiting. */
+const held: { readonly path: string; readonly release: () => void }[] = [];
 const recorded = new Map<string, RecordedResponse>();
 const watches = new Set<ServerResponse>();
 const upstream = new Agent({ keepAlive: true, ca: readFileSync(`${ACCOUNT}/ca.crt`) });
@@ -68,8 +73,12 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
     const before = recorded.get(url);
     if (before !== undefined) return inject('stale read', request, () => reply(response, before.status, before.body));
   }
-  if (faults.rejectDeletions && method === 'DELETE') {
-    rejectedDeletions.push(url);
+  const path = url.replace(/\/eviction$/, '');
+  const isDeletion = method === 'DELETE' || path !== url;
+  const endsPod = isDeletion && path.includes('/pods/');
+  if (faults.holdPodDeletions && endsPod) await new Promise<void>((release) => void held.push({ path, release }));
+  if (faults.rejectDeletions && isDeletion) {
+    rejectedDeletions.push(path);
     return reject(request, response, 500);
   }
   if (occurs(faults.rejectRequest)) {
@@ -81,7 +90,7 @@ async function answer(request: IncomingMessage, response: ServerResponse): Promi
   const status = upstreamResponse.statusCode ?? 502;
   const content = await readBody(upstreamResponse);
   if (isRead && !faults.staleReads) recorded.set(url, { status, body: content });
-  if (method === 'DELETE' && url.includes('/pods/')) podDeletions.push({ path: url, status });
+  if (endsPod) podDeletions.push({ path: url, status });
   if (!isRead && occurs(faults.dropResponse)) return inject('response dropped', request, () => response.destroy());
   if (occurs(faults.truncateResponse)) {
     return inject('response truncated', request, () => truncate(response, status, content));
@@ -95,8 +104,9 @@ function control(method: string, body: Buffer, response: ServerResponse): void {
     Object.assign(faults, JSON.parse(body.toString()));
     // The open watches have missed events. A broken connection makes the operator list again.
     if (wereReadsStale && !faults.staleReads) for (const watch of watches) watch.destroy();
+    if (!faults.holdPodDeletions) for (const { release } of held.splice(0)) release();
   }
-  reply(response, 200, Buffer.from(JSON.stringify({ faults, injected, rejectedDeletions, podDeletions })));
+  reply(response, 200, Buffer.from(JSON.stringify({ faults, injected, rejectedDeletions, podDeletions, held })));
 }
 
 function reject(request: IncomingMessage, response: ServerResponse, status: number): void {

@@ -19,6 +19,7 @@ export interface Faults {
   readonly truncateResponse?: number;
   readonly interruptWatch?: number;
   readonly rejectDeletions?: boolean;
+  readonly holdPodDeletions?: boolean;
   readonly staleReads?: boolean;
 }
 
@@ -30,6 +31,8 @@ export interface FaultReport {
   readonly rejectedDeletions: readonly string[];
   /** Deletions of pods that reached the API server, with the HTTP status of its response. */
   readonly podDeletions: readonly { readonly path: string; readonly status: number }[];
+  /** The requests that wait because of `holdPodDeletions`. */
+  readonly held: readonly { readonly path: string }[];
 }
 
 export interface OperatorOptions {

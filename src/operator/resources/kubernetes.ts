@@ -93,6 +93,10 @@ export interface PodDisruptionBudget extends KubeObject {
     readonly selector: LabelSelector;
     readonly unhealthyPodEvictionPolicy: 'IfHealthyBudget' | 'AlwaysAllow';
   };
+  readonly status?: {
+    readonly disruptionsAllowed: number;
+    readonly conditions?: readonly { readonly lastTransitionTime: string }[];
+  };
 }
 
 /**

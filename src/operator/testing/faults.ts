@@ -1,3 +1,4 @@
+import type { Step } from '../plan/model/result.ts';
 import { isMeantToServe } from './checkers/no-harm.ts';
 import type { Action } from './operations.ts';
 import type { SimulatedNode } from './world/node.ts';
@@ -42,6 +43,18 @@ const drainNode = onOneOf(nodesInUse, (node, world) => {
   for (const [name, pod] of world.pods) if (pod.spec?.nodeName === node.name) world.killPod(name);
   return `${node.name} is drained`;
 });
+
+/** A drain that respects the budget evicts a voter after the operator has decided to end another one. */
+export function evictBefore(step: Step): Action {
+  return (world) => {
+    const names = world.budget.healthyPods.map(({ metadata }) => metadata.name);
+    if (step.do !== 'delete' || !names.includes(step.name) || !world.budget.allowsEviction) return undefined;
+    const other = names.find((name) => name !== step.name && world.isVoter(name));
+    if (other === undefined || !world.random.chance(0.5)) return undefined;
+    world.killPod(other);
+    return `${other} is evicted`;
+  };
+}
 
 /** As a cloud does with a spot instance. */
 const deleteNode = onOneOf(nodesInUse, (node, world) => {

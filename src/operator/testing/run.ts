@@ -20,7 +20,7 @@ import {
 } from './checkers/no-harm.ts';
 import { checkAtRest, isBeyondRepair } from './checkers/settles.ts';
 import { checkSchedule, checkTimeline, checkTruth } from './checkers/true-status.ts';
-import { FAULTS, loseUsers, reconnectOperator, repairNode, returnUsers } from './faults.ts';
+import { evictBefore, FAULTS, loseUsers, reconnectOperator, repairNode, returnUsers } from './faults.ts';
 import { applyAgain, correctManifest, OPERATIONS, requireLogin, setGoal, type Action } from './operations.ts';
 import { Trace } from './trace.ts';
 import { World } from './world/world.ts';
@@ -59,6 +59,9 @@ const LOST_USERS_REMAINDER = 0;
 /** A schedule takes backups during the random events. */
 const SCHEDULE_REMAINDER = 14;
 
+/** A drain tries to evict a voter each time that the operator is about to end another one. */
+const RACING_DRAIN_REMAINDER = 7;
+
 /** What policies and webhooks do to the operator's writes. */
 interface Admission {
   /** These are rejected during the random events. */
@@ -91,6 +94,8 @@ export class Run {
     this.#trace = print && new Trace(world, print);
     world.witness = {
       step: (step, execute) => {
+        if (seed % SEED_CLASSES === RACING_DRAIN_REMAINDER) this.#act(evictBefore(step));
+        world.budget.admit(step);
         this.#writes++;
         this.#steps++;
         this.#trace?.step(step);

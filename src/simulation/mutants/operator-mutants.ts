@@ -38,6 +38,11 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     inPlan('gate/rules.ts', 'voters.length !== 2 || isMeant', 'true'),
   ),
   mutant(
+    'deletes a voter past its budget',
+    'a restart takes the quorum',
+    inPlan('gate/budget.ts', 'isEviction: true', 'isEviction: false'),
+  ),
+  mutant(
     'stops all members beside a pod that cannot end',
     'one of its pods cannot end',
     inPlan('gate/rules.ts', 'if (leaderId === undefined && !isQuorumUnknown) return', 'return'),

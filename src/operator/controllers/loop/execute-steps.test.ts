@@ -48,6 +48,7 @@ class StepExecutor {
       },
       create: async (_: unknown, object: KubeObject) => await this.#write(`create ${object.metadata.name}`),
       delete: async (_: unknown, __: string, name: string) => await this.#write(`delete ${name}`),
+      evict: async (_: unknown, __: string, name: string) => await this.#write(`evict ${name}`),
       mergePatch: async (_: unknown, __: string, name: string) => await this.#write(`patch ${name}`),
     } as unknown as StepWriters['client'];
     return await executeSteps(
@@ -90,6 +91,31 @@ test('a webhook that is down stops the plan even at an optional step', async () 
     const [failure] = await executor.execute([step, { do: 'setFinalizers', finalizers: [] }]);
     assert.deepEqual([failure?.reason, executor.writes], ['StepRejected', []]);
   }
+});
+
+describe('an eviction', () => {
+  const eviction: Step = { do: 'delete', kind: 'Pod', name: 'test-0', uid: '1', isEviction: true };
+
+  test('takes the place of the deletion', async () => {
+    const executor = new StepExecutor();
+    assert.deepEqual(await executor.execute([eviction]), []);
+    assert.deepEqual(executor.writes, ['confirm', 'evict test-0']);
+  });
+
+  test('that the budget does not allow is planned again, and the pod stays', async () => {
+    const spent = new ApiError('evict', 429, { details: { causes: [{ reason: 'DisruptionBudget' }] } });
+    const executor = new StepExecutor({ 'evict test-0': spent });
+    await assert.rejects(executor.execute([eviction]), OutdatedPlanError);
+    assert.deepEqual(executor.writes, ['confirm']);
+  });
+
+  test('that a role, a webhook or a second budget prevents does not stop the update', async () => {
+    for (const status of [403, 429, 500]) {
+      const executor = new StepExecutor({ 'evict test-0': status });
+      assert.deepEqual(await executor.execute([eviction]), []);
+      assert.deepEqual(executor.writes, ['confirm', 'delete test-0']);
+    }
+  });
 });
 
 describe('a step that is rejected for good', () => {

@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { CodedError } from '../../../common/errors.ts';
 import type { Logger } from '../../../common/types.ts';
-import { isConflict, isLastingOutage, isNotFound, isPermanent, type ApiError } from '../../kube/client/errors.ts';
+import { isConflict, isLastingOutage, isNotFound, isPermanent, ApiError } from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Pki } from '../../pki/pki.ts';
 import type { Observed } from '../../plan/model/observed.ts';
@@ -14,6 +14,7 @@ import {
   type Step,
   type StepFailure,
 } from '../../plan/model/result.ts';
+import type { Deletion } from '../../plan/shared/objects.ts';
 import { KINDS, type StatefulSet } from '../../resources/kubernetes.ts';
 import { namespaceOf, PORTS } from '../../resources/names.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
@@ -28,7 +29,7 @@ export class OutdatedPlanError extends Error {}
 
 /** What {@link executeSteps} writes with. */
 export interface StepWriters {
-  readonly client: Pick<KubeClient, 'apply' | 'create' | 'delete' | 'mergePatch'>;
+  readonly client: Pick<KubeClient, 'apply' | 'create' | 'delete' | 'evict' | 'mergePatch'>;
   readonly applied: AppliedObjects;
   readonly setFinalizers: (finalizers: readonly string[]) => Promise<void>;
   /** Rejects with a conflict where the owner has changed since the steps were planned. */
@@ -170,6 +171,7 @@ async function executeStep(
         });
       }
       applied.noteDeletion(uid);
+      if (step.isEviction === true && (await evict(namespace, step, { client, logger }))) return undefined;
       await client.delete(
         KINDS[kind],
         namespace,
@@ -221,6 +223,28 @@ async function executeStep(
     case 'setFinalizers':
       await setFinalizers(step.finalizers);
       return undefined;
+  }
+}
+
+/**
+ * Returns false if the API server rejects the eviction for another reason than the budget, such as a missing permission or a second budget
+ * for the pod. That must not stop an update.
+ *
+ * @throws OutdatedPlanError if the budget has been spent since it was observed
+ */
+async function evict(
+  namespace: string,
+  { name, uid }: Deletion,
+  { client, logger }: Pick<StepWriters, 'client' | 'logger'>,
+): Promise<boolean> {
+  try {
+    await client.evict(KINDS.Pod, namespace, name, uid);
+    return true;
+  } catch (error) {
+    if (!(error instanceof ApiError) || isConflict(error)) throw error;
+    if (error.causes.includes('DisruptionBudget')) throw new OutdatedPlanError(error.message);
+    logger.warn('eviction rejected, deleting the pod instead', { name, namespace, error: error.message });
+    return false;
   }
 }
 

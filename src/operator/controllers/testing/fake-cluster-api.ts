@@ -278,6 +278,12 @@ export class FakeClusterApi {
           });
         });
       },
+      evict: async (_: Located, __: string, name: string, uid: string) =>
+        await this.#write(() => {
+          this.#admit(`delete Pod ${name}`);
+          requireThat(this.#cluster.pods.get(name)?.metadata.uid === uid);
+          this.#cluster.perform({ do: 'delete', kind: 'Pod', name, uid, isEviction: true });
+        }),
       mergePatch: async <T extends KubeObject>(type: Located, _: string, name: string, patch: unknown) =>
         await this.#write(() => {
           const { metadata, spec } = patch as ObjectPatch;

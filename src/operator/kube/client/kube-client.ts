@@ -294,6 +294,22 @@ export class KubeClient {
     }
   }
 
+  /**
+   * Deletes the pod with this UID if its PodDisruptionBudget allows that. It takes no resource version: the API server spends the budget
+   * before it checks the preconditions, and a failed check would leave the budget spent for two minutes.
+   *
+   * @throws ApiError 429 with the cause `DisruptionBudget` if the budget does not allow it
+   * @see https://kubernetes.io/docs/concepts/scheduling-eviction/api-eviction/
+   */
+  async evict(pods: ResourceLocation, namespace: string, name: string, uid: string): Promise<void> {
+    const deleteOptions = { preconditions: { uid } };
+    await this.#write({
+      method: HttpMethod.POST,
+      path: `${resourcePath(pods, namespace, name)}/eviction`,
+      body: { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name, namespace }, deleteOptions },
+    });
+  }
+
   async #apply<T extends KubeObject>(path: string, object: T): Promise<T> {
     return await this.#write<T>({
       method: HttpMethod.PATCH,

@@ -1,5 +1,5 @@
 import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
-import { objectToSteps } from '../gate/admit.ts';
+import { admitSteps, objectToSteps } from '../gate/admit.ts';
 import type { Report } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { DUTIES } from './duty-table.ts';
@@ -43,7 +43,7 @@ function claimsUpdate({ reason }: Report): boolean {
 function admitted(result: DutyResult, state: ClusterState): DutyResult {
   const { steps = [], report } = result;
   const objection = objectToSteps(state, steps);
-  if (objection === undefined) return result;
+  if (objection === undefined) return { ...result, steps: admitSteps(state, steps) };
   const message = `${report?.message}. Waiting for ${objection.awaited}`;
   return { ...result, steps: [], occupiesMembers: false, report: report && { ...report, message } };
 }

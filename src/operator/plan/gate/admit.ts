@@ -3,11 +3,17 @@ import { allMemberSlots, logClaimName } from '../../resources/names.ts';
 import type { Reconfiguration, Step } from '../model/result.ts';
 import { isTerminating } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { objectByBudget, withinBudget } from './budget.ts';
 import { objectToRestart, objectToVolumeLoss, objectToVoterChange, type Objection, type VoterChange } from './rules.ts';
 
 /** The first objection to one of these steps; undefined if all may be carried out. */
 export function objectToSteps(state: ClusterState, steps: readonly Step[]): Objection | undefined {
   return steps.map((step) => objectTo(state, step)).find((objection) => objection !== undefined);
+}
+
+/** Steps without an objection, in the form in which they are carried out. */
+export function admitSteps(state: ClusterState, steps: readonly Step[]): readonly Step[] {
+  return hasClients(state) ? steps.map((step) => withinBudget(state, step)) : steps;
 }
 
 function objectTo(state: ClusterState, step: Step): Objection | undefined {
@@ -22,7 +28,7 @@ function objectTo(state: ClusterState, step: Step): Objection | undefined {
   );
   const id = slot?.serverId ?? takeOver?.oldServers.find(({ name }) => name === step.name)?.id;
   if (id === undefined) return undefined;
-  if (step.kind === 'Pod') return objectToRestart(state, id);
+  if (step.kind === 'Pod') return objectToRestart(state, id) ?? objectByBudget(state, step);
   const hasVolume = observed.claims.some(
     ({ metadata, status }) => metadata.uid === step.uid && status?.capacity !== undefined,
   );

@@ -61,6 +61,8 @@ type Write =
       readonly uid: string;
       /** Where it is set, the deletion fails if the object has changed since. */
       readonly resourceVersion?: string | undefined;
+      /** Of a pod: it stays if its PodDisruptionBudget allows no eviction. */
+      readonly isEviction?: boolean;
       /** As `kubectl delete --cascade=orphan`. */
       readonly keepsDependents?: boolean;
       /** Objects that later steps may create in its place. Nothing is deleted if one would be rejected. */

@@ -10,6 +10,7 @@ import { serverId, type FakePod } from '../../plan/testing/fake-pod.ts';
 import { BACKUP_CLAIM } from '../../plan/testing/fake-snapshot-checks.ts';
 import type { Secret } from '../../resources/kubernetes.ts';
 import type { SourceSet } from '../../resources/take-over/source-objects.ts';
+import { DisruptionController } from './budget.ts';
 import { Backups } from './backups.ts';
 import { SimulatedKubernetes } from './kubernetes.ts';
 import { CSI_NODE_LABEL, SimulatedNode } from './node.ts';
@@ -71,6 +72,7 @@ export class World extends FakeCluster {
   readonly random: SeededRandom;
   readonly hasAutoscaler: boolean;
   readonly backups = new Backups(this);
+  readonly budget: DisruptionController;
   tenant: SimulatedTenant | undefined;
   /** The servers of a source outside Kubernetes that were not stopped for good. `foreignServers` has those that run. */
   source: readonly FakeServer[] = [];
@@ -87,6 +89,7 @@ export class World extends FakeCluster {
     const topology = random.pick([HOST_LABEL, CSI_NODE_LABEL, ZONE_LABEL, ZONE_LABEL]);
     super(script?.spec ?? drawManifest(random), new SimulatedKubernetes(topology, random.fork()));
     this.random = random;
+    this.budget = new DisruptionController(this.kubernetes);
     this.manifest = this.resource.spec;
     this.hasAutoscaler = random.chance(0.25);
     this.#nodeMemoryBytes = random.pick([1, 2, 4]) * 2 ** 30;
@@ -188,6 +191,7 @@ export class World extends FakeCluster {
     if (isEmpty && !this.isGone && this.status.bootstrap?.phase === 'Started') this.ensemble.reset();
     this.tls.updateVolumes();
     this.elect();
+    this.budget.run();
   }
 
   override edit(change: Partial<CoordinationClusterSpec>): void {

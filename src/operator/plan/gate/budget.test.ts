@@ -1,0 +1,44 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
+
+/** The deletions and the message of the plan that restarts the first member, if the budget has had this status for so long. */
+function firstRestart(disruptionsAllowed: number, budgetAgeMs: number, prepare?: (cluster: FakeCluster) => void) {
+  const cluster = readyCluster();
+  const { kubernetes } = cluster;
+  prepare?.(cluster);
+  cluster.edit({ image: 'good:2' });
+  while (cluster.status.operation !== 'Update') cluster.run(1);
+  const conditions = [{ lastTransitionTime: new Date(kubernetes.nowMs - budgetAgeMs).toISOString() }];
+  const key = 'PodDisruptionBudget/test';
+  const budget = { ...(kubernetes.objects.get(key) ?? assert.fail(key)), status: { disruptionsAllowed, conditions } };
+  kubernetes.objects.set(key, budget);
+  const { steps, status } = cluster.plan();
+  const deletions = steps.flatMap((step) =>
+    step.do === 'delete' ? `${step.isEviction === true ? 'evict' : 'delete'} ${step.name}` : [],
+  );
+  return [deletions, status?.message ?? ''] as const;
+}
+
+test('a ready voter restarts through its budget', () => {
+  assert.deepEqual(firstRestart(1, 0)[0], ['evict test-2']);
+});
+
+test('a voter stays while the budget may just have granted an eviction', () => {
+  const [deletions, message] = firstRestart(0, 1_000);
+  assert.deepEqual(deletions, []);
+  assert.match(message, /Restarting test-2\. Waiting for PodDisruptionBudget test to allow that/);
+});
+
+test('a voter stays while the budget may not have seen that a member is ready', () => {
+  const [deletions, message] = firstRestart(0, 60_000, (cluster) => {
+    cluster.killPod('test-1');
+    cluster.run(4);
+  });
+  assert.deepEqual(deletions, []);
+  assert.match(message, /Waiting for PodDisruptionBudget/);
+});
+
+test('a budget that allows nothing for another reason does not stop an update, nor does a wrong clock', () => {
+  for (const ageMs of [10_000, -3_600_000]) assert.deepEqual(firstRestart(0, ageMs)[0], ['delete test-2']);
+});
