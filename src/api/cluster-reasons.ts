@@ -119,6 +119,10 @@ export const CLUSTER_REASONS = {
     'Blocked',
     'spec.image names a server of version 0.1, which cannot run under this operator, or one before 0.4 while the ensemble has tenants. The members keep running as they are. Remove spec.image, or set a newer image with another tag.',
   ),
+  AuthToLocalInvalid: blocked(
+    'Blocked',
+    'A member could not start with a rule of spec.clientAuthentication.kerberos.authToLocal. Running members keep serving, but the operator does not update or repair the ensemble meanwhile. Correct the rule that the message names.',
+  ),
   NameConflict: blocked(
     'Blocked',
     'Something else has an object with a name that this cluster needs; the message names it with its owner. Create the cluster again under another name, or delete the object if nothing needs it. If only observers need the name, the voters are not affected.',

@@ -1,5 +1,5 @@
+import { parseRules, type NameMapping } from '../../common/auth-to-local.ts';
 import type { DigestAlgorithm } from '../../common/digest-auth.ts';
-import { parseRules, type NameMapping } from './auth-to-local.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
 import { parseChoice, parseChoices, type Settings } from './settings.ts';
 

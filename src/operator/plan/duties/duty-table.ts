@@ -7,6 +7,7 @@ import {
   TAKE_OVER_STAGES,
 } from '../state/stage.ts';
 import { archiveSummary, checkArchive } from './archive.ts';
+import { checkAuthToLocal } from './auth-to-local.ts';
 import { retryBootstrap } from './bootstrap-retry.ts';
 import { completeBootstrap, decideBootstrapOnce } from './bootstrap.ts';
 import { awaitCertificates, certificateStatus, loadCertificates, provideCertificates } from './certificates.ts';
@@ -81,6 +82,8 @@ export const DUTIES: readonly Duty[] = [
   duty(checkPreconditions, ALL_STAGES, 'alone'),
   // Before the StatefulSets are applied: a pod that ends meanwhile would return with this image.
   duty(checkImage, ['Running'], 'alone', { status: imageStatus }),
+  // The same for a zoo.cfg that the server rejects. The way back of a take-over does not need the rules.
+  duty(checkAuthToLocal, [...OWN_STAGES, 'Assessing', ...SHARED_STAGES], 'alone'),
 
   // ---- The bootstrap. No object is applied while it is undecided or retried.
 

@@ -1,8 +1,8 @@
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
+import { userOfPrincipal } from '../../../common/auth-to-local.ts';
 import { Acceptor, type AcceptorOptions } from '../../../security/kerberos/contexts.ts';
 import { gssLibrary } from '../../../security/kerberos/library.ts';
-import { userOfPrincipal } from '../../config/auth-to-local.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
 import type { KerberosConfig } from '../../config/login-settings.ts';
 import type { ZooConfig } from '../../config/zoo-cfg.ts';

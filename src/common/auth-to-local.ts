@@ -1,4 +1,4 @@
-import { throwInvalidConfig } from './invalid-config.ts';
+import { CodedError } from './errors.ts';
 
 // How ZooKeeper derives a user from a Kerberos principal (KerberosName, SaslServerCallbackHandler). ACLs contain the result.
 
@@ -20,28 +20,24 @@ const JAVA_ONLY_SYNTAX = /\\[AGhHpPQRvVzZ]|&&|\[[^\]]*\[/;
 
 /** Parses `security.auth_to_local`. @throws CodedError ZK_CONFIG_INVALID */
 export function parseRules(text: string, where: string): Rule[] {
+  const reject = (problem: string): never => {
+    throw new CodedError('ZK_CONFIG_INVALID', `${where} ${problem}`);
+  };
   const rest = text.replace(RULE, '').trim();
-  if (rest !== '')
-    throwInvalidConfig(where, `has no rule at '${rest}': write DEFAULT or RULE:[n:format](filter)s/from/to/`);
+  if (rest !== '') reject(`has no rule at '${rest}': write DEFAULT or RULE:[n:format](filter)s/from/to/`);
   const compile = (pattern: string, flags = ''): RegExp => {
     try {
       if (JAVA_ONLY_SYNTAX.test(pattern.replaceAll('\\\\', ''))) throw new Error('only Java has this syntax');
       return new RegExp(pattern, flags);
     } catch (error) {
-      return throwInvalidConfig(
-        where,
-        `has the pattern '${pattern}', which cannot be used (${String(error)}): rewrite it`,
-      );
+      return reject(`has the pattern '${pattern}', which cannot be used (${String(error)}): rewrite it`);
     }
   };
   return [...text.matchAll(RULE)].map((match): Rule => {
     const { count, format, filter, from, to = '', all }: Partial<Record<string, string>> = match.groups ?? {};
     if (format === undefined) return ([realm, name], defaultRealm) => (realm === defaultRealm ? name : undefined);
     if ([...format.matchAll(/\$(\d*)/g)].some(([, index]) => index === '' || Number(index) > Number(count))) {
-      throwInvalidConfig(
-        where,
-        `has the format '${format}': write $0 for the realm, and $1 to $${count} for the parts`,
-      );
+      reject(`has the format '${format}': write $0 for the realm, and $1 to $${count} for the parts`);
     }
     const matches = filter === undefined ? undefined : compile(`^(?:${filter})$`);
     const replaced = from === undefined ? undefined : compile(from, all);
