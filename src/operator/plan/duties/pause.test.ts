@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { readyCluster } from '../testing/fake-cluster.ts';
+import { RENEW_ANNOTATION, ROTATE_CA_ANNOTATION } from '../../resources/tls/secrets.ts';
+import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
 
 test('a paused cluster is observed and not changed', () => {
   const cluster = readyCluster();
@@ -55,3 +56,25 @@ test('a paused cluster does not claim to issue the certificates that it lacks', 
   cluster.run(3);
   assert.equal(cluster.condition('TlsHealthy').reason, 'Paused');
 });
+
+const tlsWork: Readonly<Record<string, (cluster: FakeCluster) => void>> = {
+  'renew certificates': (cluster) => cluster.annotate(RENEW_ANNOTATION, 'now'),
+  'write a deleted Secret again': (cluster) => cluster.objects.delete('Secret/test-tls'),
+  'restart its members without TLS': (cluster) =>
+    cluster.edit({ tls: { ...cluster.resource.spec.tls, enabled: false } }),
+  'rotate its CA': (cluster) => {
+    cluster.annotate(ROTATE_CA_ANNOTATION, 'now');
+    cluster.reconcile();
+  },
+};
+
+for (const [work, request] of Object.entries(tlsWork)) {
+  test(`a paused cluster does not claim to ${work}`, () => {
+    const cluster = readyCluster();
+    request(cluster);
+    cluster.edit({ paused: true });
+    cluster.run(3);
+    const { reason, message } = cluster.condition('TlsHealthy');
+    assert.equal(reason, 'Paused', message);
+  });
+}

@@ -27,17 +27,22 @@ function runAfter(earlier: readonly Outcome[], duty: Duty, state: ClusterState):
   const alone = active.find((outcome) => outcome.duty.runs === 'alone');
   if (alone !== undefined) {
     // Its report is dropped too: the status describes the duty that runs alone.
-    const isKept = result.report === undefined || (duty.runs === 'together' && !claimsUpdate(result.report));
+    const isKept =
+      result.report === undefined || (duty.runs === 'together' && !UPDATE_REASONS.has(result.report.reason));
     return { report: isKept ? result.report : alone.result.report };
   }
   const mustWait = duty.runs === 'members' && earlier.some((outcome) => outcome.result.occupiesMembers === true);
   return mustWait ? { ...result, steps: [], occupiesMembers: false } : admitted(result, state);
 }
 
-/** Such a report is untrue without its steps, unlike one of a fault. */
-function claimsUpdate({ reason }: Report): boolean {
-  return reason === 'Updating' || reason === 'IssuingCertificates';
-}
+/** A report with one of these reasons is untrue without its steps, unlike one of a fault. */
+const UPDATE_REASONS: ReadonlySet<Report['reason']> = new Set([
+  'Updating',
+  'IssuingCertificates',
+  'LoadingCertificates',
+  'RotatingCa',
+  'ChangingTlsMode',
+]);
 
 /** Every step passes the gate. The steps of a duty belong together, so one objection holds back all of them. */
 function admitted(result: DutyResult, state: ClusterState): DutyResult {
