@@ -48,7 +48,7 @@ export class Connection {
   readonly #events: ConnectionEvents;
   readonly #writer = new JuteWriter();
   #pending: { readonly xid: number; readonly request: Request }[] = [];
-  #nextXid = 1;
+  #nextXid: number;
   #open = false;
   #closed = false;
   #timeoutMs: number;
@@ -56,14 +56,19 @@ export class Connection {
   #lastReceivedAtMs = performance.now();
   #heartbeatTimer: NodeJS.Timeout | undefined;
 
-  /** @param timeoutMs Time limit for the TCP connection and the handshake together. */
+  /**
+   * @param timeoutMs Time limit for the TCP connection and the handshake together.
+   * @param firstXid Lets a test reach the largest xid.
+   */
   constructor(
     socket: Socket,
     handshake: ConnectRequest,
     timeoutMs: number,
     events: ConnectionEvents,
     replyBytesMax = REPLY_BYTES_MAX,
+    firstXid = 1,
   ) {
+    this.#nextXid = firstXid;
     this.#events = events;
     this.#timeoutMs = timeoutMs;
     this.#socket = socket;
