@@ -214,7 +214,7 @@ export const CLUSTER_REASONS = {
   ),
   DiskFull: blocked(
     'Degraded',
-    'The volume of a member is full. Raise spec.storage.size; the StorageClass must allow expansion.',
+    'The volume of a member is full. Raise spec.storage.size, or spec.storage.transactionLog.size for the volume of the log, above the present size that the message names. The StorageClass must allow expansion.',
   ),
   OutOfMemory: blocked(
     'Degraded',

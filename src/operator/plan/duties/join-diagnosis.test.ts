@@ -65,6 +65,14 @@ for (const [what, [status, expected]] of Object.entries(causes)) {
   });
 }
 
+test('a new member with a full volume is reported with the size of that volume', () => {
+  const cluster = clusterWithFailingJoiner();
+  cluster.kubernetes.expand('data-test-3', '50Gi');
+  setContainerStatus(cluster, { state: terminated(SERVER_EXIT_CODES.diskFull, 'ENOSPC') });
+  cluster.run();
+  assert.match(cluster.condition('AtDesiredScale').message, /Raise spec\.storage\.size above 50Gi/);
+});
+
 test('a new member that hangs is reported after initLimit, which the leader waits for it, and a minute', () => {
   const cluster = clusterWithFailingJoiner();
   assert.deepEqual(warnings(cluster.run(70)), []);

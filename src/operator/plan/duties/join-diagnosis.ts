@@ -27,7 +27,9 @@ export function diagnoseJoin(joiner: MemberSlot, state: ClusterState): Report | 
   if (member && hasJoinTimedOut(member, timeoutMs, now))
     diagnosis = member.diagnosis ?? { problem: 'NotReady', detail: '' };
   if (diagnosis === undefined) return undefined;
-  const explanation = [explain(diagnosis, `pod/${joiner.podName}`), wayOut(joiner, state) ?? []].flat().join(', or ');
+  const explanation = [explain(diagnosis, `pod/${joiner.podName}`, member), wayOut(joiner, state) ?? []]
+    .flat()
+    .join(', or ');
   const message = `${joiner.podName} cannot join: ${explanation}. The other members are not affected`;
   return { reason: 'JoinBlocked', message };
 }

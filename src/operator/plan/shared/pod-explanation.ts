@@ -1,4 +1,5 @@
 import type { PodProblem } from '../../../api/cluster-reasons.ts';
+import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
 import type { Diagnosis, Obstacle } from './pod-diagnosis.ts';
 
 /** What is wrong, as a clause that follows the name of a member or `The pod cannot start:`. */
@@ -26,8 +27,24 @@ function resourcesField(target: string): string {
   return target.startsWith('job/') ? 'spec.jobs.resources' : 'spec.resources';
 }
 
+/** The claims of a member: that of its data, and all of them. */
+interface Volumes {
+  readonly claim?: PersistentVolumeClaim | undefined;
+  readonly claims: readonly PersistentVolumeClaim[];
+}
+
+/** A volume may be larger than the manifest asks for, as after an autoresizer. A size up to its own would then change nothing. */
+function sizesToRaise(volumes: Volumes | undefined): string {
+  const sizes = volumes?.claims.flatMap((one) => {
+    const field = one === volumes.claim ? 'size' : 'transactionLog.size';
+    const present = one.status?.capacity?.storage;
+    return present === undefined ? [] : `spec.storage.${field} above ${present}`;
+  });
+  return sizes?.join(' or ') || 'spec.storage.size';
+}
+
 /** What a person can do about it, as one instruction. @param target The argument for kubectl, such as `pod/zoo-1`. */
-const REMEDIES: Readonly<Record<PodProblem, (target: string) => string>> = {
+const REMEDIES: Readonly<Record<PodProblem, (target: string, volumes: Volumes | undefined) => string>> = {
   PodRejected: () => 'Correct the cause, such as a ResourceQuota or an admission policy',
   PodStuckTerminating: () => END_STUCK_POD,
   Unschedulable: (target) =>
@@ -38,7 +55,7 @@ const REMEDIES: Readonly<Record<PodProblem, (target: string) => string>> = {
   PodConfigInvalid: () => 'Create the missing Secret, ConfigMap or key',
   ServerConfigInvalid: () => 'Correct spec.config or spec.image',
   DataCorrupt: () => 'Bring the other members back. The operator then rebuilds this member from them',
-  DiskFull: () => 'Raise spec.storage.size (the StorageClass must allow expansion)',
+  DiskFull: (_, volumes) => `Raise ${sizesToRaise(volumes)} (the StorageClass must allow expansion)`,
   OutOfMemory: (target) => `Raise ${resourcesField(target)}.limits.memory`,
   MountFailed: () => 'Create the missing Secret or ConfigMap, or check the storage driver',
   ContainerFailed: (target) => `See kubectl logs ${target} --previous`,
@@ -68,10 +85,11 @@ const OBSTACLES: Readonly<Record<Obstacle, { readonly clause: string; readonly r
  * The diagnosis as a clause and an instruction: `its volume is full (no space left on device). Raise spec.storage.size`.
  *
  * @param target The argument for kubectl, such as `pod/zoo-1`.
+ * @param volumes If the pod is that of a member.
  */
-export function explain(diagnosis: Diagnosis, target: string): string {
+export function explain(diagnosis: Diagnosis, target: string, volumes?: Volumes): string {
   const { problem, detail, obstacle } = diagnosis;
-  const remedy = obstacle === undefined ? REMEDIES[problem](target) : OBSTACLES[obstacle].remedy;
+  const remedy = obstacle === undefined ? REMEDIES[problem](target, volumes) : OBSTACLES[obstacle].remedy;
   return `${clauseOf(diagnosis)}${detail === '' ? '' : ` (${detail})`}. ${remedy}`;
 }
 

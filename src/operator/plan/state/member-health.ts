@@ -81,7 +81,12 @@ export function firstFailure(
   const member = members.find(({ diagnosis }) => diagnosis !== undefined);
   if (member?.diagnosis === undefined) return undefined;
   const { podName } = member.slot;
-  return { member, podName, reason: member.diagnosis.problem, why: explain(member.diagnosis, `pod/${podName}`) };
+  return {
+    member,
+    podName,
+    reason: member.diagnosis.problem,
+    why: explain(member.diagnosis, `pod/${podName}`, member),
+  };
 }
 
 /** Members whose pods should terminate, with the reason if one does not: `zoo-1, zoo-2 (the pod does not terminate, ...)`. */

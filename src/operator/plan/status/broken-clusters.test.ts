@@ -39,7 +39,19 @@ const brokenClusters: Readonly<Record<string, BrokenCluster>> = {
     phase: 'Degraded',
     reason: 'DiskFull',
     message:
-      'test-1 is not ready: its volume is full (ENOSPC: no space left on device). Raise spec.storage.size (the StorageClass must allow expansion)',
+      'test-1 is not ready: its volume is full (ENOSPC: no space left on device). Raise spec.storage.size above 10Gi (the StorageClass must allow expansion)',
+  },
+  'a full disk that an autoresizer has enlarged': {
+    breakIt: () => {
+      const cluster = readyCluster({ storage: { size: '10Gi', transactionLog: { size: '2Gi' } } });
+      cluster.kubernetes.expand('data-test-1', '50Gi');
+      failServer(cluster, 'test-1', SERVER_EXIT_CODES.diskFull, 'ENOSPC');
+      return cluster;
+    },
+    phase: 'Degraded',
+    reason: 'DiskFull',
+    message:
+      'test-1 is not ready: its volume is full (ENOSPC). Raise spec.storage.size above 50Gi or spec.storage.transactionLog.size above 2Gi (the StorageClass must allow expansion)',
   },
   'an image that does not exist': {
     breakIt: () => {
