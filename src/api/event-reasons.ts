@@ -7,6 +7,8 @@ export const EVENT_REASONS = {
     "spec.clusterDomain is not the DNS domain of the operator's pod. If the members do not find each other, remove the field, and the operator uses the domain of its pod.",
   GreedyClient:
     'A member slows clients that take more than their share. See the runbook of the alert ZabkeeperGreedyClient.',
+  Krb5ConfLineTooLong:
+    'A line of krb5.conf in the Secret of spec.clientAuthentication.kerberos has more than 1,000 bytes, and is ignored. Shorten the line that the message names.',
   LeaderChanged: 'Another member leads the ensemble.',
   MemberDiverged:
     'The tree of a member differed from that of a quorum. The member has set its files aside and synchronizes from the leader. Check the memory of its node.',

@@ -15,6 +15,12 @@ export function isWholeLine(line: string): boolean {
   return Buffer.byteLength(line) <= LINE_BYTES_MAX;
 }
 
+/** A clause about the first line that is too long and no comment; undefined if there is none. It quotes nothing of the file. */
+export function describeLongLine(krb5Conf: string): string | undefined {
+  const index = krb5Conf.split('\n').findIndex((line) => !isWholeLine(line) && !/^\s*[#;]/.test(line));
+  return index === -1 ? undefined : `line ${index + 1} has more than ${LINE_BYTES_MAX} bytes and is ignored`;
+}
+
 /** What a client may use of an untrusted krb5.conf. */
 export interface ClientConf {
   /** A krb5.conf with which the library reads no other file, and connects only to {@link kdcs}. */

@@ -1,5 +1,6 @@
 import { X509Certificate } from 'node:crypto';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import { describeLongLine } from '../../../security/kerberos/client-conf.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';
@@ -17,10 +18,12 @@ export async function observeClientSecrets(
       async (secret) => secret && (await client.get<Secret>(KINDS.Secret, namespaceOf(cluster), secret.name)),
     ),
   );
+  const longKrb5Line = describeLongLine(Buffer.from(keys?.data?.['krb5.conf'] ?? '', 'base64').toString());
   return {
     hasUsers: Object.keys(users?.data ?? {}).length > 0,
     hasCa: ca !== undefined && isCertificate(Buffer.from(ca.data?.[CLIENT_CA_KEY] ?? '', 'base64').toString()),
     ...(keys && { hasKeytab: keys.data?.['krb5.conf'] !== undefined && isKeytab(keys.data['keytab']) }),
+    ...(longKrb5Line !== undefined && { longKrb5Line }),
   };
 }
 

@@ -100,7 +100,14 @@ export interface Observed {
   readonly unreadyForeignVoters?: ReadonlySet<number> | undefined;
   /** Whether the Secrets of `spec.clientAuthentication` exist and have what they are named for. */
   readonly clientSecrets?:
-    { readonly hasUsers: boolean; readonly hasCa: boolean; readonly hasKeytab?: boolean } | undefined;
+    | {
+        readonly hasUsers: boolean;
+        readonly hasCa: boolean;
+        readonly hasKeytab?: boolean;
+        /** A clause about a line of krb5.conf that is too long. */
+        readonly longKrb5Line?: string;
+      }
+    | undefined;
   /** Of the Secrets with the credentials of a source. */
   readonly sourceSecrets?:
     | {

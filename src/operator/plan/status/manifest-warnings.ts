@@ -11,6 +11,12 @@ export function manifestWarnings(state: ClusterState): readonly PlannedEvent[] {
       'watches from the memory of the node. Set spec.resources.limits.memory';
     warnings.push({ type: 'Warning', reason: 'NoMemoryLimit', message });
   }
+  const { kerberos } = state.cluster.spec.clientAuthentication;
+  const longLine = state.observed.clientSecrets?.longKrb5Line;
+  if (kerberos !== undefined && longLine !== undefined) {
+    const message = `In krb5.conf of Secret ${kerberos.secret.name}, ${longLine}. Shorten the line`;
+    warnings.push({ type: 'Warning', reason: 'Krb5ConfLineTooLong', message });
+  }
   const message = explainClusterDomain(state);
   return message === undefined ? warnings : [...warnings, { type: 'Warning', reason: 'ClusterDomainDiffers', message }];
 }

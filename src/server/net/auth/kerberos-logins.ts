@@ -1,6 +1,7 @@
 import { accessSync, constants } from 'node:fs';
 import { join } from 'node:path';
 import { userOfPrincipal } from '../../../common/auth-to-local.ts';
+import type { Logger } from '../../../common/types.ts';
 import { Acceptor, type AcceptorOptions } from '../../../security/kerberos/contexts.ts';
 import { gssLibrary } from '../../../security/kerberos/library.ts';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
@@ -19,6 +20,7 @@ import { ReducedKrb5Conf } from './krb5-conf.ts';
 export function loadKerberos(
   { logins, dataDir }: ZooConfig,
   section: JaasSection | undefined,
+  logger: Logger,
 ): KerberosLogins | undefined {
   const { kerberos, jaasSection } = logins;
   const principal = section?.get('principal');
@@ -31,7 +33,7 @@ export function loadKerberos(
     );
   }
   const service = principal?.split(/[/@]/)[0] ?? kerberos.service;
-  return new KerberosLogins(kerberos, dataDir, {
+  return new KerberosLogins(kerberos, dataDir, logger, {
     keytab: keytab && pathOf(keytab.replace(/^FILE:/, '')),
     service: service === '*' ? undefined : service,
     replayCache: join(dataDir, 'kerberos.rcache2'),
@@ -44,12 +46,12 @@ export class KerberosLogins {
   readonly #options: AcceptorOptions;
   readonly #reducedConf: ReducedKrb5Conf | undefined;
 
-  constructor(config: KerberosConfig, dataDir: string, options: AcceptorOptions) {
+  constructor(config: KerberosConfig, dataDir: string, logger: Logger, options: AcceptorOptions) {
     this.#config = config;
     this.#options = options;
     const { libdefaultsFile } = config;
     const copy = join(dataDir, 'kerberos.conf');
-    if (libdefaultsFile !== undefined) this.#reducedConf = new ReducedKrb5Conf(libdefaultsFile, copy);
+    if (libdefaultsFile !== undefined) this.#reducedConf = new ReducedKrb5Conf(libdefaultsFile, copy, logger);
     const krb5Conf = libdefaultsFile === undefined ? config.krb5Conf : copy;
     if (krb5Conf !== undefined) process.env['KRB5_CONFIG'] = krb5Conf;
     const acceptor = new Acceptor(options);

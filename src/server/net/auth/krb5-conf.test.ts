@@ -1,7 +1,8 @@
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
+import { SILENT } from '../../../common/testing/silent-logger.ts';
 import { directoryWith } from '../testing/secured-server.ts';
 import { ReducedKrb5Conf } from './krb5-conf.ts';
 
@@ -33,7 +34,7 @@ include = other
 
 function copyOf(t: TestContext, original: string): string {
   const directory = directoryWith(t, { original });
-  new ReducedKrb5Conf(join(directory, 'original'), join(directory, 'copy')).update();
+  new ReducedKrb5Conf(join(directory, 'original'), join(directory, 'copy'), SILENT).update();
   return readFileSync(join(directory, 'copy'), 'utf8');
 }
 
@@ -48,4 +49,16 @@ test('the copy has no line so long that the library would read its end as an inc
 test('a group of capaths may have comments, quotes, and its brace on the next line', (t) => {
   const original = '[capaths]\nB =\n{\n# C = { }\nA = "HUB"\n}\n';
   assert.equal(copyOf(t, original), '[libdefaults]\n[capaths]\nB={\nA=HUB\n}\n');
+});
+
+test('a long line is logged once, and not at each login', (t) => {
+  const directory = directoryWith(t, { original: '[libdefaults]\n' });
+  const original = join(directory, 'original');
+  const warnings: string[] = [];
+  const conf = new ReducedKrb5Conf(original, join(directory, 'copy'), { ...SILENT, warn: (one) => warnings.push(one) });
+  conf.update();
+  writeFileSync(original, `[libdefaults]\n${'default_realm = '.padEnd(1001, 'A')}\n`);
+  conf.update();
+  conf.update();
+  assert.deepEqual(warnings, [`in ${original}, line 2 has more than 1000 bytes and is ignored: shorten the line`]);
 });

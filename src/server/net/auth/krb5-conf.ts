@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
-import { isWholeLine } from '../../../security/kerberos/client-conf.ts';
+import type { Logger } from '../../../common/types.ts';
+import { describeLongLine, isWholeLine } from '../../../security/kerberos/client-conf.ts';
 
 /** What matters to a server that only accepts tickets. */
 const SETTING = /^[ \t]*(?:default_realm|clockskew|permitted_enctypes|allow_(?:weak_crypto|des3|rc4))[ \t]*=[^{\n]*$/gm;
@@ -27,16 +28,24 @@ function pathsOf(section: string): string[] {
 export class ReducedKrb5Conf {
   readonly #original: string;
   readonly #copy: string;
+  readonly #logger: Logger;
   #written: string | undefined;
+  #loggedLongLine: string | undefined;
 
-  constructor(original: string, copy: string) {
+  constructor(original: string, copy: string, logger: Logger) {
     this.#original = original;
     this.#copy = copy;
+    this.#logger = logger;
   }
 
   /** Brings the copy up to date. @throws Error if a file cannot be read or written */
   update(): void {
-    const sections = readFileSync(this.#original, 'utf8').split(/^(?=[ \t]*\[)/m);
+    const original = readFileSync(this.#original, 'utf8');
+    const longLine = describeLongLine(original);
+    if (longLine !== undefined && longLine !== this.#loggedLongLine)
+      this.#logger.warn(`in ${this.#original}, ${longLine}: shorten the line`);
+    this.#loggedLongLine = longLine;
+    const sections = original.split(/^(?=[ \t]*\[)/m);
     const settings = sections
       .filter((text) => /^\s*\[libdefaults\]/.test(text))
       .flatMap((text) => text.match(SETTING) ?? [])

@@ -31,7 +31,7 @@ const CONFIRM_AFTER_MS = 20;
 export function loadUsers(config: ZooConfig, logger: Logger): Users | undefined {
   const section = readSection(config);
   const passwords = readPasswords(section, config);
-  const kerberos = loadKerberos(config, section);
+  const kerberos = loadKerberos(config, section, logger);
   if (passwords !== undefined || kerberos !== undefined) {
     return new FileUsers(passwords ?? new Map(), kerberos, config, logger);
   }

@@ -1,0 +1,29 @@
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+import type { KubeClient } from '../../kube/client/kube-client.ts';
+import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
+import { observeClientSecrets } from './observe-client-secrets.ts';
+
+/** Bootstraps a cluster with this krb5.conf, and returns its warnings. */
+async function bootstrap(krb5Conf: string): Promise<{ cluster: FakeCluster; warnings: string[] }> {
+  const cluster = new FakeCluster({ clientAuthentication: { kerberos: { secret: { name: 'keys' } } } });
+  const data = { keytab: Buffer.of(5, 2, 0).toString('base64'), 'krb5.conf': Buffer.from(krb5Conf).toString('base64') };
+  const client = { get: async () => ({ data }) } as unknown as KubeClient;
+  const clientSecrets = await observeClientSecrets(cluster.resource, client);
+  cluster.overrideObserved((observed) => ({ ...observed, clientSecrets }));
+  return { cluster, warnings: cluster.run().flatMap(({ type, reason }) => (type === 'Warning' ? [reason] : [])) };
+}
+
+test('a line of krb5.conf with more than 1,000 bytes gets a warning with its number, and blocks nothing', async () => {
+  const { cluster, warnings } = await bootstrap(`[libdefaults]\n${'default_realm = '.padEnd(400, '€')}\n`);
+  assert.deepEqual([cluster.status.phase, warnings], ['Ready', ['Krb5ConfLineTooLong']]);
+  const { status, message } = cluster.condition('Accepted');
+  assert.equal(status, 'True');
+  assert.match(message, /In krb5\.conf of Secret keys, line 2 has more than 1000 bytes and is ignored\. Shorten/);
+  assert.doesNotMatch(message, /€/);
+});
+
+test('a line of 1,000 bytes and a longer comment get no warning', async () => {
+  const lines = ['[libdefaults]', 'default_realm = '.padEnd(1000, 'A'), ' # '.padEnd(3000, 'a')];
+  assert.deepEqual((await bootstrap(lines.join('\n'))).warnings, []);
+});
