@@ -18,13 +18,23 @@ export function memoryUsage(): { readonly bytes: number; readonly bytesMax: numb
 }
 
 /** The resident memory without the pages of files, such as Node's program, which the kernel can evict. Undefined except on Linux. */
-export function anonymousBytes(): number | undefined {
+export function anonymousBytes(proc = '/proc'): number | undefined {
   try {
-    const kibibytes = /^RssAnon:\s+(\d+)/m.exec(readFileSync('/proc/self/status', 'utf8'))?.[1];
-    return kibibytes === undefined ? undefined : Number(kibibytes) * 1024;
+    const status = readFileSync(`${proc}/self/status`, 'utf8');
+    const own = bytesIn(status, 'RssAnon');
+    if (own !== undefined) return own;
+    // gVisor lacks that field, and counts all of Node's program as resident. Its meminfo covers only the sandbox, as its memory limit does.
+    const resident = bytesIn(status, 'VmRSS');
+    const ofSandbox = bytesIn(readFileSync(`${proc}/meminfo`, 'utf8'), 'AnonPages');
+    return resident === undefined || ofSandbox === undefined ? undefined : Math.min(resident, ofSandbox);
   } catch {
     return undefined;
   }
+}
+
+function bytesIn(text: string, field: string): number | undefined {
+  const kibibytes = new RegExp(`^${field}:\\s+(\\d+)`, 'm').exec(text)?.[1];
+  return kibibytes === undefined ? undefined : Number(kibibytes) * 1024;
 }
 
 /** The number of open file descriptors and its limit; undefined except on Linux. */
