@@ -2,11 +2,13 @@ import assert from 'node:assert/strict';
 import { readdirSync, statfsSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, it, type TestContext } from 'node:test';
+import { connect } from 'node:tls';
 import { AdminClient } from '../../src/client/admin-client.ts';
 import { ZooKeeper } from '../../src/client/zookeeper.ts';
 import { freePorts } from '../../src/common/testing/free-ports.ts';
-import { issue, StoreFiles, testCa } from '../../src/security/testing/certificates.ts';
+import { issue, StoreFiles, testCa, type Credentials } from '../../src/security/testing/certificates.ts';
 import { handshake } from '../../src/server/net/testing/handshake.ts';
+import { issueWith, startSource } from '../../src/server/net/tls/revocation/testing.ts';
 import { snapshotFiles } from '../../src/state/storage/formats/file-names.ts';
 import { Ensemble } from '../support/ensemble.ts';
 import { LoopDisk, mountError } from '../support/lab/loop-disk.ts';
@@ -128,11 +130,14 @@ it('with 256 descriptors, idle sessions leave room for snapshots and peers, and 
   await (await waitFor('a client is admitted again', open)).close();
 });
 
+async function tlsSettings(ca: Credentials, secureClientPort: number): Promise<Settings> {
+  const lines = new StoreFiles(await issue(ca), [ca]).zooCfg('ssl').trim().split('\n');
+  return { ...Object.fromEntries(lines.map((line) => line.split('=') as [string, string])), secureClientPort };
+}
+
 it('a TLS connection gives its descriptor back', async (t) => {
   const [ca, [port = 0]] = [await testCa(), await freePorts(1)];
-  const stores = new StoreFiles(await issue(ca), [ca]).zooCfg('ssl').trim().split('\n');
-  const tls = Object.fromEntries(stores.map((line) => line.split('=') as [string, string]));
-  const settings = { ...tls, secureClientPort: port, 'ssl.clientAuth': 'none' };
+  const settings = { ...(await tlsSettings(ca, port)), 'ssl.clientAuth': 'none' };
   const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', size: 1, settings });
   t.after(() => ensemble.stop());
   ensemble.redefine(1, { launcher: ['prlimit', '--nofile=128'] });
@@ -141,4 +146,35 @@ it('a TLS connection gives its descriptor back', async (t) => {
     const { connection } = await handshake(port, {}, { ca: ca.certificate });
     connection.close('done');
   }
+});
+
+it('with 256 descriptors, clients that wait for an OCSP responder leave room for the log', async (t) => {
+  const [ca, [port = 0], responder] = [await testCa(), await freePorts(1), await startSource(t)];
+  responder.answer = () => undefined;
+  const clients = Array.from({ length: 125 }, () => issueWith(ca, `authorityInfoAccess=OCSP;URI:${responder.url}`));
+  const ocsp = { 'ssl.ocsp': true, 'ssl.handshakeDetectionTimeoutMillis': 120_000 };
+  const settings = { ...(await tlsSettings(ca, port)), ...ocsp, snapCount: 20 };
+  const ensemble = await Ensemble.prepare({ kind: 'zabkeeper', size: 1, settings });
+  t.after(() => ensemble.stop());
+  const member = ensemble.redefine(1, { launcher: ['prlimit', '--nofile=256'] });
+  await ensemble.startAll();
+  const zk = new ZooKeeper(`127.0.0.1:${member.clientPort}`);
+  t.after(() => zk.close());
+  await zk.create('/written', null);
+  for (const { certificate, key } of clients) {
+    const socket = connect({ host: '127.0.0.1', port, ca: ca.certificate, cert: certificate, key });
+    t.after(() => socket.destroy());
+    await new Promise((resolve) => socket.once('secureConnect', resolve).on('error', resolve));
+  }
+  await assert.rejects(async () => {
+    for (let count = 0; count < 256; count++) {
+      const session = await RawConnection.open({ port: member.clientPort, timeoutMs: 40_000 });
+      t.after(() => session.drop());
+    }
+  });
+  const [before] = snapshotsOf(member);
+  for (let count = 0; count < 100; count++) await zk.set('/written', null);
+  assert.doesNotMatch(await member.logTail(1000), /EMFILE/);
+  await waitFor('a further snapshot', () => snapshotsOf(member)[0]?.zxid !== before?.zxid);
+  assert.ok(responder.requests > 0);
 });

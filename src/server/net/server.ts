@@ -185,7 +185,11 @@ export class ZooServer {
       logger,
       this.#rejections,
     );
-    const admit = limitClientSockets(this.#descriptors, (socket, detail) => this.#clients.reject(socket, detail));
+    const admit = limitClientSockets(
+      this.#descriptors,
+      () => this.#tls.revocationCheckers,
+      (socket, detail) => this.#clients.reject(socket, detail),
+    );
     this.#clientPorts = new ClientPorts(config.clientPorts, own.client.port, this.#clients, this.#tls, admit);
     this.#learners = new LearnerListener(
       {

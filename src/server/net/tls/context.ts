@@ -5,6 +5,7 @@ import type { TlsStoreName, TlsStoreStatus } from '../../../common/tls-status.ts
 import type { Logger } from '../../../common/types.ts';
 import { withoutBlocking, type LegacyDecryption } from '../../../security/key-stores/legacy-pkcs12.ts';
 import type { TlsConfig } from '../../config/tls-settings.ts';
+import { descriptorBudget } from '../descriptor-budget.ts';
 import { certificateInfo, peerChain, trustedPath } from './certificates.ts';
 import type { Remote, TlsFailures } from './failures.ts';
 import { problemOf, untrusted, validityProblem, type TlsProblem } from './problems.ts';
@@ -189,7 +190,7 @@ async function attempt(load: (decrypt: LegacyDecryption) => string | undefined):
 /** On demand, so that other servers do not spend memory on it. */
 async function loadRevocationChecker({ revocation, handshakeTimeoutMs }: TlsConfig): Promise<RevocationChecker> {
   const { RevocationChecker } = await import('./revocation/checker.ts');
-  return new RevocationChecker(revocation === 'ocsp', handshakeTimeoutMs);
+  return new RevocationChecker(revocation === 'ocsp', handshakeTimeoutMs, descriptorBudget().perRevocationChecker);
 }
 
 function fingerprints({ certificate, trusted }: Stores): string {

@@ -31,6 +31,13 @@ export class ServerTls {
     return context;
   }
 
+  /** How many contexts check for revoked certificates. */
+  get revocationCheckers(): number {
+    let count = 0;
+    for (const { config } of this.#contexts.values()) if (config.revocation !== 'none') count++;
+    return count;
+  }
+
   /** Undefined if no port uses TLS. */
   status(): TlsStatus | undefined {
     if (this.#contexts.size === 0) return undefined;

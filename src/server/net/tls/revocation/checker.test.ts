@@ -29,12 +29,16 @@ const forger = await testCa();
 const own = await issue(ca);
 const HOUR_MS = 3_600_000;
 const TIMEOUT_MS = 60_000;
+const DOWNLOADS_MAX = 2;
 
 const withCrl = (url: string, issuer = ca): Credentials => issueWith(issuer, `crlDistributionPoints=URI:${url}`);
 const withOcsp = (url: string): Credentials => issueWith(ca, `authorityInfoAccess=OCSP;URI:${url}`);
 
 /** Returns `good`, or the reason and the text of the problem. */
-async function check(path: readonly Credentials[], checker = new RevocationChecker(true, TIMEOUT_MS)): Promise<string> {
+async function check(
+  path: readonly Credentials[],
+  checker = new RevocationChecker(true, TIMEOUT_MS, DOWNLOADS_MAX),
+): Promise<string> {
   const problem = await checker.check(path.map(({ certificate }) => new X509Certificate(certificate)));
   return problem === undefined ? 'good' : `${problem.reason}: ${problem.detail}`;
 }
@@ -162,19 +166,25 @@ test('a certificate without a source that answers is rejected', async (t) => {
   const source = await startSource(t);
   source.answer = () => undefined;
   const [closed] = await freePorts(1);
-  assert.match(await check([withOcsp(source.url), ca], new RevocationChecker(true, 100)), /no answer within 40 ms/);
+  assert.match(
+    await check([withOcsp(source.url), ca], new RevocationChecker(true, 100, DOWNLOADS_MAX)),
+    /no answer within 40 ms/,
+  );
   assert.match(await check([withOcsp(`http://127.0.0.1:${closed}`), ca]), /^revocationUnknown.*ECONNREFUSED/);
   assert.match(await check([withCrl(`ldap://127.0.0.1:${closed}`), ca]), /ldap: URLs are not supported/);
   assert.match(await check([withCrl(`file://${new StoreFiles(own, []).directory}`), ca]), /not a regular file/);
   assert.match(await check([own, ca]), /^revocationUnknown.*names no usable/);
-  assert.match(await check([withOcsp(source.url), ca], new RevocationChecker(false, 100)), /names no usable CRL/);
+  assert.match(
+    await check([withOcsp(source.url), ca], new RevocationChecker(false, 100, DOWNLOADS_MAX)),
+    /names no usable CRL/,
+  );
   assert.equal(await check([own]), 'good');
 });
 
 test('concurrent checks share an answer, which is kept for 30 seconds', async (t) => {
   const source = await startSource(t);
   const subject = withOcsp(source.url);
-  const checker = new RevocationChecker(true, TIMEOUT_MS);
+  const checker = new RevocationChecker(true, TIMEOUT_MS, DOWNLOADS_MAX);
   source.answer = (request) => ocspResponseOf(request, { ca, subject, status: 'good', minutes: 60 });
   await Promise.all([check([subject, ca], checker), check([subject, ca], checker)]);
   source.answer = (request) => ocspResponseOf(request, { ca, subject, status: 'revoked' });
@@ -182,6 +192,16 @@ test('concurrent checks share an answer, which is kept for 30 seconds', async (t
   assert.equal(source.requests, 1);
   t.mock.timers.enable({ apis: ['Date'], now: Date.now() + 30_000 });
   assert.match(await check([subject, ca], checker), /^certificateRevoked/);
+});
+
+test('a responder that does not answer delays no CRL', async (t) => {
+  const [responder, source] = [await startSource(t), await startSource(t)];
+  const checker = new RevocationChecker(true, TIMEOUT_MS, DOWNLOADS_MAX);
+  responder.answer = () => undefined;
+  source.answer = () => crlOf(ca, []);
+  const waiting = Array.from({ length: DOWNLOADS_MAX + 1 }, () => check([withOcsp(responder.url), ca], checker));
+  assert.equal(await Promise.race([check([withCrl(source.url), ca], checker), ...waiting]), 'good');
+  assert.ok(responder.requests <= 1);
 });
 
 test('the issuers are checked first, and must be CAs', async (t) => {

@@ -4,6 +4,7 @@ import { untrusted, validityProblem, type TlsProblem } from '../problems.ts';
 import { AnswerCache } from './answer-cache.ts';
 import { fieldsOf, type CertificateFields } from './certificate-fields.ts';
 import { isListed, readCrl, type Crl } from './crl.ts';
+import { DownloadQueue } from './download-queue.ts';
 import { download } from './download.ts';
 import { ocspRequest, readOcspResponse, type OcspAnswer } from './ocsp.ts';
 
@@ -30,10 +31,17 @@ export class RevocationChecker {
   readonly #timeoutMs: number;
   readonly #crls = new AnswerCache<Crl>(CACHED_CRLS_MAX);
   readonly #responses = new AnswerCache<OcspAnswer>(CACHED_RESPONSES_MAX);
+  /** Separate, so that a responder that does not answer cannot delay the CRLs that replace it. */
+  readonly #crlQueue: DownloadQueue;
+  readonly #ocspQueue: DownloadQueue;
 
-  constructor(usesOcsp: boolean, handshakeTimeoutMs: number) {
+  /** @param downloadsMax How many file descriptors the checks may take. At least 2. */
+  constructor(usesOcsp: boolean, handshakeTimeoutMs: number, downloadsMax: number) {
     this.#usesOcsp = usesOcsp;
     this.#timeoutMs = Math.ceil(handshakeTimeoutMs * SHARE_OF_HANDSHAKE);
+    const ocspMax = usesOcsp ? Math.ceil(downloadsMax / 2) : 0;
+    this.#ocspQueue = new DownloadQueue(ocspMax, this.#timeoutMs);
+    this.#crlQueue = new DownloadQueue(downloadsMax - ocspMax, this.#timeoutMs);
   }
 
   /**
@@ -89,7 +97,9 @@ export class RevocationChecker {
     const key = `${issuer.certificate.fingerprint256} ${subject.certificate.fingerprint256} ${url}`;
     const load = async (): Promise<OcspAnswer> => {
       const limits = { bytesMax: OCSP_BYTES_MAX, timeoutMs: this.#timeoutMs };
-      const bytes = await download({ url, ...limits, ocspRequest: ocspRequest(subject, issuer) });
+      const bytes = await this.#ocspQueue.run(() =>
+        download({ url, ...limits, ocspRequest: ocspRequest(subject, issuer) }),
+      );
       return readOcspResponse(bytes, subject, issuer);
     };
     return { name: `OCSP responder ${url}`, isRevoked: async () => (await this.#responses.get(key, load)).isRevoked };
@@ -97,8 +107,10 @@ export class RevocationChecker {
 
   #list(url: string, subject: CertificateFields, issuer: CertificateFields): Source {
     const key = `${issuer.certificate.fingerprint256} ${url}`;
-    const load = async (): Promise<Crl> =>
-      await readCrl(await download({ url, bytesMax: CRL_BYTES_MAX, timeoutMs: this.#timeoutMs }), issuer);
+    const load = async (): Promise<Crl> => {
+      const limits = { bytesMax: CRL_BYTES_MAX, timeoutMs: this.#timeoutMs };
+      return await readCrl(await this.#crlQueue.run(() => download({ url, ...limits })), issuer);
+    };
     return { name: `CRL ${url}`, isRevoked: async () => isListed(await this.#crls.get(key, load), subject) };
   }
 }
