@@ -49,10 +49,11 @@ async function startAdmin({
   config = '',
 }: AdminOptions) {
   const open = new Set<object>();
+  const warnings: string[] = [];
   const snapshotRequests: ServerView['snapshotRequests'] = { rateLimited: 0, streaming: false };
   const view: Partial<ServerView> = {
     config: parseZooCfg(`dataDir=/data\n${config}`, 'zoo.cfg', () => '').config,
-    logger: SILENT,
+    logger: { ...SILENT, warn: (message, fields) => void warnings.push(`${message} ${JSON.stringify(fields)}`) },
     checkAdminAccess: () => access,
     snapshotRequests,
     status: () => ({ role: { state: 'following' } }) as MemberStatus,
@@ -82,7 +83,7 @@ async function startAdmin({
     server.closeAllConnections();
     return stopListening(server);
   });
-  return { open, snapshotRequests, port: portOf(server), database };
+  return { open, snapshotRequests, port: portOf(server), database, warnings };
 }
 
 async function get(port: number, path: string, headers: Record<string, string> = {}): Promise<IncomingMessage> {
@@ -168,6 +169,21 @@ for (const cause of ['changed znodes', 'a replaced tree']) {
     await until('the download has ended', () => !snapshotRequests.streaming);
   });
 }
+
+test('a download that is aborted between two chunks is not logged as corrupt', async (t) => {
+  const { port, snapshotRequests, database, warnings } = await startAdmin({ database: databaseOf(1000) });
+  const source = database.snapshot();
+  const next = source.next.bind(source);
+  t.mock.method(database, 'snapshot', () => source);
+  t.mock.method(source, 'next', (maxBytes: number) => {
+    setImmediate(() => snapshotRequests.relieveMemory?.(-1));
+    return next(maxBytes);
+  });
+  await assert.rejects(get(port, '/commands/snapshot').then(buffer));
+  await until('the download has ended', () => !snapshotRequests.streaming);
+  assert.match(warnings.join(), /lacks the memory/);
+  assert.doesNotMatch(warnings.join(), /corrupt/);
+});
 
 test('one snapshot is sent at a time, and closed if its client disconnects', async () => {
   const options = { database: databaseOf(20_000), config: 'admin.snapshot.intervalInMS=0' };

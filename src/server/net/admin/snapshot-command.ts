@@ -112,7 +112,7 @@ export class SnapshotCommand {
     });
     response.setTimeout(STALL_TIMEOUT_MS, () => response.destroy());
     logger.info('streaming a snapshot', { zxid, bytes, role: this.#view.status().role.state });
-    const chunks = Readable.from(yieldBetweenChunks(snapshot), { objectMode: false, highWaterMark: 1 });
+    const chunks = Readable.from(yieldBetweenChunks(snapshot, response), { objectMode: false, highWaterMark: 1 });
     chunks.once('end', () => (this.#view.snapshotRequests.relieveMemory = undefined));
     try {
       // The fastest level, because the server shares this processor with its clients.
@@ -129,10 +129,15 @@ export class SnapshotCommand {
 }
 
 /** The chunks of the snapshot, one per event loop turn, so that the server answers its clients in between. */
-async function* yieldBetweenChunks(snapshot: DatabaseSnapshot): AsyncGenerator<Uint8Array, void, undefined> {
+async function* yieldBetweenChunks(
+  snapshot: DatabaseSnapshot,
+  response: ServerResponse,
+): AsyncGenerator<Uint8Array, void, undefined> {
   for (const chunk of streamSnapshotFile(snapshot)) {
     yield chunk;
     await setImmediate();
+    // A shortage of memory closes the snapshot too, which would then seem to be corrupt.
+    if (response.destroyed) throw new Error('the connection is closed');
   }
 }
 
