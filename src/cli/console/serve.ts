@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { invalidArgument } from '../command-line/arguments.ts';
-import { print } from '../command-line/output.ts';
+import { print, printWarning } from '../command-line/output.ts';
 import type { Deployment } from './deployment.ts';
 import { reasonOf } from './failures.ts';
 import { createConsoleServer } from './http-server.ts';
@@ -47,17 +47,32 @@ export async function serveConsole(deployment: Deployment, { port = 0, open }: S
   if (open) openBrowser(url);
 }
 
-/** A directory that only this user can enter, until the process exits. */
+/** A directory that only this user can enter, until the process exits. @throws CodedError ZK_CLI_ARGUMENTS */
 export function privateDirectory(): string {
-  const directory = mkdtempSync(join(tmpdir(), 'zab-'));
-  process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
-  return directory;
+  try {
+    const directory = mkdtempSync(join(tmpdir(), 'zab-'));
+    process.once('exit', () => rmSync(directory, { recursive: true, force: true }));
+    return directory;
+  } catch (error) {
+    throw invalidArgument(
+      `cannot write in ${tmpdir()} (${reasonOf(error)}); set TMPDIR to a writable directory with free space`,
+    );
+  }
 }
 
 /** Through a file, because every user of the machine can read the arguments of a process. */
 function openBrowser(url: string): void {
-  const file = join(privateDirectory(), 'console.html');
-  writeFileSync(file, `<!doctype html><meta http-equiv="refresh" content="0;url=${url}"><a href="${url}">Console</a>`);
+  let file: string;
+  try {
+    file = join(privateDirectory(), 'console.html');
+    writeFileSync(
+      file,
+      `<!doctype html><meta http-equiv="refresh" content="0;url=${url}"><a href="${url}">Console</a>`,
+    );
+  } catch {
+    printWarning(`cannot open the browser, because ${tmpdir()} is not writable or is full: open the address yourself`);
+    return;
+  }
   const opener = process.env['BROWSER'] || (process.platform === 'darwin' ? 'open' : 'xdg-open');
   // Without a browser, the printed address is enough.
   spawn(opener, [file], { stdio: 'ignore', detached: true })
