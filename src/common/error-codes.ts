@@ -101,7 +101,8 @@ export const ERROR_CODES = {
     meaning: 'Another process uses the data directory. Two servers on the same files would destroy them.',
     remedy:
       'Stop the other process, or use another `dataDir`. If there is no other process, the volume cannot lock files. ' +
-      'Use a block volume, NFS 4, or an SMB share with the mount option `nobrl`. With `nobrl`, the lock does not keep out a process on another machine.',
+      'Use a block volume, NFS 4, or an SMB share with the mount option `nobrl`. With `nobrl`, the lock does not keep out a process on another machine. ' +
+      'In gVisor or Kata Containers, it does not keep out a process outside the sandbox.',
   },
   ZK_DISK_FULL: {
     meaning:

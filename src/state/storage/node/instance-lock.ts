@@ -17,7 +17,7 @@ const SQLITE_READONLY = 8;
  *
  * This is an fcntl lock of the kernel, which Node offers only through SQLite. The kernel releases it when the process ends for any reason.
  * A file with a process id would not work, because containers have separate process ids. The lock also works between containers, and
- * between machines if the file system supports it.
+ * between machines if the file system supports it. gVisor and Kata Containers keep it within their sandbox.
  *
  * On a file that this user cannot write, SQLite silently takes a shared lock. That keeps out only those who can write the file. The others
  * go on to `.zabkeeper.lock.1`, and so forth. Replacing the file would be a race, in which each process can lock a file of its own.
