@@ -74,6 +74,20 @@ test('the listener admits Java and kazoo with a ticket, and no client without on
   assert.match(await kubectl(['-n', namespace, 'logs', 'zoo-0']), /authenticationRequired/);
 });
 
+test('a service for which the keytab has no key restarts no member', async () => {
+  const { metadata } = await cluster.pod('zoo-0');
+  const setService = (service: string): Promise<string> => {
+    const patch = JSON.stringify({ spec: { clientAuthentication: { kerberos: { service } } } });
+    return kubectl(['-n', namespace, 'patch', 'cc', cluster.name, '--type=merge', '-p', patch]);
+  };
+  await setService('other');
+  await cluster.waitForCondition('Accepted', { reason: 'ClientSecretUnusable', message: /no key for other\/HOST/ });
+  await setService('zookeeper');
+  await cluster.waitForCondition('Accepted', { status: 'True' });
+  await cluster.waitUntilReady();
+  assert.equal((await cluster.pod('zoo-0')).metadata.uid, metadata.uid);
+});
+
 test('a new keytab applies without a restart', async (t) => {
   const incarnation = async (): Promise<unknown> => {
     const { metadata, status } = await cluster.pod('zoo-0');

@@ -9,24 +9,32 @@ const PLAIN_PART = /^\w[-\w.$]{0,254}$/;
  * @returns Nothing for a file that is not a keytab.
  */
 export function keytabPrincipals(keytab: Buffer): string[] {
-  const principals = new Set<string>();
+  const plain = entryNames(keytab).filter((parts) => parts.length > 1 && parts.every((part) => PLAIN_PART.test(part)));
+  return [...new Set(plain.map(([realm, ...names]) => `${names.join('/')}@${realm}`))];
+}
+
+/** Whether the keytab has keys, and all are for other services. False for a file that this parser cannot read. */
+export function lacksService(keytab: Buffer, service: string): boolean {
+  const names = entryNames(keytab);
+  return names.length > 0 && names.every(([, first]) => first !== service);
+}
+
+function entryNames(keytab: Buffer): string[][] {
+  const names: string[][] = [];
   try {
     if (keytab.readUInt16BE() !== VERSION) return [];
     for (let start = 2; start < keytab.length;) {
       // A negative length marks a removed entry.
       const length = keytab.readInt32BE(start);
       if (length === 0) break;
-      const parts = length < 0 ? [] : nameParts(keytab.subarray(start + 4, start + 4 + length));
-      const [realm, ...names] = parts;
-      if (names.length > 0 && parts.every((part) => PLAIN_PART.test(part)))
-        principals.add(`${names.join('/')}@${realm}`);
+      if (length > 0) names.push(nameParts(keytab.subarray(start + 4, start + 4 + length)));
       start += 4 + Math.abs(length);
     }
   } catch (error) {
     if (error instanceof RangeError) return [];
     throw error;
   }
-  return [...principals];
+  return names;
 }
 
 /** The realm, then the components of the name. @throws RangeError */

@@ -1,13 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { testKeytab } from '../../../security/kerberos/testing/keytabs.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import { FakeCluster } from '../../plan/testing/fake-cluster.ts';
 import { observeClientSecrets } from './observe-client-secrets.ts';
 
-/** Bootstraps a cluster with this krb5.conf, and returns its warnings. */
-async function bootstrap(krb5Conf: string): Promise<{ cluster: FakeCluster; warnings: string[] }> {
+/** Bootstraps a cluster with this krb5.conf and keytab, and returns its warnings. */
+async function bootstrap(
+  krb5Conf: string,
+  keytab = testKeytab('zookeeper/a@R'),
+): Promise<{ cluster: FakeCluster; warnings: string[] }> {
   const cluster = new FakeCluster({ clientAuthentication: { kerberos: { secret: { name: 'keys' } } } });
-  const data = { keytab: Buffer.of(5, 2, 0).toString('base64'), 'krb5.conf': Buffer.from(krb5Conf).toString('base64') };
+  const data = { keytab: keytab.toString('base64'), 'krb5.conf': Buffer.from(krb5Conf).toString('base64') };
   const client = { get: async () => ({ data }) } as unknown as KubeClient;
   const clientSecrets = await observeClientSecrets(cluster.resource, client);
   cluster.overrideObserved((observed) => ({ ...observed, clientSecrets }));
@@ -26,4 +30,16 @@ test('a line of krb5.conf with more than 1,000 bytes gets a warning with its num
 test('a line of 1,000 bytes and a longer comment get no warning', async () => {
   const lines = ['[libdefaults]', 'default_realm = '.padEnd(1000, 'A'), ' # '.padEnd(3000, 'a')];
   assert.deepEqual((await bootstrap(lines.join('\n'))).warnings, []);
+});
+
+test('a keytab with keys of other services only is named before a member starts with it', async () => {
+  const { cluster } = await bootstrap('', testKeytab('Zookeeper/a@R', 'hbase/zookeeper@R'));
+  const { reason, message } = cluster.condition('Accepted');
+  assert.equal(reason, 'ClientSecretUnusable');
+  assert.match(message, /The keytab in Secret keys has no key for zookeeper\/HOST/);
+});
+
+test('a key for an unusual host, or a keytab of the first version, blocks nothing', async () => {
+  for (const keytab of [testKeytab('hbase/a@R', 'zookeeper/fd00::1@R'), Buffer.of(5, 1, 0)])
+    assert.equal((await bootstrap('', keytab)).cluster.status.phase, 'Ready');
 });

@@ -1,6 +1,7 @@
 import { X509Certificate } from 'node:crypto';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { describeLongLine } from '../../../security/kerberos/client-conf.ts';
+import { lacksService } from '../../../security/kerberos/keytab.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';
@@ -19,17 +20,19 @@ export async function observeClientSecrets(
     ),
   );
   const longKrb5Line = describeLongLine(Buffer.from(keys?.data?.['krb5.conf'] ?? '', 'base64').toString());
+  const keytab = Buffer.from(keys?.data?.['keytab'] ?? '', 'base64');
   return {
     hasUsers: Object.keys(users?.data ?? {}).length > 0,
     hasCa: ca !== undefined && isCertificate(Buffer.from(ca.data?.[CLIENT_CA_KEY] ?? '', 'base64').toString()),
-    ...(keys && { hasKeytab: keys.data?.['krb5.conf'] !== undefined && isKeytab(keys.data['keytab']) }),
+    ...(keys && { hasKeytab: keys.data?.['krb5.conf'] !== undefined && isKeytab(keytab) }),
+    ...(kerberos && lacksService(keytab, kerberos.service) && { lacksServiceKey: true }),
     ...(longKrb5Line !== undefined && { longKrb5Line }),
   };
 }
 
 /** A keytab begins with the byte 5 and its version. */
-function isKeytab(base64 = ''): boolean {
-  return /^050[12]../.test(Buffer.from(base64, 'base64').toString('hex', 0, 3));
+function isKeytab(keytab: Buffer): boolean {
+  return /^050[12]../.test(keytab.toString('hex', 0, 3));
 }
 
 function isCertificate(pem: string): boolean {

@@ -30,6 +30,9 @@ function secretProblem({ cluster, observed: { clientSecrets } }: ClusterState): 
   if (kerberos !== undefined && clientSecrets?.hasKeytab !== true) {
     return `Secret ${kerberos.secret.name} of spec.clientAuthentication.kerberos is missing or has no keytab. Create it with the keys ${KERBEROS_KEYS.join(' and ')}`;
   }
+  if (kerberos !== undefined && clientSecrets?.lacksServiceKey === true) {
+    return `The keytab in Secret ${kerberos.secret.name} has no key for ${kerberos.service}/HOST, so a member could not start. Add that key, or correct spec.clientAuthentication.kerberos.service`;
+  }
   return undefined;
 }
 

@@ -104,6 +104,8 @@ export interface Observed {
         readonly hasUsers: boolean;
         readonly hasCa: boolean;
         readonly hasKeytab?: boolean;
+        /** The keytab has only keys of other services. */
+        readonly lacksServiceKey?: boolean;
         /** A clause about a line of krb5.conf that is too long. */
         readonly longKrb5Line?: string;
       }
