@@ -28,7 +28,6 @@ interface Source {
 /** Checks certificates as Java's PKIXRevocationChecker does: OCSP first if it is enabled, then CRLs, and no status is a failure. */
 export class RevocationChecker {
   readonly #usesOcsp: boolean;
-  readonly #timeoutMs: number;
   readonly #crls = new AnswerCache<Crl>(CACHED_CRLS_MAX);
   readonly #responses = new AnswerCache<OcspAnswer>(CACHED_RESPONSES_MAX);
   /** Separate, so that a responder that does not answer cannot delay the CRLs that replace it. */
@@ -38,10 +37,10 @@ export class RevocationChecker {
   /** @param downloadsMax How many file descriptors the checks may take. At least 2. */
   constructor(usesOcsp: boolean, handshakeTimeoutMs: number, downloadsMax: number) {
     this.#usesOcsp = usesOcsp;
-    this.#timeoutMs = Math.ceil(handshakeTimeoutMs * SHARE_OF_HANDSHAKE);
+    const timeoutMs = Math.ceil(handshakeTimeoutMs * SHARE_OF_HANDSHAKE);
     const ocspMax = usesOcsp ? Math.ceil(downloadsMax / 2) : 0;
-    this.#ocspQueue = new DownloadQueue(ocspMax, this.#timeoutMs);
-    this.#crlQueue = new DownloadQueue(downloadsMax - ocspMax, this.#timeoutMs);
+    this.#ocspQueue = new DownloadQueue(ocspMax, timeoutMs);
+    this.#crlQueue = new DownloadQueue(downloadsMax - ocspMax, timeoutMs);
   }
 
   /**
@@ -96,9 +95,8 @@ export class RevocationChecker {
   #responder(url: string, subject: CertificateFields, issuer: CertificateFields): Source {
     const key = `${issuer.certificate.fingerprint256} ${subject.certificate.fingerprint256} ${url}`;
     const load = async (): Promise<OcspAnswer> => {
-      const limits = { bytesMax: OCSP_BYTES_MAX, timeoutMs: this.#timeoutMs };
-      const bytes = await this.#ocspQueue.run(() =>
-        download({ url, ...limits, ocspRequest: ocspRequest(subject, issuer) }),
+      const bytes = await this.#ocspQueue.run((timeoutMs) =>
+        download({ url, bytesMax: OCSP_BYTES_MAX, timeoutMs, ocspRequest: ocspRequest(subject, issuer) }),
       );
       return readOcspResponse(bytes, subject, issuer);
     };
@@ -108,8 +106,8 @@ export class RevocationChecker {
   #list(url: string, subject: CertificateFields, issuer: CertificateFields): Source {
     const key = `${issuer.certificate.fingerprint256} ${url}`;
     const load = async (): Promise<Crl> => {
-      const limits = { bytesMax: CRL_BYTES_MAX, timeoutMs: this.#timeoutMs };
-      return await readCrl(await this.#crlQueue.run(() => download({ url, ...limits })), issuer);
+      const bytes = await this.#crlQueue.run((timeoutMs) => download({ url, bytesMax: CRL_BYTES_MAX, timeoutMs }));
+      return await readCrl(bytes, issuer);
     };
     return { name: `CRL ${url}`, isRevoked: async () => isListed(await this.#crls.get(key, load), subject) };
   }

@@ -41,3 +41,17 @@ test('a download that has waited too long fails, and never starts', async (t) =>
   for (const name of ['d', 'e', 'f']) void run(name);
   assert.equal(await startedNames(), 'abde');
 });
+
+test('the wait counts against the time of a download', async (t) => {
+  const now = t.mock.method(performance, 'now', () => 0);
+  const queue = new DownloadQueue(1, WAIT_MS);
+  const timeoutsMs: number[] = [];
+  const download = async (timeoutMs: number): Promise<Buffer> => {
+    timeoutsMs.push(timeoutMs);
+    await setImmediate();
+    now.mock.mockImplementation(() => 1500);
+    return ANSWER;
+  };
+  await Promise.all([queue.run(download), queue.run(download)]);
+  assert.deepEqual(timeoutsMs, [WAIT_MS, 500]);
+});
