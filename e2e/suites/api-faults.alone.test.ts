@@ -148,9 +148,10 @@ test('a drain that evicts a member just before the operator restarts another one
   assert.equal(members.maxDown, 1);
 });
 
-test('a second budget, with which Kubernetes evicts no member, does not stop an update', async () => {
+test('a second budget, with which Kubernetes evicts no member, does not stop an update', async (t) => {
   const selector = `--selector=app.kubernetes.io/instance=${cluster.name}`;
   await kubectl(['-n', namespace, 'create', 'pdb', 'second', selector, '--max-unavailable=1']);
+  t.after(() => kubectl(['-n', namespace, 'delete', 'pdb', 'second']));
   const { length } = (await operator.faultReport()).podDeletions;
   members.reset();
   await apply(cluster.manifest({ config: { ...config, snapCount: 80_000 } }));

@@ -29,6 +29,20 @@ describe('with stale caches, the controller', () => {
     assert.deepEqual(deleted, [{ name: 'test-2', uid, resourceVersion }]);
   });
 
+  test('evicts a voter if the budget in the API server allows a drain', async () => {
+    const cluster = clusterBeforeRestart();
+    const key = 'PodDisruptionBudget/test';
+    const allow = (disruptionsAllowed: number): void => {
+      const budget = { ...(cluster.objects.get(key) ?? assert.fail(key)), status: { disruptionsAllowed } };
+      cluster.kubernetes.objects.set(key, budget);
+    };
+    allow(0);
+    const api = new FakeClusterApi(cluster);
+    allow(1);
+    await api.reconcileOrThrow();
+    assert.deepEqual([api.deleted, cluster.restarted], [[], ['test-2']]);
+  });
+
   test('restarts no member while another one is missing in the API server', async () => {
     const cluster = clusterBeforeRestart();
     const listed = [...cluster.pods.values(), ...cluster.claims.values()].filter(

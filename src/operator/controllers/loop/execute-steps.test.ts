@@ -109,9 +109,26 @@ describe('an eviction', () => {
     assert.deepEqual(executor.writes, ['confirm']);
   });
 
-  test('that a role, a webhook or a second budget prevents does not stop the update', async () => {
-    for (const status of [403, 429, 500]) {
+  test('that an overloaded API server rejects does not become a deletion', async () => {
+    for (const status of [409, 429, 500, 503, 504]) {
       const executor = new StepExecutor({ 'evict test-0': status });
+      await assert.rejects(executor.execute([eviction]), { status });
+      assert.deepEqual(executor.writes, ['confirm']);
+    }
+  });
+
+  test('whose webhook is down is reported, and the pod stays', async () => {
+    const error = new ApiError('evict', 500, { message: 'Internal error occurred: failed calling webhook "a"' });
+    const executor = new StepExecutor({ 'evict test-0': error });
+    const [failure] = await executor.execute([eviction]);
+    assert.deepEqual([failure?.reason, executor.writes], ['StepRejected', ['confirm']]);
+  });
+
+  test('that a role, a webhook or a second budget prevents does not stop the update', async () => {
+    const denied = new ApiError('evict', 429, { message: 'admission webhook "a.example" denied the request: no' });
+    const ambiguous = new ApiError('evict', 500, { message: 'This pod has more than one PodDisruptionBudget' });
+    for (const error of [403, denied, ambiguous]) {
+      const executor = new StepExecutor({ 'evict test-0': error });
       assert.deepEqual(await executor.execute([eviction]), []);
       assert.deepEqual(executor.writes, ['confirm', 'delete test-0']);
     }

@@ -1,7 +1,14 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import { CodedError } from '../../../common/errors.ts';
 import type { Logger } from '../../../common/types.ts';
-import { isConflict, isLastingOutage, isNotFound, isPermanent, ApiError } from '../../kube/client/errors.ts';
+import {
+  isConflict,
+  isEvictionImpossible,
+  isLastingOutage,
+  isNotFound,
+  isPermanent,
+  ApiError,
+} from '../../kube/client/errors.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Pki } from '../../pki/pki.ts';
 import type { Observed } from '../../plan/model/observed.ts';
@@ -227,8 +234,7 @@ async function executeStep(
 }
 
 /**
- * Returns false if the API server rejects the eviction for another reason than the budget, such as a missing permission or a second budget
- * for the pod. That must not stop an update.
+ * Returns false if the API server would never evict the pod. That must not stop an update.
  *
  * @throws OutdatedPlanError if the budget has been spent since it was observed
  */
@@ -241,8 +247,9 @@ async function evict(
     await client.evict(KINDS.Pod, namespace, name, uid);
     return true;
   } catch (error) {
-    if (!(error instanceof ApiError) || isConflict(error)) throw error;
+    if (!(error instanceof ApiError)) throw error;
     if (error.causes.includes('DisruptionBudget')) throw new OutdatedPlanError(error.message);
+    if (!isEvictionImpossible(error)) throw error;
     logger.warn('eviction rejected, deleting the pod instead', { name, namespace, error: error.message });
     return false;
   }

@@ -84,7 +84,7 @@ export async function observe(
     client.get<StatefulSet>(KINDS.StatefulSet, namespace, statefulSetName(cluster, 'observer')),
     client.get<Secret>(KINDS.Secret, namespace, operatorSecretName(cluster)),
     observeClaims(cluster, sources, from),
-    Promise.all(namesOfCachedKinds(cluster).map(([kind, name]) => findObject(cluster, kind, name, sources))),
+    Promise.all(namesOfCachedKinds(cluster).map(([kind, name]) => findObject(cluster, kind, name, sources, from))),
     observeCertificates(cluster, sources).then((certificates) => askMembers(cluster, pods, certificates, sources)),
   ]);
   const hasSeparateSessionSecret = secret !== undefined && secret.data?.['sessionSecret'] === undefined;
@@ -213,9 +213,15 @@ async function findObject(
   kind: CachedKind,
   name: string,
   { client, caches }: ObservationSources,
+  from: ReadFrom,
 ): Promise<KubeObject | undefined> {
   const namespace = namespaceOf(cluster);
-  return caches[kind].get(`${namespace}/${name}`) ?? (await client.get(KINDS[kind], namespace, name));
+  // The budget's status decides whether a voter is evicted or deleted.
+  const needsCurrent = from === 'api' && kind === 'PodDisruptionBudget';
+  return (
+    (needsCurrent ? undefined : caches[kind].get(`${namespace}/${name}`)) ??
+    (await client.get(KINDS[kind], namespace, name))
+  );
 }
 
 function namesOfCachedKinds(cluster: CoordinationCluster): (readonly [CachedKind, string])[] {

@@ -67,6 +67,12 @@ export function isLastingOutage(error: unknown): error is ApiError {
   return /failed calling webhook|failed to allocate/.test(error.serverMessage);
 }
 
+/** Whether a role, a webhook or a second PodDisruptionBudget rules out the eviction of a pod. A webhook chooses its own status. */
+export function isEvictionImpossible(error: ApiError): boolean {
+  const isRuledOut = /denied the request|more than one PodDisruptionBudget/.test(error.serverMessage);
+  return isRuledOut || isNotFound(error) || isPermanent(error);
+}
+
 /** The namespace is being deleted, so nothing can be created in it any more. */
 export function isNamespaceTerminating(error: unknown): boolean {
   return error instanceof ApiError && error.causes.includes('NamespaceTerminating');
