@@ -7,10 +7,7 @@ import { isMainThread } from 'node:worker_threads';
 const PROPERTY_TIMEOUT_MS = 240_000;
 
 if (isMainThread && process.env['NODE_TEST_CONTEXT'] !== undefined) {
-  const { configureGlobal } = await import('fast-check');
-  configureGlobal({
-    seed: Number(process.env['SEED']),
-    interruptAfterTimeLimit: PROPERTY_TIMEOUT_MS,
-    markInterruptAsFailure: true,
-  });
+  const { configureGlobal, installGlobalPlugin, interruptAfterTimeLimit } = await import('fast-check');
+  configureGlobal({ seed: Number(process.env['SEED']) });
+  installGlobalPlugin(interruptAfterTimeLimit(PROPERTY_TIMEOUT_MS, { failOnInterrupt: true }));
 }

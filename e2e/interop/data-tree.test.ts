@@ -68,7 +68,7 @@ it(
   `the database applies transactions as Apache ZooKeeper's DataTree does (SEED=${seed})`,
   { timeout: 120_000 },
   async () => {
-    const samples = fc.sample(transactions, { seed, numRuns: historyCount }).map(withoutInvalid);
+    const samples = (await fc.sample(transactions, { seed, numRuns: historyCount })).map(withoutInvalid);
     const half = (all: readonly Transaction[]): number => Math.floor(all.length / 2);
     const histories = samples.map((all, i): History => {
       if (i % 2 === 0) return { body: new Uint8Array(0), transactions: all };

@@ -36,8 +36,8 @@ function isValid(index: number, text: string): boolean {
 }
 
 for (const [index, { name, pattern }] of CRON_FIELDS.entries()) {
-  test(`the API server accepts the same values for the ${name} as the operator`, () => {
-    fc.assert(
+  test(`the API server accepts the same values for the ${name} as the operator`, async () => {
+    await fc.assert(
       fc.property(fieldTexts(HIGHEST[index] ?? 0), (text) => {
         assert.equal(new RegExp(pattern).test(text), isValid(index, text), text);
       }),

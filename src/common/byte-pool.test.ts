@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { BytePool } from './byte-pool.ts';
 
-test('copies keep their bytes when the source and later copies are written', () => {
-  fc.assert(
+test('copies keep their bytes when the source and later copies are written', async () => {
+  await fc.assert(
     fc.property(fc.array(fc.nat({ max: 20_000 }), { maxLength: 30, size: 'max' }), (lengths) => {
       const pool = new BytePool();
       const source = Buffer.alloc(20_000);

@@ -4,9 +4,9 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { PAGE_BYTES, PagedBytes } from './paged-bytes.ts';
 
-test('bytes come back unchanged until they are dropped, and a copy outlasts the reuse of its pages', () => {
+test('bytes come back unchanged until they are dropped, and a copy outlasts the reuse of its pages', async () => {
   const length = fc.oneof(fc.nat(3), fc.nat(3 * PAGE_BYTES), fc.constantFrom(PAGE_BYTES - 1, PAGE_BYTES));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(length, fc.nat(6)), { maxLength: 30, size: 'max' }), (steps) => {
       const queue = new PagedBytes();
       const pieces: { bytes: Buffer; start: number; end: number; copy: Uint8Array }[] = [];

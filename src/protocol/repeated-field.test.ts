@@ -11,9 +11,9 @@ function encode(...lists: string[][]): Uint8Array {
   return writer.copy();
 }
 
-test('every value is read as it was written, whatever came before it', () => {
+test('every value is read as it was written, whatever came before it', async () => {
   const list = fc.array(fc.constantFrom('', 'a', 'b', 'ab', 'x'.repeat(300)), { maxLength: 2 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(list, { maxLength: 30 }), (lists) => {
       const field = new RepeatedField((reader) => reader.readStrings());
       const reader = new JuteReader(encode(...lists));

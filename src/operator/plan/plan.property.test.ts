@@ -29,8 +29,8 @@ const editWithDeletedVolumes = fc.record({
   seconds: fc.nat({ max: 8 }),
 });
 
-test('no edit makes the operator end a pod whose deleted volume has the only copy of a write', () => {
-  fc.assert(
+test('no edit makes the operator end a pod whose deleted volume has the only copy of a write', async () => {
+  await fc.assert(
     fc.property(
       fc.array(editWithDeletedVolumes, { minLength: 2, maxLength: 12 }),
       fc.constantFrom(1, 3, 5),
@@ -68,8 +68,8 @@ test('a cluster becomes ready although the operator never completes a reconcile 
   assert.equal(cluster.status.phase, 'Ready');
 });
 
-test('a cluster that is created again continues with its volumes, or starts empty if they were deleted', () => {
-  fc.assert(
+test('a cluster that is created again continues with its volumes, or starts empty if they were deleted', async () => {
+  await fc.assert(
     fc.property(fc.constantFrom('Retain', 'Delete'), fc.nat({ max: 5 }), (whenDeleted, writes) => {
       const cluster = new FakeCluster({ storage: { whenDeleted } });
       cluster.run(20);

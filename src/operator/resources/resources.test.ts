@@ -327,9 +327,9 @@ test('every object has the cluster as its owner and names its manager', () => {
   }
 });
 
-test('equal values have equal fingerprints, regardless of the order of keys', () => {
+test('equal values have equal fingerprints, regardless of the order of keys', async () => {
   assert.equal(fingerprint({ a: 1, b: { c: [1, 2] } }), fingerprint({ b: { c: [1, 2] }, a: 1, d: undefined }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue(), fc.jsonValue(), (a, b) => {
       assert.match(fingerprint(a), /^[0-9a-f]{16}$/);
       assert.equal(fingerprint(a) === fingerprint(b), canonicalJson(a) === canonicalJson(b));

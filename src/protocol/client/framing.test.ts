@@ -23,9 +23,9 @@ function framed(frames: readonly Uint8Array[]): Uint8Array {
   return writer.copy();
 }
 
-test('the memory of a chunk that the splitter copies may be reused', () => {
+test('the memory of a chunk that the splitter copies may be reused', async () => {
   let copiedChunks = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 50, size: 'max' }), { maxLength: 8 }),
       fc.array(fc.nat(), { maxLength: 20 }),
@@ -53,8 +53,8 @@ test('the memory of a chunk that the splitter copies may be reused', () => {
   assert.ok(copiedChunks > 0, 'the first chunk of a frame needs no copy of its own');
 });
 
-test('the frame splitter finds frames regardless of how the bytes are split', () => {
-  fc.assert(
+test('the frame splitter finds frames regardless of how the bytes are split', async () => {
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 50 }), { maxLength: 8 }),
       fc.array(fc.nat(), { maxLength: 20 }),
@@ -124,9 +124,9 @@ test('TLS and HTTP at the beginning of a stream are recognized', () => {
   }
 });
 
-test('a sink that accepts truncated frames gets their beginning, wherever the chunks end', () => {
+test('a sink that accepts truncated frames gets their beginning, wherever the chunks end', async () => {
   const bytesMax = 20;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.uint8Array({ maxLength: 60, size: 'max' }), { maxLength: 8 }),
       fc.array(fc.nat(), { maxLength: 20 }),

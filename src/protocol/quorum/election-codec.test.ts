@@ -112,13 +112,13 @@ test('an election message without a proposed leader has -2^63 as leader, zxid an
   assert.deepEqual(decodeNotification(encodeNotification(withoutProposal).subarray(4)), withoutProposal);
 });
 
-test('corrupt election messages yield messages or ZK_FRAME_MALFORMED', () => {
+test('corrupt election messages yield messages or ZK_FRAME_MALFORMED', async () => {
   const good = new Uint8Array([
     ...encodeElectionHandshake({ serverId: 2, addresses: [{ host: 'zk-1', port: 3888 }] }),
     ...encodeNotification(NOTIFICATION),
     ...encodeNotification(NOTIFICATION),
   ]);
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(fc.tuple(fc.nat(good.length - 1), fc.nat(255)), { maxLength: 4 }),
       fc.nat(50),

@@ -118,8 +118,8 @@ function encode(items: readonly (QuorumPacket | SnapshotShape)[]): { bytes: Uint
   return { bytes: writer.copy(), expected };
 }
 
-test('the packet stream finds packets and snapshots regardless of how the bytes are split', () => {
-  fc.assert(
+test('the packet stream finds packets and snapshots regardless of how the bytes are split', async () => {
+  await fc.assert(
     fc.property(fc.array(item, { maxLength: 6 }), fc.array(fc.nat(), { maxLength: 30 }), (items, cuts) => {
       const { bytes, expected } = encode(items);
       const { seen, sink } = recorder();
@@ -151,9 +151,9 @@ function findBatches(parts: readonly Uint8Array[]) {
   return { seen, batches };
 }
 
-test('batches contain the same proposals as the bytes, regardless of how these are split', () => {
+test('batches contain the same proposals as the bytes, regardless of how these are split', async () => {
   const next = fc.oneof(packet, fc.uint8Array({ maxLength: 60 }), fc.uint8Array({ maxLength: 2 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(next, { maxLength: 12 }), fc.array(fc.nat(), { maxLength: 4 }), (items, cuts) => {
       const packets = items.map((each, at) =>
         each instanceof Uint8Array ? proposal(at, each) : { ...each, zxid: at },
@@ -192,9 +192,9 @@ test('the packet stream accepts single bytes', () => {
   assert.deepEqual(seen, expected);
 });
 
-test('corrupt bytes yield packets or ZK_FRAME_MALFORMED', () => {
+test('corrupt bytes yield packets or ZK_FRAME_MALFORMED', async () => {
   const changes = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(item, { minLength: 1, maxLength: 4 }), changes, (items, changes) => {
       const { bytes } = encode(items);
       for (const [at, byte] of changes) bytes[at % bytes.length] = byte;

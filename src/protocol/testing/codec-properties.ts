@@ -40,8 +40,8 @@ export function bytesCodec<T>(
 /** Declares the property tests that every codec must pass. */
 export function testCodecs(codecs: readonly Codec[]): void {
   for (const { name, value, write, read } of codecs) {
-    void test(`${name}: decoding returns the encoded value and reads all bytes`, () => {
-      fc.assert(
+    void test(`${name}: decoding returns the encoded value and reads all bytes`, async () => {
+      await fc.assert(
         fc.property(value, (v) => {
           const writer = new JuteWriter(1);
           write(writer, v);
@@ -52,8 +52,8 @@ export function testCodecs(codecs: readonly Codec[]): void {
       );
     });
 
-    void test(`${name}: truncated or corrupt bytes yield a value or ZK_FRAME_MALFORMED`, () => {
-      fc.assert(
+    void test(`${name}: truncated or corrupt bytes yield a value or ZK_FRAME_MALFORMED`, async () => {
+      await fc.assert(
         fc.property(value, fc.nat(), fc.array(fc.tuple(fc.nat(), fc.nat(255)), { maxLength: 4 }), (v, cut, changes) => {
           const writer = new JuteWriter();
           write(writer, v);
@@ -67,8 +67,8 @@ export function testCodecs(codecs: readonly Codec[]): void {
     });
   }
 
-  void test('random bytes yield a value or ZK_FRAME_MALFORMED', () => {
-    fc.assert(
+  void test('random bytes yield a value or ZK_FRAME_MALFORMED', async () => {
+    await fc.assert(
       fc.property(fc.constantFrom(...codecs), fc.uint8Array({ maxLength: 120 }), ({ read }, noise) => {
         allowMalformed(() => read(new JuteReader(noise)));
       }),

@@ -337,7 +337,7 @@ test('properties have comments, three separators, escapes and continued lines', 
   assert.throws(() => parseProperties('a=\\u12', 'zoo.cfg'), /line 1 has \\u without/);
 });
 
-test('any text is either parsed or rejected with ZK_CONFIG_INVALID', () => {
+test('any text is either parsed or rejected with ZK_CONFIG_INVALID', async () => {
   const line = fc.oneof(
     fc.string({ unit: 'binary', maxLength: 30 }),
     fc
@@ -345,7 +345,7 @@ test('any text is either parsed or rejected with ZK_CONFIG_INVALID', () => {
       .map((p) => p.join('=')),
     fc.constantFrom(...ENSEMBLE.split('\n')),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(line, { maxLength: 12 }), (lines) => {
       try {
         parseZooCfg(lines.join('\n'), 'zoo.cfg', () => '');

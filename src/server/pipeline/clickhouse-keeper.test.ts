@@ -299,7 +299,7 @@ test('a local session is upgraded before it creates an ephemeral znode', () => {
   }
 });
 
-test('writes have the same results, however many earlier ones are not committed yet', () => {
+test('writes have the same results, however many earlier ones are not committed yet', async () => {
   const write = fc.oneof(
     { weight: 4, arbitrary: anyPath.map((path) => keeper.createIfNotExists(path)) },
     { weight: 2, arbitrary: fc.tuple(anyPath, fc.nat(5)).map(([path, max]) => keeper.removeRecursive(path, max)) },
@@ -309,7 +309,7 @@ test('writes have the same results, however many earlier ones are not committed 
     write,
     fc.array(write, { maxLength: 4 }).map((writes) => keeper.multi(writes)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.tuple(request, fc.nat(2)), { minLength: 20 }), (steps) => {
       const [waiting, pipelined] = [start(), start()];
       for (const [next, turns] of steps) {

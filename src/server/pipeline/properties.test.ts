@@ -72,8 +72,8 @@ function outcome(requests: readonly Request[], oneByOne: boolean): unknown {
   };
 }
 
-test('clients receive the same bytes, whether requests are processed one by one or in one batch', () => {
-  fc.assert(
+test('clients receive the same bytes, whether requests are processed one by one or in one batch', async () => {
+  await fc.assert(
     fc.property(fc.array(request, { maxLength: 40 }), (requests) => {
       assert.deepEqual(outcome(requests, false), outcome(requests, true));
     }),
@@ -81,12 +81,12 @@ test('clients receive the same bytes, whether requests are processed one by one 
   );
 });
 
-test('arbitrary bytes from one client do not affect the member or its other clients', () => {
+test('arbitrary bytes from one client do not affect the member or its other clients', async () => {
   const types = fc.oneof(fc.constantFrom(...Object.values(OpCode)), fc.integer());
   // A reply with xid -1 would look like a watch event to the test client.
   const xid = fc.integer().filter((value) => value !== SpecialXid.watchEvent);
   const frame = fc.record({ xid, type: types, body: fc.uint8Array({ maxLength: 60 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(frame, { maxLength: 20 }), fc.array(fc.uint8Array({ maxLength: 60 })), (frames, raw) => {
       const ensemble = Ensemble.startServing(1);
       const bystander = ensemble.connectClient(1);

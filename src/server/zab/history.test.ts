@@ -102,8 +102,8 @@ test('delivered entries keep their bytes while older ones are dropped, also in t
   for (const { got, expected } of answers) assert.ok(isDeepStrictEqual(got, expected));
 });
 
-test('the history keeps at least the configured number of entries and drops older ones', () => {
-  fc.assert(
+test('the history keeps at least the configured number of entries and drops older ones', async () => {
+  await fc.assert(
     fc.property(logZxids, fc.integer({ min: 1, max: 4 }), fc.nat(40), (zxids, keep, delivered) => {
       const history = new History(keep, 0, []);
       for (const zxid of zxids) history.append(emptyEntry(zxid));
@@ -125,9 +125,9 @@ test('the history keeps at least the configured number of entries and drops olde
   );
 });
 
-test('a history of batches answers like one of single entries', () => {
-  const cuts = fc.infiniteStream(fc.boolean());
-  fc.assert(
+test('a history of batches answers like one of single entries', async () => {
+  const cuts = fc.iterator(fc.boolean());
+  await fc.assert(
     fc.property(logZxids, cuts, fc.integer({ min: 0, max: 6 }), fc.nat(40), (zxids, cuts, keep, delivered) => {
       const entries = zxids.map((zxid, index) => ({ zxid, bytes: new Uint8Array(index % 5).fill(index) }));
       const [single, batched] = [new History(100, 0, []), new History(keep, 0, [])];

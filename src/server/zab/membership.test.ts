@@ -56,9 +56,9 @@ test('a voter must be in exactly one group', () => {
   assertInvalid([[1, 2], [2]]);
 });
 
-test('any two quorums share a voter', () => {
+test('any two quorums share a voter', async () => {
   const sources = fc.array(fc.record({ group: fc.nat(2), weight: fc.nat(3) }), { minLength: 1, maxLength: 7 });
-  fc.assert(
+  await fc.assert(
     fc.property(sources, fc.nat(127), fc.nat(127), (servers, firstBits, secondBits) => {
       const members = voters(servers.length);
       const groups = [0, 1, 2].map((group) =>

@@ -25,9 +25,9 @@ test('during a reconfiguration both configurations need a quorum', () => {
   assert.equal(acks.quorumZxid(0, 5), 5);
 });
 
-test('an entry has a quorum when more than half of the servers have acknowledged it or a later one', () => {
+test('an entry has a quorum when more than half of the servers have acknowledged it or a later one', async () => {
   const acknowledgements = fc.array(fc.record({ id: fc.integer({ min: 1, max: 5 }), zxid: fc.nat(20) }));
-  fc.assert(
+  await fc.assert(
     fc.property(acknowledgements, (list) => {
       const tracker = new AckTracker(() => [majority(1, 2, 3, 4, 5)]);
       const acked = new Map<number, number>();

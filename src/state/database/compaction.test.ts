@@ -100,7 +100,7 @@ test('what a snapshot has kept is released without a further write', () => {
   assert.ok(subject.database.releasedBytes > 6 * MIB);
 });
 
-test('a compaction changes neither the tree nor the snapshots that are open', (t) => {
+test('a compaction changes neither the tree nor the snapshots that are open', async (t) => {
   const move = t.mock.method(BlockStore.prototype, 'move');
   const step = fc.record({
     size: fc.constantFrom(4000, 8000),
@@ -109,7 +109,7 @@ test('a compaction changes neither the tree nor the snapshots that are open', (t
     snapshot: fc.constantFrom('open', 'read', 'none'),
     rests: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 4, maxLength: 6 }), (steps) => {
       const subject = new Subject();
       const open: (() => void)[] = [];

@@ -63,8 +63,8 @@ function assertEqualsModel(db: Database, model: Model): void {
   assert.deepEqual(pathsOf(db.ttlZnodes()), ttls.toSorted());
 }
 
-test('transactions lead to the same results and state as in a model of ZooKeeper', () => {
-  fc.assert(
+test('transactions lead to the same results and state as in a model of ZooKeeper', async () => {
+  await fc.assert(
     fc.property(transactions, (history) => {
       const db = newDatabase();
       const model = new Model();
@@ -78,9 +78,9 @@ test('transactions lead to the same results and state as in a model of ZooKeeper
   );
 });
 
-test('a snapshot contains the state at its creation, even if it is read while transactions are applied', () => {
+test('a snapshot contains the state at its creation, even if it is read while transactions are applied', async () => {
   const schedule = fc.array(fc.record({ open: fc.boolean(), read: fc.nat(2), close: fc.nat(20) }), { minLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(transactions, schedule, fc.integer({ min: 1, max: 400 }), (history, steps, chunkBytes) => {
       const db = newDatabase();
       const model = new Model();
@@ -116,9 +116,9 @@ test('a snapshot contains the state at its creation, even if it is read while tr
   );
 });
 
-test('loading a snapshot, in chunks of any size, restores the same state', () => {
+test('loading a snapshot, in chunks of any size, restores the same state', async () => {
   const sizes = fc.array(fc.integer({ min: 1, max: 500 }), { minLength: 1, maxLength: 5 });
-  fc.assert(
+  await fc.assert(
     fc.property(transactions, transactions, sizes, (history, earlier, chunkSizes) => {
       const source = newDatabase();
       const model = new Model();
@@ -144,9 +144,9 @@ test('loading a snapshot, in chunks of any size, restores the same state', () =>
   );
 });
 
-test('a damaged snapshot is either rejected, without changing the current state, or loads as some state', () => {
+test('a damaged snapshot is either rejected, without changing the current state, or loads as some state', async () => {
   const damage = fc.array(fc.record({ at: fc.nat(), byte: fc.nat(255) }), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(transactions, damage, fc.option(fc.nat()), (history, changes, length) => {
       const source = newDatabase();
       for (const { header, txn } of history) source.apply(header, txn);

@@ -92,10 +92,10 @@ class History {
   }
 }
 
-test('replaying the transactions since the start of a fuzzy snapshot leads to the exact state', () => {
+test('replaying the transactions since the start of a fuzzy snapshot leads to the exact state', async () => {
   const requests = fc.array(request, { maxLength: 40 });
   const counts = fc.array(fc.nat(4), { minLength: 12, maxLength: 12 });
-  fc.assert(
+  await fc.assert(
     fc.property(requests, requests, counts, (before, during, requestsPerZnode) => {
       const history = new History();
       for (const request of before) history.apply(request);

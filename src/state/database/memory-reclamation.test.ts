@@ -16,9 +16,9 @@ function createState(): { readonly state: State; readonly applier: TransactionAp
   return { state, applier: new TransactionApplier(new ClientWatches(() => {}, hashSeed), hashSeed) };
 }
 
-test('deleted znodes and replaced data leave no memory allocated, with or without open snapshots', () => {
+test('deleted znodes and replaced data leave no memory allocated, with or without open snapshots', async () => {
   const snapshots = fc.array(fc.boolean(), { minLength: 60, maxLength: 60 });
-  fc.assert(
+  await fc.assert(
     fc.property(transactions, snapshots, (history, opensSnapshot) => {
       const { state, applier } = createState();
       const allocated = (): unknown => [

@@ -77,8 +77,8 @@ function load(file: Uint8Array, zxid: number, digest: bigint): Database {
 
 const anyChunkBytes = fc.integer({ min: 1, max: 5000 });
 
-test('the summary of a snapshot file describes the state that it was written from', () => {
-  fc.assert(
+test('the summary of a snapshot file describes the state that it was written from', async () => {
+  await fc.assert(
     fc.property(transactions, anyChunkBytes, (history, chunkBytes) => {
       const source = databaseAfter(history);
       const snapshot = source.snapshot();
@@ -111,8 +111,8 @@ test('the summary of a snapshot file describes the state that it was written fro
   );
 });
 
-test('restoring removes sessions and ephemeral znodes, and always gives the same bytes', () => {
-  fc.assert(
+test('restoring removes sessions and ephemeral znodes, and always gives the same bytes', async () => {
+  await fc.assert(
     fc.property(transactions, anyChunkBytes, (history, chunkBytes) => {
       const source = databaseAfter(history);
       const restored = restore(fileOf(source), chunkBytes);
@@ -148,8 +148,8 @@ test('restoring removes the configuration of the old ensemble', () => {
   assert.equal(target.znodeCount, source.znodeCount + 1, 'only the timeline is added');
 });
 
-test('a file that is truncated, changed or extended anywhere is rejected', () => {
-  fc.assert(
+test('a file that is truncated, changed or extended anywhere is rejected', async () => {
+  await fc.assert(
     fc.property(
       transactions,
       fc.nat(),
@@ -247,9 +247,9 @@ test('a fuzzy snapshot with a znode whose ACL is missing is rejected, although i
   assert.equal(verify(fileOf(started)).znodes, summary.znodes);
 });
 
-test('a server can load every file that is accepted, whatever the file contains', () => {
+test('a server can load every file that is accepted, whatever the file contains', async () => {
   const change = fc.tuple(fc.nat(), fc.oneof(fc.constantFrom(0, 1, 2, 4, 0x2f, 0x61, 255), fc.nat(255)));
-  fc.assert(
+  await fc.assert(
     fc.property(transactions, fc.array(change, { maxLength: 2 }), anyChunkBytes, (history, changes, chunkBytes) => {
       const body = readRemaining(databaseAfter(history).snapshot());
       for (const [n, byte] of changes) body[n % body.length] = byte;

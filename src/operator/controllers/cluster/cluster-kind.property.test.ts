@@ -59,7 +59,7 @@ function crashAfter(writes: number): Reconcile {
 
 test('however an update was disturbed, it restarts every member once', async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(reconcile, { maxLength: 40 }), async (scenario) => {
+    fc.property(fc.array(reconcile, { maxLength: 40 }), async (scenario) => {
       const cluster = new FakeCluster();
       const api = new FakeClusterApi(cluster);
       await recover(cluster, api, 12);

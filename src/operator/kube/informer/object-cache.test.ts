@@ -33,7 +33,7 @@ test('an object with an unchanged resource version is no change', () => {
   assert.deepEqual(cache.put(object('a', '1', '1')), []);
 });
 
-test('applying the reported changes of any sequence of lists yields the last list', () => {
+test('applying the reported changes of any sequence of lists yields the last list', async () => {
   const objects = fc.uniqueArray(
     fc.record({
       name: fc.constantFrom('a', 'b', 'c', 'd'),
@@ -42,7 +42,7 @@ test('applying the reported changes of any sequence of lists yields the last lis
     }),
     { selector: ({ name }) => name },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(objects), (lists) => {
       const cache = new ObjectCache();
       const replica = new Map<string, KubeObject>();

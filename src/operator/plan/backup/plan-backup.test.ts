@@ -241,7 +241,7 @@ describe('a deleted backup', () => {
   });
 });
 
-test('under random faults and crashes a backup is stored once, complete only where it is stored, and its Events come once', () => {
+test('under random faults and crashes a backup is stored once, complete only where it is stored, and its Events come once', async () => {
   const action = fc.oneof(
     fc.nat({ max: 4 }).map((writesMax) => ({ writesMax })),
     fc
@@ -250,7 +250,7 @@ test('under random faults and crashes a backup is stored once, complete only whe
     fc.constantFrom('pods are deleted' as const, 'Jobs are deleted' as const, 'reconcile' as const),
     fc.boolean().map((isAvailable) => ({ isAvailable })),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(action, { maxLength: 40 }),
       fc.boolean(),

@@ -266,9 +266,9 @@ class FakeSchedule {
   }
 }
 
-test('wherever operators crash, each time has one backup at most, and the last time has one', () => {
+test('wherever operators crash, each time has one backup at most, and the last time has one', async () => {
   const period = fc.record({ minutes: fc.integer({ min: 0, max: 25 }), writesMax: fc.nat({ max: 2 }) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(period, { maxLength: 30 }), (periods) => {
       const fake = new FakeSchedule();
       for (const { minutes: passed, writesMax } of periods) {
@@ -284,7 +284,7 @@ test('wherever operators crash, each time has one backup at most, and the last t
   );
 });
 
-test('whatever clocks operators had, each time has one backup at most, and with a correct clock the next time has one', () => {
+test('whatever clocks operators had, each time has one backup at most, and with a correct clock the next time has one', async () => {
   const period = fc.record({
     minutes: fc.integer({ min: 0, max: 25 }),
     writesMax: fc.nat({ max: 2 }),
@@ -294,7 +294,7 @@ test('whatever clocks operators had, each time has one backup at most, and with 
       fc.integer({ min: -100_000, max: 100_000 }),
     ),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(period, { maxLength: 30 }), (periods) => {
       const fake = new FakeSchedule();
       for (const { minutes: passed, writesMax, clockErrorMinutes } of periods) {

@@ -44,7 +44,7 @@ describe('retention expires', () => {
     assert.deepEqual(names(selectExpired({ maxCount: 1 }, [wrong, b1], minutes(9))), ['b0']);
   });
 
-  test('never the newest complete backup of a cluster', () => {
+  test('never the newest complete backup of a cluster', async () => {
     const clusters = ['zoo', 'another'];
     const phase = fc.constantFrom('Complete' as const, 'Failed' as const, 'Running' as const);
     const backups = fc
@@ -54,7 +54,7 @@ describe('retention expires', () => {
       maxCount: fc.option(fc.integer({ min: 1, max: 5 }), { nil: undefined }),
       maxAge: fc.option(fc.constantFrom('1h', '3d', '2w'), { nil: undefined }),
     });
-    fc.assert(
+    await fc.assert(
       fc.property(backups, retention, (list, limits) => {
         const expired = new Set(selectExpired(limits, list, minutes(100_000)));
         for (const cluster of clusters) {

@@ -318,9 +318,9 @@ const CHANGES: Readonly<Record<string, Change>> = {
   toggleKubelet: ({ tls: { stalled } }) => stalled.delete('test-2') || stalled.add('test-2'),
 };
 
-test('no order of changes, slow kubelets and crashes of the operator breaks a connection', () => {
+test('no order of changes, slow kubelets and crashes of the operator breaks a connection', async () => {
   const step = fc.tuple(fc.constantFrom(...Object.keys(CHANGES)), fc.nat({ max: 9 }), fc.nat({ max: 12 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.boolean(), fc.array(step, { minLength: 6, maxLength: 16 }), (enabled, steps) => {
       const cluster = readyCluster({ tls: { enabled } });
       for (const [change, seconds, writesMax] of steps) {

@@ -210,7 +210,7 @@ describe('the snapshot is checked before any member is created', () => {
     assert.equal(cluster.snapshotChecks.observe().jobs.length, 1);
   });
 
-  test('so that the ensemble is formed once, from a checked snapshot, wherever the operator crashes', () => {
+  test('so that the ensemble is formed once, from a checked snapshot, wherever the operator crashes', async () => {
     const action = fc.oneof(
       fc.nat({ max: 3 }).map((writesMax) => ({ writesMax })),
       fc.constantFrom('tick' as const, 'pods are deleted' as const, 'Jobs are deleted' as const),
@@ -218,7 +218,7 @@ describe('the snapshot is checked before any member is created', () => {
         .constantFrom<CheckOutcome>({ sha256 }, { error: 'no such object' }, 'cannot start')
         .map((outcome) => ({ outcome })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(action, { maxLength: 30 }), (actions) => {
         const cluster = restoringCluster(today);
         for (const step of actions) {

@@ -16,8 +16,8 @@ const action = fc.oneof(
   fc.record({ kind: fc.constant('run' as const) }),
 );
 
-test('session order: replies follow the order of requests, zxids never decrease, clients see their own writes, events precede changes', () => {
-  fc.assert(
+test('session order: replies follow the order of requests, zxids never decrease, clients see their own writes, events precede changes', async () => {
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 80 }), fc.constantFrom(1, 3, Infinity), (actions, outstandingMax) => {
       const ensemble = Ensemble.startServing(3, { requestThrottle: { ...THROTTLE, outstandingMax } });
       const clients = Array.from({ length: 6 }, (_, i) => ensemble.connectClient((i % 3) + 1));

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { PathTable } from './path-table.ts';
 
-test('a table of paths behaves like a Map, while it grows and after it was emptied', () => {
+test('a table of paths behaves like a Map, while it grows and after it was emptied', async () => {
   const ranges = fc.array(fc.tuple(fc.nat(3000), fc.nat(3000)), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.integer(), ranges, (seed, ranges) => {
       const [table, model] = [new PathTable<{ path: string }>(seed), new Map<string, { path: string }>()];
       // Each range twice, which leaves the table empty.

@@ -99,8 +99,8 @@ function withSortedPaths(txn: Txn): Txn {
   return txn.type === OpCode.closeSession ? { ...txn, paths: txn.paths?.toSorted() ?? null } : txn;
 }
 
-test('a request becomes the same transaction, however many earlier proposals are not applied yet', () => {
-  fc.assert(
+test('a request becomes the same transaction, however many earlier proposals are not applied yet', async () => {
+  await fc.assert(
     fc.property(fc.array(event, { maxLength: 40, size: 'max' }), fc.boolean(), (events, hasLists) => {
       const [prompt, late] = [new Leader(hasLists), new Leader(hasLists)];
       for (const [i, next] of events.entries()) {

@@ -22,7 +22,7 @@ test('an item expires at the end of the interval that contains its timeout', () 
   assert.equal(queue.nextDeadlineMs(), Infinity);
 });
 
-test('after any sequence of add, touch and remove, poll returns exactly the expired items', () => {
+test('after any sequence of add, touch and remove, poll returns exactly the expired items', async () => {
   const action = fc.record({
     kind: fc.constantFrom('add', 'touch', 'remove', 'poll'),
     name: fc.nat(9),
@@ -30,7 +30,7 @@ test('after any sequence of add, touch and remove, poll returns exactly the expi
     passMs: fc.nat(3000),
     max: fc.integer({ min: 1, max: 5 }),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(action, { maxLength: 100 }), (actions) => {
       const queue = new ExpiryQueue<Item>(1000);
       const items = new Map<number, Item>();

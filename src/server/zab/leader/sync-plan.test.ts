@@ -8,9 +8,9 @@ import { chooseSync } from './sync-plan.ts';
 
 const z = makeZxid;
 
-test('every synchronization plan gives the learner the leader’s history', () => {
+test('every synchronization plan gives the learner the leader’s history', async () => {
   // Both logs share a prefix. After it, the learner may have entries of the same epoch that the leader lacks.
-  fc.assert(
+  await fc.assert(
     fc.property(logZxids, fc.nat(40), fc.nat(3), fc.integer({ min: 1, max: 40 }), (leaders, common, extra, keep) => {
       const history = new History(keep, 0, []);
       for (const zxid of leaders) history.append(emptyEntry(zxid));

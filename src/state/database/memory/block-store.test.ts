@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { BlockStore } from './block-store.ts';
 
-test('a block keeps its content until it is freed', () => {
+test('a block keeps its content until it is freed', async () => {
   const length = fc.oneof(fc.nat(300), fc.integer({ min: 7000, max: 9000 }), fc.constantFrom(0, 8192, 8193, 100_000));
   const steps = fc.array(fc.record({ length, free: fc.option(fc.nat()) }), { maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (steps) => {
       const store = new BlockStore();
       const stored: { ref: number; bytes: Uint8Array }[] = [];

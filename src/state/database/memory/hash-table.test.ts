@@ -46,14 +46,14 @@ test('a table shrinks with its content, and grows again', () => {
   }
 });
 
-test('records with equal hashes, or with hashes of the same bucket, are all found', () => {
+test('records with equal hashes, or with hashes of the same bucket, are all found', async () => {
   const hash = fc.oneof(
     fc.nat(3),
     fc.nat(3).map((n) => n * 2 ** 20),
     fc.integer(),
   );
   const steps = fc.array(fc.record({ hash, remove: fc.option(fc.nat()) }), { maxLength: 300 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (steps) => {
       const { table, add, findAll } = createTable();
       const hashes = new Map<number, number>();

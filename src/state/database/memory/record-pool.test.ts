@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { RecordPool } from './record-pool.ts';
 
-test('records keep their content while pages are added, released and added again', () => {
+test('records keep their content while pages are added, released and added again', async () => {
   const step = fc.record({ add: fc.nat(10_000), from: fc.nat(20_000), count: fc.nat(20_000), stride: fc.nat(1) });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 8 }), (steps) => {
       const pool = new RecordPool(3);
       const contents = new Map<number, number>();

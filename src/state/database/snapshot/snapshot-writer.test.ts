@@ -5,9 +5,9 @@ import { createDatabase } from '../database.ts';
 import { readRemaining } from '../testing/snapshots.ts';
 import { transactions } from '../testing/transactions.ts';
 
-test('a snapshot is the same if its chunks share a buffer, whether or not they fit into it', () => {
+test('a snapshot is the same if its chunks share a buffer, whether or not they fit into it', async () => {
   const size = fc.integer({ min: 1, max: 2000 });
-  fc.assert(
+  await fc.assert(
     fc.property(transactions, size, size, (history, chunkBytes, bufferBytes) => {
       const db = createDatabase({ watchSink: () => undefined });
       for (const { header, txn } of history) db.apply(header, txn);

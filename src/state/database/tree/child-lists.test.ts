@@ -39,13 +39,13 @@ function newTree() {
   };
 }
 
-test('a list is current after every change, also if another znode reuses the record of its parent', () => {
+test('a list is current after every change, also if another znode reuses the record of its parent', async () => {
   const step = fc.tuple(
     fc.constantFrom('fill', 'add', 'remove', 'drop', 'list', 'list'),
     fc.constantFrom('/a', '/b'),
     fc.nat(40),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 40, size: 'max' }), (steps) => {
       const { create, remove, fill, assertListed } = newTree();
       for (const [action, parent, number] of steps) {

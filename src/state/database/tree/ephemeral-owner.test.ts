@@ -25,8 +25,8 @@ test('an ephemeral owner distinguishes sessions, containers and TTL znodes', () 
   assert.equal(kindOf(BigInt.asIntN(64, 0xff01000000000001n)), 'session');
 });
 
-test('an ephemeral owner can be split into halves and joined again', () => {
-  fc.assert(
+test('an ephemeral owner can be split into halves and joined again', async () => {
+  await fc.assert(
     fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (owner) => {
       assert.equal(ownerFromHalves(ownerHigh(owner), ownerLow(owner)), owner);
     }),

@@ -36,8 +36,8 @@ function hashOf(txns: readonly Txn[], header: Partial<TxnHeader> = {}): bigint |
   return finish(databaseOf(txns, header).hasher());
 }
 
-test('the hash is that of the state at its beginning, and a snapshot preserves it', () => {
-  fc.assert(
+test('the hash is that of the state at its beginning, and a snapshot preserves it', async () => {
+  await fc.assert(
     fc.property(transactions, fc.nat(), (all, position) => {
       const [database, loaded] = [databaseOf([]), createDatabase({ watchSink: () => undefined, hashSeed: 7 })];
       const split = position % (all.length + 1);

@@ -137,8 +137,8 @@ test('a watch on the empty path is listed apart from one on the root', () => {
   assert.deepEqual(Object.fromEntries(watches.byPath()), { '': [1], '/': [2] });
 });
 
-test('events trigger the same watches as in a model of ZooKeeper', () => {
-  fc.assert(
+test('events trigger the same watches as in a model of ZooKeeper', async () => {
+  await fc.assert(
     fc.property(fc.array(step, { maxLength: 60 }), (steps) => {
       const notifications: Notification[] = [];
       const watches = new ClientWatches((event, watchers) => {

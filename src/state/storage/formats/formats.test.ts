@@ -18,8 +18,8 @@ describe('Adler-32', () => {
     assert.equal(adler32(new Uint8Array(100_000).fill(255)), naiveAdler32(new Uint8Array(100_000).fill(255)));
   });
 
-  it('continues a running checksum', () => {
-    fc.assert(
+  it('continues a running checksum', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 9000, size: 'max' }), fc.nat(9000), (bytes, cut) => {
         assert.equal(adler32(bytes.subarray(cut), adler32(bytes.subarray(0, cut))), naiveAdler32(bytes));
       }),
@@ -87,8 +87,8 @@ describe('the order of a log', () => {
 });
 
 describe('snapshots', () => {
-  it('are decoded as they were encoded, in pieces of any size', () => {
-    fc.assert(
+  it('are decoded as they were encoded, in pieces of any size', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array()),
         fc.integer({ min: 1, max: 300 }),
@@ -141,8 +141,8 @@ describe('Snappy', () => {
     }
   });
 
-  it('decompresses what it has compressed', () => {
-    fc.assert(
+  it('decompresses what it has compressed', async () => {
+    await fc.assert(
       fc.property(fc.array(fc.uint8Array({ minLength: 1 }), { minLength: 1 }), (pieces) => {
         const compressor = new SnappyCompressor();
         const compressed = Buffer.concat([...pieces.map((piece) => compressor.push(piece)), compressor.end()]);
@@ -156,8 +156,8 @@ describe('Snappy', () => {
     assert.throws(() => decompressSnappy(stream(block)), { code: 'ZK_SNAPSHOT_CORRUPT' });
   });
 
-  it('throws a coded error for corrupt data', () => {
-    fc.assert(
+  it('throws a coded error for corrupt data', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (block) => {
         try {
           decompressSnappy(stream([...block]));

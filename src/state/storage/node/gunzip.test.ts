@@ -16,12 +16,12 @@ function* split(bytes: Uint8Array, pieceBytes: number): Generator<Uint8Array> {
   for (let at = 0; at < bytes.length; at += pieceBytes) yield bytes.subarray(at, at + pieceBytes);
 }
 
-test('gzip members in a row are decompressed from pieces of any size', () => {
+test('gzip members in a row are decompressed from pieces of any size', async () => {
   const member = fc.oneof(
     fc.uint8Array(),
     fc.constantFrom(256 * 1024, 600_000).map((bytes) => new Uint8Array(bytes)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(member, { minLength: 1, maxLength: 3 }), fc.integer({ min: 5, max: 900 }), (members, size) => {
       const file = Buffer.concat(members.map((bytes) => gzipSync(bytes)));
       assert.ok(Buffer.concat([...gunzip(split(file, size))]).equals(Buffer.concat(members)));
