@@ -37,7 +37,7 @@ const SERVERS = {
   zabkeeper: 'zabkeeper',
   neighbour: 'zabkeeper, busy host',
   apache: 'Apache ZooKeeper 3.9',
-  etcd: 'etcd 3.6',
+  etcd: 'etcd 3.7',
 } as const;
 
 const kinds = (Object.keys(SERVERS) as Column[]).filter((kind) => options.servers.split(',').includes(kind));

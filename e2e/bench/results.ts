@@ -30,7 +30,7 @@ export interface Results {
 export type Row = Readonly<Record<Column, readonly Measurement[]>>;
 
 export const COLUMNS = ['subject', 'apache', 'etcd'] as const;
-export const PEERS = ['Apache ZooKeeper 3.9', 'etcd 3.6'];
+export const PEERS = ['Apache ZooKeeper 3.9', 'etcd 3.7'];
 
 export function findRow(runs: readonly RunResult[], name: string): Row {
   const of = (column: Column): Measurement[] =>

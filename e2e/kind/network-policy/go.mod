@@ -1,6 +1,6 @@
 module zabkeeper/e2e/kind/network-policy
 
-go 1.26.8
+go 1.27.0
 
 require (
 	github.com/cloudnativelabs/kube-router/v2 v2.10.0

@@ -1,6 +1,6 @@
 module zabkeeper/e2e/release/olm
 
-go 1.26.8
+go 1.27.0
 
 require github.com/operator-framework/api v0.45.0
 

@@ -7,7 +7,7 @@ import (
 	"log"
 	"os"
 
-	"github.com/google/cel-go/cel"
+	"cel.dev/cel-go/cel"
 	lua "github.com/yuin/gopher-lua"
 )
 
