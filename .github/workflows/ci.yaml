@@ -11,11 +11,12 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build the previous version from the history.
           fetch-depth: 0
           persist-credentials: false
+      - uses: ./.github/actions/toolchains
       # As root, because the tests install packages and mount file systems.
       - run: sudo --preserve-env env "PATH=$PATH" .ci/run
       - run: sudo --preserve-env env "PATH=$PATH" make docs
@@ -23,7 +24,7 @@ jobs:
     runs-on: ubuntu-24.04
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: docker build --platform linux/arm64 .
@@ -33,10 +34,11 @@ jobs:
     runs-on: macos-15-intel
     timeout-minutes: 90
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           persist-credentials: false
       - run: brew install colima docker go kind kubernetes-cli maven openssl@3 shellcheck
+      - uses: ./.github/actions/toolchains
       - run: PATH="$(brew --prefix openssl@3)/bin:$PATH" make test
       - run: colima start --cpu 4 --memory 8
       - run: make up

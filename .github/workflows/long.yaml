@@ -20,11 +20,12 @@ jobs:
       ZABKEEPER_CACHE: /var/tmp/zabkeeper
       ONLY: ${{ matrix.only }}
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v7
         with:
           # The upgrade tests build earlier versions from the history.
           fetch-depth: 0
           persist-credentials: false
+      - uses: ./.github/actions/toolchains
       - uses: mamba-org/setup-micromamba@v2
       # As root, because the tests install packages and mount file systems.
       - run: sudo --preserve-env env "PATH=$PATH" make test-long ONLY="$ONLY"

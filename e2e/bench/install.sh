@@ -7,7 +7,7 @@ source "$project/src/tools/shell/go.sh"
 cd "$project/e2e/bench/go" || exit
 acquire_lock bench
 
-need_go_toolchain "$(awk '$1 == "go" {print $2}' go.mod)"
+need_go
 # The flags of etcd's own releases.
 export CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false"
 go build -o "$cache/bench/etcd" go.etcd.io/etcd/server/v3
@@ -15,5 +15,5 @@ go build -o "$cache/bench/etcd" go.etcd.io/etcd/server/v3
 go vet ./...
 go build -o "$cache/bench/" ./floor ./load ./loopback ./steady
 need_packages gcc=build-essential
-for program in slow-hop slow-syncs; do gcc -O2 -Wall -Wextra -Werror -pthread -o "$cache/bench/$program" "../zones/$program.c"; done
+for program in slow-hop slow-syncs; do gcc -std=gnu23 -O2 -Wall -Wextra -Werror -pthread -o "$cache/bench/$program" "../zones/$program.c"; done
 echo "bench: ready in $cache/bench"

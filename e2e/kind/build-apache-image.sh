@@ -11,15 +11,15 @@ recipe=$(content_hash "$0" "$project"/e2e/kind/apache/* "$interop/java/pom.xml" 
 
 if [ "$(docker image inspect -f '{{index .Config.Labels "recipe"}}' "$image" 2>/dev/null)" != "$recipe" ]; then
   step "image $image"
-  need_packages jlink=default-jdk-headless mvn=maven
+  need_java
   work=$cache/apache-image
   rm -rf "$work"
   trap 'rm -rf "$work"' EXIT
   libraries() { mvn -q -B -ntp -f "$1/pom.xml" dependency:copy-dependencies -DoutputDirectory="$work/opt/$2/lib"; }
   libraries "$interop/java" zookeeper
   libraries "$kafka" kafka
-  javac -nowarn -proc:none -cp "$work/opt/kafka/lib/*" -d "$work/opt/kafka/classes" "$kafka"/{.,..}/*.java
-  jlink --add-modules java.se,jdk.crypto.ec,jdk.management,jdk.security.auth,jdk.security.jgss,jdk.unsupported --no-header-files --no-man-pages --output "$work/opt/java"
+  javac --release 25 -nowarn -proc:none -cp "$work/opt/kafka/lib/*" -d "$work/opt/kafka/classes" "$kafka"/{.,..}/*.java
+  jlink --add-modules java.se,jdk.management,jdk.security.auth,jdk.security.jgss,jdk.unsupported --no-header-files --no-man-pages --output "$work/opt/java"
   cp "$project/e2e/kind/apache/start-zookeeper.sh" "$interop/java/logback.xml" "$work/opt/zookeeper"
   cat >"$work/Dockerfile" <<END
 FROM zabkeeper-e2e-client:dev

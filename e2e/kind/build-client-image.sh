@@ -4,7 +4,7 @@
 source "$(dirname "$0")/lib.sh"
 image=zabkeeper-e2e-client:dev
 kazoo=2.11.0
-published_base=python:3.13-slim-bookworm
+published_base=python:3.15-slim
 "$project/e2e/kind/docker-engine.sh"
 acquire_lock client-image
 recipe=$(content_hash "$project/e2e/kind/build-client-image.sh")

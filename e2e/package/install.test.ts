@@ -14,7 +14,7 @@ import { killOnExit } from '../support/kill-on-exit.ts';
 import { runProgram } from '../support/run-program.ts';
 import { waitFor } from '../support/wait-for.ts';
 
-// What a user with Node 20 gets from `npm install -g`. See README.md.
+// What a user gets from `npm install -g`. See README.md.
 
 const CHECKOUT = join(import.meta.dirname, '../..');
 const OLD_NODE = '20.20.2';
@@ -25,6 +25,7 @@ const work = await mkdtemp(join(tmpdir(), 'zabkeeper-package-'));
 const repository = join(work, 'repository');
 const oldNodeBin = join(work, 'old-node/node_modules/.bin');
 const machinePath = (process.env['PATH'] ?? '').split(':').filter((folder) => !folder.includes('node_modules'));
+/** The installed commands must not depend on the Node of the machine. */
 const environment = { PATH: [oldNodeBin, ...machinePath].join(':') };
 
 // If `npm test` has started this, its settings would name the checkout as the project.
@@ -33,7 +34,14 @@ for (const name of Object.keys(process.env)) {
 }
 
 async function run(directory: string, program: string, ...args: string[]): Promise<string> {
-  const { exitCode, output } = await runProgram({ program, args, directory, environment, timeoutMs: TIMEOUT_MS });
+  const PATH = program === 'npm' ? machinePath.join(':') : environment.PATH;
+  const { exitCode, output } = await runProgram({
+    program,
+    args,
+    directory,
+    environment: { PATH },
+    timeoutMs: TIMEOUT_MS,
+  });
   assert.equal(exitCode, 0, `${program} ${args.join(' ')}: ${output}`);
   return output;
 }
@@ -87,6 +95,13 @@ async function verifyCommands(prefix: string): Promise<void> {
 
 test('the lock file names no registry', async () => {
   assert.doesNotMatch(await readFile(join(CHECKOUT, 'package-lock.json'), 'utf8'), /"resolved":/);
+});
+
+test('a clone rejects an old Node, and names the version to install', async () => {
+  const args = ['src/tools/install-packages.sh'];
+  const { exitCode, output } = await runProgram({ program: 'sh', args, directory: repository, environment });
+  assert.equal(exitCode, 1);
+  assert.match(output, /Node v20\S+ is too old\.\s+Install Node 26 or newer/);
 });
 
 test('an installation from a git URL works, also over an earlier one', async () => {

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Installs the packages of package-lock.json, which include the project's own Node. The machine needs any Node from 18 on, and npm.
+# Installs the packages of package-lock.json, which include the project's own Node. The machine needs Node 26 or newer, and npm.
 # POSIX sh without GNU tools, because it also runs on macOS.
 set -eu
 cd "$(dirname "$0")/../.."
@@ -10,20 +10,11 @@ die() {
   printf '       %s\n' "$@" >&2
   exit 1
 }
+remedy="Install Node 26 or newer with npm, and run this again."
 has() { command -v "$1" >/dev/null 2>&1; }
 
-if ! has node || ! has npm; then
-  if ! has apt-get || [ "$(id -u)" != 0 ]; then
-    die "Node and npm are required, and at least one of them is missing." \
-      "Install Node 18 or newer with npm, and run this again." \
-      "On Debian or Ubuntu: sudo apt-get install nodejs npm. On macOS: brew install node."
-  fi
-  echo "==> apt-get install nodejs npm"
-  { apt-get -qq update && DEBIAN_FRONTEND=noninteractive apt-get -qq install -y --no-install-recommends nodejs npm; } >/dev/null ||
-    die "apt-get could not install Node and npm; see its output above." "Install Node 18 or newer with npm, and run this again."
-fi
-node -e 'process.exit(parseInt(process.versions.node) < 18 ? 1 : 0)' ||
-  die "Node $(node --version) is too old to install the packages." "Install Node 18 or newer, and run this again."
+{ has node && has npm; } || die "Node and npm are required, and at least one of them is missing." "$remedy"
+node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' || die "Node $(node --version) is too old." "$remedy"
 
 # npm ci empties the directory first. Through a link, it would delete the files of another checkout.
 [ ! -L node_modules ] ||

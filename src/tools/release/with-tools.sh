@@ -5,7 +5,6 @@ source "$(dirname "$0")/../shell/lib.sh"
 source "$(dirname "$0")/../shell/go.sh"
 packages=(actionlint=1.7.12 cosign=3.0.4 crane=0.21.6 grype=0.110.0 kustomize=5.8.1 oras=1.2.3 syft=1.44.0)
 quill=github.com/anchore/quill/cmd/quill@v0.7.1
-go_version=1.26.8
 export RELEASE_CACHE=$cache/release
 tools=$RELEASE_CACHE/tools
 (
@@ -14,7 +13,7 @@ tools=$RELEASE_CACHE/tools
   [ "$(cat "$tools/packages" 2>/dev/null)" != "${packages[*]} $quill" ] || exit 0
   step "tools of the release"
   conda_install "$tools" "${packages[@]}"
-  need_go_toolchain "$go_version"
+  need_go
   CGO_ENABLED=0 GOFLAGS="-trimpath -buildvcs=false" GOBIN=$tools/bin go install "$quill" || die "cannot compile $quill; see the errors above."
   echo "${packages[*]} $quill" >"$tools/packages"
 )

@@ -57,6 +57,20 @@ need_packages() {
   install_packages "${missing[@]}"
 }
 
+# For the toolchains of which the distributions have too old a version.
+need_version() { # need_version NAME MINIMUM COMMAND...: the first number that the command prints is the version
+  local name=$1 minimum=$2 found remedy
+  shift 2
+  remedy="Install $name $minimum or newer, put it first on PATH, and run this again."
+  command -v "$1" >/dev/null || die "$name is missing." "$remedy"
+  found=$("$@" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)*' | sed -n 1p) || die "'$*' prints no version." "$remedy"
+  printf '%s\n' "$minimum" "$found" | sort -CV || die "$name $found is too old." "$remedy"
+}
+need_java() {
+  need_version JDK 25 javac --version
+  need_version Maven 3.10 mvn --batch-mode --version
+}
+
 # One apt-get at a time, because parts of the tests that run in parallel install packages.
 apt_get() { DEBIAN_FRONTEND=noninteractive flock "$cache/apt.lock" apt-get -qq "$@"; }
 
@@ -96,6 +110,7 @@ extract_program() { # extract_program PROGRAM PACKAGE...: puts a program into th
 python_environment() { # python_environment FOLDER PIP_ARGUMENT...: creates a virtual environment with packages from PyPI
   local folder=$1
   shift
+  need_version Python "$(cat "$project/.python-version")" python3 --version
   rm -rf "$folder"
   python3 -c 'import ensurepip' 2>/dev/null || {
     may_install || die "Python 3 with venv is missing." "Install it and run this again. On Debian or Ubuntu: sudo apt-get install python3-venv"

@@ -44,7 +44,15 @@ export async function startJavaClients(
   workDirectory: string,
 ): Promise<Pick<ClientPod, 'background'>> {
   const source = join(import.meta.dirname, '../../java/SessionsWorkload.java');
-  execFileSync('javac', ['-proc:none', '-cp', `${interopPaths.javaLibraries}/*`, '-d', workDirectory, source]);
+  execFileSync('javac', [
+    '--release=25',
+    '-proc:none',
+    '-cp',
+    `${interopPaths.javaLibraries}/*`,
+    '-d',
+    workDirectory,
+    source,
+  ]);
   await kubectl([
     '-n',
     namespace,
