@@ -33,7 +33,7 @@ install_java() {
 }
 compile_java() {
   rm -rf "$software/java-classes"
-  javac -nowarn -cp "$software/java/lib/*" -d "$software/java-classes" java/*.java
+  javac --release 25 -nowarn -cp "$software/java/lib/*" -d "$software/java-classes" java/*.java
 }
 install_python() { python_environment "$software/python" -r python/requirements.txt; }
 install_python_kerberos() {

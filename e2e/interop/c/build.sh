@@ -12,7 +12,10 @@ tar -xzOf "$archive" package/deps/zookeeper-client-c.tar.gz | tar -xz --strip-co
 
 # What its configure script finds on Linux.
 printf '#define %s\n' 'PACKAGE_STRING "zookeeper C client"' 'SOCK_CLOEXEC_ENABLED 1' \
-  HAVE_{ARPA_INET,NETDB,NETINET_IN,SYS_SOCKET,SYS_TIME,UNISTD}_H HAVE_POLL >config.h
-gcc -w -D_GNU_SOURCE -DTHREADED -DHAVE_OPENSSL_H -DHAVE_CYRUS_SASL_H -I. -Iinclude -Igenerated -o secure_client "$here/secure_client.c" \
+  HAVE_{ARPA_INET,NETDB,NETINET_IN,STRING,SYS_SOCKET,SYS_TIME,UNISTD}_H HAVE_POLL >config.h
+options=(-D_GNU_SOURCE -DTHREADED -DHAVE_OPENSSL_H -DHAVE_CYRUS_SASL_H -I. -isystem include -isystem generated -pthread)
+gcc -std=gnu23 -Wall -Wextra -Werror "${options[@]}" -c "$here/secure_client.c"
+# ZooKeeper's sources predate C23.
+gcc -std=gnu17 -w "${options[@]}" -o secure_client secure_client.o \
   src/{zookeeper,recordio,zk_log,zk_hashtable,zk_sasl,addrvec,mt_adaptor}.c src/hashtable/*.c generated/*.c \
-  -pthread -lssl -lcrypto -lsasl2 -lm
+  -lssl -lcrypto -lsasl2 -lm

@@ -44,7 +44,7 @@ export async function installJava(cache: string, pom: string, sources: readonly 
   await buildIfChanged(classes, [pom, ...sources], () =>
     runInstaller({
       program: 'javac',
-      args: ['-nowarn', '-proc:none', '-cp', installedClassPath(cache), '-d', classes, ...sources],
+      args: ['--release', '25', '-nowarn', '-proc:none', '-cp', installedClassPath(cache), '-d', classes, ...sources],
     }),
   );
 }

@@ -8,7 +8,7 @@ import { failoverScenario } from '../scenario.ts';
 export const kafka: Suite = {
   name: 'kafka',
   title: 'Apache Kafka',
-  version: '3.9.1',
+  version: '3.9.2',
   description:
     'The [failover scenario](#the-failover-scenario) with three brokers in ZooKeeper mode, below a chroot. The coordinator is the controller. ' +
     'Topics have six partitions with a replica on each broker, and are written with `acks=all`.',
