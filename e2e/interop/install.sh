@@ -4,6 +4,7 @@
 # Takes a second if nothing has changed.
 # Usage: [ZABKEEPER_CACHE=folder] install.sh [core]. `core` leaves out what only the long tier needs.
 source "$(dirname "$0")/../kind/lib.sh"
+source "$project/src/tools/shell/go.sh"
 cd "$(dirname "$0")" || exit
 software=$cache/interop
 mkdir -p "$software"
@@ -54,7 +55,8 @@ install_c() {
   c/build.sh "$software/c"
 }
 
-need_packages javac=default-jdk-headless mvn=maven go=golang-go
+need_java
+need_go
 if_changed java java/pom.xml -- install_java
 if_changed java-classes java/pom.xml java/*.java -- compile_java
 if_changed python python/requirements.txt -- install_python
