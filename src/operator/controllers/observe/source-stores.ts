@@ -1,4 +1,4 @@
-import { execFile } from 'node:child_process';
+import { execFile, type ExecFileException } from 'node:child_process';
 import { hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { normalizePem } from '../../../security/key-stores/pem.ts';
@@ -45,10 +45,17 @@ async function decrypt(script: string, bytes: Buffer, passphrase: string): Promi
     killSignal: 'SIGKILL',
   });
   running.child.stdin?.on('error', () => undefined).end(input);
-  const { stdout } = await running.catch((cause: unknown) => {
-    throw new Error('it cannot be decrypted', { cause });
+  const { stdout } = await running.catch((cause: ExecFileException) => {
+    throw new Error(describeFailure(cause), { cause });
   });
   if (decrypted.size >= CACHED_MAX) decrypted.clear();
   decrypted.set(id, stdout);
   return stdout;
+}
+
+/** Only an exit code says that the store or its password is wrong. */
+function describeFailure({ code, signal, killed }: ExecFileException): string {
+  if (typeof code === 'number') return 'it cannot be decrypted';
+  if (killed === true) return `its decryption takes more than ${DECRYPTION_TIMEOUT_MS / 1000} s`;
+  return `the operator's process for decrypting it failed with ${code ?? signal}`;
 }
