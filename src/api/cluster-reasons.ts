@@ -310,7 +310,7 @@ export const CLUSTER_REASONS = {
   // Listeners need attention.
   ClientSecretUnusable: blocked(
     'Blocked',
-    'A Secret of spec.clientAuthentication is missing, or has no users, no CA certificate or no Kerberos key of the service, or a store or JAAS file of spec.bootstrap.takeOver cannot be used, or the operator cannot log in with Kerberos during a take-over. Create or correct it. No member is restarted until then.',
+    'A Secret of spec.clientAuthentication is missing, or has no users, no CA certificate or no Kerberos key of the service, or spec.multiCluster.sessionSecret is missing or too short, or a store or JAAS file of spec.bootstrap.takeOver cannot be used, or the operator cannot log in with Kerberos during a take-over. Create or correct it. No member is restarted until then.',
   ),
   WaitingForAddress: waiting(
     'Updating',

@@ -43,3 +43,25 @@ test('a key for an unusual host, or a keytab of the first version, blocks nothin
   for (const keytab of [testKeytab('hbase/a@R', 'zookeeper/fd00::1@R'), Buffer.of(5, 1, 0)])
     assert.equal((await bootstrap('', keytab)).cluster.status.phase, 'Ready');
 });
+
+test('a shared session secret that the server would reject is named, and an update restarts no member', async () => {
+  const long = 's'.repeat(16);
+  for (const [text, isUsable] of [
+    [undefined, false],
+    ['s'.repeat(15), false],
+    [`${long}\nold`, false],
+    [`${long}\n${long}\n`, true],
+  ] as const) {
+    const cluster = new FakeCluster({ multiCluster: { domain: 'east.test', sessionSecret: { name: 'sessions' } } });
+    cluster.run();
+    const uids = (): unknown[] => [...cluster.pods.values()].map(({ metadata }) => metadata.uid);
+    const before = uids();
+    const client = { get: async () => text && { data: { sessionSecret: btoa(text) } } } as unknown as KubeClient;
+    const clientSecrets = await observeClientSecrets(cluster.resource, client);
+    cluster.overrideObserved((observed) => ({ ...observed, clientSecrets }));
+    cluster.edit({ config: { maxClientCnxns: '7' } });
+    cluster.run();
+    assert.equal(uids().filter((uid) => before.includes(uid)).length, isUsable ? 0 : 3);
+    assert.equal(/Secret sessions of spec\.multiCluster/.test(cluster.condition('Accepted').message), !isUsable);
+  }
+});

@@ -1,3 +1,4 @@
+import { SESSION_SECRET_LENGTH_MIN } from '../../../security/session-secrets.ts';
 import { externalAddress, externalEndpoints } from '../../resources/listeners/external-services.ts';
 import { CLIENT_CA_KEY, KERBEROS_KEYS } from '../../resources/listeners/member-ports.ts';
 import { memberSlots } from '../../resources/names.ts';
@@ -32,6 +33,10 @@ function secretProblem({ cluster, observed: { clientSecrets } }: ClusterState): 
   }
   if (kerberos !== undefined && clientSecrets?.lacksServiceKey === true) {
     return `The keytab in Secret ${kerberos.secret.name} has no key for ${kerberos.service}/HOST, so a member could not start. Add that key, or correct spec.clientAuthentication.kerberos.service`;
+  }
+  const sessionSecret = cluster.spec.multiCluster?.sessionSecret;
+  if (sessionSecret !== undefined && clientSecrets?.lacksSessionSecret === true) {
+    return `Secret ${sessionSecret.name} of spec.multiCluster.sessionSecret is missing, or a line of its key sessionSecret has fewer than ${SESSION_SECRET_LENGTH_MIN} characters. Give that key the same random value in all clusters`;
   }
   return undefined;
 }

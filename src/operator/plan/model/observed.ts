@@ -106,6 +106,8 @@ export interface Observed {
         readonly hasKeytab?: boolean;
         /** The keytab has only keys of other services. */
         readonly lacksServiceKey?: boolean;
+        /** `spec.multiCluster.sessionSecret` names a Secret that is missing, or that the server would reject. */
+        readonly lacksSessionSecret?: boolean;
         /** A clause about a line of krb5.conf that is too long. */
         readonly longKrb5Line?: string;
       }

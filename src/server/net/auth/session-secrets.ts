@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
+import { parseSessionSecrets, SESSION_SECRET_LENGTH_MIN } from '../../../security/session-secrets.ts';
 import type { SessionPasswordConfig } from '../../config/login-settings.ts';
 import {
   apachePassword,
@@ -8,8 +9,6 @@ import {
   type DerivePassword,
   type SessionPasswords,
 } from '../../pipeline/sessions/session-password.ts';
-
-const SECRET_LENGTH_MIN = 16;
 
 /**
  * Reads the secrets, only at the start. A client receives a new password only when it reconnects, so a change needs a
@@ -26,10 +25,9 @@ export function loadSessionPasswords({ secretFile, apache }: SessionPasswordConf
   } catch (error) {
     throwInvalidConfig(where, `cannot be read (${String(error)}): ${remedy}`);
   }
-  const [first = '', ...others] = text.trim().split(/\s*\n\s*/);
-  if ([first, ...others].some((secret) => secret.length < SECRET_LENGTH_MIN)) {
-    throwInvalidConfig(where, `has a secret of fewer than ${SECRET_LENGTH_MIN} characters: ${remedy}`);
-  }
+  const [first, ...others] =
+    parseSessionSecrets(text) ??
+    throwInvalidConfig(where, `has a secret of fewer than ${SESSION_SECRET_LENGTH_MIN} characters: ${remedy}`);
   const own: SessionPasswords = [derivationWith(first), ...others.map(derivationWith)];
   if (apache === 'issue') return [apachePassword, ...own];
   return apache === 'accept' ? [...own, apachePassword] : own;
