@@ -3,7 +3,7 @@ import type { Ensemble } from './ensemble.ts';
 import { throwInvalidConfig } from './invalid-config.ts';
 import { parseProperties, whereOf, withoutDuplicates } from './properties.ts';
 import type { Property } from './properties.ts';
-import { EMPTY_HOST_PROBLEM } from './servers.ts';
+import { EMPTY_HOST_PROBLEM, rejectSecureAddresses } from './servers.ts';
 import type { Settings } from './settings.ts';
 import { USED_KEYS } from './used-keys.ts';
 
@@ -90,6 +90,7 @@ function isStandalone(ensemble: Ensemble, voters: number, settings: Settings): b
 }
 
 function checkServers({ servers }: Ensemble, file: string, settings: Settings): void {
+  rejectSecureAddresses(servers, settings.text('dynamicConfigFile') ?? file);
   for (const { id, client } of servers) {
     if (client?.host === '')
       settings.warnings.push(`${file}: the client address of server.${id} ${EMPTY_HOST_PROBLEM}`);

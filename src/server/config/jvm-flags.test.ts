@@ -26,6 +26,15 @@ test('text that Apache ZooKeeper reads differently gets a warning', () => {
   assert.match(parse('allowSaslFailedClients=yes').warnings.join(), /only this server reads as true/);
 });
 
+test('flags for the client of ZooKeeper 3.10 are not settings', () => {
+  const flags = [
+    'ssl.client.keyStore.location=/k',
+    'shuffleDnsResponse=true',
+    'hostProvider.dnsSrvRefreshIntervalSeconds=5',
+  ];
+  assert.deepEqual(parse('', { JVMFLAGS: flags.map((flag) => `-Dzookeeper.${flag}`).join(' ') }).warnings, []);
+});
+
 test('flags apply in the order of zkServer.sh and ZooKeeper', () => {
   const { config } = parse('snapCount=7\njute.maxbuffer=100', {
     SERVER_JVMFLAGS: '-Xmx1g -Dzookeeper.maxCnxns=1 -Dzookeeper.snapCount=8 -Dzookeeper.sasl.client=false',

@@ -23,7 +23,7 @@ export const NO_JVM_FLAGS: JvmFlags = { properties: [], systemProperties: new Ma
 
 /** For ZooKeeper's logging and for its client, which often gets the same JVMFLAGS. */
 const NOT_FOR_SERVERS =
-  /^zookeeper\.(log\.|root\.logger|console\.|tracelog\.|auditlog\.|sasl\.client|server\.(principal|realm)$|clientCnxnSocket$|client\.secure$)/;
+  /^zookeeper\.(log\.|root\.logger|console\.|tracelog\.|auditlog\.|sasl\.client|server\.(principal|realm)$|clientCnxnSocket$|client\.secure$|ssl\.client\.keyStore\.|shuffleDnsResponse$|hostProvider\.)/;
 
 /** Whether a system property belongs to ZooKeeper's logging or to its client. */
 export function isNotForServers(name: string): boolean {

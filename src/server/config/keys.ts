@@ -153,6 +153,12 @@ const UNSUPPORTED: Readonly<Record<string, readonly string[]>> = {
   'this server has no quorum oracle, and servers that disagree on what a quorum is can lose data. Remove the key': [
     'oraclePath',
   ],
+  'this server would verify clients with the CAs of ssl.trustStore.location instead. Name the file there, and remove the key':
+    ['ssl.server.trustStore.location'],
+  'this server verifies members in both directions with ssl.quorum.trustStore.location. Put their CAs into that file, and remove the key':
+    ['ssl.quorum.server.trustStore.location'],
+  'this server presents the certificate of ssl.quorum.keyStore.location in both directions. Issue it for serverAuth and clientAuth, and remove the key':
+    ['ssl.quorum.client.keyStore.location'],
 };
 
 /** The Java class that provides a scheme in ZooKeeper, in lower case. */

@@ -44,6 +44,20 @@ test('a whole new configuration may be separated by commas or lines, and may hav
   }
 });
 
+test('secure client addresses that ZooKeeper 3.10 has committed stay, but a change adds none', () => {
+  const secure = [`${three[0]};0.0.0.0:2281`, 'server.2=zk-2:2888:3888:participant;;[::]:2281'];
+  const current = [...secure, three[2], 'version=100000000'].join('\n');
+  assert.equal(readMembership(current).text, current);
+  assert.equal(changed({ leavingServers: '3' }, current), [...secure, 'version=200000005'].join('\n'));
+  for (const change of [
+    { joiningServers: 'server.4=zk-4:2888:3888;2181;2281' },
+    { joiningServers: 'server.2=zk-2:2888:3888;;2282' },
+    { newMembers: 'server.3=zk-3:2888:3888;;2281' },
+  ]) {
+    assert.throws(() => changed(change, current), { code: 'ZK_CONFIG_INVALID', message: /secure client address/ });
+  }
+});
+
 test('an invalid change is rejected', () => {
   const grouped = [...three, 'group.1=1:2:3', 'version=1'].join('\n');
   const attempts: readonly (() => unknown)[] = [

@@ -8,7 +8,7 @@ import { throwInvalidConfig } from './invalid-config.ts';
 import { membershipOf } from './membership.ts';
 import { parseProperties } from './properties.ts';
 import type { Property } from './properties.ts';
-import { formatHostPort, isWildcard } from './servers.ts';
+import { formatHostPort, formatServer, isWildcard, rejectSecureAddresses } from './servers.ts';
 
 /**
  * The change that a client requests with `reconfig`: incremental with `joiningServers` and `leavingServers`, or a whole new
@@ -84,6 +84,10 @@ export function changeMembership(
     change.newMembers === null
       ? applyIncremental(current, change, version, allowsNoClientAddress)
       : parseNewMembers(change.newMembers, version);
+  // Committed lines may stay, so that the servers of ZooKeeper 3.10 can leave one at a time.
+  const committed = new Set(current.split('\n'));
+  const changed = ensemble.servers.filter((server) => !committed.has(`server.${server.id}=${formatServer(server)}`));
+  rejectSecureAddresses(changed, WHERE);
   const voters = votersOf(ensemble.servers).length;
   if (voters === 0) throwInvalidConfig(WHERE, 'would have no participant: keep at least one');
   if (voters < votersMin) {

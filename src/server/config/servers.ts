@@ -25,6 +25,11 @@ export interface ServerEntry {
   readonly addresses: readonly [PeerAddress, ...PeerAddress[]];
   /** The address for clients; undefined if the line has no `;` part. */
   readonly client: HostPort | undefined;
+  /**
+   * The address for clients with TLS, after a second `;`. This server never listens there, but a leader of ZooKeeper 3.10 can commit
+   * such a line, and every member must then know the same voters.
+   */
+  readonly secureClient?: HostPort;
 }
 
 /** The largest server id: session ids have one byte for it. */
@@ -39,8 +44,8 @@ const SYNTAX = 'write server.N=host:2888:3888[:participant|observer][;[host:]218
 export function parseServer(property: Property, file: string): ServerEntry {
   const where = whereOf(property, file);
   // Java's split, which ZooKeeper uses, drops empty parts at the end.
-  const [quorumPart = '', clientPart, ...more] = property.value.replace(/;+$/, '').split(';');
-  if (more.length > 0) throwInvalidConfig(where, `has more than one ';': ${SYNTAX}`);
+  const [quorumPart = '', clientPart = '', securePart, ...more] = property.value.replace(/;+$/, '').split(';');
+  if (more.length > 0) throwInvalidConfig(where, `has too many ';': ${SYNTAX}`);
   const parsed = quorumPart
     .replace(/\|+$/, '')
     .split('|')
@@ -54,8 +59,19 @@ export function parseServer(property: Property, file: string): ServerEntry {
     id: parseServerId(property, 'server.', file),
     role,
     addresses: [first.address, ...others.map(({ address }) => address)],
-    client: clientPart === undefined ? undefined : parseClientPart(clientPart.trim(), where),
+    client: clientPart === '' ? undefined : parseClientPart(clientPart.trim(), where),
+    ...(securePart !== undefined && { secureClient: parseClientPart(securePart.trim(), where) }),
   };
+}
+
+/** @throws CodedError ZK_CONFIG_INVALID if one of the servers has a {@link ServerEntry.secureClient}. */
+export function rejectSecureAddresses(servers: readonly ServerEntry[], file: string): void {
+  const secure = servers.find(({ secureClient }) => secureClient !== undefined);
+  if (secure === undefined) return;
+  throwInvalidConfig(
+    `${file}: server.${secure.id}`,
+    "has a secure client address after a second ';', which this server does not listen on: remove it, and write secureClientPort into zoo.cfg",
+  );
 }
 
 /**
@@ -144,8 +160,8 @@ export function formatServer(server: ServerEntry): string {
   const addresses = server.addresses
     .map(({ host, quorumPort, electionPort }) => `${bracketed(host)}:${quorumPort}:${electionPort}`)
     .sort();
-  const client = server.client === undefined ? '' : `;${formatHostPort(server.client)}`;
-  return `${addresses.join('|')}:${server.role}${client}`;
+  const clients = [server.client, server.secureClient].map((each) => (each === undefined ? '' : formatHostPort(each)));
+  return [`${addresses.join('|')}:${server.role}`, ...clients].join(';').replace(/;+$/, '');
 }
 
 function bracketed(host: string): string {

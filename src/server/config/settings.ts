@@ -135,7 +135,7 @@ export class Settings {
     const expected = `a whole number from ${min} to ${max}`;
     const value = parseJavaInteger(key, text);
     if (value === undefined) return this.#invalid(key, text, expected, defaultValue);
-    if (/^[+-]?0\d/.test(text) && value !== Number(text)) {
+    if (/^[+-]?0\d/.test(text) && value !== Number.parseInt(text, 10)) {
       this.warnings.push(`${this.where(key)} is ${text}, which is octal as in Apache ZooKeeper: using ${value}`);
     }
     if (value < min && isLowValueInvalid === true) this.#reject(key, text, expected);

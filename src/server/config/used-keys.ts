@@ -68,7 +68,8 @@ export const USED_KEYS = {
   'autopurge.purgeInterval': integer(
     1,
     'With `0`, old snapshots and logs are never deleted. With any other number, ' +
-      'they are deleted at the start and after each snapshot. Apache ZooKeeper deletes nothing by default.',
+      'they are deleted at the start and after each snapshot. Apache ZooKeeper deletes nothing by default. ' +
+      'In a `zoo.cfg` of your own, the number may have a unit of ZooKeeper 3.10, as in `30m`.',
   ),
   preAllocSize: integer(
     1024,
@@ -157,7 +158,7 @@ export const USED_KEYS = {
   ),
   'znode.container.maxNeverUsedIntervalMs': integer(
     0,
-    'Delete a container znode that never had a child after this time, in milliseconds. `0` keeps it.',
+    'Delete a container znode that never had a child after this time, in milliseconds. `0` keeps it. The default of Apache ZooKeeper 3.10 is `300000`.',
   ),
 
   localSessionsEnabled: boolean(
@@ -233,7 +234,10 @@ export const USED_KEYS = {
     false,
     'Log every change that a client makes or tries to make, with its user, address and result, as JSON lines with `"log":"audit"`.',
   ),
-  'admin.enableServer': boolean(true, 'Start the HTTP server for administrators.'),
+  'admin.enableServer': boolean(
+    true,
+    'Start the HTTP server for administrators. The default of Apache ZooKeeper 3.10 is `false`.',
+  ),
   'admin.serverAddress': text('0.0.0.0', 'The address of the HTTP server for administrators.'),
   'admin.serverPort': port(8080, 'The port of the HTTP server for administrators.'),
   ...ADMIN_ACCESS_KEYS,

@@ -239,6 +239,24 @@ test('a security feature that this server lacks is rejected, unless the key disa
   assert.deepEqual(warnings, []);
 });
 
+test('the TLS settings of ZooKeeper 3.10 that this server lacks are rejected', () => {
+  for (const store of ['ssl.server.trustStore', 'ssl.quorum.server.trustStore', 'ssl.quorum.client.keyStore']) {
+    assertInvalid(`dataDir=/data\n${store}.location=/store`, `${store}.location is not supported`);
+  }
+  for (const ports of ['2181;2281', ';zk-3.zk:2281']) {
+    assertInvalid(`${ENSEMBLE}server.4=zk-3.zk:2888:3888;${ports}`, 'server.4', 'write secureClientPort');
+  }
+});
+
+test('the purge interval may have a unit, as in ZooKeeper 3.10', () => {
+  for (const [interval, purge] of Object.entries({ '500ms': true, '030m': true, '1D': true, '0s': false })) {
+    const { config, warnings } = parse(`dataDir=/data\nautopurge.purgeInterval=${interval}`);
+    assert.deepEqual([config.purge, warnings], [purge, []], interval);
+  }
+  assertInvalid('dataDir=/data\nautopurge.purgeInterval=1w', 'whole number');
+  assertInvalid('dataDir=/data\ntickTime=2s', 'whole number');
+});
+
 test('fips-mode warns only where it locks out clients', () => {
   const secured = 'dataDir=/data\nsecureClientPort=2281\nssl.keyStore.location=/k\nssl.trustStore.location=/t\n';
   const verifying = `${secured}ssl.clientHostnameVerification=true\n`;
