@@ -47,6 +47,8 @@ export interface SourceConfiguration {
   readonly servers: readonly SourceServer[];
   /** Groups, weights, and servers with several addresses. */
   readonly otherLines: readonly string[];
+  /** Some lines end in an address for clients with TLS, which ZooKeeper 3.10 allows after a second `;`. */
+  readonly hasSecureAddresses?: boolean;
 }
 
 /** Why an ensemble cannot be taken over as it is. */
@@ -64,18 +66,20 @@ const SOURCE_ID_MAX = 240;
 const WILDCARD = '0.0.0.0';
 
 const SERVER_LINE =
-  /^server\.(\d+)=([\w.-]+|\[[\da-fA-F:.]+\]):(\d+):(\d+):(participant|observer)(?:;(?:\S+:)?(\d+))?$/;
+  /^server\.(\d+)=([\w.-]+|\[[\da-fA-F:.]+\]):(\d+):(\d+):(participant|observer)(?:;(?:[^\s;]+:)?(\d+)?(;[^\s;]+)?)?$/;
 
 /** Parses `/zookeeper/config`, in which every server writes the lines in the same normal form. */
 export function parseSourceConfiguration(text: string): SourceConfiguration {
   const servers: SourceServer[] = [];
   const otherLines: string[] = [];
+  let hasSecureAddresses = false;
   for (const line of text.split('\n').filter((each) => each !== '' && !each.startsWith('version='))) {
-    const [, id, host, quorumPort, electionPort, role, clientPort] = SERVER_LINE.exec(line) ?? [];
+    const [, id, host, quorumPort, electionPort, role, clientPort, secureAddress] = SERVER_LINE.exec(line) ?? [];
     if (host === undefined) {
       otherLines.push(line);
       continue;
     }
+    hasSecureAddresses ||= secureAddress !== undefined;
     servers.push({
       id: Number(id),
       host,
@@ -86,7 +90,12 @@ export function parseSourceConfiguration(text: string): SourceConfiguration {
     });
   }
   const version = /^version=([\da-f]+)$/m.exec(text)?.[1] ?? '0';
-  return { version, servers: servers.toSorted((a, b) => a.id - b.id), otherLines };
+  return {
+    version,
+    servers: servers.toSorted((a, b) => a.id - b.id),
+    otherLines,
+    ...(hasSecureAddresses && { hasSecureAddresses }),
+  };
 }
 
 /** The line of a server without its client port, which may differ between the files of a static ensemble. */
@@ -266,12 +275,17 @@ function notServing(probe: ServerProbe | undefined): string {
 
 function unsupportedFeatures({ version, mode, configuration }: ServerProbe): string[] {
   const found: string[] = [];
-  if (version !== undefined && !/^3\.[5-9]\./.test(version)) {
-    found.push(`runs ZooKeeper ${version}. Change the server to a version from 3.5 to 3.9 first`);
+  if (version !== undefined && !/^3\.([5-9]|10)\./.test(version)) {
+    found.push(`runs ZooKeeper ${version}. Change the server to a version from 3.5 to 3.10 first`);
   }
   const [otherLine] = configuration?.otherLines ?? [];
   if (otherLine !== undefined) {
     found.push(`has the line ${otherLine}. Remove groups, weights and multiple addresses first`);
+  }
+  if (configuration?.hasSecureAddresses === true) {
+    found.push(
+      "has secure client addresses in its server.N lines. Remove each from the second ';' on, and set secureClientPort in zoo.cfg instead",
+    );
   }
   // A line that was not understood may be that of a voter.
   const voters =

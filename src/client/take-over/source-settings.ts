@@ -64,6 +64,13 @@ const UNSUPPORTED_KEY = /^(authProvider\..+|oraclePath|observerMasterPort)$/;
 
 const REVOCATION_KEY = /^ssl\.(quorum\.)?(crl|ocsp)$/;
 
+/** ZooKeeper 3.10 lets this property of Java switch the checks on. Earlier versions ignore it. */
+const JAVA_REVOCATION_KEY = /^com\.sun\.net\.ssl\.checkRevocation$/;
+
+/** From ZooKeeper 3.10 on, connections in one direction can have a store of their own. */
+const PEER_STORE_KEY = /^ssl\.quorum\.(client\.keyStore|server\.trustStore)\.location$/;
+const CLIENT_STORE_KEY = /^ssl\.server\.trustStore\.location$/;
+
 /** The features that need credentials, by the field of the manifest that names them. */
 const SECURITY_FEATURES = {
   quorumTls: { keys: /^sslQuorum$/, remedy: 'Name its key store and trust store in takeOver.quorumTls' },
@@ -98,10 +105,24 @@ export function explainUnsupportedSettings(settings: Readonly<Record<string, str
 }
 
 /** Says that certificates which the source rejects as revoked would be accepted; undefined if it checks none. */
-export function explainRevocation(settings: Readonly<Record<string, string>>): string | undefined {
+export function explainRevocation(settings: Readonly<Record<string, string>>, version = ''): string | undefined {
   const keys = keysInUse(settings, REVOCATION_KEY);
+  if (version.startsWith('3.10.')) keys.push(...keysInUse(settings, JAVA_REVOCATION_KEY));
   if (keys.length === 0) return undefined;
   return `The source uses ${keys.join(', ')}, but the members would accept revoked certificates. Replace each CA that has revoked a certificate, and then switch the check off in the source`;
+}
+
+/**
+ * Says that the members would trust other CAs or present another certificate than the source; undefined if it has the same stores for
+ * both directions. An attached observer serves no client of the source.
+ */
+export function explainSeparateStores(
+  settings: Readonly<Record<string, string>>,
+  attachOnly: boolean,
+): string | undefined {
+  const keys = [...keysInUse(settings, PEER_STORE_KEY), ...(attachOnly ? [] : keysInUse(settings, CLIENT_STORE_KEY))];
+  if (keys.length === 0) return undefined;
+  return `The source uses ${keys.join(', ')}, but the members use the same stores for incoming and outgoing connections. Change the source to keyStore.location and trustStore.location alone, or stop the clients and move a copy of the data`;
 }
 
 /** Says where the manifest demands more of the servers of a source than they demand of each other, so that they could not connect. */

@@ -121,7 +121,8 @@ export function describeManifest(ensemble: AssessedEnsemble): string[] {
     ...describeListeners(ensemble),
     '',
     'The client port does not show the following; check zoo.cfg and the JVM flags.',
-    '  Not supported during a take-over: plugins in authProvider.*, oraclePath, CRLs and OCSP.',
+    '  Not supported during a take-over: plugins in authProvider.*, oraclePath, CRLs and OCSP,',
+    '    and from 3.10 on ssl.server.trustStore, ssl.quorum.server.trustStore and ssl.quorum.client.keyStore.',
     '  To name in bootstrap.takeOver: the stores for sslQuorum as quorumTls, the JAAS file for quorum.auth.* as quorumJaas,',
     '    or with Kerberos between the servers their keytab and KDCs as quorumKerberos.',
     ...(allowsConf

@@ -55,11 +55,38 @@ const withIds =
     ),
   });
 
+const withClientPart = (part: string) => () => ({
+  configuration: parseSourceConfiguration(
+    [1, 2, 3].map((id) => `server.${id}=zk-${id - 1}.zk-headless:1:2:participant${part}`).join('\n'),
+  ),
+});
+
+const javaRevocation = variable('JVMFLAGS', '-Dcom.sun.net.ssl.checkRevocation=true');
+
 const OBSTACLES: Readonly<Record<string, readonly [Source, RegExp]>> = {
   'no consent': [{ annotations: {} }, /^ConsentMissing.*kubectl annotate statefulset zk/],
   'consent for another cluster': [{ annotations: { 'zabkeeper.dev/take-over-by': 'other' } }, /^SourceClaimed/],
   'version 3.4': [{ answers: () => ({ version: '3.4.14', configuration: undefined }) }, /^SourceUnsupported.*3.4.14/],
-  'version 3.10': [{ answers: () => ({ version: '3.10.0' }) }, /^SourceUnsupported.*3.10.0/],
+  'version 3.11': [{ answers: () => ({ version: '3.11.0' }) }, /^SourceUnsupported.*3.11.0/],
+  'secure client addresses beside the plain ones': [
+    { answers: withClientPart(';0.0.0.0:2181;0.0.0.0:2281') },
+    /^SourceUnsupported: zk-0 .*secure client addresses.*secureClientPort in zoo.cfg instead$/,
+  ],
+  'only secure client addresses': [
+    { answers: withClientPart(';;[0:0:0:0:0:0:0:0]:2281') },
+    /^SourceUnsupported: zk-0 .*secure client addresses.*secureClientPort in zoo.cfg instead$/,
+  ],
+  'separate stores for each direction': [
+    {
+      files: { 'zoo.cfg': 'ssl.server.trustStore.location=/a\nssl.quorum.server.trustStore.location=/b' },
+      container: variable('JVMFLAGS', '-Dzookeeper.ssl.quorum.client.keyStore.location=/c'),
+    },
+    /^SourceUnsupported.*uses ssl.quorum.client.keyStore.location, ssl.quorum.server.trustStore.location, ssl.server.trustStore.location, but/,
+  ],
+  "version 3.10 and Java's checks for revoked certificates": [
+    { container: javaRevocation, answers: () => ({ version: '3.10.0' }) },
+    /^SourceUnsupported.*checkRevocation, but the members would accept revoked/,
+  ],
   'a standalone server': [{ answers: () => ({ mode: 'standalone' }) }, /fewer than 3 voters/],
   'a server of another ensemble': [
     { answers: (pod) => (pod === 'zk-2' ? { configuration: otherEnsemble } : {}) },
@@ -195,6 +222,11 @@ describe('a take-over does not start if the source has', () => {
   }
 });
 
+it('a take-over of 3.10 starts, and so does one of 3.9 with a flag that only 3.10 reads', () => {
+  assert.equal(examine({ answers: () => ({ version: '3.10.0' }) }).stage, 'Replacing');
+  assert.equal(examine({ container: javaRevocation, answers: () => ({ version: '3.9.7' }) }).stage, 'Replacing');
+});
+
 function assertObstacles({ cluster }: FakeTakeOver, expected: readonly RegExp[]): void {
   const [count, ...obstacles] = cluster.condition('Progressing').message.split(/\. \(\d+\) /);
   assert.equal(count, `${expected.length} obstacles`, obstacles.join('\n'));
@@ -205,7 +237,7 @@ it('all obstacles of a StatefulSet are reported at once, and each of them once',
   const world = examine({
     annotations: {},
     container: { ...mounts('/data'), ...variable('ZOO_4LW_COMMANDS_WHITELIST', 'srvr, stat') },
-    answers: () => ({ version: '3.10.0', settings: { secureClientPort: '2281' } }),
+    answers: () => ({ version: '3.11.0', settings: { secureClientPort: '2281' } }),
   });
   const service = sourceService('zk-headless');
   world.put(service, { spec: { ...service.spec, publishNotReadyAddresses: false } });
@@ -214,7 +246,7 @@ it('all obstacles of a StatefulSet are reported at once, and each of them once',
     /kubectl annotate/,
     /patch service zk-headless .*publishNotReadyAddresses/,
     /secureClientPort/,
-    /^zk-0 \(and also zk-1, zk-2\) runs ZooKeeper 3.10.0/,
+    /^zk-0 \(and also zk-1, zk-2\) runs ZooKeeper 3.11.0/,
     /spec.config.4lw.commands.whitelist to "srvr, stat"/,
     /Copy dataDir and dataLogDir .* to takeOver.directories/,
     /runAsUser/,

@@ -10,6 +10,7 @@ import {
 import {
   explainMissingCredentials,
   explainRevocation,
+  explainSeparateStores,
   explainStricterPeers,
   explainUnsupportedSettings,
 } from '../../../../client/take-over/source-settings.ts';
@@ -187,7 +188,8 @@ function assessServers(
   const named = { ...source.request, kerberos: cluster.spec.clientAuthentication.kerberos };
   const unsupported = [
     attachOnly ? undefined : explainUnsupportedSettings(settings),
-    explainRevocation(settings),
+    explainRevocation(settings, leader.version),
+    explainSeparateStores(settings, attachOnly),
     ...explainMissingCredentials(settings, named, attachOnly),
   ];
   const problems = findSourceProblems(probes);
