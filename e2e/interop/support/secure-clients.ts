@@ -83,7 +83,8 @@ function zabctlGet({
   return nodeCommand('zabctl', ['get', ZNODE, '--server', SERVER, ...tls, ...auth, ...sasl]);
 }
 
-function zkCli(read: Read, socket: 'Netty' | 'NIO'): ProgramRun {
+/** @param classPath That of another version than the installed one. */
+export function zkCli(read: Read, socket: 'Netty' | 'NIO', classPath?: string): ProgramRun {
   const flags = [...testJvmFlags, `-Dzookeeper.clientCnxnSocket=org.apache.zookeeper.ClientCnxnSocket${socket}`];
   if (read.TLS_CA !== undefined) {
     flags.push(
@@ -100,7 +101,7 @@ function zkCli(read: Read, socket: 'Netty' | 'NIO'): ProgramRun {
   }
   const login = read.DIGEST === undefined ? '' : `addauth digest ${read.DIGEST}\n`;
   return {
-    ...javaCommand('org.apache.zookeeper.ZooKeeperMain', ['-server', read.SERVER], flags),
+    ...javaCommand('org.apache.zookeeper.ZooKeeperMain', ['-server', read.SERVER], flags, classPath),
     input: `${login}get ${read.ZNODE}\nquit\n`,
   };
 }
