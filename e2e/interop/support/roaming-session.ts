@@ -6,7 +6,7 @@ import { EventType, worldAll } from '../raw/records.ts';
 
 const ephemeralPath = '/roaming-session';
 const watchedPath = '/watched';
-/** The session sends no pings. Each reconnect negotiates its timeout again. */
+/** The session sends no pings by itself. Each reconnect negotiates its timeout again. */
 const TIMEOUT_MS = 60_000;
 
 /** A session with an ephemeral znode and a data watch that reconnects to other members and checks that both survive. */
@@ -57,6 +57,11 @@ export class RoamingSession {
       events.splice(0).map(({ type, path }) => ({ type, path })),
       [{ type: EventType.dataChanged, path: watchedPath }],
     );
+  }
+
+  /** Keeps the session alive while it stays at one member. */
+  async ping(): Promise<void> {
+    await this.#connection.request({ op: 'ping' });
   }
 
   /** Closes the session, which deletes the ephemeral znode. */

@@ -59,6 +59,11 @@ export class Writer {
     await this.#client.close();
   }
 
+  /** Keeps the session alive during a pause. */
+  async ping(): Promise<void> {
+    await this.#client.requests([{ op: 'ping' }]);
+  }
+
   /** Waits until `count` more writes are acknowledged. */
   async untilAcknowledged(count: number): Promise<void> {
     const target = this.acknowledged.length + count;

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { setTimeout as delay } from 'node:timers/promises';
 import type { Ensemble } from '../../../support/ensemble.ts';
 import type { Member } from '../../../support/member.ts';
 import { readTree, type Znode } from '../../raw/tree.ts';
@@ -8,6 +9,7 @@ import { Writer } from '../../support/writer.ts';
 import { JOINING_IDS, SOURCE_IDS } from './mixed-ensemble.ts';
 
 const THINK_TIME_MS = 200;
+const PING_INTERVAL_MS = 2000;
 
 export type Tree = ReadonlyMap<string, Znode>;
 
@@ -50,10 +52,7 @@ export class Workload {
     await this.#ensemble.untilServing();
     await this.assertSessionsKept(member);
     await this.#writer.pause();
-    const tree = await this.#rewriteSampleTree(member);
-    for (const path of this.#writer.acknowledged) assert.equal(tree.get(path)?.data, path, `acknowledged ${path}`);
-    for (const other of this.#ensemble.members)
-      if (other.isRunning && other !== member) await assertHasTree(other, tree);
+    await this.#keepSessionsUntil(this.#assertSameTrees(member));
     this.#writer.start();
   }
 
@@ -69,6 +68,21 @@ export class Workload {
   /** Ignores errors of the writer, because they have failed a step already. */
   async abort(): Promise<void> {
     await this.#writer.pause().catch(() => undefined);
+  }
+
+  /** On a busy machine, reading the trees takes longer than the sessions last. */
+  async #keepSessionsUntil(work: Promise<void>): Promise<void> {
+    const done = work.then(() => true);
+    while (!(await Promise.race([done, delay(PING_INTERVAL_MS, false)]))) {
+      await Promise.all([this.#writer.ping(), this.#roamingSession?.ping()]);
+    }
+  }
+
+  async #assertSameTrees(member: Member): Promise<void> {
+    const tree = await this.#rewriteSampleTree(member);
+    for (const path of this.#writer.acknowledged) assert.equal(tree.get(path)?.data, path, `acknowledged ${path}`);
+    const others = this.#ensemble.members.filter((other) => other.isRunning && other !== member);
+    await Promise.all(others.map((other) => assertHasTree(other, tree)));
   }
 
   async #rewriteSampleTree(member: Member): Promise<Tree> {
