@@ -68,12 +68,12 @@ export class MixedEnsemble {
     return SOURCE_IDS.toSorted((a, b) => Number(a === leader) - Number(b === leader));
   }
 
-  /** A server of the source with the earlier version. */
-  source(id: number, settings: Settings = {}): Member {
+  /** A server of the source, with the version under test. */
+  source(id: number, settings: Settings = {}, serverLines = this.#serverLines()): Member {
     return this.ensemble.redefine(id, {
       kind: 'apache',
       classPath: this.#classPath,
-      serverLines: this.#serverLines(),
+      serverLines,
       settings: { ...commonSettings, ...settings },
     });
   }
@@ -98,7 +98,7 @@ export class MixedEnsemble {
     });
   }
 
-  /** The earlier version as a standalone server on a copy of a stopped member's files. The caller must stop it. */
+  /** The version under test as a standalone server on a copy of a stopped member's files. The caller must stop it. */
   async standaloneCopy({ spec, dataDir, dataLogDir }: Member, name: string): Promise<Member> {
     const copy = new Member({
       ...spec,

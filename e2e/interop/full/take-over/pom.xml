@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- An earlier version of Apache ZooKeeper, which suites.ts selects. -->
+<!-- A version of Apache ZooKeeper, which suites.ts selects. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>dev.zabkeeper</groupId>

@@ -3,6 +3,8 @@ import { rm } from 'node:fs/promises';
 import { probeServer } from '../../../../src/client/probe.ts';
 import { isFailure } from '../../../../src/client/errors.ts';
 import { ZooKeeper } from '../../../../src/client/zookeeper.ts';
+import { freePorts } from '../../../../src/common/testing/free-ports.ts';
+import { fourLetterWord } from '../../../support/four-letter.ts';
 import type { Member } from '../../../support/member.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 import { zabctl } from '../../../support/zabctl.ts';
@@ -19,10 +21,11 @@ const CREDENTIALS = 'super:secret';
 export function rejectionSteps(version: string, servers: MixedEnsemble): Steps {
   return {
     async 'zabctl assess rejects the version'() {
-      const { exitCode, output } = await startAndAssess(servers);
+      await startSource(servers);
+      const { exitCode, output } = await assess(servers);
       assert.notEqual(exitCode, 0, output);
       assert.ok(
-        output.includes(`runs ZooKeeper ${version}. Change the server to a version from 3.5 to 3.9 first`),
+        output.includes(`runs ZooKeeper ${version}. Change the server to a version from 3.5 to 3.10 first`),
         output,
       );
     },
@@ -31,9 +34,15 @@ export function rejectionSteps(version: string, servers: MixedEnsemble): Steps {
 
 /** Takes one ensemble over in place, goes back, and takes it over again by reconfiguration. */
 export function takeOverSteps(version: string, servers: MixedEnsemble, workload: Workload): Steps {
+  const knowsSecureAddresses = version.startsWith('3.10.');
   return {
+    // First, so that the later steps run on directories of an ensemble that once had such lines.
+    ...(knowsSecureAddresses && {
+      'zabctl assess rejects secure client addresses': () => assertSecureAddressesRejected(servers),
+    }),
     async 'zabctl assess accepts the ensemble, and a probe finds its directories'() {
-      const { exitCode, output } = await startAndAssess(servers);
+      await (knowsSecureAddresses ? removeSecureAddresses(servers) : startSource(servers));
+      const { exitCode, output } = await assess(servers);
       assert.equal(exitCode, 0, output);
       for (const text of [`leader, ZooKeeper ${version}`, 'Reconfiguration: disabled', 'maxSessionTimeout: "60000"']) {
         assert.ok(output.includes(text), output);
@@ -55,7 +64,11 @@ export function takeOverSteps(version: string, servers: MixedEnsemble, workload:
       await observer.stop();
     },
     ...inPlaceSteps(servers, workload),
-    ...reconfigurationSteps(servers, workload),
+    ...joiningSteps(servers, workload),
+    ...(knowsSecureAddresses && {
+      'the members follow a leader that commits a secure client address': () => commitSecureAddress(servers, workload),
+    }),
+    'the old servers leave': () => removeSource(servers, workload),
   };
 }
 
@@ -78,7 +91,7 @@ function inPlaceSteps(servers: MixedEnsemble, workload: Workload): Steps {
         await startLearner(servers.interim(id));
       }
     },
-    async 'the earlier version reads the snapshots and logs of zabkeeper'() {
+    async 'Apache ZooKeeper reads the snapshots and logs of zabkeeper'() {
       const [follower] = await ensemble.followers();
       assert.ok(follower !== undefined);
       followerId = follower.spec.id;
@@ -94,16 +107,16 @@ function inPlaceSteps(servers: MixedEnsemble, workload: Workload): Steps {
         await assertRecovers(copy, tree);
       }
     },
-    async 'the earlier version synchronizes with a leader of zabkeeper by DIFF'() {
+    async 'Apache ZooKeeper synchronizes with a leader of zabkeeper by DIFF'() {
       assert.equal(await startLearner(servers.source(followerId)), 'DIFF');
     },
-    async 'the earlier version synchronizes with a leader of zabkeeper by SNAP'() {
+    async 'Apache ZooKeeper synchronizes with a leader of zabkeeper by SNAP'() {
       const follower = ensemble.member(followerId);
       await follower.stop();
       await follower.wipe();
       assert.equal(await startLearner(follower), 'SNAP');
     },
-    async 'the other servers return to the earlier version'() {
+    async 'the other servers return to Apache ZooKeeper'() {
       for (const id of (await servers.leaderLast()).filter((each) => each !== followerId)) {
         await ensemble.member(id).stop();
         await startLearner(servers.source(id));
@@ -112,7 +125,7 @@ function inPlaceSteps(servers: MixedEnsemble, workload: Workload): Steps {
   };
 }
 
-function reconfigurationSteps(servers: MixedEnsemble, workload: Workload): Steps {
+function joiningSteps(servers: MixedEnsemble, workload: Workload): Steps {
   const { ensemble } = servers;
   return {
     async 'a rolling restart enables reconfiguration, and a probe detects it'() {
@@ -144,27 +157,70 @@ function reconfigurationSteps(servers: MixedEnsemble, workload: Workload): Steps
       }
       await workload.assertConsistent(ensemble.member(JOINING_IDS[0]));
     },
-    async 'the old servers leave'() {
-      const [first] = JOINING_IDS;
-      for (const id of await servers.leaderLast()) {
-        await reconfigure(servers, { leaving: [id] });
-        await workload.assertSessionsKept(ensemble.member(first));
-      }
-      await Promise.all(SOURCE_IDS.map((id) => ensemble.member(id).stop()));
-      await workload.assertConsistent(ensemble.member(first));
-      const { configuration } = await probe(servers, first);
-      assert.deepEqual(
-        configuration?.servers.map(({ id }) => id),
-        JOINING_IDS,
-      );
-    },
   };
 }
 
-async function startAndAssess(servers: MixedEnsemble): ReturnType<typeof zabctl> {
-  await Promise.all(SOURCE_IDS.map((id) => servers.source(id).start()));
+async function removeSource(servers: MixedEnsemble, workload: Workload): Promise<void> {
+  const { ensemble } = servers;
+  const [first] = JOINING_IDS;
+  for (const id of await servers.leaderLast()) {
+    await reconfigure(servers, { leaving: [id] });
+    await workload.assertSessionsKept(ensemble.member(first));
+  }
+  await Promise.all(SOURCE_IDS.map((id) => ensemble.member(id).stop()));
+  await workload.assertConsistent(ensemble.member(first));
+  const { configuration } = await probe(servers, first);
+  assert.deepEqual(
+    configuration?.servers.map(({ id }) => id),
+    JOINING_IDS,
+  );
+}
+
+async function assertSecureAddressesRejected(servers: MixedEnsemble): Promise<void> {
+  const serverLines = await Promise.all(SOURCE_IDS.map((id) => lineWithSecureAddress(servers, id)));
+  await startSource(servers, serverLines);
+  const { exitCode, output } = await assess(servers);
+  assert.notEqual(exitCode, 0, output);
+  assert.match(output, /ZK_TAKE_OVER_BLOCKED.*has secure client addresses/);
+}
+
+/** One at a time, because a server that starts as the leader shows the lines of its last snapshot in `/zookeeper/config`. */
+async function removeSecureAddresses(servers: MixedEnsemble): Promise<void> {
+  for (const id of await servers.leaderLast()) {
+    await servers.ensemble.member(id).stop();
+    const [secureClientPort = 0] = await freePorts(1);
+    await servers.source(id, { secureClientPort, secureClientPortAddress: '127.0.0.1' }).start();
+    await servers.ensemble.untilServing();
+  }
+}
+
+/** A member that could not read the line would keep the former configuration, and miss all later changes of the voters. */
+async function commitSecureAddress(servers: MixedEnsemble, workload: Workload): Promise<void> {
+  const [changed = SOURCE_IDS[0]] = await servers.leaderLast();
+  const line = await lineWithSecureAddress(servers, changed);
+  await reconfigure(servers, { joining: [line] });
+  for (const id of JOINING_IDS) {
+    const member = servers.ensemble.member(id);
+    // Unlike /zookeeper/config, conf shows the configuration that is in force.
+    await waitFor(`member ${id} uses ${line}`, async () =>
+      (await fourLetterWord(member.clientPort, 'conf')).includes(line),
+    );
+    await workload.assertSessionsKept(member);
+  }
+}
+
+async function lineWithSecureAddress(servers: MixedEnsemble, id: number): Promise<string> {
+  const [port] = await freePorts(1);
+  return `${servers.serverLine(id)};${servers.address(id)};127.0.0.1:${port}`;
+}
+
+async function assess(servers: MixedEnsemble): ReturnType<typeof zabctl> {
   await servers.ensemble.untilServing();
   return zabctl('assess', SOURCE_IDS.map((id) => servers.address(id)).join());
+}
+
+async function startSource(servers: MixedEnsemble, serverLines?: string[]): Promise<void> {
+  await Promise.all(SOURCE_IDS.map((id) => servers.source(id, {}, serverLines).start()));
 }
 
 async function probe(servers: MixedEnsemble, id: number) {

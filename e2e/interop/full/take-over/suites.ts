@@ -53,7 +53,7 @@ function versionSuite(
   };
 }
 
-/** One suite for each release series before 3.9, which `make test` covers. */
+/** One suite for each release series except 3.9, which `make test` covers. */
 export const takeOverSuites: readonly Suite[] = [
   versionSuite('3.4.14', rejectionSteps, '`zabctl assess` rejects this version and names the supported ones.'),
   versionSuite(
@@ -61,5 +61,10 @@ export const takeOverSuites: readonly Suite[] = [
     takeOverSteps,
     'The steps of a take-over with local processes, without the operator: `zabctl assess`, an attached observer, the replacement of three servers on their directories, the way back, and the move by reconfiguration. A writing client keeps its session and all acknowledged writes.',
   ),
-  ...['3.6.4', '3.7.2', '3.8.4'].map((version) => versionSuite(version, takeOverSteps, 'The same steps as for 3.5.')),
+  ...['3.6.4', '3.7.2', '3.8.8'].map((version) => versionSuite(version, takeOverSteps, 'The same steps as for 3.5.')),
+  versionSuite(
+    '3.10.0',
+    takeOverSteps,
+    'The same steps as for 3.5. In addition, `zabctl assess` rejects secure client addresses in `server.N` lines, and the members follow a leader that commits such a line.',
+  ),
 ];
