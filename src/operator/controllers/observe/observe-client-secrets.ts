@@ -2,7 +2,7 @@ import { X509Certificate } from 'node:crypto';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { describeLongLine } from '../../../security/kerberos/client-conf.ts';
 import { lacksService } from '../../../security/kerberos/keytab.ts';
-import { parseSessionSecrets } from '../../../security/session-secrets.ts';
+import { parseSessionSecrets } from '../../../common/session-secrets.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
 import type { Observed } from '../../plan/model/observed.ts';
 import { KINDS, type Secret } from '../../resources/kubernetes.ts';

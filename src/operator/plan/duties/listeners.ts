@@ -1,4 +1,4 @@
-import { SESSION_SECRET_LENGTH_MIN } from '../../../security/session-secrets.ts';
+import { SESSION_SECRET_LENGTH_MIN } from '../../../common/session-secrets.ts';
 import { externalAddress, externalEndpoints } from '../../resources/listeners/external-services.ts';
 import { CLIENT_CA_KEY, KERBEROS_KEYS } from '../../resources/listeners/member-ports.ts';
 import { memberSlots } from '../../resources/names.ts';

@@ -1,7 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { throwInvalidConfig } from '../../config/invalid-config.ts';
-import { parseSessionSecrets, SESSION_SECRET_LENGTH_MIN } from '../../../security/session-secrets.ts';
+import { parseSessionSecrets, SESSION_SECRET_LENGTH_MIN } from '../../../common/session-secrets.ts';
 import type { SessionPasswordConfig } from '../../config/login-settings.ts';
 import {
   apachePassword,
