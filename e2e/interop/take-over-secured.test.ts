@@ -173,8 +173,12 @@ function takeOverWith(logins: PeerLogins, flags: readonly string[]): void {
     await client.create('/session', null, { mode: 'ephemeral' });
   });
   after(async () => {
-    await client.close();
-    await ensemble.stop();
+    // There is no client if the ensemble did not start. Its members would then keep this process alive.
+    try {
+      await client.close();
+    } finally {
+      await ensemble.stop();
+    }
   });
 
   it('is assessed through its port with TLS', async () => {
