@@ -124,7 +124,7 @@
     <dependency>
       <groupId>org.javassist</groupId>
       <artifactId>javassist</artifactId>
-      <version>3.30.2-GA</version>
+      <version>3.33.0-GA</version>
     </dependency>
     <!-- For ZooKeeper's tests of TLS and Kerberos. -->
     <dependency>
@@ -140,7 +140,8 @@
     <dependency>
       <groupId>org.burningwave</groupId>
       <artifactId>tools</artifactId>
-      <version>0.25.4</version>
+      <!-- Newer than in ZooKeeper's build, whose version does not start on Java 25. -->
+      <version>0.27.2</version>
     </dependency>
   </dependencies>
 </project>
