@@ -1,7 +1,7 @@
 import { OpCode } from '../../raw/operations.ts';
 
 /** Of ClickHouse. In these scenarios, only the older one sends filteredList, which it uses for every list. */
-export const VERSIONS = ['25.8', '26.11'] as const;
+export const VERSIONS = ['25.8', '26.12'] as const;
 
 type Version = (typeof VERSIONS)[number];
 
@@ -24,7 +24,7 @@ const listRequest = (version: Version): number => (version === '25.8' ? OpCode.f
 
 const keeperMap: Scenario = {
   // 25.8 rejects this engine in the Memory database of the scenarios.
-  version: '26.11',
+  version: '26.12',
   name: 'KeeperMap',
   statements: [
     "CREATE TABLE map (key UInt32, value UInt32) ENGINE = KeeperMap('/map') PRIMARY KEY key",
@@ -59,7 +59,7 @@ const replicatedMergeTree = (version: Version): Scenario => ({
 /** The second query finds nothing, because the first has recorded the files as processed. */
 function s3Queue(bucketUrl: string, mode: 'ordered' | 'unordered'): Scenario {
   return {
-    version: '26.11',
+    version: '26.12',
     name: `S3Queue ${mode}`,
     statements: [
       'SET stream_like_engine_allow_direct_select = 1',

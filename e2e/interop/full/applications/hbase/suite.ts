@@ -10,7 +10,7 @@ const OPENED_PACKAGES = ['java.io', 'java.lang', 'java.lang.reflect', 'java.nio'
 export const hbase: Suite = {
   name: 'hbase',
   title: 'Apache HBase',
-  version: '2.6.3',
+  version: '2.6.4',
   description:
     'The [failover scenario](#the-failover-scenario) with two nodes, each a master and a region server, on a local file system. The coordinator ' +
     'is the active master. Tables have four regions; those of the killed server are recovered from its write-ahead log.',

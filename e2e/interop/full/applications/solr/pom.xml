@@ -10,7 +10,7 @@
     <dependency>
       <groupId>org.apache.solr</groupId>
       <artifactId>solr-test-framework</artifactId>
-      <version>9.10.0</version>
+      <version>9.10.1</version>
     </dependency>
   </dependencies>
 </project>

@@ -26,7 +26,7 @@ export const solrApplication: Application = {
 export const solr: Suite = {
   name: 'solr',
   title: 'Apache Solr',
-  version: '9.10.0',
+  version: '9.10.1',
   description:
     'The [failover scenario](#the-failover-scenario) with two nodes of SolrCloud. The coordinator is the overseer. ' +
     'Collections have two shards with a replica on each node, and their configuration is stored in znodes.',
