@@ -14,7 +14,7 @@ spec:
     namespaceSelector: {}
     objectSelector: {}
     resourceRules:
-      # Everything that config/rbac lets the operator write, except Events, statuses, evictions and its Lease.
+      # Everything that config/rbac lets the operator write, except Events, statuses and its Lease.
       - operations: [CREATE, UPDATE, DELETE]
         scope: "*"
         apiVersions: ["*"]
@@ -32,6 +32,7 @@ spec:
           - persistentvolumeclaims
           - poddisruptionbudgets
           - pods
+          - pods/eviction
           - rolebindings
           - secrets
           - serviceaccounts
@@ -97,10 +98,13 @@ spec:
         authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
     - message: the operator may create, change and delete only the objects of ensembles and backups
       expression: >-
-        variables.isKey || variables.isCustom || variables.isTakenOver || variables.versions.all(o,
+        variables.isKey || variables.isCustom || variables.isTakenOver || variables.kind == 'Eviction' || variables.versions.all(o,
         o.metadata.?labels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper' &&
         o.metadata.?labels[?'app.kubernetes.io/component'].orValue('') != 'operator' ||
         o.metadata.?ownerReferences.orValue([]).exists(owner, owner.apiVersion.startsWith('zabkeeper.dev/')))
+    # An eviction has the name of its pod, but not its labels.
+    - message: the operator may evict only pods that are named like members
+      expression: variables.kind != 'Eviction' || request.name.matches('-[0-9]+$')
     - message: the operator may not change the spec of a custom resource or of a pod
       expression: request.operation != 'UPDATE' || !(variables.isCustom || variables.kind == 'Pod') || object.spec == oldObject.spec
     - message: the operator may create and delete only the backups of schedules

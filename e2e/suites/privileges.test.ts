@@ -184,6 +184,17 @@ describe('in a managed namespace, the operator cannot', () => {
   });
 });
 
+test('in a managed namespace, the operator can evict only a pod with the name of a member', async () => {
+  const evict = (name: string): Promise<string> => {
+    const input = JSON.stringify({ apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } });
+    const path = `/api/v1/namespaces/${namespace}/pods/${name}/eviction`;
+    return kubectl([`--as=${operator}`, 'create', '--raw', path, '-f', '-'], { input });
+  };
+  await assert.rejects(evict('payroll-7d9f8c-x2k4p'), { output: /may evict only pods that are named like members/ });
+  // The API server looks for the pod after the policy has admitted the request.
+  await assert.rejects(evict('zoo-99'), { output: /pods "zoo-99" not found/ });
+});
+
 test('the operator can label a pending claim, but cannot point it at an existing volume', async () => {
   const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Mi' } } };
   await apply(object('v1', 'PersistentVolumeClaim', { spec }, { namespace }));

@@ -41,6 +41,7 @@
             - persistentvolumeclaims
             - poddisruptionbudgets
             - pods
+            - pods/eviction
             - rolebindings
             - secrets
             - serviceaccounts
@@ -80,7 +81,9 @@
       - message: the operator may write only in namespaces that have a CoordinationCluster
         expression: request.operation == 'DELETE' || variables.isKey || variables.isTenantSecret || variables.kind == 'RoleBinding' || variables.isCustom && request.operation == 'UPDATE' || variables.kind == 'Job' && variables.labels[?'zabkeeper.dev/task'].orValue('') == 'remove' || authorizer.group('').resource('secrets').namespace(request.namespace).check('get').allowed()
       - message: the operator may create, change and delete only the objects of ensembles and backups
-        expression: variables.isKey || variables.isCustom || variables.isTakenOver || variables.versions.all(o, o.metadata.?labels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper' && o.metadata.?labels[?'app.kubernetes.io/component'].orValue('') != 'operator' || o.metadata.?ownerReferences.orValue([]).exists(owner, owner.apiVersion.startsWith('zabkeeper.dev/')))
+        expression: variables.isKey || variables.isCustom || variables.isTakenOver || variables.kind == 'Eviction' || variables.versions.all(o, o.metadata.?labels[?'app.kubernetes.io/name'].orValue('') == 'zabkeeper' && o.metadata.?labels[?'app.kubernetes.io/component'].orValue('') != 'operator' || o.metadata.?ownerReferences.orValue([]).exists(owner, owner.apiVersion.startsWith('zabkeeper.dev/')))
+      - message: the operator may evict only pods that are named like members
+        expression: variables.kind != 'Eviction' || request.name.matches('-[0-9]+$')
       - message: the operator may not change the spec of a custom resource or of a pod
         expression: request.operation != 'UPDATE' || !(variables.isCustom || variables.kind == 'Pod') || object.spec == oldObject.spec
       - message: the operator may create and delete only the backups of schedules
