@@ -90,7 +90,11 @@ void describe('an archiver', { concurrency: true }, () => {
     await archiver.untilComplete(0);
     world.objects.isFailing = true;
     await world.create('/during');
-    const { failure, lagTransactions, lagMs } = await archiver.untilStatus('it fails', (status) => status.failure);
+    // The store can fail at the start of the session, before the archiver has read the write and the session's end.
+    const { failure, lagTransactions, lagMs } = await archiver.untilStatus(
+      'it fails, and has read everything',
+      (status) => status.failure && status.lagTransactions >= 3,
+    );
     assert.deepEqual([failure?.code, lagTransactions, lagMs > 2000], ['ZK_ARCHIVE_FAILED', 3, true]);
     world.objects.isFailing = false;
     await archiver.untilStatus('it has recovered', (status) => !status.failure && status.lagTransactions === 0);
