@@ -104,8 +104,8 @@ function configJson(config: string): string {
 }
 
 /** As zkCli prints it: `VERSION HOST:PORT,HOST:PORT`. A member that listens on all addresses is named by its host. */
-function clientConfig(config: string): string {
-  const servers = config.matchAll(/^server\.\d+=(\[.*?\]|[^:]*).*;(?:(.*):)?(\d+)$/gm);
+export function clientConfig(config: string): string {
+  const servers = config.matchAll(/^server\.\d+=(\[.*?\]|[^:]*)[^;\n]*;(?:([^;\n]*):)?(\d+)(?:;.*)?$/gm);
   const addresses = servers.map(([, host, own = '0.0.0.0', port]) => `${own === '0.0.0.0' ? host : own}:${port}`);
   return `${/^version=(.*)$/m.exec(config)?.[1] ?? ''} ${[...addresses].join(',')}`;
 }
