@@ -109,7 +109,7 @@ export function explainRevocation(settings: Readonly<Record<string, string>>, ve
   const keys = keysInUse(settings, REVOCATION_KEY);
   if (version.startsWith('3.10.')) keys.push(...keysInUse(settings, JAVA_REVOCATION_KEY));
   if (keys.length === 0) return undefined;
-  return `The source uses ${keys.join(', ')}, but the members would accept revoked certificates. Replace each CA that has revoked a certificate, and then switch the check off in the source`;
+  return `The source uses ${keys.join(', ')}, but the members would accept revoked certificates. Replace each CA that has revoked a certificate, and then remove ${keys.length === 1 ? 'that setting' : 'those settings'} from the source`;
 }
 
 /**

@@ -36,7 +36,7 @@ function secretProblem({ cluster, observed: { clientSecrets } }: ClusterState): 
   }
   const sessionSecret = cluster.spec.multiCluster?.sessionSecret;
   if (sessionSecret !== undefined && clientSecrets?.lacksSessionSecret === true) {
-    return `Secret ${sessionSecret.name} of spec.multiCluster.sessionSecret is missing, or a line of its key sessionSecret has fewer than ${SESSION_SECRET_LENGTH_MIN} characters. Give that key the same random value in all clusters`;
+    return `Secret ${sessionSecret.name} of spec.multiCluster.sessionSecret is missing, has no key sessionSecret, or has a line with fewer than ${SESSION_SECRET_LENGTH_MIN} characters in it. Give that key the same random value in all clusters`;
   }
   return undefined;
 }
