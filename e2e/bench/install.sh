@@ -14,6 +14,6 @@ go build -o "$cache/bench/etcd" go.etcd.io/etcd/server/v3
 # Here and not in `make check`, which must not need etcd.
 go vet ./...
 go build -o "$cache/bench/" ./floor ./load ./loopback ./steady
-need_packages gcc=build-essential
+need_c23
 for program in slow-hop slow-syncs; do gcc -std=gnu23 -O2 -Wall -Wextra -Werror -pthread -o "$cache/bench/$program" "../zones/$program.c"; done
 echo "bench: ready in $cache/bench"

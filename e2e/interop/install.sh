@@ -63,7 +63,8 @@ if_changed python python/requirements.txt -- install_python
 if_changed go go/go.mod go/go.sum go/*/*.go -- install_go
 
 if [ "${1:-}" != core ]; then
-  need_packages gcc=build-essential socat=socat
+  need_c23
+  need_packages socat=socat
   "$project/e2e/support/lab/install.sh"
   need_file '/usr/lib/*/sasl2/libdigestmd5.so*' libsasl2-modules
   PATH=$PATH:/usr/sbin need_packages krb5kdc=krb5-kdc kadmin.local=krb5-admin-server kinit=krb5-user krb5-config=libkrb5-dev

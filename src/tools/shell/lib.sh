@@ -66,6 +66,10 @@ need_version() { # need_version NAME MINIMUM COMMAND...: the first number that t
   found=$("$@" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)*' | sed -n 1p) || die "'$*' prints no version." "$remedy"
   printf '%s\n' "$minimum" "$found" | sort -CV || die "$name $found is too old." "$remedy"
 }
+need_c23() {
+  need_packages gcc=build-essential
+  need_version GCC 14 gcc -dumpversion
+}
 need_java() {
   need_version JDK 25 javac --version
   need_version Maven 3.10 mvn --batch-mode --version
