@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { freePorts } from '../../../common/testing/free-ports.ts';
+import { clientConfig } from './ensemble-commands.ts';
 import { serverForTests, SUPER_USER } from './testing.ts';
 
 // One voter. The members that come and go are observers, which need not run.
@@ -50,4 +51,14 @@ test('reconfig rejects a malformed member, and warns of an unknown id and of no 
   assert.match(empty.stderr, /^warning: only the version changes/);
   assert.match(empty.stdout, /^version=/m);
   assert.match((await shell('reconfig -remove 9')).stderr, /^warning: 9 is not a member; the members are 1\b/);
+});
+
+test('the addresses for clients are the plain ones, also beside the secure ones of ZooKeeper 3.10', () => {
+  const config = [
+    'server.1=a:2888:3888:participant;0.0.0.0:2181;0.0.0.0:2281',
+    'server.2=b:2888:3888:participant;;0.0.0.0:2281',
+    'server.3=[fd00::3]:2888:3888:observer;[fd00::4]:2183',
+    'version=100000000',
+  ];
+  assert.equal(clientConfig(config.join('\n')), '100000000 a:2181,[fd00::4]:2183');
 });
