@@ -127,8 +127,12 @@ export class Target {
       exist: absolute(step.watches.exist),
       child: absolute(step.watches.child),
     });
-    if (!this.imitatesClaims) return;
-    const claim = await session.connection.request({ op: 'multi', parts: [{ op: 'check', path: '/', version: -1 }] });
+    // The claim must end before the other sessions sync, or their members need not have it in the next step.
+    const claim = await session.connection.request(
+      this.imitatesClaims
+        ? { op: 'multi', parts: [{ op: 'check', path: '/', version: -1 }] }
+        : { op: 'sync', path: '/' },
+    );
     session.arrivals = session.arrivals.filter((arrival) => arrival.kind === 'event' || arrival.reply !== claim);
   }
 
