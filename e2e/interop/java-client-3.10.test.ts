@@ -7,8 +7,7 @@ import { issue, StoreFiles, testCa } from '../../src/security/testing/certificat
 import { Ensemble } from '../support/ensemble.ts';
 import { runProgram } from '../support/run-program.ts';
 import { interopPaths, javaCommand, testJvmFlags } from '../support/server-programs.ts';
-import { RawConnection } from './raw/connection.ts';
-import { zkCli } from './support/secure-clients.ts';
+import { createProtectedZnodes, zkCli } from './support/secure-clients.ts';
 
 const ca = await testCa();
 const serverStores = new StoreFiles(await issue(ca), [ca]);
@@ -33,12 +32,7 @@ describe('the Java client of Apache ZooKeeper 3.10', () => {
     writeFileSync(join(users, 'shop'), 'secret');
     const settings = { ...serverStores.settings('ssl'), secureClientPort: securePort, 'sasl.usersDirectory': users };
     ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 1, settings });
-    const client = await RawConnection.open({ port: ensemble.member(1).clientPort });
-    for (const [scheme, id] of Object.entries(READERS)) {
-      const acl = [{ perms: 1, scheme, id }];
-      await client.do({ op: 'create', path: `/${scheme}`, data: Buffer.from(`only for ${scheme}`), acl, flags: 0 });
-    }
-    await client.close();
+    await createProtectedZnodes(ensemble.member(1).clientPort, READERS);
   });
   after(() => ensemble.stop());
 

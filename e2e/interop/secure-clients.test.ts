@@ -12,8 +12,7 @@ import { freePorts } from '../../src/common/testing/free-ports.ts';
 import { runProgram } from '../support/run-program.ts';
 import { javaCommand } from '../support/server-programs.ts';
 import { zabctl, zabctlJson } from '../support/zabctl.ts';
-import { RawConnection } from './raw/connection.ts';
-import { LIBRARIES, throughTunnel, type Read } from './support/secure-clients.ts';
+import { createProtectedZnodes, LIBRARIES, throughTunnel, type Read } from './support/secure-clients.ts';
 
 const ca = await testCa();
 const serverStores = new StoreFiles(await issue(ca), [ca]);
@@ -49,12 +48,7 @@ describe('client libraries with TLS and each authentication scheme', () => {
       'DigestAuthenticationProvider.superDigest': digestIdentity('super:secret', 'SHA-1'),
     };
     ensemble = await Ensemble.start({ kind: 'zabkeeper', size: 1, settings });
-    const client = await RawConnection.open({ port: ensemble.member(1).clientPort });
-    for (const [scheme, id] of Object.entries(READERS)) {
-      const acl = [{ perms: 1, scheme, id }];
-      await client.do({ op: 'create', path: `/${scheme}`, data: Buffer.from(`only for ${scheme}`), acl, flags: 0 });
-    }
-    await client.close();
+    await createProtectedZnodes(ensemble.member(1).clientPort, READERS);
   });
   after(() => ensemble.stop());
 

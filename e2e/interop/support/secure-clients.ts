@@ -8,6 +8,7 @@ import { killOnExit } from '../../support/kill-on-exit.ts';
 import type { ProgramRun } from '../../support/run-program.ts';
 import { interopPaths, javaCommand, nodeCommand, testJvmFlags } from '../../support/server-programs.ts';
 import { waitFor } from '../../support/wait-for.ts';
+import { RawConnection } from '../raw/connection.ts';
 
 /** How to read a znode. The programs in other languages get these as environment variables. */
 export interface Read {
@@ -104,4 +105,14 @@ export function zkCli(read: Read, socket: 'Netty' | 'NIO', classPath?: string): 
     ...javaCommand('org.apache.zookeeper.ZooKeeperMain', ['-server', read.SERVER], flags, classPath),
     input: `${login}get ${read.ZNODE}\nquit\n`,
   };
+}
+
+/** Creates `/SCHEME` for each scheme, which only the given identity can read. */
+export async function createProtectedZnodes(port: number, readers: Readonly<Record<string, string>>): Promise<void> {
+  const client = await RawConnection.open({ port });
+  for (const [scheme, id] of Object.entries(readers)) {
+    const acl = [{ perms: 1, scheme, id }];
+    await client.do({ op: 'create', path: `/${scheme}`, data: Buffer.from(`only for ${scheme}`), acl, flags: 0 });
+  }
+  await client.close();
 }

@@ -7,7 +7,7 @@ import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { reconfigure } from './reconfiguration.ts';
 import { sourceSecretProblem } from './take-over/credentials.ts';
 
-/** Reports Secrets of `spec.clientAuthentication` or of a source that members cannot use. No member is restarted meanwhile, since it could not start. */
+/** Reports Secrets of `spec.clientAuthentication`, of `spec.multiCluster` or of a source that members cannot use. No member is restarted meanwhile, since it could not start. */
 export function checkClientSecrets(state: ClusterState): DutyResult {
   const problem = state.cluster.spec.hibernated ? undefined : clientSecretProblem(state);
   if (problem === undefined) return NOTHING_TO_DO;

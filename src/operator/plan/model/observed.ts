@@ -98,7 +98,7 @@ export interface Observed {
   readonly archiver?: ObservedArchiver | undefined;
   /** The ids of voters in other clusters that failed a readiness probe. */
   readonly unreadyForeignVoters?: ReadonlySet<number> | undefined;
-  /** Whether the Secrets of `spec.clientAuthentication` exist and have what they are named for. */
+  /** Whether the Secrets of `spec.clientAuthentication` and `spec.multiCluster` exist and have what they are named for. */
   readonly clientSecrets?:
     | {
         readonly hasUsers: boolean;
