@@ -26,10 +26,10 @@ jobs:
           fetch-depth: 0
           persist-credentials: false
       - uses: ./.github/actions/toolchains
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # As root, because the tests install packages and mount file systems.
       - run: sudo --preserve-env env "PATH=$PATH" make test-long ONLY="$ONLY"
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         if: always()
         with:
           name: long-${{ strategy.job-index }}

@@ -28,7 +28,7 @@ jobs:
       - uses: actions/checkout@v7
         with:
           persist-credentials: false
-      - uses: mamba-org/setup-micromamba@v2
+      - uses: mamba-org/setup-micromamba@v3
       # A step of its own, so that install scripts do not get the secrets.
       - run: make install
       - run: make release VERSION="${GITHUB_REF_NAME#v}" AUDIT=required
