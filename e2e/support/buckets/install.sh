@@ -2,8 +2,8 @@
 # Installs a server for each kind of bucket into the cache: versitygw, Azurite and fake-gcs-server.
 source "$(dirname "$0")/../../kind/lib.sh"
 source "$project/e2e/kind/go.sh"
-azurite=azurite@3.35.0
-fake_gcs=github.com/fsouza/fake-gcs-server@v1.56.0
+azurite=azurite@3.38.0
+fake_gcs=github.com/fsouza/fake-gcs-server@v1.56.1
 folder=$cache/buckets
 acquire_lock buckets
 recipe=$(content_hash "$0" "$project/e2e/kind/s3/go.sum")
