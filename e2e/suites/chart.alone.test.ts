@@ -14,6 +14,7 @@ import { Writer } from './support/writer.ts';
 
 /** The image that `make load` has copied to the nodes, and all optional parts of the chart. */
 const VALUES = ['--set', 'image.tag=dev', '--set', 'monitoring.enabled=true', '--set', 'networkPolicy.enabled=true'];
+const DEPLOYMENT = ['-n', OPERATOR_NAMESPACE, 'deployment/zabkeeper-operator'];
 const PROMETHEUS_CRDS = process.env['PROMETHEUS_CRDS'] ?? '';
 
 const cluster = new ClusterUnderTest('e2e-chart');
@@ -27,17 +28,17 @@ before(async () => {
 });
 
 after(async () => {
-  await helm('uninstall', 'zabkeeper', '--ignore-not-found', '--wait');
+  await run('helm', 'uninstall', 'zabkeeper', '--ignore-not-found', '--wait');
   await deployOperator();
   await cluster.remove();
   await kubectl(['delete', '-f', PROMETHEUS_CRDS]);
 });
 
-/** Runs helm in the operator's namespace. @throws Error with its output if it fails */
-async function helm(...args: readonly string[]): Promise<string> {
+/** Runs Helm 4 or Helm 3 in the operator's namespace. @throws Error with its output if it fails */
+async function run(program: 'helm' | 'helm3', ...args: readonly string[]): Promise<string> {
   const target = ['--kube-context', process.env['CONTEXT'] ?? 'kind-zabkeeper', '--namespace', OPERATOR_NAMESPACE];
-  const { exitCode, output } = await runProgram({ program: 'helm', args: [...args, ...target], timeoutMs: 200_000 });
-  if (exitCode !== 0) throw new Error(`helm ${args.join(' ')}: ${output}`);
+  const { exitCode, output } = await runProgram({ program, args: [...args, ...target], timeoutMs: 200_000 });
+  if (exitCode !== 0) throw new Error(`${program} ${args.join(' ')}: ${output}`);
   return output;
 }
 
@@ -53,8 +54,8 @@ async function verifyReconciling(): Promise<void> {
   await cluster.waitUntilReady();
 }
 
-test('helm install: the operator creates an ensemble, and monitoring objects match the CRDs of the Prometheus operator', async () => {
-  await helm('install', 'zabkeeper', CHART, '--create-namespace', '--take-ownership', '--wait', ...VALUES);
+test('Helm 3 installs: the operator creates an ensemble, and monitoring objects match the CRDs of the Prometheus operator', async () => {
+  await run('helm3', 'install', 'zabkeeper', CHART, '--create-namespace', '--take-ownership', '--wait', ...VALUES);
   await cluster.createReady();
   memberUids = await currentUids();
   writer = await Writer.start(await ClientPod.start(cluster.namespace), cluster.address, '/chart');
@@ -68,19 +69,21 @@ test('helm install: the operator creates an ensemble, and monitoring objects mat
   ]);
 });
 
-test('helm upgrade with another value: the operator uses it, and no member restarts', async () => {
-  await helm('upgrade', 'zabkeeper', CHART, '--wait', '--reuse-values', '--set', 'logLevel=debug');
-  const deployment = ['-n', OPERATOR_NAMESPACE, 'get', 'deployment', 'zabkeeper-operator', '-o'];
-  assert.match(
-    await kubectl([...deployment, 'jsonpath={.spec.template.spec.containers[0].args}']),
-    /--log-level=debug/,
-  );
-  await verifyReconciling();
-  assert.deepEqual(await currentUids(), memberUids);
-});
+for (const [program, level] of [
+  ['helm3', 'warn'],
+  ['helm', 'debug'],
+] as const) {
+  test(`${program} upgrade with another value: the operator uses it, and no member restarts`, async () => {
+    await run(program, 'upgrade', 'zabkeeper', CHART, '--wait', '--reuse-values', '--set', `logLevel=${level}`);
+    const args = await kubectl(['get', ...DEPLOYMENT, '-o', 'jsonpath={.spec.template.spec.containers[0].args}']);
+    assert.match(args, new RegExp(`--log-level=${level}`));
+    await verifyReconciling();
+    assert.deepEqual(await currentUids(), memberUids);
+  });
+}
 
 test('helm uninstall: the operator and its permissions are removed, the CRDs stay, and the ensemble keeps serving', async () => {
-  await helm('uninstall', 'zabkeeper', '--wait');
+  await run('helm', 'uninstall', 'zabkeeper', '--wait');
   for (const kind of ['deployments', 'serviceaccounts', 'roles', 'podmonitors', 'prometheusrules']) {
     const names = (await list(OPERATOR_NAMESPACE, kind)).map(({ metadata }) => metadata.name);
     const left = names.filter((name) => name.startsWith('zabkeeper'));
@@ -93,4 +96,14 @@ test('helm uninstall: the operator and its permissions are removed, the CRDs sta
   assert.deepEqual(await currentUids(), memberUids);
   await writer.waitForWrites();
   await writer.stopAndVerify();
+});
+
+test('Helm 4 installs beside the CRDs that stayed, and needs --force-conflicts after a change with kubectl', async () => {
+  await run('helm', 'install', 'zabkeeper', CHART, '--wait', ...VALUES);
+  await kubectl(['scale', ...DEPLOYMENT, '--replicas=1']);
+  const upgrade = ['upgrade', 'zabkeeper', CHART, '--wait', '--reset-then-reuse-values'];
+  await assert.rejects(run('helm', ...upgrade), /conflict with "kubectl"/);
+  await run('helm', ...upgrade, '--force-conflicts');
+  await verifyReconciling();
+  assert.deepEqual(await currentUids(), memberUids);
 });
