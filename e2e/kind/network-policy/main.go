@@ -18,8 +18,16 @@ import (
 	"github.com/cloudnativelabs/kube-router/v2/pkg/svcip"
 	"k8s.io/client-go/informers"
 	"k8s.io/client-go/kubernetes"
+	"k8s.io/client-go/tools/cache"
 	"k8s.io/client-go/tools/clientcmd"
 )
+
+// sources implements netpol.Informers.
+type sources struct{ pods, namespaces, policies cache.SharedIndexInformer }
+
+func (s sources) Pods() cache.SharedIndexInformer            { return s.pods }
+func (s sources) Namespaces() cache.SharedIndexInformer      { return s.namespaces }
+func (s sources) NetworkPolicies() cache.SharedIndexInformer { return s.policies }
 
 func must[T any](value T, err error) T {
 	if err != nil {
@@ -33,9 +41,11 @@ func main() {
 	defer stop()
 	client := kubernetes.NewForConfigOrDie(must(clientcmd.BuildConfigFromFlags("", os.Getenv("KUBECONFIG"))))
 	factory := informers.NewSharedInformerFactory(client, 0)
-	pods := factory.Core().V1().Pods().Informer()
-	namespaces := factory.Core().V1().Namespaces().Informer()
-	policies := factory.Networking().V1().NetworkPolicies().Informer()
+	watched := sources{
+		pods:       factory.Core().V1().Pods().Informer(),
+		namespaces: factory.Core().V1().Namespaces().Informer(),
+		policies:   factory.Networking().V1().NetworkPolicies().Informer(),
+	}
 	factory.Start(ctx.Done())
 	factory.WaitForCacheSync(ctx.Done())
 
@@ -46,10 +56,7 @@ func main() {
 	if err != nil {
 		log.Fatal(err)
 	}
-	controller := must(netpol.NewNetworkPolicyController(client, config, pods, policies, namespaces, &sync.Mutex{}, nil, iptables, ipsets, ranges))
-	must(pods.AddEventHandler(controller.PodEventHandler))
-	must(namespaces.AddEventHandler(controller.NamespaceEventHandler))
-	must(policies.AddEventHandler(controller.NetworkPolicyEventHandler))
+	controller := must(netpol.NewNetworkPolicyController(client, config, watched, &sync.Mutex{}, nil, iptables, ipsets, ranges, nil))
 
 	// The controller blocks unless its heartbeats are read.
 	heartbeats := make(chan *healthcheck.ControllerHeartbeat)
