@@ -4,7 +4,7 @@
 source "$(dirname "$0")/lib.sh"
 source "$(dirname "$0")/go.sh"
 metallb=v0.16.2
-gateway_api=v1.5.1
+gateway_api=v1.7.1
 traefik=3.7.1
 image=zabkeeper-e2e-load-balancers:dev
 files=$cache/load-balancers
