@@ -2,7 +2,7 @@
 # shellcheck shell=bash
 
 need_go() { # finds or installs Go; downloads the version of the project's go.mod files if the one of the machine is too old
-  local wanted=1.27.0 have files
+  local wanted=1.27.5 have files
   [ ! -x /usr/local/go/bin/go ] || PATH=$PATH:/usr/local/go/bin
   need_packages go=golang-go
   # Since 1.21, Go downloads the toolchain that go.mod requires by itself.
