@@ -69,3 +69,32 @@ test('a member is replaced while a webhook keeps an external Service from being 
   assert.match(await kubectl(['-n', namespace, 'get', 'services']), /NodePort/);
   await writer.stopAndVerify();
 });
+
+test('the StatefulSet stays while its successor would be rejected, and is replaced within a full quota', async () => {
+  const setUid = (): Promise<string> =>
+    kubectl(['-n', namespace, 'get', 'statefulset', cluster.name, '-o', 'jsonpath={.metadata.uid}']);
+  const limitSets = (count: number) =>
+    apply({
+      apiVersion: 'v1',
+      kind: 'ResourceQuota',
+      metadata: { name: 'team', namespace },
+      spec: { hard: { 'count/statefulsets.apps': count } },
+    });
+  await cluster.waitUntilReady(600_000);
+  const uid = await setUid();
+  await limitSets(0);
+  const manifest = cluster.manifest({
+    config,
+    listeners,
+    storage: { size: '256Mi', transactionLog: { size: '128Mi' } },
+  });
+  await kubectl(['-n', namespace, 'wait', 'quota/team', '--for=jsonpath={.status.used.count/statefulsets\\.apps}=1']);
+  await apply(manifest);
+  await cluster.waitForCondition('Accepted', { reason: 'StepRejected', message: /exceeded quota/ });
+  assert.equal(await setUid(), uid);
+
+  await limitSets(1);
+  await cluster.waitUntilReady(600_000);
+  assert.notEqual(await setUid(), uid);
+  assert.equal((await cluster.claims()).size, 6);
+});

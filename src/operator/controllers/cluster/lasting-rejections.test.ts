@@ -95,6 +95,29 @@ test('an update goes on while the unchanged disruption budget is rejected', asyn
   assert.deepEqual([cluster.restarted.length, cluster.condition('Accepted').reason], [3, 'StepRejected']);
 });
 
+for (const forbidden of [
+  /apply StatefulSet test$/,
+  /apply StatefulSet test-observer/,
+  /delete StatefulSet test-observer/,
+  /apply ConfigMap/,
+]) {
+  test(`no pod is left without a StatefulSet while ${forbidden.source} prevents log volumes`, async () => {
+    const cluster = readyCluster({ observers: { replicas: 1 } });
+    cluster.editStorage({ transactionLog: { size: '1Gi' } });
+    await run(cluster, forbidden, 10);
+    assert.deepEqual(
+      [cluster.kubernetes.statefulSets.length, cluster.condition('Accepted').reason],
+      [2, 'StepRejected'],
+    );
+    cluster.killPod('test-0');
+    await run(cluster, forbidden, 10);
+    assert.equal(cluster.serving.length, 4);
+
+    await run(cluster, undefined);
+    assert.deepEqual([cluster.status.phase, cluster.claims.size], ['Ready', 8]);
+  });
+}
+
 const client = { name: 'client', port: 2181 };
 for (const [forbidden, before, after] of [
   [/apply Service/, [client], [{ ...client, port: 2182 }]],

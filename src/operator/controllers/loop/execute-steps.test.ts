@@ -323,3 +323,17 @@ for (const [status, cause] of [
     assert.deepEqual(executor.writes, ['apply a', 'apply b']);
   });
 }
+
+for (const [used, limited, isDeleted] of [
+  ['pods=3,requests.cpu=1500m', 'pods=3,requests.cpu=1600m', true],
+  ['pods=3,requests.cpu=1500m', 'pods=3,requests.cpu=1', false],
+] as const) {
+  test(`a pod is ${isDeleted ? 'deleted' : 'kept'} if a quota rejects its successor with ${used} of ${limited}`, async () => {
+    const message = `pods "a" is forbidden: exceeded quota: team, requested: pods=1,requests.cpu=500m, used: ${used}, limited: ${limited}`;
+    const executor = new StepExecutor({ 'create a': new ApiError('create', 403, { message }) });
+    const failures = await executor.execute([
+      { do: 'delete', kind: 'Pod', name: 'a', uid: '1', successors: [service('a')] },
+    ]);
+    assert.deepEqual([executor.writes.includes('delete a'), failures.length], [isDeleted, isDeleted ? 0 : 1]);
+  });
+}

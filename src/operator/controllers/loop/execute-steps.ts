@@ -26,6 +26,7 @@ import { KINDS, type StatefulSet } from '../../resources/kubernetes.ts';
 import { namespaceOf, PORTS } from '../../resources/names.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
 import type { ReconfigureOutcome } from '../cluster/reconfigure.ts';
+import { needsRoomOfPredecessor } from '../observe/quota-limits.ts';
 import type { AppliedObjects } from './applied-objects.ts';
 
 /** After a step that takes longer, the observation is too old to begin with the destructive steps. */
@@ -174,7 +175,7 @@ async function executeStep(
       for (const successor of step.successors ?? []) {
         await client.create(KINDS[kind], successor, { dryRun: 'All' }).catch((error: unknown) => {
           // The API server finds the name taken only after validation and admission have passed.
-          if (!isConflict(error)) throw error;
+          if (!isConflict(error) && !needsRoomOfPredecessor(error)) throw error;
         });
       }
       applied.noteDeletion(uid);

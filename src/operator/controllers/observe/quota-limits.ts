@@ -1,6 +1,7 @@
 import type { KubeObject, ResourceType } from '../../../api/objects.ts';
 import type { KubeClient } from '../../kube/client/kube-client.ts';
-import { isForbidden } from '../../kube/client/errors.ts';
+import { ApiError, isForbidden } from '../../kube/client/errors.ts';
+import { isLarger } from '../../plan/shared/quantity.ts';
 
 const RESOURCE_QUOTA: ResourceType = { group: '', version: 'v1', plural: 'resourcequotas', kind: 'ResourceQuota' };
 
@@ -11,7 +12,7 @@ interface ResourceQuota extends KubeObject {
 }
 
 /** `exceeded quota: team, requested: pods=1, used: pods=2, limited: pods=2`, as the admission plugin ResourceQuota writes it. */
-const EXCEEDED = /exceeded quota: ([^\s,]+), requested: (\S+), used: \S+, limited: \S+/;
+const EXCEEDED = /exceeded quota: ([^\s,]+), requested: (\S+), used: (\S+), limited: (\S+)/;
 
 /**
  * The errors with the present values of the quotas that they name. Kubernetes records only one Event in five minutes about a StatefulSet
@@ -31,11 +32,27 @@ export async function withCurrentLimits(
     message.replace(EXCEEDED, (before: string, name: string, requested: string) => {
       const { used, hard } = quotas.get(name)?.status ?? {};
       if (used === undefined || hard === undefined) return before;
-      const resources = requested.split(',').map((amount) => amount.split('=')[0] ?? '');
+      const resources = [...amountsOf(requested).keys()];
       const print = (amounts: Amounts): string => resources.map((key) => `${key}=${amounts[key] ?? '0'}`).join(',');
       return `exceeded quota: ${name}, requested: ${requested}, used: ${print(used)}, limited: ${print(hard)}`;
     });
   return new Map([...errors].map(([podName, message]) => [podName, update(message)]));
+}
+
+/**
+ * Whether a quota has rejected a dry run that may succeed once the object with the same name is deleted. That object still counts, so only
+ * a quota that is over its limit already rules the successor out. Quotas are the last step of admission, so all others have passed.
+ */
+export function needsRoomOfPredecessor(error: unknown): boolean {
+  const [, , , used, limited] = (error instanceof ApiError ? EXCEEDED.exec(error.serverMessage) : undefined) ?? [];
+  if (used === undefined || limited === undefined) return false;
+  const limits = amountsOf(limited);
+  return [...amountsOf(used)].every(([resource, amount]) => !isLarger(amount, limits.get(resource) ?? '0'));
+}
+
+/** Parses `pods=2,requests.cpu=500m`. */
+function amountsOf(list: string): ReadonlyMap<string, string> {
+  return new Map(list.split(',').map((amount) => amount.split('=') as [string, string]));
 }
 
 /** Undefined if the quota is gone, or the operator has no permission to read it: it works without. */

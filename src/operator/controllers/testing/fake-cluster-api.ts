@@ -240,7 +240,11 @@ export class FakeClusterApi {
       create: async <T extends KubeObject>(type: Located, object: T, options?: { dryRun?: 'All' }) =>
         await this.#write(() => {
           const { name } = object.metadata;
-          if (options?.dryRun !== undefined) return object;
+          if (options?.dryRun !== undefined) {
+            // A policy does not tell a creation from an apply.
+            this.#admit(`apply ${kindOf(type)} ${name}`);
+            return object;
+          }
           if (type.plural === 'events') {
             requireThat(!this.#events.has(name));
             const { reason, message } = object as T & { reason?: string; message?: string };

@@ -233,6 +233,16 @@ test('TLS is not turned on before cert-manager has issued the certificates', () 
   assert.deepEqual(cluster.restarted, []);
 });
 
+test('the StatefulSet is not deleted for log volumes while its successor would wait for certificates', () => {
+  const cluster = withCertManager();
+  const uid = cluster.statefulSet?.metadata.uid;
+  cluster.kubernetes.nowMs += 91 * DAY_MS;
+  cluster.editStorage({ transactionLog: { size: '1Gi' } });
+  cluster.run(5);
+  assert.match(cluster.condition('TlsHealthy').message, /has no valid certificates/);
+  assert.equal(cluster.statefulSet?.metadata.uid, uid);
+});
+
 test('Certificates are requested after the steps for the members, which a hanging webhook would delay', () => {
   const cluster = readyCluster();
   editTls(cluster, { issuerRef });

@@ -123,12 +123,12 @@ export const DUTIES: readonly Duty[] = [
 
   // ---- What the objects of the members depend on.
 
+  // A pod without valid certificates could not start. Above the rows whose StatefulSet would not be created again meanwhile.
+  duty(awaitCertificates, ['Forming', 'Running'], 'alone', { condition: 'TlsHealthy' }),
   // The API server would reject a StatefulSet with other claim templates.
   duty(replaceSetsForLog, OWN_STAGES, 'alone', { condition: 'Updated' }),
   // Above the rows that would wait for a template without the restore.
   duty(replaceRolledBackSets, ['Running'], 'alone', { condition: 'Updated' }),
-  // A pod without valid certificates could not start.
-  duty(awaitCertificates, ['Forming', 'Running'], 'alone', { condition: 'TlsHealthy' }),
 
   // ---- The members. Of the duties that take a server out of service, the higher one acts.
 

@@ -1,5 +1,6 @@
 import type { DutyCondition } from '../../../api/conditions.ts';
 import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
+import type { StatefulSet } from '../../resources/kubernetes.ts';
 import type { SetSizes } from '../../resources/names.ts';
 import type { Report, Step } from '../model/result.ts';
 import type { ClusterState, StateIn } from '../state/cluster-state.ts';
@@ -18,6 +19,8 @@ export interface DutyResult {
   readonly steps?: readonly Step[];
   /** It restarts, rebuilds or stops members now: other duties that take a member out of service must wait. */
   readonly occupiesMembers?: boolean;
+  /** For a duty that runs alone: this StatefulSet is deleted without its pods, and a later reconcile creates it again. */
+  readonly replacesSet?: StatefulSet;
   /** How many pods the StatefulSets are to have; only scaling decides that. */
   readonly sizes?: SetSizes;
   /**
@@ -45,7 +48,7 @@ export interface Duty {
   readonly stages: readonly Stage[];
   /**
    * Which other duties may act at the same time.
-   * - alone: none below, as long as this one reports something. The objects of the cluster are not applied either.
+   * - alone: none below, as long as this one reports something. The objects of the cluster are not applied either, except for `replacesSet`.
    * - members: all, but this one waits while one above occupies the members. Only one server may be down at a time.
    * - inTurn: all below, but this one runs only once no duty above reports anything. Such rows form a sequence.
    * - together: all.

@@ -97,7 +97,8 @@ test('members with an injected container restart from the first to the last, so 
   cluster.hasInjector = true;
   cluster.editStorage({ transactionLog });
   for (let second = 0; second < 40; second++) {
-    for (const step of cluster.plan().steps) assert.ok(!('successors' in step), 'no pod depends on the operator');
+    const deletions = cluster.plan().steps.filter((step) => step.do === 'delete' && step.kind === 'Pod');
+    for (const step of deletions) assert.ok(!('successors' in step), 'no pod depends on the operator');
     cluster.runUnderWrites(1);
   }
   assert.deepEqual([cluster.status.phase, cluster.restarted], ['Ready', [0, 1, 2, 3, 4].map((id) => `test-${id}`)]);

@@ -5,27 +5,27 @@ import { LOG_CLAIM, LOG_SETTINGS_LABEL, logClaimName, type MemberSlot } from '..
 import { statefulPod } from '../../resources/stateful-pod.ts';
 import type { Observed } from '../model/observed.ts';
 import type { Step } from '../model/result.ts';
-import { deleteIfUnchanged, isTerminating, listNames, replaceSets } from '../shared/objects.ts';
+import { deleteIfUnchanged, isTerminating } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { observedSet, observedSets, podNames } from '../state/stateful-sets.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 
 /**
- * Claim templates are immutable. When `spec.storage.transactionLog` is added or changed, the StatefulSets are therefore deleted without
- * their pods; a later reconcile creates them again. The rollout then restarts the members, and each moves its own log.
+ * Claim templates are immutable. When `spec.storage.transactionLog` is added or changed, the StatefulSets are therefore replaced, one
+ * after the other. The rollout then restarts the members, and each moves its own log.
  */
 export function replaceSetsForLog({ cluster, observed }: ClusterState): DutyResult {
   const wanted = cluster.spec.storage.transactionLog;
   if (wanted === undefined) return NOTHING_TO_DO;
-  const outdated = observedSets(observed).filter((set) => logSettings(set) !== fingerprint(wanted));
-  if (outdated.length === 0) return NOTHING_TO_DO;
+  const outdated = observedSets(observed).find((set) => logSettings(set) !== fingerprint(wanted));
+  if (outdated === undefined) return NOTHING_TO_DO;
   const foreign = [...(observed.foreignClaims ?? [])].filter((name) => name.startsWith(`${LOG_CLAIM}-`));
   if (foreign.length > 0) {
     const message = `The claims ${foreign.join(', ')} have the names that the log volumes need, but do not belong to this cluster. Delete these claims if nothing needs them`;
     return hold('NameConflict', message);
   }
-  const message = `Replacing StatefulSet ${listNames(outdated)} for spec.storage.transactionLog. The pods keep running`;
-  return { report: { reason: 'Updating', message }, steps: replaceSets(outdated) };
+  const message = `Replacing StatefulSet ${outdated.metadata.name} for spec.storage.transactionLog. The pods keep running`;
+  return { report: { reason: 'Updating', message }, replacesSet: outdated };
 }
 
 /** Corrects the log claims that were created before such a replacement. */

@@ -1,5 +1,4 @@
 import { hasForeignRestore } from '../../resources/backup/restore.ts';
-import { listNames, replaceSets } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { observedSets } from '../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -9,8 +8,8 @@ import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
  * removes it, and it would prevent every update and rebuild. A new StatefulSet adopts the running pods.
  */
 export function replaceRolledBackSets({ observed }: ClusterState): DutyResult {
-  const sets = observedSets(observed).filter(hasForeignRestore);
-  if (sets.length === 0) return NOTHING_TO_DO;
-  const message = `Replacing StatefulSet ${listNames(sets)}, because something has rolled its template back to that of a restore. The pods keep running, and their data stays`;
-  return { report: { reason: 'Updating', message }, steps: replaceSets(sets) };
+  const set = observedSets(observed).find(hasForeignRestore);
+  if (set === undefined) return NOTHING_TO_DO;
+  const message = `Replacing StatefulSet ${set.metadata.name}, because something has rolled its template back to that of a restore. The pods keep running, and their data stays`;
+  return { report: { reason: 'Updating', message }, replacesSet: set };
 }

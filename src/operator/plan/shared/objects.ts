@@ -72,10 +72,3 @@ export function removeFinalizer({ metadata }: KubeObject, finalizer: string, ann
   const finalizers = (metadata.finalizers ?? []).filter((name) => name !== finalizer);
   return { do: 'setFinalizers', finalizers, ...(announce && { announce }) };
 }
-
-/** Deletes StatefulSets without their pods. A later reconcile creates them again. */
-export function replaceSets(sets: readonly KubeObject[]): readonly Step[] {
-  return sets
-    .flatMap((set) => deleteIfUnchanged('StatefulSet', set))
-    .map((step) => Object.assign(step, { keepsDependents: true }));
-}

@@ -44,10 +44,46 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
     ...(account === undefined ? [] : [apply(account)]),
     apply(disruptionBudget(cluster, ensemble.sizes.participant, setAsideVoters(state, ensemble))),
     ...(stage === 'Running' ? marks(state).map(apply) : []),
-    apply(onlyOver(observed.statefulSet, inRecovery(state, ensemble, 'participant', voterSet(state, ensemble)))),
+    apply(memberSet(state, ensemble, 'participant', observed.statefulSet)),
     ...observerSet(state, ensemble),
     ...(isIn(state, SERVING_STAGES) ? [apply(clientService(cluster, isTrafficLabelled(state)))] : []),
   ];
+}
+
+/**
+ * Ends the steps for the objects at this StatefulSet, and deletes it without its pods. No pod that ends is created again until the
+ * StatefulSet is back. So all that precedes it is written first, and the API server must accept its successor.
+ */
+export function replaceSet(
+  state: ClusterState,
+  ensemble: Ensemble,
+  set: StatefulSet,
+  steps: readonly Step[],
+): readonly Step[] {
+  const index = steps.findIndex(
+    (step) => step.do === 'apply' && step.kind === 'StatefulSet' && step.object.metadata.name === set.metadata.name,
+  );
+  // The last observer has left, and its StatefulSet needs no successor.
+  if (index === -1) return steps;
+  const role = set === state.observed.statefulSet ? 'participant' : 'observer';
+  const successors = [memberSet(state, ensemble, role, undefined)];
+  const deletion = deleteIfUnchanged('StatefulSet', set).map((step) =>
+    Object.assign(step, { keepsDependents: true, successors }),
+  );
+  return [...steps.slice(0, index), ...deletion];
+}
+
+function memberSet(
+  state: ClusterState,
+  ensemble: Ensemble,
+  role: MemberRole,
+  existing: StatefulSet | undefined,
+): StatefulSet {
+  const set =
+    role === 'participant'
+      ? voterSet(state, ensemble, existing)
+      : statefulSet(ensemble, role, { initialize: false, existing });
+  return onlyOver(existing, inRecovery(state, ensemble, role, set));
 }
 
 /** The ConfigMaps that end the permissions of the pods that formed, restored or recovered the ensemble. */
@@ -95,8 +131,11 @@ function isTrafficLabelled({ cluster, observed: { existing, pods } }: ClusterSta
   );
 }
 
-function voterSet({ cluster, stage, latch, observed }: ClusterState, ensemble: Ensemble): StatefulSet {
-  const existing = observed.statefulSet;
+function voterSet(
+  { cluster, stage, latch }: ClusterState,
+  ensemble: Ensemble,
+  existing: StatefulSet | undefined,
+): StatefulSet {
   if (stage !== 'Forming') return statefulSet(ensemble, 'participant', { initialize: false, existing });
   const restoreFrom = latch?.restoreFrom;
   // A member that restores a snapshot has data, so it needs no permission to begin without.
@@ -117,8 +156,7 @@ function observerSet(state: ClusterState, ensemble: Ensemble): readonly Step[] {
     const hasPods = pods.some(({ metadata }) => metadata.labels?.[OBSERVER_LABEL.key] !== undefined);
     if (!hasPods) return deleteIfUnchanged('StatefulSet', existing);
   }
-  const set = statefulSet(ensemble, 'observer', { initialize: false, existing });
-  return [apply(onlyOver(existing, inRecovery(state, ensemble, 'observer', set)))];
+  return [apply(memberSet(state, ensemble, 'observer', existing))];
 }
 
 /** Applies the StatefulSet only if it is still the observed version: a decision on an old state must not overwrite a newer one. */

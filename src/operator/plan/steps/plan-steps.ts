@@ -9,7 +9,7 @@ import { createSecret } from '../shared/prerequisites.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { ARCHIVED_STAGES, SERVING_STAGES } from '../state/stage.ts';
 import { archiverSteps } from './archiver-objects.ts';
-import { clusterObjects, deleteUnusedConfigMaps } from './cluster-objects.ts';
+import { clusterObjects, deleteUnusedConfigMaps, replaceSet } from './cluster-objects.ts';
 import { listenerSteps, trustSteps } from './network-objects.ts';
 import { isRepeatedApply } from './repeated-applies.ts';
 
@@ -22,7 +22,8 @@ import { isRepeatedApply } from './repeated-applies.ts';
 export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): readonly Step[] {
   const alone = outcomes.find(({ duty, result }) => duty.runs === 'alone' && result.report !== undefined);
   const only = outcomes.find(({ result }) => result.releasesResource === true) ?? alone;
-  if (only !== undefined) return only.result.steps ?? [];
+  const replaced = only?.result.replacesSet;
+  if (only !== undefined && replaced === undefined) return only.result.steps ?? [];
   const stepsOf = ({ result }: Outcome): readonly Step[] => result.steps ?? [];
   const { first = [], others = [] } = Object.groupBy(outcomes, ({ duty }) =>
     duty.actsFirst === true ? 'first' : 'others',
@@ -37,17 +38,21 @@ export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): re
   const { changes = [], repeated = [] } = Object.groupBy(clusterObjects(state, ensemble), (step) =>
     isRepeatedApply(step, observed.existing) ? 'repeated' : 'changes',
   );
+  const objects = [
+    ...addFinalizer(cluster, CLUSTER_FINALIZER),
+    ...firstSteps,
+    ...createSecret(cluster, observed),
+    ...(state.stage === 'Running' ? inBranch('listeners', trustSteps(state, ensemble)) : []),
+    ...changes,
+  ];
+  if (replaced !== undefined) return replaceSet(state, ensemble, replaced, objects);
   // A duty creates the pods and claims of the StatefulSet that it has observed, which may be about to shrink.
   const isCurrent = (step: Step): boolean =>
     step.do !== 'create' ||
     !['Pod', 'PersistentVolumeClaim'].includes(step.kind) ||
     isSameJson(sizes, state.currentSizes);
   return [
-    ...addFinalizer(cluster, CLUSTER_FINALIZER),
-    ...firstSteps,
-    ...createSecret(cluster, observed),
-    ...(state.stage === 'Running' ? inBranch('listeners', trustSteps(state, ensemble)) : []),
-    ...changes,
+    ...objects,
     ...untilStaleDeletion(others.flatMap(stepsOf).filter(isCurrent), firstSteps),
     ...certificateRequests,
     ...sideSteps(state, ensemble, recordedFields(outcomes)),
