@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
 import { waitFor } from '../support/wait-for.ts';
-import { drain, scaleDns, startNode, stopNode, uncordon, withoutNode } from './support/alone/nodes.ts';
+import { drain, scaleDns, startNode, stopNode, uncordon, withFullNode, withoutNode } from './support/alone/nodes.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
-import { eventMessages } from './support/events.ts';
+import { eventMessages, listEvents } from './support/events.ts';
 import { PAUSE_MAX_MS, verifyFailover } from './support/failover.ts';
 import { get, kubectl } from './support/kubectl.ts';
 import { Writer } from './support/writer.ts';
 
-// Nodes are drained, stopped and lost.
+// Nodes are drained, full, stopped and lost.
 
 const cluster = new ClusterUnderTest('e2e-nodes');
 /** Selects the pods that `kubectl drain` evicts. */
@@ -46,6 +46,29 @@ test('kubectl drain evicts one member at a time, and clients keep writing', asyn
   } finally {
     await uncordon(drained);
   }
+});
+
+test('the status names a kubelet that rejects every pod of a member, and stays as it is', async () => {
+  const { nodeName = '' } = (await cluster.pod('zoo-1')).spec;
+  const podUids = new Set<string | undefined>();
+  const waitForPods = (count: number): Promise<boolean> =>
+    waitFor(
+      `the StatefulSet has created ${count} pods`,
+      async () => podUids.add((await get(cluster.namespace, 'pod', 'zoo-1'))?.metadata.uid).size > count,
+      { timeoutMs: 120_000, explain: () => cluster.describe() },
+    );
+  // A member requests 256 MiB, and the other pods less than this.
+  await withFullNode(nodeName, 200 * 2 ** 20, async () => {
+    await cluster.waitForCondition('MembersHealthy', { reason: 'PodRejected', message: /OutOfmemory.*cordon/ });
+    await waitForPods(3);
+    const { length } = await listEvents(cluster.namespace);
+    const { message, conditions } = await cluster.status();
+    await waitForPods(20);
+    const status = await cluster.status();
+    assert.deepEqual([status.message, status.conditions], [message, conditions]);
+    assert.equal((await listEvents(cluster.namespace)).length, length);
+  });
+  await cluster.waitUntilReady();
 });
 
 test("another member takes over when the leader's node stops, also with a new address and without DNS", async () => {

@@ -17,6 +17,7 @@ const REMEDIES: readonly Remedy[] = [
   ],
   [/kubectl annotate pod (zk-\d)/, (world, name) => world.wipeDisk(name)],
   [/kubectl delete pod ((?:zk-\d ?)+)/, (world, names) => names.split(' ').forEach((name) => world.killPod(name))],
+  [/ on node (\S+): .*cordon the node/, cordon],
   [/kubectl delete node/, deleteDeadNodes],
   [/kubectl zab replace (test[-\w]+)/, requestReplacement],
   [/set spec\.replicas (?:back )?to (\d)/, (world, replicas) => world.edit({ replicas: Number(replicas) })],
@@ -60,6 +61,10 @@ function followText(world: World, read: (message: string) => string): ReturnType
     }
   }
   return undefined;
+}
+
+function cordon({ kubernetes }: World, nodeName: string): void {
+  for (const node of kubernetes.nodes) node.isCordoned ||= node.name === nodeName;
 }
 
 function deleteDeadNodes(world: World): void {

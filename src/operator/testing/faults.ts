@@ -1,4 +1,5 @@
 import type { Step } from '../plan/model/result.ts';
+import type { FakePod } from '../plan/testing/fake-pod.ts';
 import { isMeantToServe } from './checkers/no-harm.ts';
 import type { Action } from './operations.ts';
 import type { SimulatedNode } from './world/node.ts';
@@ -24,7 +25,7 @@ const redundant = (world: World): string[] =>
 
 /** The machine runs, and is not cordoned. */
 export function repairNode(node: SimulatedNode): string {
-  [node.diedAtMs, node.isCordoned] = [undefined, false];
+  [node.diedAtMs, node.isCordoned, node.rejectsPods] = [undefined, false, false];
   return `${node.name} returns`;
 }
 
@@ -43,6 +44,26 @@ const drainNode = onOneOf(nodesInUse, (node, world) => {
   for (const [name, pod] of world.pods) if (pod.spec?.nodeName === node.name) world.killPod(name);
   return `${node.name} is drained`;
 });
+
+/** As when a static pod that the scheduler does not see takes the node's memory. */
+export const fillNode = onOneOf(nodesInUse, (node, world) => {
+  node.rejectsPods = true;
+  for (const [name, pod] of world.pods) if (pod.spec?.nodeName === node.name) world.killPod(name);
+  return `the kubelet of ${node.name} rejects all pods`;
+});
+
+/**
+ * The operator comes to rest beside a full node, but not if pods take turns on that node, or if the operator has to create them. It keeps
+ * no record of the rejections of a source's pods either.
+ */
+export const endContestedRejections: Action = ({ kubernetes, pods, isTakingOver }) => {
+  const full = kubernetes.nodes.find(({ rejectsPods }) => rejectsPods);
+  if (full === undefined) return undefined;
+  const isStuck = (pod: FakePod): boolean => kubernetes.nodeOf(pod)?.isUp !== true;
+  if (!isTakingOver && ![...pods.values()].some(isStuck)) return undefined;
+  full.rejectsPods = false;
+  return `the kubelet of ${full.name} admits pods again`;
+};
 
 /** A drain that respects the budget evicts a voter after the operator has decided to end another one. */
 export function evictBefore(step: Step): Action {

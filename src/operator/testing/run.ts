@@ -4,6 +4,7 @@ import { backupKind, scheduleKind } from '../controllers/backup/backup-kinds.ts'
 import { FakeClusterApi, type WriteOutcome } from '../controllers/testing/fake-cluster-api.ts';
 import { isTerminating } from '../plan/shared/objects.ts';
 import { INITIAL_VERSION } from '../plan/state/membership.ts';
+import type { FakePod } from '../plan/testing/fake-pod.ts';
 import { checkStatus } from '../plan/testing/safety-rules.ts';
 import { SOURCE_PODS } from '../plan/testing/sources.ts';
 import { followAdvice, followLastResort } from './administrator.ts';
@@ -20,7 +21,16 @@ import {
 } from './checkers/no-harm.ts';
 import { checkAtRest, isBeyondRepair } from './checkers/settles.ts';
 import { checkSchedule, checkTimeline, checkTruth } from './checkers/true-status.ts';
-import { evictBefore, FAULTS, loseUsers, reconnectOperator, repairNode, returnUsers } from './faults.ts';
+import {
+  endContestedRejections,
+  evictBefore,
+  FAULTS,
+  fillNode,
+  loseUsers,
+  reconnectOperator,
+  repairNode,
+  returnUsers,
+} from './faults.ts';
 import { applyAgain, correctManifest, OPERATIONS, requireLogin, setGoal, type Action } from './operations.ts';
 import { Trace } from './trace.ts';
 import { World } from './world/world.ts';
@@ -62,6 +72,10 @@ const SCHEDULE_REMAINDER = 14;
 /** A drain tries to evict a voter each time that the operator is about to end another one. */
 const RACING_DRAIN_REMAINDER = 7;
 
+/** A kubelet begins to reject all pods, shortly before the last events. */
+const FULL_NODE_REMAINDER = 3;
+const FULL_NODE_EVENTS_LEFT = 3;
+
 /** What policies and webhooks do to the operator's writes. */
 interface Admission {
   /** These are rejected during the random events. */
@@ -76,6 +90,7 @@ export class Run {
   readonly #api: FakeClusterApi;
   readonly #admission: Admission;
   readonly #losesUsers: boolean;
+  readonly #fillsNode: boolean;
   readonly #trace: Trace | undefined;
   readonly #usedTokens = new Set<string>();
   #writes = 0;
@@ -88,6 +103,7 @@ export class Run {
     const world = new World(new SeededRandom(seed));
     this.#world = world;
     this.#losesUsers = seed % SEED_CLASSES === LOST_USERS_REMAINDER;
+    this.#fillsNode = seed % SEED_CLASSES === FULL_NODE_REMAINDER;
     if (seed % SEED_CLASSES === SCHEDULE_REMAINDER) world.backups.createSchedule();
     this.#admission = { ...admission };
     this.#api = new FakeClusterApi(world, this.#admission);
@@ -123,6 +139,7 @@ export class Run {
     await this.#pass(random.chance(0.9) ? 21_000 : random.between(0, 15_000));
     for (let left = random.between(3, 9); left > 0; left--) {
       if (this.#losesUsers) this.#act(random.pick([requireLogin, loseUsers, loseUsers, returnUsers]));
+      if (this.#fillsNode && left === FULL_NODE_EVENTS_LEFT) this.#act(fillNode);
       while (!this.#act(random.pick(ACTIONS)));
       await this.#pass(1000 * random.pick([0, 3, 9, 20, 70, 420, 800]));
     }
@@ -188,6 +205,7 @@ export class Run {
     for (let round = 0, wasQuiet = false; !wasQuiet || this.#quietMs === 0; round++) {
       wasQuiet = this.#quietMs >= QUIET_MS;
       assert.ok(round < SETTLING_ROUNDS_MAX, 'unsettled: the operator keeps writing');
+      this.#act(endContestedRejections);
       await this.#round(false, QUIET_MS - this.#quietMs);
     }
   }
@@ -196,7 +214,7 @@ export class Run {
   async #round(isDisturbed: boolean, leftMs: number): Promise<void> {
     const world = this.#world;
     const { random } = world;
-    const [writes, steps, pods] = [this.#writes, this.#steps, [...world.pods.values()]];
+    const [writes, steps, pods] = [this.#writes, this.#steps, lastingPods(world)];
     const outcomes = isDisturbed
       ? [...Array<WriteOutcome>(random.between(0, 5)).fill('done'), random.pick(FAILED_WRITES)]
       : [];
@@ -211,7 +229,8 @@ export class Run {
     checkTimeline(world);
     checkClientPort(world);
     this.#trace?.pods();
-    const isSame = pods.length === world.pods.size && pods.every((pod) => world.pods.get(pod.metadata.name) === pod);
+    const isSame =
+      pods.length === lastingPods(world).length && pods.every((pod) => world.pods.get(pod.metadata.name) === pod);
     this.#quietMs = isQuiet && isSame ? this.#quietMs + durationMs : 0;
   }
 
@@ -245,6 +264,11 @@ export class Run {
     const isLasting = this.#displacedRounds > (this.#quietMs > 60_000 ? 1 : DISPLACED_ROUNDS_MAX);
     assert.ok(!isLasting, 'harm: a pod without a vote keeps a voter from its node');
   }
+}
+
+/** Without those that a kubelet rejects: they come and go for ever, and the operator must come to rest nevertheless. */
+function lastingPods({ pods, kubernetes }: World): FakePod[] {
+  return [...pods.values()].filter(({ metadata }) => !kubernetes.rejectedNames.has(metadata.name));
 }
 
 const repairMachines: Action = (world) => {

@@ -14,6 +14,11 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     inPlan('duties/rival-pods.ts', 'steps: isDue ?', 'steps: false ?'),
   ),
   mutant(
+    'forgets a rejection with each new pod',
+    'the operator keeps writing',
+    inPlan('state/observed-member.ts', '? recorded?.podRejection : undefined', '? undefined : undefined'),
+  ),
+  mutant(
     'restores while the members lack a Secret',
     'stopped although it cannot start again',
     inPlan(

@@ -5141,6 +5141,9 @@
                         volumeNearlyFull:
                           description: Little space is left on its volume.
                           type: boolean
+                        podRejection:
+                          description: Why a kubelet has rejected or evicted its last pod, until the fate of the next pod is known.
+                          type: string
                       required:
                         - name
                         - id

@@ -1,4 +1,5 @@
 import assert from 'node:assert/strict';
+import { parseQuantity } from '../../../../src/common/quantity.ts';
 import { waitFor } from '../../../support/wait-for.ts';
 import { docker } from '../faults.ts';
 import { commandsOf, runCommands } from '../guide.ts';
@@ -44,6 +45,52 @@ export async function withoutNode(name: string, verify: () => Promise<void>): Pr
     await startNode(name);
   }
   await waitForSystemPods();
+}
+
+const STATIC_POD_FILE = '/etc/kubernetes/manifests/e2e-unseen.json';
+
+/**
+ * While `verify` runs, a static pod takes the free memory of a node, and this much of the used memory. The kubelet evicts a pod for it.
+ * The namespace of the static pod does not exist, so the scheduler never learns of it, and keeps choosing the node.
+ */
+export async function withFullNode(name: string, usedBytes: number, verify: () => Promise<void>): Promise<void> {
+  const allocatable = await kubectl(['get', 'node', name, '-o', 'jsonpath={.status.allocatable.memory}']);
+  const requests = await kubectl([
+    'get',
+    'pods',
+    '--all-namespaces',
+    `--field-selector=spec.nodeName=${name},status.phase=Running`,
+    '-o',
+    'jsonpath={.items[*].spec.containers[*].resources.requests.memory}',
+  ]);
+  const freeBytes = requests.split(' ').reduce((rest, one) => rest - parseQuantity(one), parseQuantity(allocatable));
+  const container = {
+    name: 'unseen',
+    image: 'zabkeeper-e2e-client:dev',
+    imagePullPolicy: 'Never',
+    command: ['sleep', '600'],
+    resources: { requests: { memory: String(freeBytes + usedBytes) } },
+  };
+  const pod = {
+    apiVersion: 'v1',
+    kind: 'Pod',
+    metadata: { name: 'unseen', namespace: 'e2e-missing' },
+    spec: { hostNetwork: true, terminationGracePeriodSeconds: 1, containers: [container] },
+  };
+  try {
+    await docker(
+      'exec',
+      name,
+      'sh',
+      '-c',
+      'mkdir -p "${1%/*}" && printf %s "$0" >"$1"',
+      JSON.stringify(pod),
+      STATIC_POD_FILE,
+    );
+    await verify();
+  } finally {
+    await docker('exec', name, 'rm', '-f', STATIC_POD_FILE);
+  }
 }
 
 interface DaemonSet extends KubernetesObject {

@@ -60,9 +60,14 @@ function wayOut({ role, serverId }: MemberSlot, state: ClusterState): string | u
 }
 
 /** Whether a joining member has failed, or has not synchronized within `timeoutMs`. */
-function hasJoinTimedOut({ pod, hasLivePod, isInSync, diagnosis }: Member, timeoutMs: number, now: string): boolean {
+function hasJoinTimedOut(
+  { pod, hasLivePod, isInSync, diagnosis, podRejection }: Member,
+  timeoutMs: number,
+  now: string,
+): boolean {
+  if (podRejection !== undefined) return true;
   if (pod === undefined || isInSync) return false;
-  if (!hasLivePod || diagnosis?.obstacle === 'Kubelet') return diagnosis !== undefined;
+  if (!hasLivePod) return diagnosis !== undefined;
   const hasFailed =
     diagnosis !== undefined && !['NotReady', 'Unschedulable', 'MountFailed'].includes(diagnosis.problem);
   if (hasFailed) return unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;

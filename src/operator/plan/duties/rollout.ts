@@ -16,7 +16,7 @@ import {
 } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import { absentMembers, listAbsent, notReadyReason, outdatedMembers } from '../state/member-health.ts';
-import { ABSENCE_GRACE_PERIOD_MS, isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
+import { ABSENCE_GRACE_PERIOD_MS, hasPod, isAbsentForLong, majorityOf, type Member } from '../state/members.ts';
 import { hasSameDemands, mounts, wantedAnnotations } from '../state/observed-member.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
 import { dnsDelay } from '../state/take-over.ts';
@@ -138,10 +138,7 @@ function act(state: ClusterState, detail: string, steps: readonly Step[] = []): 
 
 /** Only restarting members block other duties. Scaling may remove a member that stays down. */
 function waitFor(state: ClusterState, missing: readonly Member[]): DutyResult {
-  const isReturning = missing.every(
-    (member) =>
-      member.pod !== undefined && member.diagnosis?.obstacle !== 'Kubelet' && !isAbsentForLong(member, state.now),
-  );
+  const isReturning = missing.every((member) => member.pod !== undefined && !isAbsentForLong(member, state.now));
   const isBlocked = missing.some(({ diagnosis }) => diagnosis !== undefined);
   const report = progress(state, `Waiting for ${listAbsent(missing)}`, isBlocked ? 'UpdateBlocked' : 'Updating');
   return { report, records: recordsOf(state), occupiesMembers: isReturning };
@@ -154,7 +151,7 @@ function recordsOf({ stage }: ClusterState): StatusFields {
 
 function progress(state: ClusterState, detail: string, reason: Report['reason'] = 'Updating'): Report {
   const { members } = state;
-  const updated = members.filter(({ pod, isOutdated }) => pod !== undefined && !isOutdated).length;
+  const updated = members.filter((member) => hasPod(member) && !member.isOutdated).length;
   return { reason, message: `${updated} of ${members.length} members are updated${tlsPass(state)}. ${detail}` };
 }
 

@@ -15,6 +15,9 @@ export const NOT_READY_TIMEOUT_MS = 60_000;
 /** A container that has run this long, in milliseconds, is in no crash loop. The startup probe ends a run after ten minutes. */
 const STABLE_RUN_MS = 15 * 60_000;
 
+/** A new pod reaches a kubelet in this time, even after the longest backoff of the scheduler (`podMaxBackoffSeconds`). */
+const ADMISSION_TIMEOUT_MS = 20_000;
+
 /** The maximum length of a quoted message of Kubernetes or of a process, in characters. */
 const DETAIL_LENGTH_MAX = 300;
 
@@ -39,6 +42,8 @@ export interface DiagnosisContext {
   readonly creationError?: string | undefined;
   /** Why its kubelet cannot attach or mount a volume, if an Event says so. */
   readonly mountError?: string | undefined;
+  /** Why a kubelet has failed the previous pod with this name. */
+  readonly lastRejection?: string | undefined;
   /** RFC 3339. */
   readonly now: string;
 }
@@ -66,12 +71,13 @@ const PROBLEMS_BY_EXIT_CODE: Readonly<Record<number, PodProblem>> = {
 /** Why a pod, or one that Kubernetes should have created, will not become ready without help; undefined if it may just need time. */
 export function diagnosePod(pod: Pod | undefined, context: DiagnosisContext): Diagnosis | undefined {
   const { container, creationError, mountError, now } = context;
-  if (pod === undefined) return creationError === undefined ? undefined : diagnosis('PodRejected', creationError);
+  const rejection = (pod && diagnoseRejection(pod)) ?? recallRejection(pod, context);
+  if (pod === undefined) return creationError === undefined ? rejection : diagnosis('PodRejected', creationError);
   const { deletionTimestamp } = pod.metadata;
   if (deletionTimestamp !== undefined) {
     // The grace period is part of the timestamp: kubelet should have ended the pod by then.
     const isOverdue = elapsedMs(deletionTimestamp, now) >= NOT_READY_TIMEOUT_MS;
-    if (!isOverdue) return undefined;
+    if (!isOverdue) return rejection;
     if (!isHeldByFinalizer(pod)) return diagnosis('PodStuckTerminating', pod.spec?.nodeName);
     const finalizers = pod.metadata.finalizers?.map((name) => `finalizer ${name}`);
     return { ...diagnosis('PodStuckTerminating', finalizers?.join(', ')), obstacle: 'Finalizer' };
@@ -79,7 +85,7 @@ export function diagnosePod(pod: Pod | undefined, context: DiagnosisContext): Di
   if (isPodReady(pod)) return undefined;
   const overdue = diagnosis(mountError === undefined ? 'NotReady' : 'MountFailed', mountError);
   return (
-    diagnoseRejection(pod) ??
+    rejection ??
     diagnoseContainer(pod, container, now, context.isServer) ??
     diagnoseSidecars(pod, now) ??
     diagnoseScheduling(pod, now) ??
@@ -106,6 +112,15 @@ export function diagnoseRejection({ spec, status }: Pod): Diagnosis | undefined 
   const node = spec?.nodeName === undefined ? '' : ` on node ${spec.nodeName}`;
   const message = status.message === undefined ? '' : `: ${status.message.replaceAll('\n', ' ')}`;
   return { ...diagnosis('PodRejected', `${status.reason}${node}${message}`), obstacle: 'Kubelet' };
+}
+
+/** A rejection also holds for the next pod, until a kubelet has had time to decide on it. One that admits a pod reports its containers. */
+function recallRejection(pod: Pod | undefined, { lastRejection, now }: DiagnosisContext): Diagnosis | undefined {
+  const isUndecided =
+    pod === undefined || (pod.status?.containerStatuses === undefined && unchangedMs(pod, now) < ADMISSION_TIMEOUT_MS);
+  return lastRejection !== undefined && isUndecided
+    ? { problem: 'PodRejected', detail: lastRejection, obstacle: 'Kubelet' }
+    : undefined;
 }
 
 /** A pod is not ready while any of its containers fails. */

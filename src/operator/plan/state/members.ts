@@ -60,13 +60,19 @@ const IN_SYNC_LAG_MAX = 10_000;
 /** How long a running member may be absent before others act on it, in milliseconds: an election or a restart passes in that time. */
 export const ABSENCE_GRACE_PERIOD_MS = 10_000;
 
-/** Whether a member with a pod has been absent for longer than an election or a restart takes. */
-export function isAbsentForLong({ pod, isInSync, isPodReady }: Member, now: string): boolean {
+/** Whether a member has been absent for longer than an election or a restart takes, or its pods are rejected and so never get old. */
+export function isAbsentForLong({ pod, isInSync, isPodReady, podRejection }: Member, now: string): boolean {
+  if (podRejection !== undefined) return true;
   // If there is no pod, Kubernetes is about to create one.
   if (pod === undefined || isInSync) return false;
   const { deletionTimestamp } = pod.metadata;
   if (deletionTimestamp !== undefined) return elapsedMs(deletionTimestamp, now) >= ABSENCE_GRACE_PERIOD_MS;
   return !isPodReady && unchangedMs(pod, now) >= ABSENCE_GRACE_PERIOD_MS;
+}
+
+/** Also between two pods that a kubelet rejects. */
+export function hasPod({ pod, podRejection }: ObservedMember): boolean {
+  return pod !== undefined || podRejection !== undefined;
 }
 
 /** The member serves under the current leader, as it reports itself, or as the leader does if the operator cannot reach it. */
@@ -116,7 +122,7 @@ export function summarizeMembers(
   leaderId: number | undefined,
   absent: readonly ForeignServer[],
 ): Members {
-  const members = candidates.filter((member) => member.pod !== undefined || member.isListed);
+  const members = candidates.filter((member) => hasPod(member) || member.isListed);
   const voters = members.filter(({ isVoter }) => isVoter);
   const leader = members.find(({ slot }) => slot.serverId === leaderId);
   const otherForeignVoters = foreignVoters(membership).length - absent.length;

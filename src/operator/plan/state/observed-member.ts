@@ -24,7 +24,7 @@ import { diagnosePod, failedInitContainer, runningSince, type Diagnosis } from '
 import { explainBriefly } from '../shared/pod-explanation.ts';
 import { hostOf } from './foreign-servers.ts';
 import type { Stage } from './stage.ts';
-import { observedSet } from './stateful-sets.ts';
+import { observedSet, podNames } from './stateful-sets.ts';
 
 /** What is known of a member without its ensemble: from its pod, its claims and its own report. */
 export interface ObservedMember {
@@ -54,6 +54,8 @@ export interface ObservedMember {
   readonly isVolumeNearlyFull: boolean;
   /** Why it will not become ready without help; undefined if it is ready or may just need time. */
   readonly diagnosis?: Diagnosis | undefined;
+  /** Why a kubelet has failed its pod. The StatefulSet creates the next one at once, so the pod may be new or missing meanwhile. */
+  readonly podRejection: string | undefined;
   /** No node runs the pod with its volumes, which may last for good. */
   readonly lacksNode: boolean;
   /** Undefined if its node has no zone, or if the operator may not read nodes. */
@@ -82,11 +84,13 @@ export function observeMembers(ensemble: Ensemble, stage: Stage, observed: Obser
     const hasLivePod = pod !== undefined && !isTerminating(pod);
     const isSick = hasLivePod && report?.sickness !== undefined;
     const [creationError, mountError] = [observed.podCreationErrors?.get(podName), observed.mountErrors?.get(podName)];
+    const recorded = cluster.status?.members?.find(({ name }) => name === podName);
+    const set = observedSet(observed, slot.role);
+    const lastRejection = set !== undefined && podNames(set).includes(podName) ? recorded?.podRejection : undefined;
     // A sick member says itself why it is not ready. Its pod could only tell of an earlier crash.
     const diagnosis = isSick
       ? undefined
-      : diagnosePod(pod, { container: SERVER_CONTAINER, creationError, mountError, now: observed.now });
-    const wasNearlyFull = cluster.status?.members?.find(({ name }) => name === podName)?.volumeNearlyFull === true;
+      : diagnosePod(pod, { container: SERVER_CONTAINER, creationError, mountError, lastRejection, now: observed.now });
     const storedHosts = report?.configuration.servers.map((server) => ({ id: server.id, host: hostOf(server) }));
     const member = {
       slot,
@@ -100,8 +104,9 @@ export function observeMembers(ensemble: Ensemble, stage: Stage, observed: Obser
       claims,
       losesVolumeWithPod: claims.some((one) => holdsTerminatingClaim(pod, one)),
       original: storedHosts && findOriginal(storedHosts, ownHosts),
-      isVolumeNearlyFull: isNearlyFull(answer, wasNearlyFull),
+      isVolumeNearlyFull: isNearlyFull(answer, recorded?.volumeNearlyFull === true),
       diagnosis,
+      podRejection: diagnosis?.obstacle === 'Kubelet' ? diagnosis.detail : undefined,
       lacksNode:
         diagnosis?.problem === 'Unschedulable' ||
         diagnosis?.problem === 'MountFailed' ||

@@ -115,6 +115,66 @@ test('a pod that its kubelet keeps rejecting blocks an update, is explained, and
   assert.deepEqual(cluster.voters, [1, 2, 3]);
 });
 
+const PENDING = { phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'True' }] };
+const UNSCHEDULABLE = { phase: 'Pending', conditions: [{ type: 'PodScheduled', status: 'False' }] };
+
+/** One reconcile sees the member's pod with this status and age, or no pod. */
+function reconcileWith(cluster: FakeCluster, podName: string, status: Pod['status'], ageSeconds = 0) {
+  const creationTimestamp = new Date(Date.parse(cluster.now) - 1000 * ageSeconds).toISOString();
+  const change = (pod: Pod): Pod[] =>
+    status === undefined ? [] : [{ ...pod, metadata: { ...pod.metadata, creationTimestamp }, status }];
+  cluster.hang(podName);
+  cluster.overrideObserved((observed) => ({
+    ...observed,
+    pods: observed.pods.flatMap((pod) => (pod.metadata.name === podName ? change(pod) : pod)),
+  }));
+  return cluster.run(1);
+}
+
+for (const [podName, reason] of [
+  ['test-1', 'PodRejected'],
+  ['test-3', 'JoinBlocked'],
+] as const) {
+  test(`the status stays ${reason} while the rejected pods of ${podName} come and go`, () => {
+    const cluster = readyCluster();
+    if (podName === 'test-3') cluster.edit({ replicas: 5 });
+    while (!cluster.pods.has(podName)) cluster.run(1);
+    for (let second = 0; second < 10; second++) reconcileWith(cluster, podName, REJECTED);
+    const { status } = cluster;
+    assert.equal(cluster.condition('Ready').reason, reason);
+    for (const next of [undefined, UNSCHEDULABLE, PENDING, REJECTED]) {
+      assert.deepEqual(reconcileWith(cluster, podName, next), []);
+      assert.deepEqual(cluster.status, status);
+    }
+  });
+}
+
+test('a rejection is forgotten when a kubelet admits the next pod, or when that pod finds no node', () => {
+  const starting = { ...PENDING, containerStatuses: [{ name: 'zabkeeper' }] };
+  for (const [status, ageSeconds, reason] of [
+    [starting, 0, 'MembersNotReady'],
+    [UNSCHEDULABLE, 20, 'Unschedulable'],
+  ] as const) {
+    const cluster = readyCluster();
+    reconcileWith(cluster, 'test-1', REJECTED);
+    reconcileWith(cluster, 'test-1', status, ageSeconds);
+    assert.deepEqual(
+      [cluster.condition('Ready').reason, cluster.status.members?.[1]?.podRejection],
+      [reason, undefined],
+    );
+  }
+});
+
+test('a member is rebuilt while a kubelet keeps rejecting another one of five', () => {
+  const cluster = readyCluster({ replicas: 5 });
+  const uid = cluster.claims.get('data-test-2')?.metadata.uid;
+  rejectByKubelet(cluster, 'test-1');
+  cluster.corruptData('test-2');
+  cluster.run(60);
+  assert.notEqual(cluster.claims.get('data-test-2')?.metadata.uid, uid);
+  assert.ok(cluster.serving.includes('test-2'));
+});
+
 test('a new member that its kubelet keeps rejecting blocks scaling', () => {
   const cluster = readyCluster();
   cluster.edit({ replicas: 5 });

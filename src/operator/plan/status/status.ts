@@ -9,7 +9,7 @@ import type { StatusFields } from '../duties/duty.ts';
 import { mergeFields } from '../duties/run-duties.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import { leaderName, type ClusterState } from '../state/cluster-state.ts';
-import { wasEmpty, type Member } from '../state/members.ts';
+import { hasPod, wasEmpty, type Member } from '../state/members.ts';
 import { operatorIdentity } from '../state/pending-update.ts';
 import { clusterConditions } from './conditions.ts';
 import type { Finding } from './findings.ts';
@@ -36,7 +36,7 @@ export function clusterStatus(
   // In a take-over the members of `spec.replicas` serve as observers, for a long time or for good.
   const readyVoters = members.filter((member) => (member.isVoter || takeOver !== undefined) && isReady(member)).length;
   const readyObservers = members.filter((member) => member.slot.role === 'observer' && isReady(member)).length;
-  const withPod = members.filter(({ pod }) => pod !== undefined);
+  const withPod = members.filter(hasPod);
   // They receive no clients, even if they run.
   const setAside = state.setAside.map((member) => Object.assign(memberStatus(member, state), { ready: false }));
   const conditions = clusterConditions(state, findings);
@@ -75,7 +75,7 @@ export function clusterStatus(
 }
 
 function memberStatus(member: Member, { cluster, hasQuorum }: ClusterState): MemberStatus {
-  const { slot, report, lag, isVoter, isVolumeNearlyFull } = member;
+  const { slot, report, lag, isVoter, isVolumeNearlyFull, podRejection } = member;
   return {
     name: slot.podName,
     id: slot.serverId,
@@ -83,6 +83,7 @@ function memberStatus(member: Member, { cluster, hasQuorum }: ClusterState): Mem
     ready: isReady(member),
     voting: isVoter,
     volumeNearlyFull: isVolumeNearlyFull,
+    ...(podRejection === undefined ? {} : { podRejection }),
     ...(lag === undefined ? {} : { lag }),
     // A member that waits for a node cannot say that it is empty, and would take the node of another empty one.
     ...(!hasQuorum && wasEmpty(cluster, member) && { zxid: '0x0' }),

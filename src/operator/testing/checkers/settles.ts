@@ -15,8 +15,10 @@ export function checkAtRest(world: World): void {
     'unsettled: in progress for ever',
   );
   if (!isMeantToServe(world) || world.isTakingOver) return;
+  const isRejected = (name: string): boolean =>
+    kubernetes.rejectedNames.has(name) && (!pods.has(name) || pods.get(name)?.spec?.nodeName !== undefined);
   const names = world.voters.map((id) => `test-${id - 1}`);
-  const lacksPod = names.some((name) => !pods.has(name) && claims.has(`data-${name}`));
+  const lacksPod = names.some((name) => !pods.has(name) && claims.has(`data-${name}`) && !isRejected(name));
   assert.ok(!lacksPod, 'unsettled: a voter gets no pod');
   if (world.leader === undefined) return;
   const absent = names.filter((name) => !world.serving.includes(name));
@@ -29,7 +31,7 @@ export function checkAtRest(world: World): void {
   const isLost = (name: string): boolean =>
     pods.get(name)?.spec?.nodeName === undefined && kubernetes.isLost(`data-${name}`);
   assert.ok(!absent.some(isLost), 'unsettled: a voter gets no new volume');
-  const hasFailed = absent.length === 1 && absent.every((name) => hasIntactData(world, name));
+  const hasFailed = absent.length === 1 && absent.every((name) => hasIntactData(world, name) && !isRejected(name));
   // The wanted voters would not keep the data, so a person has to deal with the deleted claims first.
   const deleted = [...pods.keys()].filter(
     (name) => claims.get(`data-${name}`)?.metadata.deletionTimestamp !== undefined,

@@ -39,6 +39,8 @@ export class SimulatedKubernetes extends FakeKubernetes {
   readonly volumeTopology: string;
   /** The UIDs of claims whose disks complete no write. Their members answer the operator, but do not serve. */
   readonly hangingVolumes = new Set<string | undefined>();
+  /** The names of the pods that a kubelet has rejected, until one with that name is admitted. */
+  readonly rejectedNames = new Set<string>();
   /** By the UID of the claim, which is also the name of the volume. */
   readonly #volumes = new Map<string | undefined, Volume>();
   /** The UIDs of pods whose last Event is about a missing Secret. */
@@ -227,10 +229,13 @@ export class SimulatedKubernetes extends FakeKubernetes {
     const claimNames = [DATA_CLAIM, LOG_CLAIM].flatMap((one) => (templates.has(one) ? `${one}-${name}` : []));
     const isCurrent =
       pod !== undefined && ownerOf(pod) === set.metadata.uid && claimNamesOf(pod).length === claimNames.length;
+    if (isCurrent && pod.status?.phase === 'Failed' && this.#random.chance(0.5)) this.removePod(name);
     if (isCurrent && pod.status?.phase !== 'Pending') return true;
     for (const claimName of claimNames) if (!this.claims.has(claimName)) this.createClaim(set, claimName);
     if (claimNames.some((one) => this.claims.get(one)?.metadata.deletionTimestamp !== undefined)) return false;
     if (pod !== undefined) return isCurrent;
+    // The operator sees every moment of that cycle, also the one without a pod.
+    if (this.rejectedNames.has(name) && this.#random.chance(0.3)) return true;
     if (this.pods.size < this.podsMax) this.createPod(set, name, `${DATA_CLAIM}-${name}`);
     else this.podCreationErrors.set(name, `pods "${name}" is forbidden: exceeded quota: team`);
     return this.pods.has(name);
@@ -273,6 +278,10 @@ export class SimulatedKubernetes extends FakeKubernetes {
       for (const volume of this.#volumesOf(pod)) if (volume.attachedTo === node) volume.attachedTo = undefined;
       return super.removePod(name);
     }
+    if (pod.status?.phase === 'Failed') return;
+    const isNew = pod.status?.containerStatuses === undefined;
+    if (isNew && node.rejectsPods) return this.#reject(pod);
+    this.rejectedNames.delete(name);
     const { image } = pod.containers.containers[0];
     const failsLiveness = pod.process === 'hung' && !isPodReady(pod) && unchangedMs(pod, this.now) >= LIVENESS_MS;
     if ((pod.process !== 'pending' && !failsLiveness) || image.includes('missing') || this.#awaitsDetach(pod)) return;
@@ -284,6 +293,11 @@ export class SimulatedKubernetes extends FakeKubernetes {
     startContainers(name, this.disk(pod.claimName), pod.containers, this.objects);
     const startedAt = new Date(this.nowMs - 1).toISOString();
     this.#update({ ...pod, process: image.includes('crashing') ? 'crashing' : 'running', startedAt });
+  }
+
+  #reject(pod: FakePod): void {
+    this.rejectedNames.add(pod.metadata.name);
+    this.#update({ ...pod, status: { phase: 'Failed', reason: 'OutOfmemory', message: 'Pod was rejected' } });
   }
 
   #awaitsDetach(pod: FakePod): boolean {

@@ -11,6 +11,8 @@ export class SimulatedNode implements Candidate {
   readonly labels: Readonly<Record<string, string>>;
   readonly memoryBytes: number;
   isCordoned = false;
+  /** Its kubelet rejects each new pod, and the scheduler does not know that. */
+  rejectsPods = false;
   /** As Kubernetes sees it, which notices a dead machine late. */
   isReady = true;
   /** Undefined while the machine runs. */

@@ -20,6 +20,7 @@ export function nextPodStatus(pod: FakePod, facts: PodFacts): NonNullable<Pod['s
     const known = pod.status?.conditions?.find((one) => one.type === type && one.status === status);
     return known ?? { type, status, lastTransitionTime: now };
   };
+  if (pod.status?.phase === 'Failed') return pod.status;
   const scheduled = condition('PodScheduled', node !== undefined);
   if (node === undefined)
     return { phase: 'Pending', conditions: [{ ...scheduled, message: 'no nodes are available' }] };
@@ -28,6 +29,8 @@ export function nextPodStatus(pod: FakePod, facts: PodFacts): NonNullable<Pod['s
     const conditions = [scheduled, ...ready.map((last) => (node.isReady ? last : condition('Ready', false)))];
     return { phase: 'Pending', ...pod.status, conditions };
   }
+  if (node.rejectsPods && pod.status?.containerStatuses === undefined)
+    return { phase: 'Pending', conditions: [scheduled] };
   const isPending = pod.process === 'pending';
   const mounted = isAboutToStart ? [condition('PodReadyToStartContainers', true)] : [];
   const state = isPending ? { waiting: { reason: 'ContainerCreating' } } : { running: { startedAt: pod.startedAt } };
