@@ -1,3 +1,4 @@
+import { lacksLogVolume } from '../plan/duties/log-volumes.ts';
 import type { Step } from '../plan/model/result.ts';
 import type { FakePod } from '../plan/testing/fake-pod.ts';
 import { isMeantToServe } from './checkers/no-harm.ts';
@@ -56,10 +57,11 @@ export const fillNode = onOneOf(nodesInUse, (node, world) => {
  * The operator comes to rest beside a full node, but not if pods take turns on that node, or if the operator has to create them. It keeps
  * no record of the rejections of a source's pods either.
  */
-export const endContestedRejections: Action = ({ kubernetes, pods, isTakingOver }) => {
+export const endContestedRejections: Action = ({ kubernetes, pods, manifest, isTakingOver }) => {
   const full = kubernetes.nodes.find(({ rejectsPods }) => rejectsPods);
   if (full === undefined) return undefined;
-  const isStuck = (pod: FakePod): boolean => kubernetes.nodeOf(pod)?.isUp !== true;
+  const isStuck = (pod: FakePod): boolean =>
+    kubernetes.nodeOf(pod)?.isUp !== true || (manifest.storage.transactionLog !== undefined && lacksLogVolume(pod));
   if (!isTakingOver && ![...pods.values()].some(isStuck)) return undefined;
   full.rejectsPods = false;
   return `the kubelet of ${full.name} admits pods again`;

@@ -38,6 +38,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'no running member is ended for requests that find no node',
     /=false(?![^]*deletes Pod[^]*nothing changes)[^]*Ending test-2/,
   ],
+  [24446, 'a restore names the kubelet that rejects the pods of its reader', /test-0 cannot start: the kubelet/],
   [900676, 'an old pod on a dead node gets a remedy at the end of a take-over', /The old pod zk-1 is still there/],
   [900843, 'a waiting request does not hide the remedy for a failed voter', /members back\. To replace the member/],
   [901923, 'a strict spread that keeps a majority waiting gets a remedy', /follows "to ScheduleAnyway"/],

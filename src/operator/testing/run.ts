@@ -72,8 +72,9 @@ const SCHEDULE_REMAINDER = 14;
 /** A drain tries to evict a voter each time that the operator is about to end another one. */
 const RACING_DRAIN_REMAINDER = 7;
 
-/** A kubelet begins to reject all pods, shortly before the last events. */
-const FULL_NODE_REMAINDER = 3;
+/** A kubelet begins to reject all pods, shortly before the last events. With its own divisor, that meets each of the features above. */
+const FULL_NODE_CLASSES = 21;
+const FULL_NODE_REMAINDER = 2;
 const FULL_NODE_EVENTS_LEFT = 3;
 
 /** What policies and webhooks do to the operator's writes. */
@@ -103,14 +104,15 @@ export class Run {
     const world = new World(new SeededRandom(seed));
     this.#world = world;
     this.#losesUsers = seed % SEED_CLASSES === LOST_USERS_REMAINDER;
-    this.#fillsNode = seed % SEED_CLASSES === FULL_NODE_REMAINDER;
+    this.#fillsNode = seed % FULL_NODE_CLASSES === FULL_NODE_REMAINDER;
     if (seed % SEED_CLASSES === SCHEDULE_REMAINDER) world.backups.createSchedule();
     this.#admission = { ...admission };
     this.#api = new FakeClusterApi(world, this.#admission);
     this.#trace = print && new Trace(world, print);
     world.witness = {
       step: (step, execute) => {
-        if (seed % SEED_CLASSES === RACING_DRAIN_REMAINDER) this.#act(evictBefore(step));
+        // The budget may now reject the step, but the world has changed all the same.
+        if (seed % SEED_CLASSES === RACING_DRAIN_REMAINDER && this.#act(evictBefore(step))) this.#steps++;
         world.budget.admit(step);
         this.#writes++;
         this.#steps++;

@@ -156,7 +156,7 @@ function survivorLoss(survivor: Member, observed: Observed): string | undefined 
 
 function awaitReader(state: Recovering): DutyResult {
   const { recovery, members } = state;
-  const readers = state.voters.filter(({ hasLivePod }) => hasLivePod);
+  const readers = state.voters.filter(({ hasLivePod, podRejection }) => hasLivePod || podRejection !== undefined);
   const name = (readers.find(isPrepared) ?? members.find(isPrepared))?.slot.podName;
   if (name !== undefined) {
     const survivor = { name, zxid: recovery.restoreFrom?.checked?.zxid ?? '' };
