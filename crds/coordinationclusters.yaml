@@ -376,7 +376,7 @@ spec:
                               type: object
                               properties:
                                 matchLabels:
-                                  description: Labels that must be present with these values.
+                                  description: Labels that must have these values.
                                   type: object
                                   additionalProperties:
                                     type: string
@@ -416,7 +416,7 @@ spec:
                               type: object
                               properties:
                                 matchLabels:
-                                  description: Labels that must be present with these values.
+                                  description: Labels that must have these values.
                                   type: object
                                   additionalProperties:
                                     type: string
@@ -658,7 +658,7 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be present with these values.
+                                description: Labels that must have these values.
                                 type: object
                                 additionalProperties:
                                   type: string
@@ -698,7 +698,7 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be present with these values.
+                                description: Labels that must have these values.
                                 type: object
                                 additionalProperties:
                                   type: string
@@ -771,7 +771,7 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be present with these values.
+                                description: Labels that must have these values.
                                 type: object
                                 additionalProperties:
                                   type: string
@@ -811,7 +811,7 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be present with these values.
+                                description: Labels that must have these values.
                                 type: object
                                 additionalProperties:
                                   type: string
@@ -1482,7 +1482,7 @@ spec:
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Labels that must be present with these values.
+                                        description: Labels that must have these values.
                                         type: object
                                         additionalProperties:
                                           type: string
@@ -1543,7 +1543,7 @@ spec:
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Labels that must be present with these values.
+                                        description: Labels that must have these values.
                                         type: object
                                         additionalProperties:
                                           type: string
@@ -1605,7 +1605,7 @@ spec:
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels that must be present with these values.
+                                            description: Labels that must have these values.
                                             type: object
                                             additionalProperties:
                                               type: string
@@ -1666,7 +1666,7 @@ spec:
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels that must be present with these values.
+                                            description: Labels that must have these values.
                                             type: object
                                             additionalProperties:
                                               type: string
@@ -1728,7 +1728,7 @@ spec:
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Labels that must be present with these values.
+                                        description: Labels that must have these values.
                                         type: object
                                         additionalProperties:
                                           type: string
@@ -1789,7 +1789,7 @@ spec:
                                     type: object
                                     properties:
                                       matchLabels:
-                                        description: Labels that must be present with these values.
+                                        description: Labels that must have these values.
                                         type: object
                                         additionalProperties:
                                           type: string
@@ -1851,7 +1851,7 @@ spec:
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels that must be present with these values.
+                                            description: Labels that must have these values.
                                             type: object
                                             additionalProperties:
                                               type: string
@@ -1912,7 +1912,7 @@ spec:
                                         type: object
                                         properties:
                                           matchLabels:
-                                            description: Labels that must be present with these values.
+                                            description: Labels that must have these values.
                                             type: object
                                             additionalProperties:
                                               type: string
@@ -1988,7 +1988,7 @@ spec:
                             type: object
                             properties:
                               matchLabels:
-                                description: Labels that must be present with these values.
+                                description: Labels that must have these values.
                                 type: object
                                 additionalProperties:
                                   type: string
@@ -5142,7 +5142,7 @@ spec:
                         description: Little space is left on its volume.
                         type: boolean
                       podRejection:
-                        description: Why a kubelet has rejected or evicted its last pod, until the fate of the next pod is known.
+                        description: Why a kubelet has rejected or evicted its last pod.
                         type: string
                     required:
                       - name

@@ -23,10 +23,7 @@ export const memberStatus = z.object({
   ready: z.boolean().describe('It serves clients, and its pod is ready.'),
   voting: z.boolean().optional().describe('It votes, by the configuration in force.'),
   volumeNearlyFull: z.boolean().optional().describe('Little space is left on its volume.'),
-  podRejection: z
-    .string()
-    .optional()
-    .describe('Why a kubelet has rejected or evicted its last pod, until the fate of the next pod is known.'),
+  podRejection: z.string().optional().describe('Why a kubelet has rejected or evicted its last pod.'),
 });
 
 const foreignServer = z.object({

@@ -22,7 +22,7 @@ const nodeRequirement = requirement(['In', 'NotIn', 'Exists', 'DoesNotExist', 'G
 
 /** Selects objects by their labels. */
 export const labelSelector = z.object({
-  matchLabels: stringMap.optional().describe('Labels that must be present with these values.'),
+  matchLabels: stringMap.optional().describe('Labels that must have these values.'),
   matchExpressions: z.array(labelRequirement).max(32).optional().describe('Further requirements; all must be met.'),
 });
 
