@@ -39,6 +39,8 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     /=false(?![^]*deletes Pod[^]*nothing changes)[^]*Ending test-2/,
   ],
   [24446, 'a restore names the kubelet that rejects the pods of its reader', /test-0 cannot start: the kubelet/],
+  [41687, 'a voter does not restart past a budget that a leaving stand-in opens', /Waiting for test-3 to end/],
+  [41708, 'a bootstrap without a quorum is retried if volumes share a node', /retried \(the volume of test-\d is on/],
   [900676, 'an old pod on a dead node gets a remedy at the end of a take-over', /The old pod zk-1 is still there/],
   [900843, 'a waiting request does not hide the remedy for a failed voter', /members back\. To replace the member/],
   [901923, 'a strict spread that keeps a majority waiting gets a remedy', /follows "to ScheduleAnyway"/],

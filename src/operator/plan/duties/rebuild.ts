@@ -51,7 +51,9 @@ export function planRebuild(state: ClusterState): DutyResult {
 export function occupantOfNode(member: Member, { voters, observed, stage, now }: ClusterState): Member | undefined {
   const node = observed.nodesOfVolumes?.get(member.slot.claimName)?.find(({ holdsVolume }) => holdsVolume);
   if (node === undefined || !findsNoNode(member, now)) return undefined;
-  const works = (one: Member): boolean => (stage === 'Recovering' ? one.report !== undefined : one.isServing);
+  // In these stages, the waiting members may be what the quorum lacks.
+  const works = (one: Member): boolean =>
+    stage === 'Recovering' || stage === 'Forming' ? one.report !== undefined : one.isServing;
   // With other demands, the new template may be what keeps the member from its node.
   const isAlike = (one: Member): boolean => !one.isOutdated || hasSameDemands(one.pod, member.pod);
   return voters.find((one) => works(one) && isAlike(one) && one.pod?.spec?.nodeName === node.name);

@@ -5,6 +5,7 @@ import { findObject } from '../shared/objects.ts';
 import { elapsedMs, unchangedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
 import type { Member } from '../state/members.ts';
+import { isAmong } from '../state/wanted-members.ts';
 import type { Objection } from './rules.ts';
 
 /**
@@ -27,6 +28,8 @@ export function objectByBudget(state: ClusterState, step: Step): Objection | und
   const { members, voters, now } = state;
   const { metadata, status } = observedBudget(state) ?? {};
   if (status === undefined || status.disruptionsAllowed > 0 || !endsReadyVoter(state, step)) return undefined;
+  const leaving = members.find((member) => isScaledAway(member, state));
+  if (leaving !== undefined) return { awaited: `${leaving.slot.podName} to end`, isLasting: false };
   if (members.some(spendsBudget)) return undefined;
   const agesMs = [
     ...(status.conditions ?? []).map(({ lastTransitionTime }) => elapsedMs(lastTransitionTime, now)),
@@ -36,6 +39,12 @@ export function objectByBudget(state: ClusterState, step: Step): Objection | und
   return agesMs.some((ageMs) => Math.abs(ageMs) < BUDGET_LAG_MAX_MS)
     ? { awaited: `PodDisruptionBudget ${metadata?.name} to allow that`, isLasting: false }
     : undefined;
+}
+
+/** The StatefulSet is shrinking to end this pod. If the pod is what keeps the budget closed, the budget opens at any moment. */
+function isScaledAway({ slot, diagnosis }: Member, { wanted, requiredSizes }: ClusterState): boolean {
+  const isSurplus = slot.role === 'participant' && slot.index >= requiredSizes.participant && !isAmong(wanted, slot);
+  return isSurplus && diagnosis?.problem !== 'PodStuckTerminating';
 }
 
 /** A new member that is not ready yet. */
