@@ -192,9 +192,10 @@ export function checkEndpoints({ endpoints, serving, resource }: CheckedCluster,
 }
 
 /** What belongs to something else is neither changed nor deleted. @param key `Kind/name` */
-export function checkOwner({ resource, kubernetes }: CheckedCluster, key: string): void {
-  const { ownerReferences: owners = [] } = kubernetes.objects.get(key)?.metadata ?? {};
-  const isForeign = owners.length > 0 && !owners.some(({ uid }) => uid === resource.metadata.uid);
+export function checkOwner(cluster: CheckedCluster, key: string): void {
+  const { ownerReferences: owners = [] } = cluster.kubernetes.objects.get(key)?.metadata ?? {};
+  // A schedule deletes its backups, which have no owner, also when the cluster is gone.
+  const isForeign = owners.length > 0 && !owners.some(({ uid }) => uid === cluster.resource.metadata.uid);
   assert.ok(!isForeign, `${key} belongs to ${owners[0]?.kind} ${owners[0]?.name}`);
 }
 

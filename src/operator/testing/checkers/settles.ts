@@ -31,7 +31,9 @@ export function checkAtRest(world: World): void {
   const isLost = (name: string): boolean =>
     pods.get(name)?.spec?.nodeName === undefined && kubernetes.isLost(`data-${name}`);
   assert.ok(!absent.some(isLost), 'unsettled: a voter gets no new volume');
-  const hasFailed = absent.length === 1 && absent.every((name) => hasIntactData(world, name) && !isRejected(name));
+  const hasFailed = absent.length === 1 && absent.every((name) => hasIntactData(world, name));
+  // Whether it rejects the voter or its stand-in, a person has to cordon that node.
+  if (kubernetes.nodes.some(({ rejectsPods }) => rejectsPods) && [...kubernetes.rejectedNames].some(isRejected)) return;
   // The wanted voters would not keep the data, so a person has to deal with the deleted claims first.
   const deleted = [...pods.keys()].filter(
     (name) => claims.get(`data-${name}`)?.metadata.deletionTimestamp !== undefined,
