@@ -324,16 +324,15 @@ for (const [status, cause] of [
   });
 }
 
-for (const [used, limited, isDeleted] of [
-  ['pods=3,requests.cpu=1500m', 'pods=3,requests.cpu=1600m', true],
-  ['pods=3,requests.cpu=1500m', 'pods=3,requests.cpu=1', false],
+for (const [kind, resource, used, limited, isDeleted] of [
+  ['StatefulSet', 'count/statefulsets.apps', 2, 2, true],
+  ['StatefulSet', 'count/statefulsets.apps', 2, 1, false],
+  ['Pod', 'requests.cpu', 2, 2, false],
 ] as const) {
-  test(`a pod is ${isDeleted ? 'deleted' : 'kept'} if a quota rejects its successor with ${used} of ${limited}`, async () => {
-    const message = `pods "a" is forbidden: exceeded quota: team, requested: pods=1,requests.cpu=500m, used: ${used}, limited: ${limited}`;
+  test(`a ${kind} is ${isDeleted ? 'deleted' : 'kept'} if a quota with ${used} of ${limited} rejects its successor`, async () => {
+    const message = `"a" is forbidden: exceeded quota: team, requested: ${resource}=1, used: ${resource}=${used}, limited: ${resource}=${limited}`;
     const executor = new StepExecutor({ 'create a': new ApiError('create', 403, { message }) });
-    const failures = await executor.execute([
-      { do: 'delete', kind: 'Pod', name: 'a', uid: '1', successors: [service('a')] },
-    ]);
+    const failures = await executor.execute([{ do: 'delete', kind, name: 'a', uid: '1', successors: [service('a')] }]);
     assert.deepEqual([executor.writes.includes('delete a'), failures.length], [isDeleted, isDeleted ? 0 : 1]);
   });
 }

@@ -175,7 +175,9 @@ async function executeStep(
       for (const successor of step.successors ?? []) {
         await client.create(KINDS[kind], successor, { dryRun: 'All' }).catch((error: unknown) => {
           // The API server finds the name taken only after validation and admission have passed.
-          if (!isConflict(error) && !needsRoomOfPredecessor(error)) throw error;
+          if (isConflict(error)) return;
+          // A quota only counts StatefulSets, whereas a new pod may request more than the old one frees.
+          if (kind !== 'StatefulSet' || !needsRoomOfPredecessor(error)) throw error;
         });
       }
       applied.noteDeletion(uid);

@@ -164,7 +164,7 @@ function exchangeSet(
   }
   if (revisionOf(set) === revisionOf(wanted)) return isObservedByKubernetes(set) ? undefined : exchanging([]);
   const [deletion] = deleteIfUnchanged('StatefulSet', set);
-  // An admission policy or a quota that rejects the successor must not leave the pods without a StatefulSet.
+  // A policy that rejects the successor, or a quota that is over its limit, must not leave the pods without a StatefulSet.
   return exchanging(
     deletion === undefined ? [] : [{ ...deletion, keepsDependents: true, successors: [wanted, ...fallbacks] }],
   );
