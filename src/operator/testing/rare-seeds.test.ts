@@ -129,6 +129,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     /Ending test-0(?:(?!deletes)[^])*deletes Pod test-0/,
   ],
   [7300983, 'a stand-in on a dead node is passed over although observers are absent', /test-3 SetAside/],
+  [
+    130769,
+    'an empty voter and a former member do not end each other in turn',
+    /test-0 is not ready: no node.*no data on test-0[^]*Restoring/,
+  ],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

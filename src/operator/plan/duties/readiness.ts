@@ -11,7 +11,7 @@ import {
   spreadAdvice,
   unexpectedlyAbsent,
 } from '../state/member-health.ts';
-import type { Member } from '../state/members.ts';
+import { wasEmpty, type Member } from '../state/members.ts';
 import { diagnoseTls } from '../state/tls-failures.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { mixedTimelines } from './mixed-timelines.ts';
@@ -69,9 +69,9 @@ export function checkStuckPods({ cluster, members, setAside }: ClusterState): Du
 }
 
 /** A voter that cannot start may be empty too, and then no repair brings the quorum back. */
-function lastResort({ voters }: ClusterState): string {
-  const empty = listPods(voters.filter(hasEmptyDisk));
-  return empty && `. The data of ${empty} are lost. If no other member can return, run kubectl zab recover`;
+function lastResort({ cluster, voters }: ClusterState): string {
+  const empty = listPods(voters.filter((one) => (one.report ? hasEmptyDisk(one) : wasEmpty(cluster, one))));
+  return empty && `. There are no data on ${empty}. If no other member can return, run kubectl zab recover`;
 }
 
 function listOthers(absent: readonly Member[], named: Member): string {

@@ -69,7 +69,9 @@ function mustYield(other: Member, voter: Member, { cluster, recovery, hasQuorum 
   const isNewer =
     createdAtMs(other.claim) > createdAtMs(voter.claim) || createdAtMs(other.pod) >= createdAtMs(voter.pod);
   const isNeeded = !hasQuorum && !wasEmpty(cluster, voter);
-  return !other.isVoter || isSurvivor || (hasEmptyDisk(other) && (isNewer || isNeeded));
+  // An empty voter brings no quorum back. The other pod may be the only one that knows the voters, and would pass for a voter once it has ended.
+  const isInVain = !hasQuorum && !isNeeded && recovery === undefined && Number(other.report?.lastZxid ?? 0) > 0;
+  return (!other.isVoter && !isInVain) || isSurvivor || (hasEmptyDisk(other) && (isNewer || isNeeded));
 }
 
 /** The pod was created together with its volume claim, so a rule for such pods ends a member only once. */

@@ -13,7 +13,7 @@ import { confirmationToken, requestHash } from '../../shared/recovery-requests.t
 import type { ClusterState } from '../../state/cluster-state.ts';
 import { listForeign } from '../../state/foreign-servers.ts';
 import { firstFailure, listAbsent, notReadyReason } from '../../state/member-health.ts';
-import type { Member } from '../../state/members.ts';
+import { wasEmpty, type Member } from '../../state/members.ts';
 import { INITIAL_VERSION, isListed } from '../../state/membership.ts';
 import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty.ts';
 import { clientSecretProblem } from '../listeners.ts';
@@ -96,10 +96,13 @@ function acceptRestore(state: ClusterState): DutyResult {
  * The voters to wait for, while the epoch on the volumes of an earlier cluster is unknown. A member that has reached the epoch of a restore
  * takes it for done, and would serve its old data. One that fails on its data cannot do that, and needs the restore.
  */
-function unreadVoters({ cluster: { status }, voters }: ClusterState): readonly Member[] {
-  if ((status?.membership?.version ?? INITIAL_VERSION) !== INITIAL_VERSION) return [];
+function unreadVoters({ cluster, voters }: ClusterState): readonly Member[] {
+  if ((cluster.status?.membership?.version ?? INITIAL_VERSION) !== INITIAL_VERSION) return [];
   const unread = voters.filter(
-    ({ report, dataLoss, diagnosis }) => (report ?? dataLoss) === undefined && !DATA_PROBLEMS.has(diagnosis?.problem),
+    (one) =>
+      (one.report ?? one.dataLoss) === undefined &&
+      !DATA_PROBLEMS.has(one.diagnosis?.problem) &&
+      !wasEmpty(cluster, one),
   );
   return unread.length < voters.length / 2 ? [] : unread;
 }
