@@ -402,7 +402,7 @@ spec:
                                           - DoesNotExist
                                         description: How the key relates to values.
                                       values:
-                                        description: The values to compare with; none for Exists and DoesNotExist.
+                                        description: The values; none for Exists and DoesNotExist.
                                         maxItems: 64
                                         type: array
                                         items:
@@ -442,7 +442,7 @@ spec:
                                           - DoesNotExist
                                         description: How the key relates to values.
                                       values:
-                                        description: The values to compare with; none for Exists and DoesNotExist.
+                                        description: The values; none for Exists and DoesNotExist.
                                         maxItems: 64
                                         type: array
                                         items:
@@ -684,7 +684,7 @@ spec:
                                         - DoesNotExist
                                       description: How the key relates to values.
                                     values:
-                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      description: The values; none for Exists and DoesNotExist.
                                       maxItems: 64
                                       type: array
                                       items:
@@ -724,7 +724,7 @@ spec:
                                         - DoesNotExist
                                       description: How the key relates to values.
                                     values:
-                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      description: The values; none for Exists and DoesNotExist.
                                       maxItems: 64
                                       type: array
                                       items:
@@ -797,7 +797,7 @@ spec:
                                         - DoesNotExist
                                       description: How the key relates to values.
                                     values:
-                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      description: The values; none for Exists and DoesNotExist.
                                       maxItems: 64
                                       type: array
                                       items:
@@ -837,7 +837,7 @@ spec:
                                         - DoesNotExist
                                       description: How the key relates to values.
                                     values:
-                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      description: The values; none for Exists and DoesNotExist.
                                       maxItems: 64
                                       type: array
                                       items:
@@ -1342,7 +1342,7 @@ spec:
                                                 - Lt
                                               description: How the key relates to values.
                                             values:
-                                              description: The values to compare with; none for Exists and DoesNotExist.
+                                              description: The values; none for Exists and DoesNotExist.
                                               maxItems: 64
                                               type: array
                                               items:
@@ -1373,7 +1373,7 @@ spec:
                                                 - Lt
                                               description: How the key relates to values.
                                             values:
-                                              description: The values to compare with; none for Exists and DoesNotExist.
+                                              description: The values; none for Exists and DoesNotExist.
                                               maxItems: 64
                                               type: array
                                               items:
@@ -1422,7 +1422,7 @@ spec:
                                                 - Lt
                                               description: How the key relates to values.
                                             values:
-                                              description: The values to compare with; none for Exists and DoesNotExist.
+                                              description: The values; none for Exists and DoesNotExist.
                                               maxItems: 64
                                               type: array
                                               items:
@@ -1453,7 +1453,7 @@ spec:
                                                 - Lt
                                               description: How the key relates to values.
                                             values:
-                                              description: The values to compare with; none for Exists and DoesNotExist.
+                                              description: The values; none for Exists and DoesNotExist.
                                               maxItems: 64
                                               type: array
                                               items:
@@ -1508,7 +1508,7 @@ spec:
                                                 - DoesNotExist
                                               description: How the key relates to values.
                                             values:
-                                              description: The values to compare with; none for Exists and DoesNotExist.
+                                              description: The values; none for Exists and DoesNotExist.
                                               maxItems: 64
                                               type: array
                                               items:
@@ -1569,7 +1569,7 @@ spec:
                                                 - DoesNotExist
                                               description: How the key relates to values.
                                             values:
-                                              description: The values to compare with; none for Exists and DoesNotExist.
+                                              description: The values; none for Exists and DoesNotExist.
                                               maxItems: 64
                                               type: array
                                               items:
@@ -1631,7 +1631,7 @@ spec:
                                                     - DoesNotExist
                                                   description: How the key relates to values.
                                                 values:
-                                                  description: The values to compare with; none for Exists and DoesNotExist.
+                                                  description: The values; none for Exists and DoesNotExist.
                                                   maxItems: 64
                                                   type: array
                                                   items:
@@ -1692,7 +1692,7 @@ spec:
                                                     - DoesNotExist
                                                   description: How the key relates to values.
                                                 values:
-                                                  description: The values to compare with; none for Exists and DoesNotExist.
+                                                  description: The values; none for Exists and DoesNotExist.
                                                   maxItems: 64
                                                   type: array
                                                   items:
@@ -1754,7 +1754,7 @@ spec:
                                                 - DoesNotExist
                                               description: How the key relates to values.
                                             values:
-                                              description: The values to compare with; none for Exists and DoesNotExist.
+                                              description: The values; none for Exists and DoesNotExist.
                                               maxItems: 64
                                               type: array
                                               items:
@@ -1815,7 +1815,7 @@ spec:
                                                 - DoesNotExist
                                               description: How the key relates to values.
                                             values:
-                                              description: The values to compare with; none for Exists and DoesNotExist.
+                                              description: The values; none for Exists and DoesNotExist.
                                               maxItems: 64
                                               type: array
                                               items:
@@ -1877,7 +1877,7 @@ spec:
                                                     - DoesNotExist
                                                   description: How the key relates to values.
                                                 values:
-                                                  description: The values to compare with; none for Exists and DoesNotExist.
+                                                  description: The values; none for Exists and DoesNotExist.
                                                   maxItems: 64
                                                   type: array
                                                   items:
@@ -1938,7 +1938,7 @@ spec:
                                                     - DoesNotExist
                                                   description: How the key relates to values.
                                                 values:
-                                                  description: The values to compare with; none for Exists and DoesNotExist.
+                                                  description: The values; none for Exists and DoesNotExist.
                                                   maxItems: 64
                                                   type: array
                                                   items:
@@ -2014,7 +2014,7 @@ spec:
                                         - DoesNotExist
                                       description: How the key relates to values.
                                     values:
-                                      description: The values to compare with; none for Exists and DoesNotExist.
+                                      description: The values; none for Exists and DoesNotExist.
                                       maxItems: 64
                                       type: array
                                       items:
@@ -5691,6 +5691,11 @@ spec:
                     - replicas
                     - servers
                   x-kubernetes-map-type: atomic
+                sourcePodRejections:
+                  description: As podRejection, for each old pod of a take-over.
+                  type: object
+                  additionalProperties:
+                    type: string
                 archive:
                   description: What the archive of spec.archive can restore.
                   type: object

@@ -160,6 +160,10 @@ export const coordinationClusterStatus = z
     takeOver: takeOverStatus
       .optional()
       .describe('The source of spec.bootstrap.takeOver, and how far the take-over is.'),
+    sourcePodRejections: z
+      .record(z.string(), z.string())
+      .optional()
+      .describe('As podRejection, for each old pod of a take-over.'),
     archive: archiveStatus.optional().describe('What the archive of spec.archive can restore.'),
     confirmationToken: z
       .string()

@@ -9,11 +9,7 @@ function requirement<const Operators extends readonly string[]>(operators: Opera
   return z.object({
     key: z.string().max(317).describe(`The key of the ${subject}.`),
     operator: z.enum(operators).describe('How the key relates to values.'),
-    values: z
-      .array(z.string().max(256))
-      .max(64)
-      .optional()
-      .describe('The values to compare with; none for Exists and DoesNotExist.'),
+    values: z.array(z.string().max(256)).max(64).optional().describe('The values; none for Exists and DoesNotExist.'),
   });
 }
 

@@ -1,6 +1,4 @@
-import { lacksLogVolume } from '../plan/duties/log-volumes.ts';
 import type { Step } from '../plan/model/result.ts';
-import type { FakePod } from '../plan/testing/fake-pod.ts';
 import { isMeantToServe } from './checkers/no-harm.ts';
 import type { Action } from './operations.ts';
 import type { SimulatedNode } from './world/node.ts';
@@ -54,15 +52,17 @@ export const fillNode = onOneOf(nodesInUse, (node, world) => {
 });
 
 /**
- * The operator comes to rest beside a full node, but not if pods take turns on that node, or if the operator has to create them. It keeps
- * no record of the rejections of a source's pods either.
+ * Only a new pod shows whether a kubelet admits pods again. So if a pod on another node takes the place of a rejected voter each time,
+ * the operator has to keep ending that pod, and comes to rest only when the fault ends.
  */
-export const endContestedRejections: Action = ({ kubernetes, pods, manifest, isTakingOver }) => {
+export const admitFreedVoter: Action = (world) => {
+  const { kubernetes, pods } = world;
   const full = kubernetes.nodes.find(({ rejectsPods }) => rejectsPods);
-  if (full === undefined) return undefined;
-  const isStuck = (pod: FakePod): boolean =>
-    kubernetes.nodeOf(pod)?.isUp !== true || (manifest.storage.transactionLog !== undefined && lacksLogVolume(pod));
-  if (!isTakingOver && ![...pods.values()].some(isStuck)) return undefined;
+  if (full === undefined || world.isGone) return undefined;
+  const [, rival = ''] = /^Ending (test[-\w]+),/.exec(world.status.message ?? '') ?? [];
+  const pod = pods.get(rival);
+  if (pod === undefined || kubernetes.nodeOf(pod) === full) return undefined;
+  if (![...kubernetes.rejectedNames].some((name) => world.isVoter(name))) return undefined;
   full.rejectsPods = false;
   return `the kubelet of ${full.name} admits pods again`;
 };

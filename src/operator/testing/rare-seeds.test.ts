@@ -130,6 +130,17 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   ],
   [7300983, 'a stand-in on a dead node is passed over although observers are absent', /test-3 SetAside/],
   [
+    611,
+    'the status of a take-over is steady while a kubelet rejects an old pod',
+    /zk-2 does not serve: the kubelet has rejected/,
+  ],
+  [6302, 'a rejected pod does not make the operator retry its StatefulSet', /rejects all pods[^]*deletes Pod test-1/],
+  [
+    9599,
+    'the status of a member that is set aside is steady while a kubelet rejects it',
+    /rejects all pods[^]*test-2 SetAside/,
+  ],
+  [
     130769,
     'an empty voter and a former member do not end each other in turn',
     /test-0 is not ready: no node.*no data on test-0[^]*Restoring/,

@@ -1,7 +1,10 @@
 import assert from 'node:assert/strict';
+import type { CoordinationClusterStatus } from '../../api/cluster-status.ts';
 import { SeededRandom } from '../../common/testing/seeded-random.ts';
 import { backupKind, scheduleKind } from '../controllers/backup/backup-kinds.ts';
 import { FakeClusterApi, type WriteOutcome } from '../controllers/testing/fake-cluster-api.ts';
+import { ApiError } from '../kube/client/errors.ts';
+import type { Step } from '../plan/model/result.ts';
 import { isTerminating } from '../plan/shared/objects.ts';
 import { INITIAL_VERSION } from '../plan/state/membership.ts';
 import type { FakePod } from '../plan/testing/fake-pod.ts';
@@ -20,9 +23,9 @@ import {
   isMeantToServe,
 } from './checkers/no-harm.ts';
 import { checkAtRest, isBeyondRepair } from './checkers/settles.ts';
-import { checkSchedule, checkTimeline, checkTruth } from './checkers/true-status.ts';
+import { checkRejections, checkSchedule, checkTimeline, checkTruth } from './checkers/true-status.ts';
 import {
-  endContestedRejections,
+  admitFreedVoter,
   evictBefore,
   FAULTS,
   fillNode,
@@ -111,10 +114,9 @@ export class Run {
     this.#trace = print && new Trace(world, print);
     world.witness = {
       step: (step, execute) => {
-        // The budget may now reject the step, but the world has changed all the same.
-        if (seed % SEED_CLASSES === RACING_DRAIN_REMAINDER && this.#act(evictBefore(step))) this.#steps++;
+        if (seed % SEED_CLASSES === RACING_DRAIN_REMAINDER) this.#drainBefore(step);
         world.budget.admit(step);
-        this.#writes++;
+        if (!renewsRejectedPod(world, step)) this.#writes++;
         this.#steps++;
         this.#trace?.step(step);
         checkVolumes(world, step);
@@ -192,6 +194,15 @@ export class Run {
     return true;
   }
 
+  /** @throws ApiError 409 if the eviction has changed the pod that the step deletes */
+  #drainBefore(step: Step): void {
+    if (step.do !== 'delete' || !this.#act(evictBefore(step))) return;
+    // The step may now be rejected, but the world has changed all the same.
+    this.#steps++;
+    const { resourceVersion } = this.#world.pods.get(step.name)?.metadata ?? {};
+    if ((step.resourceVersion ?? resourceVersion) !== resourceVersion) throw new ApiError('delete', 409, {});
+  }
+
   /** Clients write meanwhile, and the operator has bad moments. */
   async #pass(durationMs: number): Promise<void> {
     const world = this.#world;
@@ -207,7 +218,7 @@ export class Run {
     for (let round = 0, wasQuiet = false; !wasQuiet || this.#quietMs === 0; round++) {
       wasQuiet = this.#quietMs >= QUIET_MS;
       assert.ok(round < SETTLING_ROUNDS_MAX, 'unsettled: the operator keeps writing');
-      this.#act(endContestedRejections);
+      this.#act(admitFreedVoter);
       await this.#round(false, QUIET_MS - this.#quietMs);
     }
   }
@@ -221,8 +232,9 @@ export class Run {
       ? [...Array<WriteOutcome>(random.between(0, 5)).fill('done'), random.pick(FAILED_WRITES)]
       : [];
     if (!isDisturbed || random.chance(0.5)) this.#api.updateCaches();
+    const previous = world.isGone ? {} : world.status;
     await this.#api.reconcile(outcomes);
-    if (!isDisturbed && !world.isGone) this.#check(steps === this.#steps);
+    if (!isDisturbed && !world.isGone) this.#check(previous, steps === this.#steps);
     await this.#reconcileBackups(outcomes);
     if (world.tenant?.advance(isDisturbed) === true) this.#writes++;
     const isQuiet = !isDisturbed && writes === this.#writes;
@@ -248,8 +260,9 @@ export class Run {
       if (await this.#api.reconcileWith(backupKind, backup, outcomes)) this.#writes++;
   }
 
-  #check(isWorldUnchanged: boolean): void {
+  #check(previous: CoordinationClusterStatus, isWorldUnchanged: boolean): void {
     const world = this.#world;
+    checkRejections(world, previous);
     if (isWorldUnchanged) checkTruth(world);
     const canAct =
       isMeantToServe(world) && !world.manifest.paused && !world.isOperatorCutOff && world.unreachable.size === 0;
@@ -271,6 +284,13 @@ export class Run {
 /** Without those that a kubelet rejects: they come and go for ever, and the operator must come to rest nevertheless. */
 function lastingPods({ pods, kubernetes }: World): FakePod[] {
   return [...pods.values()].filter(({ metadata }) => !kubernetes.rejectedNames.has(metadata.name));
+}
+
+/** Each successor of a rejected pod needs its labels. While the StatefulSet controller is stuck, the operator also replaces those pods. */
+function renewsRejectedPod({ pods, kubernetes: { rejectedNames } }: World, step: Step): boolean {
+  if (step.do === 'create') return step.kind === 'Pod' && rejectedNames.has(step.object.metadata.name);
+  if (step.do === 'patchMetadata') return step.kind === 'Pod' && rejectedNames.has(step.name);
+  return step.do === 'delete' && step.kind === 'Pod' && pods.get(step.name)?.status?.phase === 'Failed';
 }
 
 const repairMachines: Action = (world) => {

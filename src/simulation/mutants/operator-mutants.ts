@@ -15,8 +15,13 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   ),
   mutant(
     'forgets a rejection with each new pod',
-    'the operator keeps writing',
+    'a rejection is forgotten',
     inPlan('state/observed-member.ts', '? recorded?.podRejection : undefined', '? undefined : undefined'),
+  ),
+  mutant(
+    "forgets a rejection with each new pod of a take-over's source",
+    'a rejection is forgotten',
+    inPlan('state/take-over.ts', '? status?.sourcePodRejections?.[name] : undefined', '? undefined : undefined'),
   ),
   mutant(
     'restores while the members lack a Secret',

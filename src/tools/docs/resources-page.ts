@@ -69,7 +69,7 @@ const SECTIONS: Readonly<Record<string, FieldSections>> = {
     Placement: ['leaderMovedAt', 'balancing'],
     'Archive and recovery': ['archive', 'confirmationToken', 'recovery'],
     Certificates: ['tls'],
-    'Take-over': ['takeOver'],
+    'Take-over': ['takeOver', 'sourcePodRejections'],
   },
 };
 

@@ -6,6 +6,7 @@ import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged, isTerminating, patchMetadata } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { hasPod } from '../state/members.ts';
 import { isObservedByKubernetes, observedSet, observedSets, podNames } from '../state/stateful-sets.ts';
 import type { DutyResult } from './duty.ts';
 import { lacksLogVolume } from './log-volumes.ts';
@@ -19,9 +20,13 @@ const RETRY_PERIOD_MS = 8_000;
  * longer after each failure, for up to 17 minutes; any change of the StatefulSet makes it try again at once. The annotation is one of the
  * StatefulSet and not of its pod template, so it restarts no pod.
  */
-export function retryPodCreation({ observed, stage, now }: ClusterState): DutyResult {
+export function retryPodCreation({ observed, members, setAside, stage, now }: ClusterState): DutyResult {
   const { podCreationErrors, pods } = observed;
-  const existing = new Set(pods.map(({ metadata }) => metadata.name));
+  // The controller has no trouble creating a pod that a kubelet rejects.
+  const existing = new Set([
+    ...pods.map(({ metadata }) => metadata.name),
+    ...[...members, ...setAside].filter(hasPod).map(({ slot }) => slot.podName),
+  ]);
   // No Event reports that the name of a pod was taken.
   const hasFailed = (set: StatefulSet, podName: string): boolean =>
     podCreationErrors?.has(podName) === true || (stage === 'Running' && isObservedByKubernetes(set));

@@ -114,6 +114,11 @@ export function diagnoseRejection({ spec, status }: Pod): Diagnosis | undefined 
   return { ...diagnosis('PodRejected', `${status.reason}${node}${message}`), obstacle: 'Kubelet' };
 }
 
+/** What a status keeps of a diagnosis, as the `lastRejection` of the next pod. */
+export function rejectionOf(found: Diagnosis | undefined): string | undefined {
+  return found?.obstacle === 'Kubelet' ? found.detail : undefined;
+}
+
 /** A rejection also holds for the next pod, until a kubelet has had time to decide on it. One that admits a pod reports its containers. */
 function recallRejection(pod: Pod | undefined, { lastRejection, now }: DiagnosisContext): Diagnosis | undefined {
   const isUndecided =

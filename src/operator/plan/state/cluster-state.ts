@@ -143,7 +143,7 @@ export function deriveState(stored: CoordinationCluster, all: Observed, settings
     hasAssignedIds: observed.hasAssignedIds,
   };
   const candidates = observeMembers(ensemble, stage, observed);
-  const takeOver = source && record && sharedEnsemble(record, source, candidates, observed);
+  const takeOver = source && record && sharedEnsemble(cluster, record, source, candidates, observed);
   const members = withRoster(
     cluster,
     stage,

@@ -20,7 +20,13 @@ import { templateFingerprint } from '../../resources/pod-template.ts';
 import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
 import { isTerminating } from '../shared/objects.ts';
-import { diagnosePod, failedInitContainer, runningSince, type Diagnosis } from '../shared/pod-diagnosis.ts';
+import {
+  diagnosePod,
+  rejectionOf,
+  failedInitContainer,
+  runningSince,
+  type Diagnosis,
+} from '../shared/pod-diagnosis.ts';
 import { explainBriefly } from '../shared/pod-explanation.ts';
 import { hostOf } from './foreign-servers.ts';
 import type { Stage } from './stage.ts';
@@ -106,7 +112,7 @@ export function observeMembers(ensemble: Ensemble, stage: Stage, observed: Obser
       original: storedHosts && findOriginal(storedHosts, ownHosts),
       isVolumeNearlyFull: isNearlyFull(answer, recorded?.volumeNearlyFull === true),
       diagnosis,
-      podRejection: diagnosis?.obstacle === 'Kubelet' ? diagnosis.detail : undefined,
+      podRejection: rejectionOf(diagnosis),
       lacksNode:
         diagnosis?.problem === 'Unschedulable' ||
         diagnosis?.problem === 'MountFailed' ||

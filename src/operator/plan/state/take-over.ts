@@ -104,6 +104,7 @@ export function deriveSource(cluster: CoordinationCluster, { source }: Observed)
 
 /** Relates the recorded servers and the joining members to their probes. */
 export function sharedEnsemble(
+  { status }: CoordinationCluster,
   record: TakeOverStatus,
   source: Source,
   candidates: readonly ObservedMember[],
@@ -126,8 +127,10 @@ export function sharedEnsemble(
   const oldServers = record.servers.map(({ id, name, host }) => {
     const pod = source.pods.find(({ metadata }) => metadata.name === name);
     const address = layout === undefined ? name : podAddress(pod, layout.clientPort);
-    const diagnosis =
-      layout && diagnosePod(pod, { container: layout.container, isServer: revisionOf(pod) !== undefined, now });
+    const isWanted = source.set !== undefined && podNames(source.set).includes(name);
+    const lastRejection = isWanted ? status?.sourcePodRejections?.[name] : undefined;
+    const isServer = revisionOf(pod) !== undefined;
+    const diagnosis = layout && diagnosePod(pod, { container: layout.container, isServer, lastRejection, now });
     const isUp = layout === undefined || (pod !== undefined && isPodReady(pod));
     return probed({ id, name, host, isOwn: false, pod, address, diagnosis }, isUp);
   });

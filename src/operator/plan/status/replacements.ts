@@ -8,7 +8,10 @@ import type { ClusterState } from '../state/cluster-state.ts';
 /** A sentence about each member that is set aside, for the condition MembersHealthy. */
 export function describeSetAside(state: ClusterState): readonly string[] {
   const records = (state.cluster.status?.replacements ?? []).filter(({ phase }) => phase === 'SetAside');
-  return records.map((record) => (isMisplaced(record, state) ? misplaced(record) : setAside(record)));
+  // The place is what keeps a member out only once the member works.
+  const works = ({ member }: Replacement): boolean =>
+    state.setAside.some(({ slot, isInSync }) => slot.podName === member && isInSync);
+  return records.map((record) => (works(record) && isMisplaced(record, state) ? misplaced(record) : setAside(record)));
 }
 
 /** An Event for each replacement that has entered a later phase. The reason ReplacingMember announces the first one. */

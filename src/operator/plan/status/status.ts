@@ -7,7 +7,7 @@ import { selectorString } from '../../resources/names.ts';
 import { takeOverRecord } from '../../resources/take-over/member-config.ts';
 import type { StatusFields } from '../duties/duty.ts';
 import { mergeFields } from '../duties/run-duties.ts';
-import { elapsedMs } from '../shared/pod-diagnosis.ts';
+import { elapsedMs, rejectionOf } from '../shared/pod-diagnosis.ts';
 import { leaderName, type ClusterState } from '../state/cluster-state.ts';
 import { hasPod, wasEmpty, type Member } from '../state/members.ts';
 import { operatorIdentity } from '../state/pending-update.ts';
@@ -56,6 +56,7 @@ export function clusterStatus(
     version: state.leader?.report?.version ?? previous?.version,
     members: [...members.map((member) => memberStatus(member, state)), ...setAside],
     membersObservedAt: now,
+    sourcePodRejections: sourcePodRejections(state),
     operator: operatorIdentity(state.settings),
     pendingUpdate: state.pendingUpdate,
     conditions: nextConditions(previous?.conditions ?? [], { ...conditions, ...former }, generation, now),
@@ -89,6 +90,14 @@ function memberStatus(member: Member, { cluster, hasQuorum }: ClusterState): Mem
     ...(!hasQuorum && wasEmpty(cluster, member) && { zxid: '0x0' }),
     ...(report === undefined ? {} : { zxid: report.lastZxid, version: report.version }),
   };
+}
+
+function sourcePodRejections({ takeOver }: ClusterState): StatusFields['sourcePodRejections'] {
+  const rejections = (takeOver?.oldServers ?? []).flatMap(({ name, diagnosis }) => {
+    const rejection = rejectionOf(diagnosis);
+    return rejection === undefined ? [] : [[name, rejection] as const];
+  });
+  return rejections.length === 0 ? undefined : Object.fromEntries(rejections);
 }
 
 function isReady({ isPodReady, isSick, report }: Member): boolean {

@@ -1,4 +1,6 @@
 import assert from 'node:assert/strict';
+import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
+import { isTerminating } from '../../plan/shared/objects.ts';
 import type { World } from '../world/world.ts';
 import { hasIntactData, hasQuorumWithout } from './no-harm.ts';
 
@@ -20,7 +22,25 @@ export function checkTruth(world: World): void {
   for (const condition of status.conditions ?? []) checkAdvice(world, condition.message);
 }
 
-/** The same for the schedule, after an undisturbed reconcile. */
+/** The status keeps a rejection while the kubelet repeats it. Call it after a reconcile with current caches. */
+export function checkRejections({ status, pods, kubernetes }: World, previous: CoordinationClusterStatus): void {
+  const kept = rejectedPods(status);
+  for (const name of rejectedPods(previous)) {
+    const pod = pods.get(name);
+    // A pod without a StatefulSet has no successor.
+    if (pod === undefined || isTerminating(pod) || (pod.metadata.ownerReferences ?? []).length === 0) continue;
+    const node = kubernetes.nodeOf(pod);
+    const isRepeated = node?.isUp === true && node.rejectsPods && pod.status?.phase === 'Pending';
+    assert.ok(!isRepeated || kept.includes(name), 'untrue: a rejection is forgotten while the kubelet repeats it');
+  }
+}
+
+function rejectedPods({ members = [], sourcePodRejections = {} }: CoordinationClusterStatus): string[] {
+  const own = members.flatMap(({ name, podRejection }) => (podRejection === undefined ? [] : name));
+  return [...own, ...Object.keys(sourcePodRejections)];
+}
+
+/** The status of the schedule is true, after an undisturbed reconcile. */
 export function checkSchedule({ backups }: World): void {
   const { lastScheduleTime = '', conditions = [] } = backups.schedule?.status ?? {};
   const isSkipping = backups.waiting.some(

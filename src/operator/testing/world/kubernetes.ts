@@ -315,11 +315,11 @@ export class SimulatedKubernetes extends FakeKubernetes {
   }
 }
 
-/** The pods that have a node, as the scheduler sees them. */
+/** The pods that have a node, as the scheduler sees them: it does not watch those that have failed. */
 export function placementOf(pods: readonly FakePod[]): Placed[] {
   return pods.flatMap((pod) => {
     const { nodeName } = pod.spec ?? {};
-    return nodeName === undefined
+    return nodeName === undefined || pod.status?.phase === 'Failed'
       ? []
       : { nodeName, demand: demandOf(pod.containers), isTerminating: isTerminating(pod) };
   });
