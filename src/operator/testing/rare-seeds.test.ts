@@ -141,6 +141,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     /rejects all pods[^]*test-2 SetAside/,
   ],
   [
+    2567,
+    'a stand-in leaves the node of a voter while a policy rejects the StatefulSet',
+    /rejects all StatefulSets[^]*deletes Pod test-3[^]*nothing changes/,
+  ],
+  [
     130769,
     'an empty voter and a former member do not end each other in turn',
     /test-0 is not ready: no node.*no data on test-0[^]*Restoring/,

@@ -16,6 +16,7 @@ import {
   checkDecisions,
   checkQuorum,
   checkRestart,
+  checkSuccessor,
   checkTemplates,
   checkVolumes,
   checkWaitingBackups,
@@ -78,7 +79,12 @@ const RACING_DRAIN_REMAINDER = 7;
 /** A kubelet begins to reject all pods, shortly before the last events. With its own divisor, that meets each of the features above. */
 const FULL_NODE_CLASSES = 21;
 const FULL_NODE_REMAINDER = 2;
-const FULL_NODE_EVENTS_LEFT = 3;
+
+/** A policy begins to reject all StatefulSets, at the same moment. */
+const STRICT_POLICY_CLASSES = 18;
+const STRICT_POLICY_REMAINDER = 11;
+
+const LAST_EVENTS = 3;
 
 /** What policies and webhooks do to the operator's writes. */
 interface Admission {
@@ -95,6 +101,7 @@ export class Run {
   readonly #admission: Admission;
   readonly #losesUsers: boolean;
   readonly #fillsNode: boolean;
+  readonly #rejectsSets: boolean;
   readonly #trace: Trace | undefined;
   readonly #usedTokens = new Set<string>();
   #writes = 0;
@@ -108,6 +115,7 @@ export class Run {
     this.#world = world;
     this.#losesUsers = seed % SEED_CLASSES === LOST_USERS_REMAINDER;
     this.#fillsNode = seed % FULL_NODE_CLASSES === FULL_NODE_REMAINDER;
+    this.#rejectsSets = seed % STRICT_POLICY_CLASSES === STRICT_POLICY_REMAINDER;
     if (seed % SEED_CLASSES === SCHEDULE_REMAINDER) world.backups.createSchedule();
     this.#admission = { ...admission };
     this.#api = new FakeClusterApi(world, this.#admission);
@@ -121,6 +129,7 @@ export class Run {
         this.#trace?.step(step);
         checkVolumes(world, step);
         checkRestart(world, step);
+        checkSuccessor(world, step, this.#admission.forbidden);
         checkQuorum(world, step, execute);
         checkTemplates(world);
       },
@@ -143,7 +152,8 @@ export class Run {
     await this.#pass(random.chance(0.9) ? 21_000 : random.between(0, 15_000));
     for (let left = random.between(3, 9); left > 0; left--) {
       if (this.#losesUsers) this.#act(random.pick([requireLogin, loseUsers, loseUsers, returnUsers]));
-      if (this.#fillsNode && left === FULL_NODE_EVENTS_LEFT) this.#act(fillNode);
+      if (this.#fillsNode && left === LAST_EVENTS) this.#act(fillNode);
+      if (this.#rejectsSets && left === LAST_EVENTS) this.#act(this.#rejectSets);
       while (!this.#act(random.pick(ACTIONS)));
       await this.#pass(1000 * random.pick([0, 3, 9, 20, 70, 420, 800]));
     }
@@ -183,6 +193,12 @@ export class Run {
     }
     return true;
   }
+
+  readonly #rejectSets: Action = () => {
+    const { forbidden } = this.#admission;
+    this.#admission.forbidden = new RegExp(['apply StatefulSet', forbidden?.source ?? []].flat().join('|'));
+    return 'a policy rejects all StatefulSets';
+  };
 
   #act(action: Action): boolean {
     // A person reads the status just before following it.

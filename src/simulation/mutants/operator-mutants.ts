@@ -19,9 +19,9 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     inPlan('state/observed-member.ts', '? recorded?.podRejection : undefined', '? undefined : undefined'),
   ),
   mutant(
-    "forgets a rejection with each new pod of a take-over's source",
-    'a rejection is forgotten',
-    inPlan('state/take-over.ts', '? status?.sourcePodRejections?.[name] : undefined', '? undefined : undefined'),
+    'deletes a StatefulSet without trying its successor',
+    'a policy rejects its successor',
+    inPlan('steps/cluster-objects.ts', '{ keepsDependents: true, successors }', '{ keepsDependents: true }'),
   ),
   mutant(
     'restores while the members lack a Secret',

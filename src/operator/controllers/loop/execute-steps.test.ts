@@ -336,3 +336,12 @@ for (const [kind, resource, used, limited, isDeleted] of [
     assert.deepEqual([executor.writes.includes('delete a'), failures.length], [isDeleted, isDeleted ? 0 : 1]);
   });
 }
+
+test('only a taken name shows that the successor would be admitted, and no other conflict does', async () => {
+  const deletion = { do: 'delete', kind: 'StatefulSet', name: 'a', uid: '1', successors: [service('a')] } as const;
+  const taken = new StepExecutor({ 'create a': new ApiError('create', 409, { reason: 'AlreadyExists' }) });
+  const other = new StepExecutor({ 'create a': new ApiError('create', 409, { reason: 'Conflict' }) });
+  await taken.execute([deletion]);
+  await assert.rejects(other.execute([deletion]), { status: 409 });
+  assert.deepEqual([taken.writes.includes('delete a'), other.writes.includes('delete a')], [true, false]);
+});

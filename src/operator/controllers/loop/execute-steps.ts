@@ -2,7 +2,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import { CodedError } from '../../../common/errors.ts';
 import type { Logger } from '../../../common/types.ts';
 import {
-  isConflict,
+  isNameTaken,
   isEvictionImpossible,
   isLastingOutage,
   isNotFound,
@@ -174,8 +174,8 @@ async function executeStep(
       const preconditions = { uid, ...(resourceVersion === undefined ? {} : { resourceVersion }) };
       for (const successor of step.successors ?? []) {
         await client.create(KINDS[kind], successor, { dryRun: 'All' }).catch((error: unknown) => {
-          // The API server finds the name taken only after validation and admission have passed.
-          if (isConflict(error)) return;
+          // The API server finds the name taken only after validation and admission have passed. Another conflict proves nothing.
+          if (isNameTaken(error)) return;
           // A quota only counts StatefulSets, whereas a new pod may request more than the old one frees.
           if (kind !== 'StatefulSet' || !needsRoomOfPredecessor(error)) throw error;
         });

@@ -50,6 +50,11 @@ export function isConflict(error: unknown): boolean {
   return error instanceof ApiError && error.status === 409;
 }
 
+/** Whether a creation has failed because the object exists. */
+export function isNameTaken(error: unknown): boolean {
+  return error instanceof ApiError && error.reason === 'AlreadyExists';
+}
+
 /** Whether a watch cannot resume from its resource version, so that the objects must be listed again. */
 export function requiresRelist(error: unknown): boolean {
   if (!(error instanceof ApiError)) return false;

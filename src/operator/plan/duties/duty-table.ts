@@ -162,8 +162,11 @@ export const DUTIES: readonly Duty[] = [
   duty(retireServers, ['Retiring'], 'inTurn'),
   // Above all rows that would take the silence of the members for an outage.
   duty(checkReachability, ['Running'], 'members', { condition: 'MembersHealthy' }),
-  // Above the rows that would wait for the voter, or replace it.
-  duty(evictRival, ['Running', 'Recovering', 'Joining', 'Moving'], 'members', { condition: 'MembersHealthy' }),
+  // Above the rows that would wait for the voter, or replace it. It acts first, so that a rejected object does not keep the voter out.
+  duty(evictRival, ['Running', 'Recovering', 'Joining', 'Moving'], 'members', {
+    condition: 'MembersHealthy',
+    actsFirst: true,
+  }),
   // Above the rows that would only report these members as absent. Its reconfiguration precedes those of scaling.
   duty(checkCopiedVolumes, ['Running'], 'together', { condition: 'StorageHealthy' }),
   // Above the rows that would blame the members that still have the data.

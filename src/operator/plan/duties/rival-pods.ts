@@ -2,7 +2,8 @@ import type { KubeObject } from '../../../api/objects.ts';
 import type { Pod, PodTemplate } from '../../resources/kubernetes.ts';
 import { memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
 import { PLACE_LABELS } from '../model/observed.ts';
-import { deleteIfUnchanged } from '../shared/objects.ts';
+import type { Step } from '../model/result.ts';
+import { deleteIfUnchanged, inBranch } from '../shared/objects.ts';
 import { elapsedMs } from '../shared/pod-diagnosis.ts';
 import { sizesFor, type ClusterState } from '../state/cluster-state.ts';
 import { wasEmpty, type Member } from '../state/members.ts';
@@ -32,7 +33,7 @@ export function evictRival(state: ClusterState): DutyResult {
       (one.isListed ? rivalOf(one, state) !== undefined : one.diagnosis?.problem === 'Unschedulable') &&
       taintAwareRules(one.pod) < taintAwareRules(observedSet(observed, one.slot.role)?.spec.template),
   );
-  if (stale !== undefined) return { steps: deleteIfUnchanged('Pod', stale.pod), occupiesMembers: true };
+  if (stale !== undefined) return { steps: endPod(stale), occupiesMembers: true };
   for (const voter of voters) {
     const rival = rivalOf(voter, state);
     if (rival?.pod === undefined) continue;
@@ -41,11 +42,15 @@ export function evictRival(state: ClusterState): DutyResult {
     const isDue = elapsedMs(rival.pod.metadata.creationTimestamp ?? now, now) >= RIVAL_AGE_MIN_MS;
     return {
       report: { reason: 'FreeingNode', message },
-      steps: isDue ? deleteIfUnchanged('Pod', rival.pod) : [],
+      steps: isDue ? endPod(rival) : [],
       occupiesMembers: true,
     };
   }
   return NOTHING_TO_DO;
+}
+
+function endPod({ pod }: Member): readonly Step[] {
+  return inBranch('rivalPods', deleteIfUnchanged('Pod', pod));
 }
 
 /** The pod that has to end so that this voter gets a node. */

@@ -45,9 +45,9 @@ export type Step = Write & {
   readonly branch?: Branch;
 };
 
-/** Work that the members do not need, so that its failure must not prevent their repair. */
+/** Work that no other step depends on, so that its failure must not prevent the repair of the members. */
 export type Branch =
-  'certManager' | 'listeners' | 'archiver' | 'unusedConfigMaps' | 'retiredClaims' | 'repeatedApplies';
+  'certManager' | 'listeners' | 'archiver' | 'unusedConfigMaps' | 'retiredClaims' | 'rivalPods' | 'repeatedApplies';
 
 type Write =
   /** Server-side apply of the whole object. With a resource version, only over that version. */

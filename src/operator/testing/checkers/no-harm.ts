@@ -48,6 +48,14 @@ export function checkRestart(world: World, step: Step): void {
   assert.ok(!isStranded, 'harm: a member restarts although it cannot start again');
 }
 
+/** No step leaves pods without a StatefulSet for as long as a policy rejects the next one. */
+export function checkSuccessor(world: World, step: Step, forbidden: RegExp | undefined): void {
+  if (step.do !== 'delete' || step.kind !== 'StatefulSet' || step.keepsDependents !== true) return;
+  const isRejected = forbidden?.test(`apply StatefulSet ${step.name}`) === true;
+  const hasPods = [...world.pods.keys()].some((name) => statefulSetOf(name) === step.name);
+  assert.ok(!isRejected || !hasPods, 'harm: a StatefulSet is deleted although a policy rejects its successor');
+}
+
 function lacksSecret({ kubernetes }: World, setName: string): boolean {
   const set = kubernetes.statefulSet(setName);
   return set !== undefined && kubernetes.lacksSecret(set.spec.template.spec);
