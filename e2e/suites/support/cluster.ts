@@ -25,6 +25,7 @@ export interface ClusterStatus {
   readonly membership?: { readonly voters: readonly number[]; readonly observers: readonly number[] };
   readonly tls?: { readonly expiresAt?: string; readonly authorities?: readonly { readonly fingerprint: string }[] };
   readonly members?: readonly MemberStatus[];
+  readonly sourcePodRejections?: Readonly<Record<string, string>>;
   readonly replacements?: readonly {
     readonly member: string;
     readonly cause: string;
