@@ -13,7 +13,7 @@ jobs:
       fail-fast: false
       matrix:
         # Together, all groups of e2e/long/parts.ts. A job may run for six hours.
-        only: ['mutants,seeds,models,coverage,docs', 'package,interop', full, e2e, release]
+        only: ['mutants,seeds,models,coverage,docs', operator-seeds, 'package,interop', full, e2e, release]
     runs-on: ubuntu-24.04
     timeout-minutes: 350
     env:

@@ -1,10 +1,11 @@
 import assert from 'node:assert/strict';
-import { globSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { describe, test, type TestContext } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
+import { parse } from 'yaml';
 import { longParts, selectParts, type Part } from './parts.ts';
 import { runRemaining } from './results.ts';
 
@@ -25,6 +26,14 @@ describe('the parts of the long tier', () => {
       'e2e/release/release.test.ts',
     ];
     assert.deepEqual(missing.toSorted(), [core, ...others].toSorted());
+  });
+
+  test('all run in the nightly workflow', () => {
+    const workflow = parse(readFileSync(join(import.meta.dirname, '../../.github/workflows/long.yaml'), 'utf8')) as {
+      jobs: { 'test-long': { strategy: { matrix: { only: string[] } } } };
+    };
+    const nightly = selectParts(parts, workflow.jobs['test-long'].strategy.matrix.only.join(','));
+    assert.deepEqual(names(parts.filter((part) => !nightly.includes(part))), []);
   });
 
   test('are selected by name, by group and by the start of a name', () => {
