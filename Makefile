@@ -2,7 +2,7 @@
 SHELL := /bin/bash
 .DEFAULT_GOAL := help
 .PHONY: help linux install local up down clean test test-long test-changed package-test interop-core e2e-core-together e2e-core-alone \
-  check unit sim sim-operator mutants interop e2e e2e-prepare e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-faults bench-floods bench-tenants bench-recorder bench-fleet bench-tree-check bench-archive bench-console screenshot build \
+  check unit sim sim-operator mutants interop e2e e2e-prepare e2e-images e2e-together e2e-alone e2e-timed bench bench-curves bench-quick bench-faults bench-floods bench-tenants bench-recorder bench-fleet bench-tree-check bench-archive bench-console screenshot build \
   e2e-long interop-full generate docs docs-dev format engine cluster image load deploy audit release release-pins release-page release-test
 
 # The Node and the tools of package.json take precedence over those of the machine.
@@ -131,12 +131,16 @@ e2e-prepare: linux cluster load deploy ## prepare a cluster for the end-to-end t
 e2e-core-alone:
 	@$(on_cluster) --test-concurrency=1 $(filter $(alone),$(core_suites))
 
-# The suites limit the pauses of writes, and all their members share the machine's disk and cores. So no image is loaded beside them.
+# A node that imports an image can starve its pods for most of a minute, and the suites limit the pauses of writes. So the images of
+# suites that run beside others are loaded before the first of them starts.
+e2e-images:
+	@$(kind)/build-apache-image.sh && $(kind)/build-buckets-image.sh && sync
+
 e2e-core-together:
 	@$(kind)/build-apache-image.sh && sync
 	@$(on_cluster) --test-concurrency=2 $(filter-out $(alone),$(core_suites))
 
-e2e-together: ## run the suites that may run in parallel, three at a time
+e2e-together: e2e-images ## run the suites that may run in parallel, three at a time
 	@$(on_cluster) --test-concurrency=3 $(together)
 
 e2e-alone: ## run the suites that change nodes, the API server or the deployed operator

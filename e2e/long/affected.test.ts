@@ -29,11 +29,19 @@ const importsOf = remembering((file) => {
   return [...paths, ...guides].filter((path) => existsSync(join(ROOT, path)));
 });
 
-/** The files that a part loads although the table says that they cannot affect it. */
-function overlooked(part: string, entries: readonly string[]) {
+function loadedBy(entries: readonly string[]) {
   const loaded = new Set(entries);
   for (const file of loaded) if (file.endsWith('.ts')) for (const path of importsOf(file)) loaded.add(path);
-  return [...loaded].filter((file) => !partsOf(file).includes(part)).map((file) => `${file} -> ${part}`);
+  return [...loaded];
+}
+
+const testFilesOf = (make: readonly string[]) => make.flatMap((argument) => /^TESTS=(.*)/.exec(argument)?.[1] ?? []);
+
+/** The files that a part loads although the table says that they cannot affect it. */
+function overlooked(part: string, entries: readonly string[]) {
+  return loadedBy(entries)
+    .filter((file) => !partsOf(file).includes(part))
+    .map((file) => `${file} -> ${part}`);
 }
 
 test('each row names a folder and parts that exist, and each folder of src has a row', () => {
@@ -45,13 +53,16 @@ test('each row names a folder and parts that exist, and each folder of src has a
 });
 
 test('a part is affected by all that its test imports, and by the guides that it follows', () => {
-  const missing = parts.flatMap(({ name, make }) =>
-    overlooked(
-      name,
-      make.flatMap((argument) => /^TESTS=(.*)/.exec(argument)?.[1] ?? []),
-    ),
-  );
+  const missing = parts.flatMap(({ name, make }) => overlooked(name, testFilesOf(make)));
   assert.deepEqual(missing, []);
+});
+
+test('make e2e-images loads the images of all suites that run beside others', () => {
+  const scriptsIn = (text: string) => text.match(/build-[a-z0-9-]+-image\.sh/g) ?? [];
+  const files = loadedBy(parts.filter(({ sharesCluster }) => sharesCluster).flatMap(({ make }) => testFilesOf(make)));
+  const needed = files.flatMap((file) => scriptsIn(readFileSync(join(ROOT, file), 'utf8')));
+  const [recipe = ''] = /^e2e-images:.*(\n\t.*)+/m.exec(readFileSync(join(ROOT, 'Makefile'), 'utf8')) ?? [];
+  assert.deepEqual(new Set(scriptsIn(recipe)), new Set(needed));
 });
 
 test('a part is affected by all that its programs import', () => {

@@ -47,9 +47,9 @@ let isClusterPrepared: Promise<boolean> | undefined;
 
 /** The cluster is prepared once, because preparing it would disturb the suites that already run. */
 async function runOnSharedCluster(args: readonly string[], output: FileHandle): Promise<boolean> {
-  isClusterPrepared ??= runMake(['e2e-prepare'], output);
+  isClusterPrepared ??= runMake(['e2e-prepare', 'e2e-images'], output);
   if (await isClusterPrepared) return runMake(['--assume-old=e2e-prepare', ...args], output);
-  await output.write('error: make e2e-prepare failed. Run it alone to see why.\n');
+  await output.write('error: make e2e-prepare e2e-images failed. Run it alone to see why.\n');
   return false;
 }
 
