@@ -38,6 +38,11 @@ export const HISTORY_MUTANTS: readonly Mutant[] = [
     ],
   },
   {
+    name: 'a leader resigns at once for a voter with a newer history',
+    killedBy: transcript('leader', 'the replaced leader has a newer history and answers first'),
+    replacements: [replace('server/zab/leader/leader.ts', 'nowMs + health.limits.reactionMs', 'nowMs')],
+  },
+  {
     name: 'a learner acknowledges an epoch before the accepted epoch is durable',
     killedBy: transcript('synchronization', 'a crash after the history and before the current epoch is durable'),
     replacements: [

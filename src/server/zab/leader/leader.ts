@@ -44,6 +44,7 @@ export class Leader implements Role, LearnerMaster {
   readonly #isUnelected: boolean;
   #phase: Phase = 'discovery';
   #phaseDeadlineMs = 0;
+  #phaseTimeoutReason = '';
   /** When to step down if too few voters are connected. Set when a voter has given up on this leader. */
   #stepDownDeadlineMs = Number.POSITIVE_INFINITY;
   #nextPingMs = Number.POSITIVE_INFINITY;
@@ -113,7 +114,7 @@ export class Leader implements Role, LearnerMaster {
     const { nowMs } = this.#context;
     this.#learners.closeTimedOut();
     this.#broadcast.health.tick();
-    if (nowMs >= this.#phaseDeadlineMs) this.#context.startElection(`no quorum within initLimit (${this.#phase})`);
+    if (nowMs >= this.#phaseDeadlineMs) this.#context.startElection(this.#phaseTimeoutReason);
     else if (nowMs >= this.#yieldAtMs) this.#context.health.yieldLeadership();
     else if (nowMs >= this.#stepDownDeadlineMs) this.#stepDownWithoutQuorum();
     else if (nowMs >= this.#nextPingMs) this.#halfTick();
@@ -312,10 +313,20 @@ export class Leader implements Role, LearnerMaster {
       if (!handler.isVoter) throwViolation(`server ${serverId} does not vote and has a newer history: ${history}`);
       // That voter would win the next election in vain. If a quorum is not ahead, the voter's additional entries are not committed.
       if (this.#isUnelected) throwViolation(`it has a newer history, and may join once a quorum has: ${history}`);
-      this.#context.startElection(`server ${serverId} has a newer history than this leader: ${history}`);
+      this.#awaitOtherVoters(`server ${serverId} has a newer history than this leader: ${history}`);
       return;
     }
     if (handler.isVoter && handler.hasDurableHistory) this.#countEpochAck(serverId);
+  }
+
+  /**
+   * A voter that is ahead is usually the sick leader that the others have just replaced, and it would win another election. So they get
+   * the time to form a quorum without it. It then loses its uncommitted entries, as if it had answered after them.
+   */
+  #awaitOtherVoters(reason: string): void {
+    const { nowMs, health } = this.#context;
+    this.#phaseDeadlineMs = Math.min(this.#phaseDeadlineMs, nowMs + health.limits.reactionMs);
+    this.#phaseTimeoutReason = reason;
   }
 
   #isAheadOfLeader(currentEpoch: number, zxid: Zxid): boolean {
@@ -420,6 +431,7 @@ export class Leader implements Role, LearnerMaster {
   #beginPhase(phase: Phase): void {
     this.#phase = phase;
     this.#phaseDeadlineMs = this.#context.nowMs + this.#context.initLimitMs;
+    this.#phaseTimeoutReason = `no quorum within initLimit (${phase})`;
   }
 
   #reportRole(serving: boolean): void {

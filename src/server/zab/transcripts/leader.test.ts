@@ -52,6 +52,21 @@ transcript('a follower has a newer history', () => {
   peer.connectLearner(12, 2, 1);
   peer.completeDiskWrites();
   peer.receiveFromLearner(12, packets.ackEpoch(makeZxid(1, 3), 1));
+  peer.advance(1_000);
+  return peer.trace;
+});
+
+transcript('the replaced leader has a newer history and answers first', () => {
+  const peer = electedLeader();
+  peer.connectLearner(11, 1, 1);
+  peer.completeDiskWrites();
+  peer.receiveFromLearner(11, packets.ackEpoch(makeZxid(1, 3), 1));
+  peer.advance(900);
+  peer.connectLearner(12, 2, 1);
+  peer.receiveFromLearner(12, packets.ackEpoch(makeZxid(1, 2), 1));
+  peer.advance(200);
+  peer.completeDiskWrites();
+  peer.receiveFromLearner(12, packets.ack(makeZxid(2, 0)));
   return peer.trace;
 });
 
