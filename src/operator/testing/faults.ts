@@ -1,4 +1,5 @@
 import type { Step } from '../plan/model/result.ts';
+import type { FakePod } from '../plan/testing/fake-pod.ts';
 import { isMeantToServe } from './checkers/no-harm.ts';
 import type { Action } from './operations.ts';
 import type { SimulatedNode } from './world/node.ts';
@@ -55,17 +56,24 @@ export const fillNode = onOneOf(nodesInUse, (node, world) => {
  * Only a new pod shows whether a kubelet admits pods again. So if a pod on another node takes the place of a rejected voter each time,
  * the operator has to keep ending that pod, and comes to rest only when the fault ends.
  */
-export const admitFreedVoter: Action = (world) => {
-  const { kubernetes, pods } = world;
-  const full = kubernetes.nodes.find(({ rejectsPods }) => rejectsPods);
-  if (full === undefined || world.isGone) return undefined;
-  const [, rival = ''] = /^Ending (test[-\w]+),/.exec(world.status.message ?? '') ?? [];
-  const pod = pods.get(rival);
-  if (pod === undefined || kubernetes.nodeOf(pod) === full) return undefined;
-  if (![...kubernetes.rejectedNames].some((name) => world.isVoter(name))) return undefined;
-  full.rejectsPods = false;
-  return `the kubelet of ${full.name} admits pods again`;
-};
+export function admitFreedVoter(step: Step): Action {
+  return (world) => {
+    const { kubernetes, pods } = world;
+    const full = kubernetes.nodes.find(({ rejectsPods }) => rejectsPods);
+    const rival = step.do === 'delete' && step.kind === 'Pod' ? pods.get(step.name) : undefined;
+    if (full === undefined || rival?.spec?.nodeName === undefined || rival.spec.nodeName === full.name)
+      return undefined;
+    const staying = [...pods.values()].filter((pod) => pod !== rival);
+    const isFreed = (pod: FakePod): boolean =>
+      pod.spec?.nodeName === undefined && kubernetes.nodesFor(pod, staying).includes(full);
+    const rejected = staying.filter(
+      ({ metadata: { name } }) => kubernetes.rejectedNames.has(name) && world.isVoter(name),
+    );
+    if (!rejected.some(isFreed)) return undefined;
+    full.rejectsPods = false;
+    return `the kubelet of ${full.name} admits pods again`;
+  };
+}
 
 /** A drain that respects the budget evicts a voter after the operator has decided to end another one. */
 export function evictBefore(step: Step): Action {

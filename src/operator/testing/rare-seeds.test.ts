@@ -150,6 +150,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'an empty voter and a former member do not end each other in turn',
     /test-0 is not ready: no node.*no data on test-0[^]*Restoring/,
   ],
+  [
+    97012316,
+    'a cancelled restore ends when a kubelet admits the voters whose zone was freed',
+    /is cancelled[^]*deletes Pod test-0\n[^]*admits pods again[^]*status: Ready/,
+  ],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

@@ -108,6 +108,7 @@ export class Run {
   #steps = 0;
   #quietMs = 0;
   #displacedRounds = 0;
+  #isSettling = false;
 
   /** @param print Receives the lines of the trace. */
   constructor(seed: number, print?: (line: string) => void, admission: Readonly<Admission> = {}) {
@@ -124,6 +125,7 @@ export class Run {
       step: (step, execute) => {
         if (seed % SEED_CLASSES === RACING_DRAIN_REMAINDER) this.#drainBefore(step);
         world.budget.admit(step);
+        if (this.#isSettling) this.#act(admitFreedVoter(step));
         if (!renewsRejectedPod(world, step)) this.#writes++;
         this.#steps++;
         this.#trace?.step(step);
@@ -166,6 +168,7 @@ export class Run {
   async #settleWithFaults(): Promise<boolean> {
     const world = this.#world;
     this.#trace?.note('nothing changes any more');
+    this.#isSettling = true;
     world.kubernetes.podsMax = Infinity;
     this.#admission.forbidden = undefined;
     world.deleteNamesake();
@@ -234,7 +237,6 @@ export class Run {
     for (let round = 0, wasQuiet = false; !wasQuiet || this.#quietMs === 0; round++) {
       wasQuiet = this.#quietMs >= QUIET_MS;
       assert.ok(round < SETTLING_ROUNDS_MAX, 'unsettled: the operator keeps writing');
-      this.#act(admitFreedVoter);
       await this.#round(false, QUIET_MS - this.#quietMs);
     }
   }
