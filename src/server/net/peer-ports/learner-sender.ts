@@ -1,4 +1,5 @@
 import type { Socket } from 'node:net';
+import { Fifo } from '../../../common/fifo.ts';
 import type { StateSnapshot } from '../../pipeline/types.ts';
 import { JuteWriter } from '../../../protocol/jute-writer.ts';
 import { SNAPSHOT_SIGNATURE, type QuorumPacket } from '../../../protocol/quorum/messages.ts';
@@ -9,6 +10,10 @@ import type { PeerPortOptions } from './peer-admission.ts';
 
 /** The usual size of a snapshot chunk: about a millisecond of work, so that other clients and learners are served between two chunks. */
 const CHUNK_BYTES = 256 * 1024;
+
+/** A snapshot advances this many times as fast as the packets that queue behind it, so that they take only a part of its size. */
+const SNAPSHOT_PACE = 4;
+const SNAPSHOT_CHUNK_BYTES_MAX = 8 * CHUNK_BYTES;
 
 /** With more unsent bytes than this and one request, the learner is disconnected. A leader with little memory does that sooner. */
 const QUEUED_BYTES_MAX = 256 * 1024 * 1024;
@@ -34,8 +39,10 @@ export class LearnerSender {
   readonly #events: LearnerSenderEvents;
   readonly #limits: SenderLimits;
   /** The snapshot that is being sent, followed by everything that waits for it. Empty if no snapshot is being sent. */
-  #queue: (Uint8Array | StateSnapshot)[] = [];
+  readonly #queue = new Fifo<Uint8Array | StateSnapshot>();
   #queuedBytes = 0;
+  /** What {@link #sendNext} has left in the queue. */
+  #leftBytes = 0;
   #stopped = false;
 
   constructor(socket: Socket, events: LearnerSenderEvents, limits: SenderLimits = {}) {
@@ -52,7 +59,7 @@ export class LearnerSender {
 
   /** The memory that a snapshot keeps while it is being sent; -Infinity without one. */
   get retainedBytes(): number {
-    const [head] = this.#queue;
+    const head = this.#queue.peek();
     return head === undefined || head instanceof Uint8Array ? -Infinity : head.retainedBytes;
   }
 
@@ -79,8 +86,8 @@ export class LearnerSender {
   /** Drops everything that is queued, and closes its snapshots. */
   stop(): void {
     this.#stopped = true;
-    for (const item of this.#queue) if (!(item instanceof Uint8Array)) item.close();
-    this.#queue = [];
+    for (const item of this.#queue.toArray()) if (!(item instanceof Uint8Array)) item.close();
+    this.#queue.clear();
   }
 
   #write(bytes: Uint8Array): void {
@@ -97,27 +104,44 @@ export class LearnerSender {
     if (unsentBytes > queuedBytesMax + requestBytesMax) this.#events.overflow(unsentBytes);
   }
 
-  /** Sends the next item in a later event loop turn, once the socket has room for it. */
+  /** Sends the next chunk in a later event loop turn, once the socket has room for it. */
   #scheduleNext(): void {
-    if (this.#socket.writableNeedDrain) this.#socket.once('drain', () => this.#sendNext());
-    else setImmediate(() => this.#sendNext());
+    // While the kernel takes all bytes, Node's TLS emits `drain` within the same turn. No client or heartbeat would come between the chunks.
+    const inNextTurn = (): void => void setImmediate(() => this.#sendNext());
+    if (this.#socket.writableNeedDrain) this.#socket.once('drain', inNextTurn);
+    else inNextTurn();
   }
 
+  /** A busy leader adds packets in every turn. The chunks grow with them, or the learner would never catch up. */
   #sendNext(): void {
     if (this.#stopped) return;
-    const [head] = this.#queue;
+    const head = this.#queue.peek();
     if (head === undefined) return;
-    if (head instanceof Uint8Array) {
+    const addedBytes = this.#queuedBytes - this.#leftBytes;
+    if (head instanceof Uint8Array) this.#sendPackets(CHUNK_BYTES + addedBytes);
+    else this.#sendSnapshotChunk(head, Math.min(CHUNK_BYTES + SNAPSHOT_PACE * addedBytes, SNAPSHOT_CHUNK_BYTES_MAX));
+    this.#leftBytes = this.#queuedBytes;
+    if (this.#queue.length > 0) this.#scheduleNext();
+  }
+
+  #sendSnapshotChunk(source: StateSnapshot, bytes: number): void {
+    const chunk = source.next(bytes);
+    if (chunk === undefined) this.#queue.shift();
+    this.#socket.write(chunk ?? SIGNATURE);
+    this.#events.progress();
+  }
+
+  #sendPackets(bytesMin: number): void {
+    const goalBytes = this.#queuedBytes - bytesMin;
+    this.#socket.cork();
+    while (this.#queuedBytes > goalBytes) {
+      const head = this.#queue.peek();
+      if (!(head instanceof Uint8Array)) break;
       this.#queue.shift();
       this.#queuedBytes -= head.length;
       this.#socket.write(head);
-    } else {
-      const chunk = head.next(CHUNK_BYTES);
-      if (chunk === undefined) this.#queue.shift();
-      this.#socket.write(chunk ?? SIGNATURE);
-      this.#events.progress();
     }
-    if (this.#queue.length > 0) this.#scheduleNext();
+    this.#socket.uncork();
   }
 }
 
