@@ -31,3 +31,11 @@ test('control characters are escaped in the logs of members and of the operator,
   assert.match(output, /^([ -~]+\n){3}$/);
   for (const line of output.trim().split('\n')) assert.equal((JSON.parse(line) as { user: string }).user, text);
 });
+
+test('the case of a level does not matter', () => {
+  const script = `
+    const { createLogs } = await import(${JSON.stringify(import.meta.resolve('./logger.ts'))});
+    for (const level of ['SILENT', 'Error', 'DEBUG']) createLogs(level, 1).logger.warn(level);`;
+  const output = execFileSync(process.execPath, ['--input-type=module', '--eval', script], { encoding: 'utf8' });
+  assert.equal((JSON.parse(output) as { msg: string }).msg, 'DEBUG');
+});

@@ -31,7 +31,7 @@ export function createLogs(level: string, serverId: number): Logs {
   };
   const base: Pick<LogRecord, 'serverId'> = { serverId };
   const isLevel = [...Object.keys(pino.levels.values), 'silent'].includes(level.toLowerCase());
-  const log = pino({ ...options, level: isLevel ? level : 'info', base }, output);
+  const log = pino({ ...options, level: isLevel ? level.toLowerCase() : 'info', base }, output);
   // The services of a compose file often share their variables, so the value can be meant for another program.
   if (!isLevel) log.warn(`LOG_LEVEL is '${level}': using info; write debug, info, warn or error`);
   const audit = pino({ ...options, base: { ...base, log: 'audit' } }, output);
