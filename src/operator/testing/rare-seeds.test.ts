@@ -155,6 +155,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'a cancelled restore ends when a kubelet admits the voters whose zone was freed',
     /is cancelled[^]*deletes Pod test-0\n[^]*admits pods again[^]*status: Ready/,
   ],
+  [
+    820930091,
+    'the volumes that the source of a take-over has left do not belong to a later ensemble',
+    /TakingOver[^]*kubectl delete cc[^]*new ensemble of 3[^]*new ensemble of 5[^]*status: Ready/,
+  ],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

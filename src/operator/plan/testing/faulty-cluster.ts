@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import type { KubeObject } from '../../../api/objects.ts';
-import { isPodReady, type Pod, type Service, type StatefulSet } from '../../resources/kubernetes.ts';
+import {
+  isPodReady,
+  type PersistentVolumeClaim,
+  type Pod,
+  type Service,
+  type StatefulSet,
+} from '../../resources/kubernetes.ts';
 import { DATA_CLAIM } from '../../resources/names.ts';
 import { FakeEnsemble, type FakeServer } from './fake-ensemble.ts';
 import type { FakeKubernetes } from './fake-kubernetes.ts';
@@ -33,6 +39,11 @@ export class FaultyCluster {
 
   get claims() {
     return this.kubernetes.claims;
+  }
+
+  /** Without those that the source of a take-over has left behind. */
+  get ownClaims(): PersistentVolumeClaim[] {
+    return [...this.claims.values()].filter(({ metadata }) => metadata.name.includes('test'));
   }
 
   get disks() {

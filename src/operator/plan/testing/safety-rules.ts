@@ -23,6 +23,7 @@ interface CheckedCluster extends Pick<
   | 'ensemble'
   | 'foreignServers'
   | 'claims'
+  | 'ownClaims'
   | 'pods'
   | 'statefulSet'
   | 'outdated'
@@ -37,7 +38,7 @@ interface CheckedCluster extends Pick<
 
 /** The ensemble is bootstrapped once, the API server accepts the status, and its fields do not contradict each other. */
 export function checkStatus(
-  { claims, pods, statefulSet }: CheckedCluster,
+  { ownClaims, pods, statefulSet }: CheckedCluster,
   { metadata, spec, status: previous }: CoordinationCluster,
   status: CoordinationClusterStatus,
 ): void {
@@ -52,7 +53,8 @@ export function checkStatus(
   assert.ok(latch?.id === before.id, 'the latch is kept');
   if (before.phase === 'Completed') assert.deepEqual(latch, before, 'a completed bootstrap stays as it is');
   if (latch.startedAt === before.startedAt && latch.replicas === before.replicas) return;
-  assert.deepEqual([...claims.keys(), ...pods.keys()], [], 'a bootstrap is decided anew only where nothing exists');
+  const existing = [...ownClaims.map((claim) => claim.metadata.name), ...pods.keys()];
+  assert.deepEqual(existing, [], 'a bootstrap is decided anew only where nothing exists');
   assert.equal(statefulSet, undefined, 'a bootstrap is decided anew only where nothing exists');
 }
 
@@ -215,9 +217,9 @@ export function checkScaleDown({ resource, statefulSet, voters }: CheckedCluster
   assert.ok(isHibernated || !isVoter, `the pod of ${podName} is removed while it is a voter`);
 }
 
-function isBootstrapRetried({ resource, claims }: CheckedCluster): boolean {
+function isBootstrapRetried({ resource, ownClaims }: CheckedCluster): boolean {
   const isForming = resource.status?.bootstrap?.phase === 'Started';
-  return isForming && [...claims.values()].every(({ metadata }) => metadata.deletionTimestamp !== undefined);
+  return isForming && ownClaims.every(({ metadata }) => metadata.deletionTimestamp !== undefined);
 }
 
 /** While the ensemble is being bootstrapped, a pod with an old zoo.cfg waits for other members than the manifest asks for. */
