@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { isPodReady } from '../../resources/kubernetes.ts';
 import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
 
 /** The deletions and the message of the plan that restarts the first member, if the budget has had this status for so long. */
@@ -41,4 +42,27 @@ test('a voter stays while the budget may not have seen that a member is ready', 
 
 test('a budget that allows nothing for another reason does not stop an update, nor does a wrong clock', () => {
   for (const ageMs of [10_000, -3_600_000]) assert.deepEqual(firstRestart(0, ageMs)[0], ['delete test-2']);
+});
+
+test('a voter stays while a ready stand-in that the StatefulSet no longer counts widens the budget', () => {
+  const cluster = readyCluster({ replacement: { afterSeconds: 10 } });
+  const { kubernetes } = cluster;
+  cluster.disconnectNode(1);
+  while (cluster.status.replacements === undefined) cluster.run(1);
+  cluster.edit({ image: 'good:2' });
+  while (!cluster.pods.has('test-3')) cluster.run(1);
+  cluster.unfreezeNode(1);
+  const messages = Array.from({ length: 40 }, () => {
+    cluster.tick();
+    const key = 'PodDisruptionBudget/test';
+    const budget = { ...(kubernetes.objects.get(key) ?? assert.fail(key)), status: { disruptionsAllowed: 1 } };
+    kubernetes.objects.set(key, budget);
+    const ready = [...cluster.pods.values()].filter(isPodReady).length;
+    const evicts = cluster.plan().steps.some((step) => step.do === 'delete' && step.isEviction === true);
+    cluster.reconcile();
+    assert.ok(!evicts || ready === cluster.statefulSet?.spec.replicas, `an eviction beside ${ready} ready pods`);
+    return cluster.status.message;
+  });
+  assert.match(messages.join('\n'), /Restarting test-\d\. Waiting for test-3 to end/);
+  assert.equal(cluster.status.phase, 'Ready');
 });

@@ -23,14 +23,15 @@ export function withinBudget(state: ClusterState, step: Step): Step {
   return step.do === 'delete' && isOpen && endsReadyVoter(state, step) ? { ...step, isEviction: true } : step;
 }
 
-/** A ready voter stays while the budget may just have granted an eviction, or may be about to allow one. */
+/** A ready voter stays while the budget may just have granted an eviction, or may be about to allow a further one. */
 export function objectByBudget(state: ClusterState, step: Step): Objection | undefined {
   const { members, voters, now } = state;
   const { metadata, status } = observedBudget(state) ?? {};
-  if (status === undefined || status.disruptionsAllowed > 0 || !endsReadyVoter(state, step)) return undefined;
-  const leaving = members.find((member) => isScaledAway(member, state));
+  if (status === undefined || !endsReadyVoter(state, step)) return undefined;
+  const isOpen = status.disruptionsAllowed > 0;
+  const leaving = members.find((member) => isScaledAway(member, state) && (member.isPodReady || !isOpen));
   if (leaving !== undefined) return { awaited: `${leaving.slot.podName} to end`, isLasting: false };
-  if (members.some(spendsBudget)) return undefined;
+  if (isOpen || members.some(spendsBudget)) return undefined;
   const agesMs = [
     ...(status.conditions ?? []).map(({ lastTransitionTime }) => elapsedMs(lastTransitionTime, now)),
     ...voters.flatMap(({ pod }) => (pod === undefined ? [] : unchangedMs(pod, now))),
@@ -41,7 +42,10 @@ export function objectByBudget(state: ClusterState, step: Step): Objection | und
     : undefined;
 }
 
-/** The StatefulSet is shrinking to end this pod. If the pod is what keeps the budget closed, the budget opens at any moment. */
+/**
+ * The StatefulSet is shrinking to end this pod. If the pod is what keeps the budget closed, the budget opens at any moment. If it is still
+ * ready, it counts as healthy although it is no longer expected, so the budget grants two evictions.
+ */
 function isScaledAway({ slot, diagnosis }: Member, { wanted, requiredSizes }: ClusterState): boolean {
   const isSurplus = slot.role === 'participant' && slot.index >= requiredSizes.participant && !isAmong(wanted, slot);
   return isSurplus && diagnosis?.problem !== 'PodStuckTerminating';
