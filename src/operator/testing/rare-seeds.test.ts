@@ -160,6 +160,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'the volumes that the source of a take-over has left do not belong to a later ensemble',
     /TakingOver[^]*kubectl delete cc[^]*new ensemble of 3[^]*new ensemble of 5[^]*status: Ready/,
   ],
+  [
+    830930268,
+    'a wrong image that no pod has tried does not hold up the replacement of a member without a node',
+    /missing:1[^]*Replacing test-2: no node[^]*test-3 cannot join: the image[^]*status: Ready/,
+  ],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

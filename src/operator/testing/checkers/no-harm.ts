@@ -4,7 +4,7 @@ import { ACTIVE_RECOVERY_PHASES } from '../../../api/recovery.ts';
 import { TLS_MODES } from '../../../api/tls.ts';
 import type { Step } from '../../plan/model/result.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
-import { serverId, statefulSetOf } from '../../plan/testing/fake-pod.ts';
+import { serverId, statefulSetOf, type FakePod } from '../../plan/testing/fake-pod.ts';
 import type { NetworkPolicy } from '../../resources/kubernetes.ts';
 import { replaceAnnotation } from '../../resources/names.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
@@ -117,9 +117,18 @@ export function checkDecisions(
     assert.ok(!world.serving.includes(member), 'harm: a member that serves is replaced');
     assert.ok(!kubernetes.isAboutToStart(pod), 'harm: a member is replaced just before its pod starts');
     const areNodesWell = kubernetes.machines.every((node) => node.isUp && !node.isTainted);
-    const isShared = areNodesWell && (isMistaken(pod.containers.containers[0]) || kubernetes.awaitsSecret(pod));
+    const isShared = areNodesWell && (showsMistake(world, pod) || kubernetes.awaitsSecret(pod));
     assert.ok(!isShared, 'harm: a member is replaced for a cause that its stand-in would share');
   }
+}
+
+/** A wrong image shows only on a node. Until a pod has tried it, a member that has no node fails for a cause of its own. */
+function showsMistake({ pods }: World, { containers }: FakePod): boolean {
+  const [{ image, resources }] = containers.containers;
+  const isTried = pods
+    .values()
+    .some((pod) => pod.spec?.nodeName !== undefined && pod.containers.containers[0].image === image);
+  return isMistaken(isTried ? { image, resources } : { resources });
 }
 
 /** The ensemble is formed once: when clients are admitted, no member may begin with an empty tree. Voters can connect to each other. */
