@@ -165,6 +165,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'a wrong image that no pod has tried does not hold up the replacement of a member without a node',
     /missing:1[^]*Replacing test-2: no node[^]*test-3 cannot join: the image[^]*status: Ready/,
   ],
+  [
+    840940085,
+    'a stand-in leaves the node of an outdated voter while a policy rejects the new template',
+    /rejects all StatefulSets[^]*64Gi[^]*test-1 restarts[^]*deletes Pod test-5[^]*nothing changes/,
+  ],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

@@ -11,6 +11,7 @@ import { observedSet } from '../state/stateful-sets.ts';
 import { isAmong } from '../state/wanted-members.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { hasEmptyDisk } from './rebuild.ts';
+import { hasCurrentTemplate } from './rollout.ts';
 
 // A pod without a vote competes with the voters for nodes: with one member for each node, a waiting stand-in gets the node of
 // the next voter that restarts, and that voter's volume may be usable nowhere else.
@@ -55,7 +56,8 @@ function endPod({ pod }: Member): readonly Step[] {
 
 /** The pod that has to end so that this voter gets a node. */
 export function rivalOf(voter: Member, state: ClusterState): Member | undefined {
-  if (!voter.isVoter || voter.isOutdated) return undefined;
+  // The rollout replaces an outdated pod first, but it cannot while a policy rejects the new template.
+  if (!voter.isVoter || (voter.isOutdated && hasCurrentTemplate(state, voter.slot.role))) return undefined;
   // A pod that cannot end frees no node, and must not hide a pod that would.
   const rivals = [...state.members, ...state.setAside].filter(
     (one) =>
