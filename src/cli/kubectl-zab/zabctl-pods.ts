@@ -6,12 +6,8 @@ import { archiveAccess, ARCHIVER_CONTAINER } from '../../operator/resources/back
 import { backupSnapshotAccess } from '../../operator/resources/backup/backup-jobs.ts';
 import { activeRecovery } from '../../operator/resources/backup/recovery-record.ts';
 import type { SnapshotAccess } from '../../operator/resources/backup/snapshot-access.ts';
-import {
-  SNAPSHOT_CONTAINER,
-  superUserVariables,
-  withMemoryForTree,
-  zabctlPod,
-} from '../../operator/resources/backup/snapshot-job.ts';
+import { SNAPSHOT_CONTAINER, superUserVariables, zabctlPod } from '../../operator/resources/backup/snapshot-job.ts';
+import { withMemoryForTree } from '../../operator/resources/backup/zabctl-resources.ts';
 import type { Deployment, Job, Pod } from '../../operator/resources/kubernetes.ts';
 import { archiverName, SERVER_CONTAINER } from '../../operator/resources/names.ts';
 import { adminTlsMount } from '../../operator/resources/tls/mounts.ts';

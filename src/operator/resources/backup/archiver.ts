@@ -17,7 +17,8 @@ import {
 } from '../names.ts';
 import { adminTlsMount } from '../tls/mounts.ts';
 import { archiveLocation, escapeVariables, sourceAccess, type SnapshotAccess } from './snapshot-access.ts';
-import { superUserVariables, withMemoryForTree, zabctlPod } from './snapshot-job.ts';
+import { superUserVariables, zabctlPod } from './snapshot-job.ts';
+import { withMemoryForTree } from './zabctl-resources.ts';
 
 /** The container of the archiver's pod. */
 export const ARCHIVER_CONTAINER = 'archiver';

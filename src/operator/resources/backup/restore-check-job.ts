@@ -5,7 +5,8 @@ import type { Job } from '../kubernetes.ts';
 import { preferArchivers, requireArchiver, sharesArchiveVolume } from './archiver-affinity.ts';
 import { targetOptions } from './restore.ts';
 import { sourceAccess } from './snapshot-access.ts';
-import { snapshotJob, withMemoryForTree } from './snapshot-job.ts';
+import { snapshotJob } from './snapshot-job.ts';
+import { withMemoryForTree } from './zabctl-resources.ts';
 
 /** Value of the label `app.kubernetes.io/component` of the Jobs that check a snapshot before a restore. */
 export const RESTORE_CHECK_COMPONENT = 'restore-check';

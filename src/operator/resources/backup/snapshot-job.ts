@@ -7,6 +7,7 @@ import { MANAGER, namespaceOf, operatorSecretName, TEMPLATE_HASH_ANNOTATION } fr
 import { ownerReference } from '../owner-reference.ts';
 import { CONTAINER_SECURITY_CONTEXT, podSecurityContext, type PodIdentity } from '../security-context.ts';
 import { escapeVariables, type SnapshotAccess } from './snapshot-access.ts';
+import { zabctlResources } from './zabctl-resources.ts';
 
 /** The container that runs `zabctl`. Its termination message is the result of the Job. */
 export const SNAPSHOT_CONTAINER = 'zabctl';
@@ -79,13 +80,6 @@ export function proxyVariables(options: JobOptions): EnvVar[] {
   );
 }
 
-/** Options whose default memory limit is that of the members. A snapshot is streamed, but the replay of an archive holds the tree. */
-export function withMemoryForTree({ spec }: CoordinationCluster, options: JobOptions): JobOptions {
-  const memory = spec.resources.limits?.['memory'];
-  const limits = { ...(memory === undefined ? {} : { memory }), ...options?.resources?.limits };
-  return { ...options, resources: { ...options?.resources, limits } };
-}
-
 /** The variables with which `zabctl` logs in as the super user of a cluster. */
 export function superUserVariables(cluster: CoordinationCluster): EnvVar[] {
   return [
@@ -126,10 +120,7 @@ export function zabctlPod(
           command: ['zabctl'],
           args: escapeVariables(args),
           env: [...env, ...snapshot.env, ...proxyVariables(options)],
-          resources: {
-            requests: { cpu: '50m', memory: '128Mi', ...resources?.requests },
-            limits: { memory: '512Mi', ...resources?.limits },
-          },
+          resources: zabctlResources(resources),
           securityContext: CONTAINER_SECURITY_CONTEXT,
           terminationMessagePolicy: 'FallbackToLogsOnError',
           volumeMounts: [...snapshot.volumeMounts, ...(tls?.volumeMounts ?? [])],
