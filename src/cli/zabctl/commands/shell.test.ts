@@ -124,6 +124,23 @@ test('set reads a large input that arrives late, and does not take a directory f
   assert.ok(Buffer.concat([first, rest]).equals((await zk.get('/late')).data ?? Buffer.alloc(0)));
 });
 
+test('a command that reads /dev/null says so, as after a kubectl exec without -i', async () => {
+  await zk.create('/unconnected', Buffer.from('old'));
+  const stderrOf = async (stdin: 'ignore' | 'pipe', ...args: string[]) => {
+    const main = join(import.meta.dirname, '../main.ts');
+    const child = spawn(process.execPath, [main, '--server', address, ...args], { stdio: [stdin, 'ignore', 'pipe'] });
+    child.stdin?.end();
+    const [stderr, [exitCode]] = await Promise.all([text(child.stderr ?? assert.fail()), once(child, 'exit')]);
+    assert.equal(exitCode, 0);
+    return stderr;
+  };
+  assert.equal(await stderrOf('ignore', 'set', '/unconnected', 'new'), '');
+  assert.match(await stderrOf('ignore', 'shell'), /^warning: stdin is not connected.* only with -i\n$/);
+  assert.match(await stderrOf('ignore', 'set', '/unconnected'), /^warning: stdin is not connected/);
+  assert.equal((await zk.get('/unconnected')).stat.dataLength, 0);
+  assert.equal(await stderrOf('pipe', 'set', '/unconnected'), '');
+});
+
 test('control characters are printed as escapes, except in the data that get writes to a pipe', async () => {
   const data = 'a\u001b[2J\u009bb';
   await zk.create('/escapes', Buffer.from(data));

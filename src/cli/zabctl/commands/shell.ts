@@ -5,7 +5,7 @@ import type { Watcher } from '../../../client/watches.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { printableLine } from '../../../common/text.ts';
 import { invalidArgument } from '../../command-line/arguments.ts';
-import { readInput } from '../../command-line/input.ts';
+import { readInput, warnOfMissingInput } from '../../command-line/input.ts';
 import { openClient, type Client } from '../../command-line/open-client.ts';
 import { runOperation, type Operation } from './command-context.ts';
 import { complete } from '../../command-line/completion.ts';
@@ -25,6 +25,7 @@ import { addZnodeCommands } from './znode-commands.ts';
  * @param signal Ends the shell, which then throws its reason.
  */
 export async function runShell(name: string, options: GlobalOptions, signal?: AbortSignal): Promise<void> {
+  warnOfMissingInput();
   const shell = new Shell(options);
   const isInteractive = process.stdin.isTTY;
   const lines = createInterface({
