@@ -157,6 +157,20 @@ test('the stored snapshot is removed with its backup only if spec.deletionPolicy
   );
 });
 
+test('a removal that no node can run continues once spec.jobs is corrected', async () => {
+  const setJobs = (jobs: object) =>
+    kubectl(['-n', namespace, 'patch', 'cc', cluster.name, '--type=merge', '-p', JSON.stringify({ spec: { jobs } })]);
+  // The request is above the default limit.
+  await setJobs({ scheduling: { nodeSelector: { pool: 'misspelled' } }, resources: { requests: { memory: '600Mi' } } });
+  await kubectl(['-n', namespace, 'delete', 'cb', 'member-killed', '--wait=false']);
+  await waitForObstacle(namespace, 'member-killed', 'PodCannotStart', /correct spec\.jobs\.scheduling/);
+  await setJobs({ scheduling: null });
+  await waitFor('the backup is gone', async () => (await getBackup(namespace, 'member-killed')) === undefined, {
+    timeoutMs: 120_000,
+  });
+  assert.ok(!(await s3.objects()).some(({ path }) => path.includes('/member-killed-')));
+});
+
 test('the writer has lost neither an acknowledged write nor its session', async () => {
   await writer.stopAndVerify();
 });

@@ -1,6 +1,6 @@
 import type { CoordinationBackup } from '../../../api/coordination-backup.ts';
 import { backupUrl, originalUid, removalJob } from '../../resources/backup/backup-jobs.ts';
-import type { PodSettings } from '../../resources/backup/snapshot-job.ts';
+import { hasSameTemplate, type PodSettings } from '../../resources/backup/snapshot-job.ts';
 import { BACKUP_FINALIZER } from '../../resources/names.ts';
 import { REQUEUE, type PlannedEvent, type Step } from '../model/result.ts';
 import { describeFailures, jobProgress, podProblem } from '../shared/job-progress.ts';
@@ -78,7 +78,10 @@ export function planRemoval(
       const problem = podProblem(removal, pods, podCreationError, now);
       if (problem !== undefined) {
         const message = `The pod that removes the stored snapshot cannot start: ${explain(problem, `job/${removal.metadata.name}`)}, or ${KEEP_SNAPSHOT}`;
-        return removing(backup, now, { reason: 'PodCannotStart', message });
+        // A Job cannot be changed, and this one has no deadline. So only another Job gets a correction of the cluster's manifest.
+        const isOutdated = violation === undefined && !hasSameTemplate(removal, removalJob(backup, settings));
+        const steps = isOutdated ? deleteByUid('Job', removal) : [];
+        return removing(backup, now, { reason: 'PodCannotStart', message }, steps);
       }
       const failures = describeFailures(removal, pods);
       const isExpected = failures === '';

@@ -225,6 +225,25 @@ describe('a deleted backup', () => {
     assert.ok(cluster.isGone);
   });
 
+  test('gets another Job if the pod that removes its snapshot cannot start, and the cluster is corrected', () => {
+    const cluster = new FakeBackupCluster({ deletionPolicy: 'Delete' });
+    cluster.run();
+    cluster.jobOptions = { scheduling: { nodeSelector: { pool: 'misspelled' } } };
+    cluster.delete();
+    cluster.run(4, 'cannot start');
+    const [stuck] = cluster.jobs.unfinished;
+    cluster.run(4, 'cannot start');
+    assert.equal(cluster.jobs.unfinished[0]?.metadata.uid, stuck?.metadata.uid, 'the same manifest keeps the Job');
+    cluster.jobOptions = { scheduling: { nodeSelector: { pool: 'jobs' } } };
+    cluster.run(2, 'cannot start');
+    assert.deepEqual(
+      cluster.jobs.unfinished.map(({ spec }) => spec.template.spec['nodeSelector']),
+      [{ pool: 'jobs' }],
+    );
+    cluster.run();
+    assert.deepEqual([cluster.isGone, cluster.stored.isPresent], [true, false]);
+  });
+
   test('stays while its snapshot cannot be removed, until deletionPolicy is set to Retain', () => {
     const cluster = new FakeBackupCluster({ deletionPolicy: 'Delete' });
     cluster.run();

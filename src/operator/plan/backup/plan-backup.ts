@@ -188,7 +188,8 @@ function waitForPod(
   const { cluster, pods, now } = observed;
   const startedAt = startTime(backup, now, job);
   const finding = { phase: 'Running', reason: 'PodCannotStart', podProblem: problem, startedAt } as const;
-  if (cluster !== undefined && !hasSameTemplate(job, backupJob(backup, cluster, podSettings(observed, settings)))) {
+  const canBuild = cluster !== undefined && hasDestination(backup.spec.destination);
+  if (canBuild && !hasSameTemplate(job, backupJob(backup, cluster, podSettings(observed, settings)))) {
     const message = `The pod could not start: ${explainBriefly(problem)}. The manifest of the cluster has changed since, so the operator creates another Job`;
     return conclude(backup, now, { ...finding, message }, deleteByUid('Job', job), REQUEUE.waitingMs);
   }

@@ -3,6 +3,7 @@ import { describe, it } from 'node:test';
 import { parseCoordinationBackup, type CoordinationBackup } from '../../../api/coordination-backup.ts';
 import { clusterReferencing } from '../backup/backup-references.ts';
 import { planBackup } from '../backup/plan-backup.ts';
+import { FakeBackupCluster } from '../testing/fake-backup-cluster.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 const REMEDY = /Install the same version of the operator and its CRDs/;
@@ -28,6 +29,21 @@ describe('after CRDs of another version have pruned a field', () => {
       cluster.delete();
       cluster.run(5);
       assert.ok(cluster.isGone);
+    });
+  }
+
+  for (const isDeleted of [false, true]) {
+    it(`the Job of a ${isDeleted ? 'deleted' : 'running'} backup stays while its pod cannot start`, () => {
+      const cluster = new FakeBackupCluster({ deletionPolicy: 'Delete' });
+      if (isDeleted) {
+        cluster.run();
+        cluster.delete();
+      }
+      cluster.run(4, 'cannot start');
+      cluster.edit({ destination: {} });
+      cluster.reconcile();
+      assert.equal(cluster.jobs.unfinished.length, 1);
+      assert.match(cluster.message, /cannot start/);
     });
   }
 
