@@ -3,6 +3,7 @@ import { cp, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { before, describe, test } from 'node:test';
 import { temporaryDirectory } from '../../src/common/testing/temporary-directory.ts';
+import { runProgram } from '../support/run-program.ts';
 import { runKindScript } from './support/kind.ts';
 import { kubectl } from './support/kubectl.ts';
 import { CHART, renderChart, renderKustomize, type Manifest } from './support/manifests.ts';
@@ -76,6 +77,29 @@ test('an operator for all namespaces cannot be installed without its admission p
   await assert.rejects(renderChart(['admissionPolicy.enabled=false']), /could enter any namespace/);
 });
 
+test('values that an earlier chart did not have may be missing, as after --reuse-values', async () => {
+  const added = ['watchNamespaces', 'restrictions', 'concurrentUpdates', 'admissionPolicy', 'monitoring.formerAlerts'];
+  const missing = added.map((name) => `${name}=null`);
+  assert.deepEqual(
+    await renderChart(['monitoring.enabled=true', ...missing]),
+    await renderChart(['monitoring.enabled=true']),
+  );
+});
+
+test('the commands of the notes can be pasted into a shell, and use a namespace that the operator watches', async () => {
+  for (const [values, namespace] of [
+    [[], ''],
+    [['--set', 'watchNamespaces={books,films}'], '-n books '],
+  ] as const) {
+    const args = ['install', 'zabkeeper', CHART, '--dry-run=client', ...values];
+    const { output: printed } = await runProgram({ program: 'helm', args });
+    const commands = printed.slice(printed.lastIndexOf('three members:')).replace(/.*\n/, '');
+    const script = `kubectl() { echo "$*"; grep -c .; }\n${commands}`;
+    const { output } = await runProgram({ program: 'bash', args: ['-c', script] });
+    assert.equal(output, `${namespace}apply -f -\n4\n${namespace}get cc zoo -w\n0\n`);
+  }
+});
+
 test('Helm rejects unknown values', async () => {
   await assert.rejects(renderChart(['restrictions.image={a}']), /'image'/);
   await assert.rejects(renderChart(['replica=3']), /additional properties 'replica' not allowed/);
@@ -97,6 +121,10 @@ test('the labels are valid if the version has build metadata, which Flux appends
 test('a namespace of digits stays a string', async () => {
   const chart = await renderChart(['monitoring.enabled=true', 'monitoring.formerAlerts=true'], '2048');
   assert.deepEqual(new Set(chart.flatMap(({ metadata }) => metadata.namespace ?? [])), new Set(['2048']));
+});
+
+test('a PriorityClass whose name looks like a number stays a string', async () => {
+  assert.match(JSON.stringify(await renderChart(['priorityClassName=0x10'])), /"priorityClassName":"0x10"/);
 });
 
 test('a parent chart can switch the chart on and off with the usual condition', async (t) => {

@@ -1,8 +1,10 @@
 {{- $watched := include "zabkeeper.watchNamespaces" . | fromJsonArray -}}
-{{- if not (or .Values.admissionPolicy.enabled $watched) }}
+{{- /* `helm upgrade --reuse-values` ignores the defaults of this chart, and the chart of 0.1 had no such value. */}}
+{{- $isEnabled := dig "enabled" true (.Values.admissionPolicy | default dict) }}
+{{- if not (or $isEnabled $watched) }}
   {{- fail "Without the admission policy, the operator could enter any namespace. Enable it, or set watchNamespaces." }}
 {{- end }}
-{{- if .Values.admissionPolicy.enabled }}
+{{- if $isEnabled }}
   {{- range include "zabkeeper.base" (list $ "admission") | fromJsonArray }}
     {{- if not $watched }}
       {{- include "zabkeeper.document" . }}
