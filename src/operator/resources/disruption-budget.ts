@@ -14,13 +14,17 @@ import { OBSERVER_LABEL, selectorLabels, statefulSetName } from './names.ts';
  * @param pods The replicas of the voters' StatefulSet.
  * @param setAside Pods of the voters' StatefulSet that have left the configuration. Kubernetes expects as many pods as the StatefulSet
  *   has replicas, so each of them is counted as unavailable, whether it is ready or not, and is allowed for.
+ * @param surplus Pods that the StatefulSet is shrinking to end. Kubernetes no longer expects them, but would count a ready one in place of
+ *   a voter that is down.
  */
 export function disruptionBudget(
   cluster: CoordinationCluster,
   pods: number,
   setAside: readonly string[] = [],
+  surplus: readonly string[] = [],
 ): PodDisruptionBudget {
-  const others = { key: 'statefulset.kubernetes.io/pod-name', operator: 'NotIn', values: setAside } as const;
+  const excluded = [...setAside, ...surplus];
+  const others = { key: 'statefulset.kubernetes.io/pod-name', operator: 'NotIn', values: excluded } as const;
   return {
     apiVersion: 'policy/v1',
     kind: 'PodDisruptionBudget',
@@ -31,7 +35,7 @@ export function disruptionBudget(
         matchLabels: selectorLabels(cluster),
         matchExpressions: [
           { key: OBSERVER_LABEL.key, operator: 'NotIn', values: [OBSERVER_LABEL.value] },
-          ...(setAside.length === 0 ? [] : [others]),
+          ...(excluded.length === 0 ? [] : [others]),
         ],
       },
       unhealthyPodEvictionPolicy: pods === 1 ? 'AlwaysAllow' : 'IfHealthyBudget',

@@ -79,7 +79,7 @@ export function admitFreedVoter(step: Step): Action {
 export function evictBefore(step: Step): Action {
   return (world) => {
     const names = world.budget.healthyPods.map(({ metadata }) => metadata.name);
-    if (step.do !== 'delete' || !names.includes(step.name) || !world.budget.allowsEviction) return undefined;
+    if (step.do !== 'delete' || !names.includes(step.name) || world.budget.disruptionsAllowed === 0) return undefined;
     const other = names.find((name) => name !== step.name && world.isVoter(name));
     if (other === undefined || !world.random.chance(0.5)) return undefined;
     world.killPod(other);

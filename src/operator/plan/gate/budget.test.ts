@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { isPodReady } from '../../resources/kubernetes.ts';
+import { DisruptionController } from '../../testing/world/budget.ts';
 import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
 
 /** The deletions and the message of the plan that restarts the first member, if the budget has had this status for so long. */
@@ -44,6 +45,37 @@ test('a budget that allows nothing for another reason does not stop an update, n
   for (const ageMs of [10_000, -3_600_000]) assert.deepEqual(firstRestart(0, ageMs)[0], ['delete test-2']);
 });
 
+/** The most voters that are down if a drain takes what the budget grants, before Kubernetes has reacted to a reconcile. */
+function downMax(cluster: FakeCluster): number {
+  const budget = new DisruptionController(cluster.kubernetes);
+  const counts = Array.from({ length: 60 }, () => {
+    cluster.tick();
+    cluster.reconcile();
+    const healthy = new Set(budget.healthyPods.map(({ metadata }) => metadata.name));
+    const down = cluster.voters.filter((id) => !healthy.has(`test-${id - 1}`));
+    return down.length + budget.disruptionsAllowed;
+  });
+  assert.equal(cluster.status.phase, 'Ready');
+  assert.equal(counts.at(-1), 1);
+  return Math.max(...counts);
+}
+
+test('a ready stand-in that the StatefulSet no longer counts does not widen the budget', () => {
+  const cluster = readyCluster({ replacement: { afterSeconds: 10 } });
+  cluster.disconnectNode(1);
+  while (cluster.status.replacements === undefined) cluster.run(1);
+  cluster.edit({ image: 'good:2' });
+  while (!cluster.pods.has('test-3')) cluster.run(1);
+  cluster.unfreezeNode(1);
+  assert.equal(downMax(cluster), 1);
+});
+
+test('nor does a voter that is scaled away', () => {
+  const cluster = readyCluster({ replicas: 5 });
+  cluster.edit({ replicas: 3 });
+  assert.equal(downMax(cluster), 1);
+});
+
 test('a voter stays while a ready stand-in that the StatefulSet no longer counts widens the budget', () => {
   const cluster = readyCluster({ replacement: { afterSeconds: 10 } });
   const { kubernetes } = cluster;
@@ -65,4 +97,19 @@ test('a voter stays while a ready stand-in that the StatefulSet no longer counts
   });
   assert.match(messages.join('\n'), /Restarting test-\d\. Waiting for test-3 to end/);
   assert.equal(cluster.status.phase, 'Ready');
+});
+
+test('a scale-down goes on while a webhook rejects every change of the budget', () => {
+  const cluster = readyCluster({ replicas: 5 });
+  const key = 'PodDisruptionBudget/test';
+  const budget = cluster.kubernetes.objects.get(key) ?? assert.fail(key);
+  cluster.edit({ replicas: 3 });
+  const branches = Array.from({ length: 40 }, () => {
+    const step = cluster.plan().steps.find((one) => one.do === 'apply' && one.kind === 'PodDisruptionBudget');
+    cluster.run(1);
+    cluster.kubernetes.objects.set(key, budget);
+    return step?.branch;
+  });
+  assert.deepEqual(new Set(branches), new Set(['repeatedApplies', 'surplusPods']));
+  assert.deepEqual(cluster.voters, [1, 2, 3]);
 });

@@ -47,7 +47,14 @@ export type Step = Write & {
 
 /** Work that no other step depends on, so that its failure must not prevent the repair of the members. */
 export type Branch =
-  'certManager' | 'listeners' | 'archiver' | 'unusedConfigMaps' | 'retiredClaims' | 'rivalPods' | 'repeatedApplies';
+  | 'certManager'
+  | 'listeners'
+  | 'archiver'
+  | 'unusedConfigMaps'
+  | 'retiredClaims'
+  | 'rivalPods'
+  | 'surplusPods'
+  | 'repeatedApplies';
 
 type Write =
   /** Server-side apply of the whole object. With a resource version, only over that version. */

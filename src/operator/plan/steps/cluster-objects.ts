@@ -3,7 +3,6 @@ import { recoveredConfigMap, withRecovery, withReinstatement } from '../../resou
 import { withRestore } from '../../resources/backup/restore.ts';
 import { bootstrappedConfigMap } from '../../resources/bootstrapped.ts';
 import { configMap } from '../../resources/config-map.ts';
-import { disruptionBudget } from '../../resources/disruption-budget.ts';
 import type { Ensemble } from '../../resources/ensemble.ts';
 import type { ConfigMap, Service, StatefulSet } from '../../resources/kubernetes.ts';
 import {
@@ -27,6 +26,7 @@ import { SERVING_STAGES } from '../state/stage.ts';
 import { isObservedByKubernetes, observedSets } from '../state/stateful-sets.ts';
 import { memberServiceSteps } from './network-objects.ts';
 import { networkPolicySteps } from './network-policy.ts';
+import { applyBudget } from './voter-budget.ts';
 
 /**
  * The Kubernetes objects of the cluster, in the order in which they must exist. During the bootstrap, members may begin with an empty disk
@@ -42,7 +42,7 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
     ...memberServiceSteps(state, ensemble).beforePods,
     apply(configMap(ensemble)),
     ...(account === undefined ? [] : [apply(account)]),
-    apply(disruptionBudget(cluster, ensemble.sizes.participant, setAsideVoters(state, ensemble))),
+    applyBudget(state, ensemble.sizes.participant),
     ...(stage === 'Running' ? marks(state).map(apply) : []),
     apply(memberSet(state, ensemble, 'participant', observed.statefulSet)),
     ...observerSet(state, ensemble),
@@ -163,13 +163,6 @@ function observerSet(state: ClusterState, ensemble: Ensemble): readonly Step[] {
 function onlyOver(existing: StatefulSet | undefined, set: StatefulSet): StatefulSet {
   const resourceVersion = existing?.metadata.resourceVersion;
   return resourceVersion === undefined ? set : { ...set, metadata: { ...set.metadata, resourceVersion } };
-}
-
-/** Only those that the StatefulSet counts: one that it has scaled away must not widen the budget. */
-function setAsideVoters({ setAside }: ClusterState, { sizes }: Ensemble): string[] {
-  return setAside
-    .filter(({ slot }) => slot.role === 'participant' && slot.index < sizes.participant)
-    .map(({ slot }) => slot.podName);
 }
 
 /**

@@ -25,23 +25,23 @@ export class DisruptionController {
     });
   }
 
-  /** Whether the API server would evict a ready pod now. */
-  get allowsEviction(): boolean {
+  /** How many ready pods the API server would evict now. */
+  get disruptionsAllowed(): number {
     const [budget, set] = [this.#budget, this.#kubernetes.statefulSet('test')];
-    if (budget === undefined || set === undefined || isTerminating(set)) return false;
-    return this.healthyPods.length > Math.max(0, set.spec.replicas - budget.spec.maxUnavailable);
+    if (budget === undefined || set === undefined || isTerminating(set)) return 0;
+    return Math.max(0, this.healthyPods.length - Math.max(0, set.spec.replicas - budget.spec.maxUnavailable));
   }
 
   /** @throws ApiError 429 for an eviction that the budget does not allow */
   admit(step: Step): void {
-    if (step.do === 'delete' && step.isEviction === true && !this.allowsEviction)
+    if (step.do === 'delete' && step.isEviction === true && this.disruptionsAllowed === 0)
       throw new ApiError('eviction', 429, { details: { causes: [{ reason: 'DisruptionBudget' }] } });
   }
 
   /** Writes the status of the budget. */
   run(): void {
     const { objects, now } = this.#kubernetes;
-    const disruptionsAllowed = Number(this.allowsEviction);
+    const { disruptionsAllowed } = this;
     if (this.#last?.disruptionsAllowed !== disruptionsAllowed)
       this.#last = { disruptionsAllowed, conditions: [{ lastTransitionTime: now }] };
     const budget = this.#budget;
