@@ -12,6 +12,7 @@ import { checkStatus } from '../plan/testing/safety-rules.ts';
 import { SOURCE_PODS } from '../plan/testing/sources.ts';
 import { followAdvice, followLastResort } from './administrator.ts';
 import {
+  checkBudget,
   checkClientPort,
   checkDecisions,
   checkQuorum,
@@ -132,7 +133,7 @@ export class Run {
         checkVolumes(world, step);
         checkRestart(world, step);
         checkSuccessor(world, step, this.#admission.forbidden);
-        checkQuorum(world, step, execute);
+        checkQuorum(world, step, () => checkBudget(world, step, this.#admission.forbidden, execute));
         checkTemplates(world);
       },
       status: (status) => {

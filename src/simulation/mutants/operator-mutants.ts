@@ -53,6 +53,11 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     inPlan('gate/budget.ts', 'isEviction: true', 'isEviction: false'),
   ),
   mutant(
+    'leaves a surplus pod in its budget',
+    'lets a drain take a second voter',
+    inPlan('steps/voter-budget.ts', 'pods === 0 ? [] : surplus', '[]'),
+  ),
+  mutant(
     'stops all members beside a pod that cannot end',
     'one of its pods cannot end',
     inPlan('gate/rules.ts', 'if (leaderId === undefined && !isQuorumUnknown) return', 'return'),

@@ -5,7 +5,7 @@ import { TLS_MODES } from '../../../api/tls.ts';
 import type { Step } from '../../plan/model/result.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
 import { serverId, statefulSetOf, type FakePod } from '../../plan/testing/fake-pod.ts';
-import type { NetworkPolicy } from '../../resources/kubernetes.ts';
+import { isPodReady, type NetworkPolicy } from '../../resources/kubernetes.ts';
 import { replaceAnnotation } from '../../resources/names.ts';
 import { INITIALIZE_FLAG } from '../../resources/pod-template.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
@@ -39,6 +39,24 @@ export function checkQuorum(world: World, step: Step, execute: () => void): void
     assert.ok(world.margin >= 0, 'harm: a restart takes the quorum');
     assert.ok(votersUp.length === voters.length, 'harm: a voter restarts while another one is down');
   }
+}
+
+/** No write lets a drain that respects the budget take a second voter, unless a policy keeps the budget as it is. */
+export function checkBudget(world: World, step: Step, forbidden: RegExp | undefined, execute: () => void): void {
+  if (step.do === 'delete' || forbidden?.test('apply PodDisruptionBudget test') === true) return execute();
+  const before = downAfterDrain(world);
+  execute();
+  const isWider = isMeantToServe(world) && !world.isTakingOver && downAfterDrain(world) > Math.max(1, before);
+  assert.ok(!isWider, 'harm: the disruption budget lets a drain take a second voter');
+}
+
+/** How many voters are down after a drain has evicted all that it may; 0 if it may evict none. */
+function downAfterDrain(world: World): number {
+  const { healthyPods, disruptionsAllowed } = world.budget;
+  const ready = [...world.pods.values()].filter((pod) => world.isVoter(pod.metadata.name) && isPodReady(pod));
+  const covered = ready.filter((pod) => healthyPods.includes(pod)).length;
+  const left = Math.max(0, covered - disruptionsAllowed);
+  return left === ready.length ? 0 : world.voters.length - left;
 }
 
 /** No step ends a serving member whose next pod would wait for a Secret. */
