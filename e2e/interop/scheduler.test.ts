@@ -7,6 +7,7 @@ import { after, before, test } from 'node:test';
 import { SeededRandom } from '../../src/common/testing/seeded-random.ts';
 import { SimulatedNode } from '../../src/operator/testing/world/node.ts';
 import {
+  explainWaiting,
   feasibleNodes,
   HOST_LABEL,
   ZONE_LABEL,
@@ -98,8 +99,24 @@ async function decisionAbout(name: string, isNodeExpected: boolean): Promise<str
   return await waitFor(`${name} ${isNodeExpected ? 'gets a node' : 'is rejected'}`, decision, { timeoutMs: 90_000 });
 }
 
+/** The operator ends a pod without a vote if the message of a waiting voter names one of these rules. */
+function blamedRules(message = ''): string {
+  return ['topology spread constraints', 'anti-affinity rules'].filter((rule) => message.includes(rule)).join();
+}
+
+async function waitForBlame(name: string, expected: string): Promise<void> {
+  const message = async () => {
+    const pod = await api.call<{ status: { conditions: { message?: string }[] } }>('GET', `${CORE}/pods/${name}`);
+    return pod.status.conditions[0]?.message ?? '';
+  };
+  await waitFor(`the message of ${name} names "${expected}"`, async () => blamedRules(await message()) === expected, {
+    timeoutMs: 90_000,
+    explain: message,
+  });
+}
+
 test('the simulated scheduler allows the nodes that kube-scheduler chooses, and finds none where that finds none', async () => {
-  const counts = { placed: 0, rejected: 0 };
+  const counts = { placed: 0, rejected: 0, blamed: 0 };
   for (let seed = 1; seed <= LAYOUTS; seed++) {
     const [random, layout] = [new SeededRandom(seed), `layout-${seed}`];
     const nodes = Array.from({ length: random.between(3, 6) }, (_, index) =>
@@ -136,11 +153,16 @@ test('the simulated scheduler allows the nodes that kube-scheduler chooses, and 
         `${name} runs on ${nodeName}, and not on ${allowed.join()}`,
       );
       counts[nodeName === '' ? 'rejected' : 'placed']++;
+      if (nodeName === '') {
+        const rules = blamedRules(explainWaiting(demand, nodes, placed));
+        await waitForBlame(name, rules);
+        if (rules !== '') counts.blamed++;
+      }
       // Without a kubelet, a deleted pod that has a node stays terminating.
       const isTerminating = nodeName === '' || random.chance(0.25);
       if (isTerminating) await api.call('DELETE', `${CORE}/pods/${name}`);
       if (nodeName !== '') placed.push({ nodeName, demand, isTerminating });
     }
   }
-  assert.ok(counts.placed > LAYOUTS && counts.rejected > LAYOUTS, JSON.stringify(counts));
+  assert.ok(counts.placed > LAYOUTS && counts.rejected > LAYOUTS && counts.blamed > 0, JSON.stringify(counts));
 });

@@ -170,6 +170,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'a stand-in leaves the node of an outdated voter while a policy rejects the new template',
     /rejects all StatefulSets[^]*64Gi[^]*test-1 restarts[^]*deletes Pod test-5[^]*nothing changes/,
   ],
+  [
+    940950667,
+    'a stand-in leaves the zone of the only voter, whose node returns long after the stand-in has started',
+    /is drained[^]*test-1@node-4b[^]*all machines are repaired[^]*deletes Pod test-1[^]*status: Ready/,
+  ],
 ];
 
 for (const [seed, behaviour, line] of SEEDS)

@@ -4,7 +4,7 @@ import { memberSlots, type MemberRole, type SetSizes } from '../../resources/nam
 import { PLACE_LABELS } from '../model/observed.ts';
 import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged, inBranch } from '../shared/objects.ts';
-import { elapsedMs } from '../shared/pod-diagnosis.ts';
+import { elapsedMs, schedulerMessage } from '../shared/pod-diagnosis.ts';
 import { sizesFor, type ClusterState } from '../state/cluster-state.ts';
 import { wasEmpty, type Member } from '../state/members.ts';
 import { observedSet } from '../state/stateful-sets.ts';
@@ -21,7 +21,7 @@ const RIVAL_AGE_MIN_MS = 15_000;
 
 /**
  * Another node of a zone may not be what keeps a voter waiting, so its pod is ended only in the first minute.
- * Without a quorum, the first pod of a volume is also ended later.
+ * Without a quorum, it is also ended later if the scheduler blames such a rule.
  */
 const ZONE_ATTEMPTS_MS = 60_000;
 
@@ -81,24 +81,23 @@ function mustYield(other: Member, voter: Member, { cluster, recovery, hasQuorum 
   return (!other.isVoter && !isInVain) || isSurvivor || (hasEmptyDisk(other) && (isNewer || isNeeded));
 }
 
-/** The pod was created together with its volume claim, so a rule for such pods ends a member only once. */
-function isFirstPod({ pod, claim }: Member): boolean {
-  return createdAtMs(pod) - createdAtMs(claim) < RIVAL_AGE_MIN_MS;
-}
-
 function isInTheWay(other: Member, voter: Member, { cluster, observed, hasQuorum }: ClusterState): boolean {
   const { zone, pod } = other;
   const nodes = observed.nodesOfVolumes?.get(voter.slot.claimName) ?? [];
   if (nodes.some(({ name }) => name === pod?.spec?.nodeName)) return true;
   if (zone === undefined || !nodes.some((node) => node.zone === zone)) return false;
   const { affinity, topologySpreadConstraints = [] } = cluster.spec.scheduling;
-  const rules = [
-    ...(affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? []),
-    ...topologySpreadConstraints.filter(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule'),
-  ];
+  const rules = {
+    'anti-affinity rules': affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
+    'topology spread constraints': topologySpreadConstraints.filter((one) => one.whenUnsatisfiable === 'DoNotSchedule'),
+  };
   const isEarly = createdAtMs(pod) - createdAtMs(voter.pod) < ZONE_ATTEMPTS_MS;
-  return (
-    (isEarly || (isFirstPod(other) && !hasQuorum)) && rules.some(({ topologyKey }) => topologyKey === PLACE_LABELS.zone)
+  // kube-scheduler applies these rules last, so it names them only for a node that would otherwise do. If a rule for zones still
+  // keeps the voter out once the other pod has ended, it keeps that pod's successor out too.
+  const blamed = hasQuorum ? '' : schedulerMessage(voter.pod);
+  return Object.entries(rules).some(
+    ([name, terms]) =>
+      (isEarly || blamed.includes(name)) && terms.some(({ topologyKey }) => topologyKey === PLACE_LABELS.zone),
   );
 }
 

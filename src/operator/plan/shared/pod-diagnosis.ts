@@ -231,7 +231,7 @@ export function failedInitContainer({ spec, status }: Pod): ContainerStatus | un
 }
 
 function diagnoseScheduling(pod: Pod, now: string): Diagnosis | undefined {
-  if (isUnschedulable(pod)) return diagnosis('Unschedulable', podCondition(pod, 'PodScheduled')?.message);
+  if (isUnschedulable(pod)) return diagnosis('Unschedulable', schedulerMessage(pod));
   // A controller usually removes its gate within seconds.
   if (!isGated(pod) || unchangedMs(pod, now) < NOT_READY_TIMEOUT_MS) return undefined;
   const gates = pod.spec?.schedulingGates?.map(({ name }) => `scheduling gate ${name}`);
@@ -241,6 +241,11 @@ function diagnoseScheduling(pod: Pod, now: string): Diagnosis | undefined {
 /** Whether the scheduler has tried the pod, and found no node. */
 export function isUnschedulable(pod: Pod): boolean {
   return podCondition(pod, 'PodScheduled')?.status === 'False' && !isGated(pod);
+}
+
+/** Why the pod has no node, in the words of the scheduler; empty if it gives no reason. */
+export function schedulerMessage(pod: Pod | undefined): string {
+  return (pod && podCondition(pod, 'PodScheduled')?.message) ?? '';
 }
 
 /** Whether a scheduling gate has kept the scheduler from trying the pod. A free node would not help it. */

@@ -2,6 +2,7 @@ import type { KubeObject } from '../../../api/objects.ts';
 import { TLS_MODES } from '../../../api/tls.ts';
 import type { SeededRandom } from '../../../common/testing/seeded-random.ts';
 import { isTerminating, type Deletion } from '../../plan/shared/objects.ts';
+import { schedulerMessage } from '../../plan/shared/pod-diagnosis.ts';
 import { unchangedMs } from '../../plan/shared/pod-diagnosis.ts';
 import { podNames } from '../../plan/state/stateful-sets.ts';
 import { startContainers, waitsForSource } from '../../plan/testing/fake-containers.ts';
@@ -13,7 +14,7 @@ import { DATA_CLAIM, LOG_CLAIM } from '../../resources/names.ts';
 import { tlsModeOf } from '../../resources/tls/mode.ts';
 import type { SimulatedNode } from './node.ts';
 import { nextPodStatus } from './pod-status.ts';
-import { demandOf, feasibleNodes, type Placed } from './scheduler.ts';
+import { demandOf, explainWaiting, feasibleNodes, NO_NODE, type Demand, type Placed } from './scheduler.ts';
 
 // The defaults of kube-controller-manager, and of the tolerations that each pod gets.
 const NODE_GRACE_MS = 50_000;
@@ -94,13 +95,27 @@ export class SimulatedKubernetes extends FakeKubernetes {
 
   /** The nodes that could run a pod, if only these other pods existed. */
   nodesFor(pod: FakePod, others: readonly FakePod[] = [...this.pods.values()]): SimulatedNode[] {
+    return this.#lacksClaim(pod) ? [] : feasibleNodes(...this.#request(pod, others));
+  }
+
+  #lacksClaim(pod: FakePod): boolean {
     const claims = claimNamesOf(pod).map((name) => this.claims.get(name));
-    if (claims.some((claim) => !claim || isTerminating(claim) || claim.status?.phase === 'Lost')) return [];
+    return claims.some((claim) => !claim || isTerminating(claim) || claim.status?.phase === 'Lost');
+  }
+
+  /** The loss of a claim does not make the scheduler try again, so its last message stays. */
+  #whyWaiting(pod: FakePod): string {
+    if (this.#lacksClaim(pod)) return schedulerMessage(pod) || NO_NODE;
+    return explainWaiting(...this.#request(pod, [...this.pods.values()]));
+  }
+
+  /** What the scheduler is asked. */
+  #request(pod: FakePod, others: readonly FakePod[]): [Demand, readonly SimulatedNode[], Placed[]] {
     const demand = demandOf(pod.containers);
     const labels = [...demand.labels, ...this.#volumesOf(pod).map(({ affinity }) => affinity)];
     // The pods of a source have other labels, and memory of their own.
     const rivals = others.filter((other) => other !== pod && isOfSource(other) === isOfSource(pod));
-    return feasibleNodes({ ...demand, labels }, this.nodes, placementOf(rivals));
+    return [{ ...demand, labels }, this.nodes, placementOf(rivals)];
   }
 
   override isUsable(claimName: string): boolean {
@@ -154,7 +169,11 @@ export class SimulatedKubernetes extends FakeKubernetes {
     for (const [name, pod] of this.pods) {
       const isCorrupt = this.disks.get(pod.claimName)?.isCorrupt ?? false;
       const facts = { node: this.nodeOf(pod), isServing: serving.includes(name), isCorrupt, now };
-      const status = nextPodStatus(pod, { ...facts, isAboutToStart: this.isAboutToStart(pod) });
+      const status = nextPodStatus(pod, {
+        ...facts,
+        isAboutToStart: this.isAboutToStart(pod),
+        whyWaiting: () => this.#whyWaiting(pod),
+      });
       if (JSON.stringify(status) !== JSON.stringify(pod.status)) this.#update({ ...pod, status });
     }
   }

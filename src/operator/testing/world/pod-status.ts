@@ -9,6 +9,7 @@ export interface PodFacts {
   readonly isCorrupt: boolean;
   /** Its mounts have succeeded after a wait. */
   readonly isAboutToStart: boolean;
+  readonly whyWaiting: () => string;
   readonly now: string;
 }
 
@@ -22,8 +23,7 @@ export function nextPodStatus(pod: FakePod, facts: PodFacts): NonNullable<Pod['s
   };
   if (pod.status?.phase === 'Failed') return pod.status;
   const scheduled = condition('PodScheduled', node !== undefined);
-  if (node === undefined)
-    return { phase: 'Pending', conditions: [{ ...scheduled, message: 'no nodes are available' }] };
+  if (node === undefined) return { phase: 'Pending', conditions: [{ ...scheduled, message: facts.whyWaiting() }] };
   if (!node.isUp) {
     const ready = pod.status?.conditions?.filter(({ type }) => type === 'Ready') ?? [];
     const conditions = [scheduled, ...ready.map((last) => (node.isReady ? last : condition('Ready', false)))];

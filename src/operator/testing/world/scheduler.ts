@@ -63,6 +63,27 @@ export function feasibleNodes<Node extends Candidate>(
   nodes: readonly Node[],
   placed: readonly Placed[],
 ): Node[] {
+  const objection = firstObjection(demand, nodes, placed);
+  return nodes.filter((node) => objection(node) === undefined);
+}
+
+/** The message of the condition `PodScheduled` of a pod without a node. Only the rules about other pods have their real words. */
+export function explainWaiting(demand: Demand, nodes: readonly Candidate[], placed: readonly Placed[]): string {
+  const objections = new Set(nodes.map(firstObjection(demand, nodes, placed)));
+  const rules = [NOT_SPREAD, NOT_APART].filter((rule) => objections.has(rule));
+  return [NO_NODE, ...rules].join(', ');
+}
+
+export const NO_NODE = 'no nodes are available';
+const NOT_SPREAD = "node(s) didn't match pod topology spread constraints";
+const NOT_APART = "node(s) didn't match pod anti-affinity rules";
+
+/** Names the first filter that rejects a node, in the order of kube-scheduler. */
+function firstObjection<Node extends Candidate>(
+  demand: Demand,
+  nodes: readonly Node[],
+  placed: readonly Placed[],
+): (node: Node) => string | undefined {
   const podsOn = (hosts: readonly Node[]): Placed[] =>
     placed.filter(({ nodeName }) => hosts.some(({ name }) => name === nodeName));
   const beside = (node: Node, key: string, among = nodes): Placed[] =>
@@ -80,12 +101,10 @@ export function feasibleNodes<Node extends Candidate>(
       const count = (one: Node): number => beside(one, key, counted).filter((pod) => !pod.isTerminating).length;
       return count(node) + 1 - Math.min(...counted.map(count)) <= maxSkew;
     });
-  return nodes.filter(
-    (node) =>
-      !node.isTainted &&
-      demand.labels.every(([key, value]) => node.labels[key] === value) &&
-      hasRoom(node) &&
-      isApart(node) &&
-      isSpread(node),
-  );
+  return (node) => {
+    const fits = !node.isTainted && demand.labels.every(([key, value]) => node.labels[key] === value) && hasRoom(node);
+    if (!fits) return 'the node does not fit';
+    if (!isSpread(node)) return NOT_SPREAD;
+    return isApart(node) ? undefined : NOT_APART;
+  };
 }
