@@ -21,7 +21,7 @@ const RIVAL_AGE_MIN_MS = 15_000;
 
 /**
  * Another node of a zone may not be what keeps a voter waiting, so its pod is ended only in the first minute.
- * Without a quorum, it is also ended later if the scheduler blames such a rule.
+ * Without a quorum, it is also ended later if the scheduler blames a kind of rule that the manifest has for zones.
  */
 const ZONE_ATTEMPTS_MS = 60_000;
 
@@ -93,7 +93,8 @@ function isInTheWay(other: Member, voter: Member, { cluster, observed, hasQuorum
   };
   const isEarly = createdAtMs(pod) - createdAtMs(voter.pod) < ZONE_ATTEMPTS_MS;
   // kube-scheduler applies these rules last, so it names them only for a node that would otherwise do. If a rule for zones still
-  // keeps the voter out once the other pod has ended, it keeps that pod's successor out too.
+  // keeps the voter out once the other pod has ended, it keeps that pod's successor out too. The message has the same words for a
+  // rule for nodes, so a manifest with both can end that pod in vain, again and again, until a quorum is back.
   const blamed = hasQuorum ? '' : schedulerMessage(voter.pod);
   return Object.entries(rules).some(
     ([name, terms]) =>

@@ -44,7 +44,7 @@ export function objectByBudget(state: ClusterState, step: Step): Objection | und
 
 /**
  * The StatefulSet is shrinking to end this pod. If the pod is what keeps the budget closed, the budget opens at any moment. If it is still
- * ready, it counts as healthy although it is no longer expected, so the budget grants two evictions.
+ * ready, and the change that takes it out of the budget was rejected, the budget grants two evictions.
  */
 function isScaledAway({ slot, diagnosis }: Member, { wanted, requiredSizes }: ClusterState): boolean {
   const isSurplus = slot.role === 'participant' && slot.index >= requiredSizes.participant && !isAmong(wanted, slot);
