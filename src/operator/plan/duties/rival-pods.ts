@@ -1,7 +1,7 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import type { Pod, PodTemplate } from '../../resources/kubernetes.ts';
 import { memberSlots, type MemberRole, type SetSizes } from '../../resources/names.ts';
-import { PLACE_LABELS } from '../model/observed.ts';
+import { PLACE_LABELS, type Level } from '../model/observed.ts';
 import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged, inBranch } from '../shared/objects.ts';
 import { elapsedMs, schedulerMessage } from '../shared/pod-diagnosis.ts';
@@ -81,25 +81,28 @@ function mustYield(other: Member, voter: Member, { cluster, recovery, hasQuorum 
   return (!other.isVoter && !isInVain) || isSurvivor || (hasEmptyDisk(other) && (isNewer || isNeeded));
 }
 
-function isInTheWay(other: Member, voter: Member, { cluster, observed, hasQuorum }: ClusterState): boolean {
+function isInTheWay(other: Member, voter: Member, { cluster, observed, hasQuorum, voters }: ClusterState): boolean {
   const { zone, pod } = other;
   const nodes = observed.nodesOfVolumes?.get(voter.slot.claimName) ?? [];
   if (nodes.some(({ name }) => name === pod?.spec?.nodeName)) return true;
-  if (zone === undefined || !nodes.some((node) => node.zone === zone)) return false;
   const { affinity, topologySpreadConstraints = [] } = cluster.spec.scheduling;
-  const rules = {
-    'anti-affinity rules': affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [],
-    'topology spread constraints': topologySpreadConstraints.filter((one) => one.whenUnsatisfiable === 'DoNotSchedule'),
-  };
+  const apart = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];
+  const spread = topologySpreadConstraints.filter((one) => one.whenUnsatisfiable === 'DoNotSchedule');
+  // The scheduler blames a rule for nodes in the same words as one for zones, and room in the zone does not help against the former.
+  const isOnePerNode = hasRuleFor('node', [...apart, ...spread.filter(({ maxSkew }) => maxSkew === 1)]);
+  const usable = nodes.filter(({ name }) => !isOnePerNode || !voters.some((one) => one.pod?.spec?.nodeName === name));
+  if (zone === undefined || !usable.some((node) => node.zone === zone)) return false;
   const isEarly = createdAtMs(pod) - createdAtMs(voter.pod) < ZONE_ATTEMPTS_MS;
   // kube-scheduler applies these rules last, so it names them only for a node that would otherwise do. If a rule for zones still
-  // keeps the voter out once the other pod has ended, it keeps that pod's successor out too. The message has the same words for a
-  // rule for nodes, so a manifest with both can end that pod in vain, again and again, until a quorum is back.
+  // keeps the voter out once the other pod has ended, it keeps that pod's successor out too.
   const blamed = hasQuorum ? '' : schedulerMessage(voter.pod);
-  return Object.entries(rules).some(
-    ([name, terms]) =>
-      (isEarly || blamed.includes(name)) && terms.some(({ topologyKey }) => topologyKey === PLACE_LABELS.zone),
+  return Object.entries({ 'anti-affinity rules': apart, 'topology spread constraints': spread }).some(
+    ([name, rules]) => (isEarly || blamed.includes(name)) && hasRuleFor('zone', rules),
   );
+}
+
+function hasRuleFor(level: Level, rules: readonly { readonly topologyKey: string }[]): boolean {
+  return rules.some(({ topologyKey }) => topologyKey === PLACE_LABELS[level]);
 }
 
 function taintAwareRules(pod: Pod | PodTemplate | undefined): number {
