@@ -24,6 +24,7 @@ const FOLLOWING_GUIDES = [
   'from-clone',
   'look-back',
   'nodes',
+  'other-timeline',
   'random-operations',
   'recovery',
   'replacement',

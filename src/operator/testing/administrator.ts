@@ -10,6 +10,10 @@ const REMEDIES: readonly Remedy[] = [
     /kubectl delete pvc((?: [a-z]+-test[-\w]+)+)/,
     (world, names) => names.split(' ').forEach((name) => world.deleteClaim(name)),
   ],
+  [
+    /kubectl delete ((?:(?:pvc|pod)\/[-\w]+ ?)+)/,
+    (world, objects) => objects.split(' ').forEach((one) => deleteObject(world, one)),
+  ],
   [/delete pod (test[-\w]+)/i, (world, name) => world.killPod(name)],
   [
     /spec\.(?:restore|recover) was rejected|differs from status\.confirmationToken|Remove spec\.recover|correct spec\.restore/,
@@ -61,6 +65,12 @@ function followText(world: World, read: (message: string) => string): ReturnType
     }
   }
   return undefined;
+}
+
+function deleteObject(world: World, object: string): void {
+  const [kind, name = ''] = object.split('/');
+  if (kind === 'pvc') world.deleteClaim(name);
+  else world.killPod(name);
 }
 
 function cordon({ kubernetes }: World, nodeName: string): void {

@@ -80,7 +80,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
   [
     983126,
     'a blocked replacement does not hide different timelines',
-    /observer-10 \(never restored\)[^]*follows "kubectl zab restore"/,
+    /observer-10 \(never restored\)[^]*follows "kubectl delete pvc\/data-test-observer-9 /,
   ],
   [991025, 'an empty voter with an old pod leaves its node to a voter with data', /Ending test-2, which has no data/],
   [
@@ -174,6 +174,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     940950667,
     'a stand-in leaves the zone of the only voter, whose node returns long after the stand-in has started',
     /is drained[^]*test-1@node-4b[^]*all machines are repaired[^]*deletes Pod test-1[^]*status: Ready/,
+  ],
+  [
+    810951989,
+    'the retained volume of an observer with another timeline is given up, and no restore undoes what the voter has served',
+    /observer-10 cannot join.*different timelines[^]*follows "kubectl delete pvc\/data-test-observer-10 pod(?![^]*zab restore")[^]*status: Ready/,
   ],
 ];
 

@@ -7,6 +7,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
 import { listAbsent } from '../state/member-health.ts';
 import { ABSENCE_GRACE_PERIOD_MS, type Member } from '../state/members.ts';
 import { isAmong } from '../state/wanted-members.ts';
+import { mixedTimelines, onOtherTimelines } from './mixed-timelines.ts';
 
 /** An autoscaler may take this long to add a node (`--max-node-provision-time`), and a volume minutes to move to another one. */
 const PROVISIONING_TIMEOUT_MS = 15 * 60_000;
@@ -18,6 +19,8 @@ const PROVISIONING_TIMEOUT_MS = 15 * 60_000;
 export function diagnoseJoin(joiner: MemberSlot, state: ClusterState): Report | undefined {
   const { cluster, members, observed, now } = state;
   const member = members.find(({ slot }) => slot.podName === joiner.podName);
+  const mixed = member && onOtherTimelines(state).includes(member) ? mixedTimelines(state) : undefined;
+  if (mixed !== undefined) return { reason: 'JoinBlocked', message: `${joiner.podName} cannot join. ${mixed}` };
   // The leader gives up on a learner that does not synchronize within initLimit.
   const timeoutMs = NOT_READY_TIMEOUT_MS + cluster.spec.initLimitTicks * cluster.spec.tickTimeMs;
   const creationError = observed.podCreationErrors?.get(joiner.podName);

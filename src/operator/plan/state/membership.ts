@@ -24,9 +24,12 @@ export function currentMembership(
   leader: MemberReport | undefined,
 ): Membership {
   // The zoo.cfg of a member that joins lists it before the ensemble does.
-  const informed = reports.filter(
-    ({ serving, configuration }) => latch?.origin !== 'Joined' || serving || configuration.version !== INITIAL_VERSION,
-  );
+  const isInformed = ({ serving, configuration }: MemberReport): boolean =>
+    latch?.origin !== 'Joined' || serving || configuration.version !== INITIAL_VERSION;
+  // A retained volume may have a higher version from another timeline, which says nothing about the leader's ensemble.
+  const isRelated = ({ timeline }: MemberReport): boolean =>
+    leader === undefined || timeline === undefined || timeline.id === leader.timeline?.id;
+  const informed = reports.filter((report) => isInformed(report) && isRelated(report));
   const known = [
     ...recordedMembership(cluster, latch, reports, leader),
     ...informed.map((report) => reportedMembership(cluster, report)),

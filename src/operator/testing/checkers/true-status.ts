@@ -55,7 +55,7 @@ export function checkSchedule({ backups }: World): void {
 /** A command in a message loses nothing that the message does not announce, and changes something. */
 function checkAdvice(world: World, message: string): void {
   assert.ok(!message.includes(`set spec.replicas back to ${world.manifest.replicas}`), 'advice: it changes nothing');
-  const [, command = ''] = /(?:kubectl delete pvc|delete pod)((?: [-a-z]*test[-\w]+)+)/i.exec(message) ?? [];
+  const [, command = ''] = /(?:kubectl delete(?: pvc)?|delete pod)((?: [-a-z/]*test[-\w]+)+)/i.exec(message) ?? [];
   const intact = (command.match(/test[-\w]+/g) ?? []).filter((name) => hasIntactData(world, name));
   const isSafe =
     intact.length === 0 ||

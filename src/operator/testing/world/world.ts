@@ -219,13 +219,20 @@ export class World extends FakeCluster {
 
   override recordStatus(status: CoordinationClusterStatus): void {
     this.witness?.status(status);
-    // Neither a volume nor the status knows an earlier timeline, so a restore may use its epoch again.
-    const isForgotten =
-      !this.status.recovery &&
-      [...this.disks].every(([name, disk]) => disk.lastWrite === undefined || this.kubernetes.isLost(name));
-    if (isForgotten && status.recovery?.phase === 'Stopping') this.ensemble.reset();
+    if (!this.status.recovery && status.recovery?.phase === 'Stopping') this.#forgetUnknownTimelines();
     this.resource = { ...this.resource, status };
     if (status.bootstrap !== undefined) [this.#hasTakenOver, this.source] = [true, []];
+  }
+
+  /** If neither the status nor the volume of a voter knows an earlier timeline, a restore may use its epoch again. */
+  #forgetUnknownTimelines(): void {
+    const kept = [...this.disks].filter(
+      ([name, disk]) => disk.lastWrite !== undefined && !this.kubernetes.isLost(name),
+    );
+    if (kept.some(([name]) => !name.includes('-observer-'))) return;
+    this.ensemble.reset();
+    // Real servers tell the two timelines apart by their ids. Here, the epoch is the id.
+    for (const [, disk] of kept) if (disk.timelineEpoch !== undefined) disk.timelineEpoch++;
   }
 }
 

@@ -1,0 +1,51 @@
+import assert from 'node:assert/strict';
+import { after, test } from 'node:test';
+import { createBackup, waitForBackup } from './support/backups.ts';
+import { ClusterUnderTest } from './support/cluster.ts';
+import { volumeShell } from './support/faults.ts';
+import { runCommands } from './support/guide.ts';
+import { apply, kubectl } from './support/kubectl.ts';
+import { S3Server } from './support/s3-server.ts';
+
+const cluster = new ClusterUnderTest('e2e-other-timeline');
+const { namespace } = cluster;
+const shell = (commands: string): Promise<string> => runCommands(namespace, commands);
+
+// Short sessions shorten each restore, and the second backup need not wait.
+const VOTER = { replicas: 1, config: { maxSessionTimeout: 5000, 'admin.rateLimiterIntervalInMS': 0 } };
+const WITH_OBSERVER = { ...VOTER, observers: { replicas: 1 } };
+
+after(async () => {
+  await kubectl(['-n', namespace, 'delete', 'cb', '--all', '--timeout=120s'], { timeoutMs: 130_000 });
+  await cluster.remove();
+});
+
+test('a retained volume of a forgotten timeline is named, and giving it up keeps what the ensemble has served', async () => {
+  await cluster.createReady(VOTER);
+  const s3 = await S3Server.start(namespace, { tls: true });
+  await S3Server.createCredentials(namespace, 'backup-credentials');
+  for (const name of ['first', 'second']) {
+    await createBackup(namespace, name, { clusterRef: { name: cluster.name }, destination: s3.destination() });
+    await waitForBackup(namespace, name);
+  }
+  await shell('kubectl zab restore zoo --backup first --yes');
+  // The reconfiguration leaves a version on the observer's volume that is above the first one of the next timeline.
+  await apply(cluster.manifest(WITH_OBSERVER));
+  await cluster.waitUntilReady();
+
+  const onVolume = await volumeShell(namespace, 'zoo-0');
+  await shell('kubectl delete cc zoo --cascade=foreground');
+  await onVolume('rm -r ./*');
+  await apply(cluster.manifest(WITH_OBSERVER));
+  await cluster.waitForCondition('StorageHealthy', { reason: 'MajorityLostData' });
+  await shell('kubectl zab restore zoo --backup second --yes');
+  await shell('kubectl exec zoo-0 -c server -- zabctl create /served value');
+
+  const advice = /zoo-observer-9 cannot join.*different timelines.* (kubectl delete [^.]+)\./;
+  await cluster.waitForStatus('the observer is named', ({ message = '' }) => advice.test(message));
+  const [, command = ''] = advice.exec((await cluster.status()).message ?? '') ?? [];
+  assert.equal(command, 'kubectl delete pvc/data-zoo-observer-9 pod/zoo-observer-9');
+  await shell(command);
+  await cluster.waitUntilReady();
+  assert.match(await shell('kubectl exec zoo-observer-9 -- zabctl get /served'), /^value/);
+});
