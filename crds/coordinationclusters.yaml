@@ -4104,6 +4104,11 @@ spec:
                             allowEmpty:
                               description: If nothing is archived yet, a new ensemble begins with an empty tree. For the first start under GitOps.
                               type: boolean
+                        minEpoch:
+                          description: The lowest first epoch of the new timeline.
+                          type: integer
+                          minimum: 1
+                          maximum: 500000
                       x-kubernetes-validations:
                         - rule: "[has(self.backup), has(self.archive), has(self.s3), has(self.azure), has(self.gcs), has(self.volume)].filter(isSet, isSet).size() == 1"
                           message: bootstrap.restore must have exactly one of backup (a CoordinationBackup), archive (a point in time), s3 (a bucket), azure (Blob Storage), gcs (Cloud Storage) and volume (a PersistentVolumeClaim)
@@ -4995,6 +5000,11 @@ spec:
                         allowEmpty:
                           description: If nothing is archived yet, a new ensemble begins with an empty tree. For the first start under GitOps.
                           type: boolean
+                    minEpoch:
+                      description: The lowest first epoch of the new timeline.
+                      type: integer
+                      minimum: 1
+                      maximum: 500000
                     confirm:
                       type: string
                       minLength: 1
@@ -5437,7 +5447,7 @@ spec:
                           properties:
                             epoch:
                               type: integer
-                              description: The first epoch of the new timeline, above all that are known.
+                              description: The first epoch of the new timeline.
                             zxid:
                               type: string
                               description: The last transaction that is restored.
@@ -5986,7 +5996,7 @@ spec:
                           properties:
                             epoch:
                               type: integer
-                              description: The first epoch of the new timeline, above all that are known.
+                              description: The first epoch of the new timeline.
                             zxid:
                               type: string
                               description: The last transaction that is restored.

@@ -67,7 +67,7 @@ export const restoreSource = z.object({
     .describe('Set if key or file is the directory of an archive: the point that the manifest asks for.'),
   checked: z
     .object({
-      epoch: z.int().describe('The first epoch of the new timeline, above all that are known.'),
+      epoch: z.int().describe('The first epoch of the new timeline.'),
       zxid: z.string().describe('The last transaction that is restored.'),
       timeline: z.string().optional().describe('The timeline of the archive that has it.'),
     })
@@ -104,6 +104,8 @@ export function restoreRequest(field: string) {
       })
       .optional()
       .describe('A point of an archive. Write {} for the end of the archive of spec.archive.'),
+    // Half of FIRST_EPOCH_MAX, which leaves room for later restores.
+    minEpoch: z.int().min(1).max(500_000).optional().describe('The lowest first epoch of the new timeline.'),
   });
 }
 

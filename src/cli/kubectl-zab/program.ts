@@ -199,6 +199,11 @@ function addOperationCommands(program: Command): void {
     )
     .option('--timeline <id>', 'the timeline of the archive (default: the one that was archived last)')
     .addOption(new Option('--backup <name>', 'a complete CoordinationBackup').conflicts(['to', 'timeline']))
+    .option(
+      '--min-epoch <number>',
+      'the lowest first epoch of the new timeline, if the source does not know of an earlier restore',
+      (text) => parseCount('--min-epoch', text),
+    )
     .option('-y, --yes', 'do not ask for confirmation')
     .option('--no-wait', 'return when the restore is requested')
     .addHelpText(

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
 import { isBeforeTimeline } from '../../common/timeline.ts';
 import { formatZxid, type Zxid } from '../../common/zxid.ts';
-import { checkFirstEpoch, nextTimelineEpoch } from '../timeline/new-timeline.ts';
+import { checkFirstEpoch, nextTimelineEpoch } from '../../common/first-epoch.ts';
 import type { HistoryPoint } from '../timeline/source.ts';
 import { LATEST } from '../timeline/target.ts';
 import { VERSION_DIRECTORY } from '../../state/storage/formats/file-names.ts';

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { CodedError } from '../../common/errors.ts';
-import { FIRST_EPOCH_MAX, nextTimelineEpoch } from '../timeline/new-timeline.ts';
+import { FIRST_EPOCH_MAX, nextTimelineEpoch } from '../../common/first-epoch.ts';
 import type { HistorySource } from '../timeline/source.ts';
 
 /*

@@ -3,7 +3,7 @@ import { CodedError } from '../../common/errors.ts';
 import type { DataDirectories } from '../../state/storage/node/set-aside.ts';
 import { tenantsIn, type NamedTenant } from '../tenants/boundaries.ts';
 import { RestoredTenants } from '../tenants/restored-tenants.ts';
-import { nextTimelineEpoch } from '../timeline/new-timeline.ts';
+import { nextTimelineEpoch } from '../../common/first-epoch.ts';
 import type { HistoryPoint, HistorySource } from '../timeline/source.ts';
 import { LATEST, type Target } from '../timeline/target.ts';
 import { BackupHistory } from '../sources/backup-history.ts';

@@ -6,7 +6,7 @@ import { makeZxid } from '../../common/zxid.ts';
 import { streamSnapshotFile } from '../../state/snapshots/snapshot-stream.ts';
 import type { NamedTenant } from '../tenants/boundaries.ts';
 import type { RestoredTenants } from '../tenants/restored-tenants.ts';
-import { checkFirstEpoch } from '../timeline/new-timeline.ts';
+import { checkFirstEpoch } from '../../common/first-epoch.ts';
 import type { HistoryPoint, HistorySource } from '../timeline/source.ts';
 import { RestoredSnapshotWriter } from '../../state/snapshots/restored-snapshot-writer.ts';
 import type { SnapshotSummary } from '../../state/snapshots/snapshot-verifier.ts';

@@ -11,7 +11,7 @@ export const TIMELINE_MUTANTS: readonly Mutant[] = [
     killedBy,
     replacements: [
       {
-        file: 'history/timeline/new-timeline.ts',
+        file: 'common/first-epoch.ts',
         from: 'Math.ceil((lastEpoch + EPOCH_MARGIN) / EPOCH_ROUNDING) * EPOCH_ROUNDING',
         to: 'lastEpoch + 1',
       },

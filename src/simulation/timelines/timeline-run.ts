@@ -1,7 +1,7 @@
 import type { Timeline } from '../../common/timeline.ts';
 import type { ServerId } from '../../common/types.ts';
 import { counterOf, epochOf, formatZxid } from '../../common/zxid.ts';
-import { nextTimelineEpoch } from '../../history/timeline/new-timeline.ts';
+import { nextTimelineEpoch } from '../../common/first-epoch.ts';
 import { readEpoch } from '../../state/storage/epoch-files.ts';
 import { snapshotFiles } from '../../state/storage/formats/file-names.ts';
 import { checkAgreement } from '../checkers/agreement.ts';

@@ -11,12 +11,13 @@ export interface RestoreOptions extends WaitOptions {
   readonly to?: string;
   readonly timeline?: string;
   readonly backup?: string;
+  readonly minEpoch?: number;
   readonly yes?: boolean;
 }
 
 /** `kubectl zab restore`. */
 export async function restore(target: Target, options: RestoreOptions): Promise<Result> {
-  const { to, timeline, backup, yes = false } = options;
+  const { to, timeline, backup, minEpoch, yes = false } = options;
   const name = nameOf(target.cluster);
   if (backup === undefined && to === undefined) {
     throw invalidArgument('name the source with --to TIME, --to ZXID, --to latest or --backup NAME');
@@ -32,7 +33,7 @@ export async function restore(target: Target, options: RestoreOptions): Promise<
       throw rejected(`nothing was changed: ${name} got another request meanwhile; see kubectl zab status ${name}`);
   }
   const source = backup === undefined ? { archive: { to, timeline } } : { backup: { name: backup } };
-  return await submitRequest(target, { restore: source }, options);
+  return await submitRequest(target, { restore: { ...source, minEpoch } }, options);
 }
 
 async function confirmByName(name: string): Promise<void> {

@@ -44,6 +44,18 @@ describe('a cluster that is restored from a snapshot', () => {
     assert.deepEqual(cluster.lastWrites, [5, 5, 5]);
   });
 
+  test('begins at minEpoch, and waits if the image cannot', () => {
+    const cluster = restoringCluster({ ...today, minEpoch: 5000 });
+    cluster.run(10);
+    assert.match(cluster.status.message ?? '', /image is too old for minEpoch/);
+    assert.equal(cluster.pods.size, 0);
+    cluster.snapshotChecks.outcome = { sha256, nextEpoch: 1100 };
+    cluster.snapshotChecks.deleteFinishedJobs();
+    cluster.run(12);
+    const { phase, bootstrap } = cluster.status;
+    assert.deepEqual([phase, bootstrap?.restoreFrom?.checked?.epoch], ['Ready', 5000]);
+  });
+
   test('protects the arguments of its pods from variable expansion, which could reveal a secret', () => {
     const cluster = restoringCluster({ s3: { ...bucket, key: '$(AWS_SECRET_ACCESS_KEY)/5$$.gz' } });
     cluster.reconcile();

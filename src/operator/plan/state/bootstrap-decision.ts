@@ -125,6 +125,8 @@ export function bootstrapChange(
   // The archive was empty.
   if (restoreFrom === undefined && restore?.source.archive?.allowEmpty === true) return undefined;
   const { sha256, checked } = restoreFrom ?? {};
+  const { minEpoch = 0 } = cluster.spec.bootstrap?.restore ?? {};
+  if (minEpoch > (checked?.epoch ?? 0)) return 'spec.bootstrap.restore.minEpoch changed';
   const wanted = restore && { ...restore.source, sha256: restore.source.sha256 ?? sha256, checked };
   return canonicalJson(wanted) === canonicalJson(restoreFrom) ? undefined : 'spec.bootstrap.restore changed';
 }

@@ -1,5 +1,6 @@
 import type { RestoreSource } from '../../../api/restore.ts';
 import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import { highestFirstEpoch } from '../../../common/first-epoch.ts';
 import type { InspectOutput } from '../../../common/job-results.ts';
 import type { Unchecked } from '../../../common/types.ts';
 import { restoreCheckJob } from '../../resources/backup/restore-check-job.ts';
@@ -8,6 +9,7 @@ import type { Observed } from '../model/observed.ts';
 import { jobOutputs, jobProgress, lastFailure, podProblem } from '../shared/job-progress.ts';
 import { explain } from '../shared/pod-explanation.ts';
 import { isTerminating } from '../shared/objects.ts';
+import { pendingRestore } from '../shared/recovery-requests.ts';
 
 /**
  * What is known of the snapshot that a new ensemble restores. A Job reads it first, in the way in which the members will: with their
@@ -49,7 +51,8 @@ export function snapshotCheck(
   });
   const job = jobs.find(({ metadata }) => metadata.name === wantedJob.metadata.name);
   const obsoleteJobs = jobs.filter((one) => one !== job);
-  const result = job === undefined || isTerminating(job) ? UNCHECKED : jobResult(job, source, observed);
+  const found = job === undefined || isTerminating(job) ? UNCHECKED : jobResult(job, source, observed);
+  const result = found.is === 'valid' ? withFirstEpoch(found.source, pendingRestore(cluster)?.request.minEpoch) : found;
   const { snapshotProblem: last } = cluster.status ?? {};
   const isRepeated =
     ['unchecked', 'running'].includes(result.is) && last?.observedGeneration === cluster.metadata.generation;
@@ -83,4 +86,21 @@ function resultOf(source: RestoreSource, output: Unchecked<InspectOutput>): Snap
     return { is: 'unusable', why: `the file has SHA-256 ${sha256}, but ${source.sha256} is required` };
   }
   return { is: 'valid', source: { ...source, sha256, ...(typeof epoch === 'number' && { checked: { epoch, zxid } }) } };
+}
+
+/** The members would reject an epoch that is too high, but only after they have all stopped. */
+function withFirstEpoch(source: RestoreSource, minEpoch = 0): SnapshotCheck['result'] {
+  const { checked } = source;
+  if (checked === undefined) {
+    const why = "the members' image is too old for minEpoch. Remove spec.image, or set a newer image";
+    return minEpoch === 0 ? { is: 'valid', source } : { is: 'unusable', why };
+  }
+  const epoch = Math.max(checked.epoch, minEpoch);
+  const highest = highestFirstEpoch(Number(checked.zxid));
+  if (epoch <= highest) return { is: 'valid', source: { ...source, checked: { ...checked, epoch } } };
+  const marks = source.archive === undefined ? 'the mark *.restored beside it' : 'its directory restores/';
+  return {
+    is: 'unusable',
+    why: `earlier restores have used up the epochs up to ${highest}. Delete ${marks}, and set minEpoch above the epochs that your applications have seen`,
+  };
 }

@@ -1,5 +1,6 @@
 import type { PodProblem } from '../../../../api/cluster-reasons.ts';
 import type { RecoverRequest, RecoveryStatus } from '../../../../api/recovery.ts';
+import { EPOCH_MARGIN, highestFirstEpoch } from '../../../../common/first-epoch.ts';
 import { chooseSurvivor, reportedEpoch } from '../../../../common/survivor.ts';
 import { epochOf } from '../../../../common/zxid.ts';
 import { recoveryRecord, timelineEpoch } from '../../../resources/backup/recovery-record.ts';
@@ -19,9 +20,6 @@ import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from '../duty
 import { clientSecretProblem } from '../listeners.ts';
 import { checkSource } from '../restore.ts';
 import { unreachableMajority } from './unreachable-volumes.ts';
-
-/** How far a new timeline begins above the highest known epoch: members that did not answer may have held further elections. */
-const EPOCH_MARGIN = 1000;
 
 const DATA_PROBLEMS = new Set<PodProblem | undefined>(['DataCorrupt', 'DiskFull', 'OutOfMemory']);
 
@@ -180,6 +178,9 @@ function accept(
   plan: Pick<RecoveryStatus, 'epoch' | 'restoreFrom' | 'survivor'>,
   what: string,
 ): DutyResult {
+  const highest = highestFirstEpoch(Number(plan.restoreFrom?.checked?.zxid ?? plan.survivor?.zxid));
+  if (plan.epoch > highest)
+    return reject(state, `the ensemble has used up the epochs up to ${highest}. Restore into a new cluster`);
   // The voters stay the same. A pod that waits for a node, or that is set aside, must not count for the quorum.
   const { listed = [], unlisted = [] } = Object.groupBy(
     memberSlots(state.cluster, { ...state.currentSizes, observer: 0 }),

@@ -5,6 +5,7 @@ import type { Pod } from '../../../resources/kubernetes.ts';
 import { SNAPSHOT_WRITE } from '../../testing/fake-containers.ts';
 import {
   assertReady,
+  BUCKET,
   clusterWithWrites,
   initArgs,
   restore,
@@ -145,6 +146,38 @@ test('every member restores the point that the check resolved, and each request 
     return cluster.status.recovery?.epoch;
   });
   assert.deepEqual(epochs, [1001, 2002]);
+});
+
+test('minEpoch raises the first epoch, and never lowers it', () => {
+  const cluster = clusterWithWrites();
+  const epochs = [1, 2].map(() => {
+    restore(cluster, { ...BUCKET, minEpoch: 5000 });
+    runUntil(cluster, 'Starting');
+    cluster.run(1);
+    const [, epoch] = /--epoch (\d+)/.exec(initArgs(cluster)) ?? [];
+    assertReady(cluster, [5, 5, 5]);
+    return epoch;
+  });
+  assert.deepEqual(epochs, ['5000', '6001']);
+});
+
+test('no member stops for a restore whose epoch the members would reject', () => {
+  const cluster = clusterWithWrites();
+  const restoreAbove = (nextEpoch: number): void => {
+    cluster.snapshotChecks.outcome = { sha256: 'ab'.repeat(32), nextEpoch };
+    cluster.snapshotChecks.deleteFinishedJobs();
+    restore(cluster);
+    cluster.run(10);
+  };
+  restoreAbove(1_000_100);
+  assert.match(cluster.status.message ?? '', /earlier restores have used up the epochs.* Delete the mark/);
+  assert.equal(cluster.serving.length, 3);
+
+  restoreAbove(1_000_000);
+  assertReady(cluster, [5, 5, 5]);
+  restoreAbove(1100);
+  assert.match(cluster.status.message ?? '', /rejected: the ensemble has used up the epochs.* into a new cluster/);
+  assert.equal(cluster.serving.length, 3);
 });
 
 test('no member starts before the longest session has timed out, and no client is admitted before the end', () => {

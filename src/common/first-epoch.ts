@@ -1,8 +1,8 @@
-import { CodedError } from '../../common/errors.ts';
-import { EPOCH_MAX, epochOf, formatZxid, type Zxid } from '../../common/zxid.ts';
+import { CodedError } from './errors.ts';
+import { EPOCH_MAX, epochOf, formatZxid, type Zxid } from './zxid.ts';
 
 /** The old ensemble may have held this many elections after the newest epoch that is known of it. */
-const EPOCH_MARGIN = 1000;
+export const EPOCH_MARGIN = 1000;
 
 /** First epochs are rounded up to a multiple of this, so that one more election of the old ensemble rarely changes the result. */
 const EPOCH_ROUNDING = 100;
@@ -15,11 +15,16 @@ export function nextTimelineEpoch(lastEpoch: number): number {
   return Math.ceil((lastEpoch + EPOCH_MARGIN) / EPOCH_ROUNDING) * EPOCH_ROUNDING;
 }
 
+/** The highest first epoch of a timeline that branches at this zxid. */
+export function highestFirstEpoch(branchZxid: Zxid): number {
+  return Math.min(Math.max(FIRST_EPOCH_MAX, nextTimelineEpoch(epochOf(branchZxid))), EPOCH_MAX - 2);
+}
+
 /** @throws CodedError ZK_RESTORE_REJECTED if a timeline that branches at this zxid cannot begin with this epoch. */
 export function checkFirstEpoch(firstEpoch: number, branchZxid: Zxid): void {
   const branchEpoch = epochOf(branchZxid);
   const suggested = nextTimelineEpoch(branchEpoch);
-  const highest = Math.min(Math.max(FIRST_EPOCH_MAX, suggested), EPOCH_MAX - 2);
+  const highest = highestFirstEpoch(branchZxid);
   if (firstEpoch > branchEpoch && firstEpoch <= highest) return;
   throw new CodedError(
     'ZK_RESTORE_REJECTED',
