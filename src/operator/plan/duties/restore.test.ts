@@ -267,6 +267,16 @@ describe('a restore that is stuck', () => {
     assert.equal(cluster.status.phase, 'Ready');
   });
 
+  test('is retried with a minEpoch that the manifest has gained', () => {
+    const cluster = restoringCluster(today, { storage: { storageClassName: 'missing' } });
+    cluster.snapshotChecks.outcome = { sha256, nextEpoch: 1100 };
+    cluster.run(75);
+    assert.equal(cluster.status.bootstrap?.restoreFrom?.checked?.epoch, 1100);
+    cluster.edit({ bootstrap: { restore: { ...today, minEpoch: 5000 } } });
+    cluster.run(12);
+    assert.equal(cluster.status.bootstrap?.restoreFrom?.checked?.epoch, 5000);
+  });
+
   test('is not retried if a client has written after the snapshot, by the epoch of the transaction', () => {
     const cluster = restoringCluster(today);
     cluster.stopNode(2);
