@@ -154,7 +154,7 @@ export const CLUSTER_REASONS = {
   WaitingForBackup: waiting('Bootstrapping', 'The CoordinationBackup to restore is not complete yet.'),
   SnapshotUnusable: blocked(
     'Blocked',
-    'The snapshot to restore could not be read to its end, or is another file than the one asked for. No member was created. Correct spec.bootstrap.restore or what it names.',
+    'The snapshot to restore could not be read to its end, is another file than the one asked for, or cannot begin a timeline with the required epoch. No member was created or stopped. Correct the request or what it names.',
   ),
   CheckingSnapshot: working('Bootstrapping', 'A Job reads the snapshot before any member restores it.'),
 
