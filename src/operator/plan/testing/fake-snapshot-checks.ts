@@ -5,7 +5,7 @@ import { FakeJobs } from './fake-jobs.ts';
 
 /** The outcome of a check: the result for a valid source, an error message, or a pod that cannot start. */
 export type CheckOutcome =
-  | { readonly sha256: string; readonly nextEpoch?: number; readonly timeline?: string }
+  | { readonly sha256: string; readonly nextEpoch?: number; readonly timeline?: string; readonly zxid?: string }
   | { readonly empty: true }
   | { readonly error: string }
   | 'cannot start';

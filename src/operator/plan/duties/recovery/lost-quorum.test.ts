@@ -34,6 +34,20 @@ test('a lost quorum is never recovered by itself, and continues from the survivo
   assert.equal(cluster.disks.get('data-test-1')?.setAside?.lastWrite, 20);
 });
 
+test('no member stops for a recovery whose epoch the members without data would reject', () => {
+  const cluster = withLostQuorum();
+  const { report } = cluster.ensemble;
+  const lastZxid = `0x${(999_500 * 2 ** 32 + 20).toString(16)}`;
+  cluster.ensemble.report = (server) => ({
+    ...report.call(cluster.ensemble, server),
+    ...(server.name === 'test-1' && { lastZxid }),
+  });
+  recover(cluster, { zxid: lastZxid });
+  cluster.run(3);
+  assert.equal(cluster.status.recovery?.phase, 'Rejected');
+  assert.match(cluster.status.recovery.message ?? '', /used up the epochs up to 1000000\./);
+});
+
 for (const [what, change, message] of [
   [
     'another zxid',

@@ -1,6 +1,6 @@
 import type { PodProblem } from '../../../../api/cluster-reasons.ts';
 import type { RecoverRequest, RecoveryStatus } from '../../../../api/recovery.ts';
-import { EPOCH_MARGIN, highestFirstEpoch } from '../../../../common/first-epoch.ts';
+import { EPOCH_MARGIN, FIRST_EPOCH_MAX, highestFirstEpoch } from '../../../../common/first-epoch.ts';
 import { chooseSurvivor, reportedEpoch } from '../../../../common/survivor.ts';
 import { epochOf } from '../../../../common/zxid.ts';
 import { recoveryRecord, timelineEpoch } from '../../../resources/backup/recovery-record.ts';
@@ -178,9 +178,11 @@ function accept(
   plan: Pick<RecoveryStatus, 'epoch' | 'restoreFrom' | 'survivor'>,
   what: string,
 ): DutyResult {
-  const highest = highestFirstEpoch(Number(plan.restoreFrom?.checked?.zxid ?? plan.survivor?.zxid));
+  // In a recovery, and in a restore from a volume, all members but one begin without data, and so know no branch point.
+  const { volume, checked } = plan.restoreFrom ?? {};
+  const highest = checked === undefined || volume ? FIRST_EPOCH_MAX : highestFirstEpoch(Number(checked.zxid));
   if (plan.epoch > highest)
-    return reject(state, `the ensemble has used up the epochs up to ${highest}. Restore into a new cluster`);
+    return reject(state, `the ensemble has used up the epochs up to ${highest}. Restore a backup into a new cluster`);
   // The voters stay the same. A pod that waits for a node, or that is set aside, must not count for the quorum.
   const { listed = [], unlisted = [] } = Object.groupBy(
     memberSlots(state.cluster, { ...state.currentSizes, observer: 0 }),

@@ -180,6 +180,18 @@ test('no member stops for a restore whose epoch the members would reject', () =>
   assert.equal(cluster.serving.length, 3);
 });
 
+test('only members that read the source themselves begin above the usual highest epoch', () => {
+  const phases = [BUCKET, VOLUME].map((source) => {
+    const cluster = clusterWithWrites();
+    const zxid = `0x${(999_500 * 2 ** 32).toString(16)}`;
+    cluster.snapshotChecks.outcome = { sha256: 'ab'.repeat(32), zxid, nextEpoch: 1_000_500 };
+    restore(cluster, source);
+    cluster.run(4);
+    return cluster.status.recovery?.phase;
+  });
+  assert.deepEqual(phases, ['Stopping', 'Rejected']);
+});
+
 test('no member starts before the longest session has timed out, and no client is admitted before the end', () => {
   const cluster = clusterWithWrites({ config: { maxSessionTimeout: 25_000 } });
   restore(cluster);
