@@ -65,7 +65,9 @@ test('an attached observer gives metrics and backups to an ensemble that does no
   });
   await waitForBackup(namespace, 'attached');
   assert.deepEqual(await listedIds(), [1, 2, 3]);
-  await kubectl(['-n', namespace, 'delete', 'cc', cluster.name], { timeoutMs: 180_000 });
+  await followGuide(namespace, 'Detach');
+  const claim = ['-n', namespace, 'get', 'pvc', 'data-zoo-10', '--ignore-not-found'];
+  await waitFor('the volume is deleted', async () => (await kubectl(claim)) === '', { intervalMs: 500 });
 });
 
 test('the status leads through enabling reconfiguration, one server at a time', async () => {

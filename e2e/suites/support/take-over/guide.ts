@@ -13,6 +13,7 @@ const STEPS = {
   'Clean up': ['migrate/statefulset.md', 'Clean up'],
   'An ensemble elsewhere': ['migrate/elsewhere.md', 'Start'],
   'Attach only': ['migrate/attach.md', 'Attach'],
+  Detach: ['migrate/attach.md', 'Detach'],
   'Trial of Strimzi': ['migrate/strimzi.md', 'Trial'],
   'Complete for Strimzi': ['migrate/strimzi.md', 'Complete'],
   'Move a copy': ['migrate/copy.md', 'Copy and restore'],
