@@ -49,12 +49,18 @@ export const requireLogin = outsideTakeOver(edit(() => WITH_LOGIN));
 
 const SNAPSHOTS = [{ s3: { bucket: 'backups', key: 'zoo.gz' } }, { volume: { claimName: 'disk', file: 'zoo.gz' } }];
 
+/** More than the operator adds by itself, so that `minEpoch` always decides. */
+const MIN_EPOCH_MARGIN = 5000;
+
 /** `kubectl zab restore`. */
-export const restore = edit(({ status: { confirmationToken: confirm }, backups, random }) => {
-  const backup = backups.all.find((one) => one.status?.phase === 'Complete' && !isTerminating(one));
-  const source: object = backup ? { backup: { name: backup.metadata.name } } : random.pick(SNAPSHOTS);
-  return confirm === undefined ? undefined : { recover: undefined, restore: { ...source, confirm } };
-});
+export const restore = edit(
+  ({ status: { confirmationToken: confirm }, backups, random, ensemble, needsRisingZxids }) => {
+    const backup = backups.all.find((one) => one.status?.phase === 'Complete' && !isTerminating(one));
+    const source: object = backup ? { backup: { name: backup.metadata.name } } : random.pick(SNAPSHOTS);
+    const floor = needsRisingZxids && { minEpoch: ensemble.highestEpoch + MIN_EPOCH_MARGIN };
+    return confirm === undefined ? undefined : { recover: undefined, restore: { ...source, ...floor, confirm } };
+  },
+);
 
 /** `kubectl zab recover`, with the running voter that has the newest data. */
 export const recover = edit((world) => {

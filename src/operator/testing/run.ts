@@ -85,6 +85,10 @@ const FULL_NODE_REMAINDER = 2;
 const STRICT_POLICY_CLASSES = 18;
 const STRICT_POLICY_REMAINDER = 11;
 
+/** Each restore has a `minEpoch`. */
+const MIN_EPOCH_CLASSES = 3;
+const MIN_EPOCH_REMAINDER = 0;
+
 const LAST_EVENTS = 3;
 
 /** What policies and webhooks do to the operator's writes. */
@@ -118,6 +122,7 @@ export class Run {
     this.#losesUsers = seed % SEED_CLASSES === LOST_USERS_REMAINDER;
     this.#fillsNode = seed % FULL_NODE_CLASSES === FULL_NODE_REMAINDER;
     this.#rejectsSets = seed % STRICT_POLICY_CLASSES === STRICT_POLICY_REMAINDER;
+    world.needsRisingZxids = seed % MIN_EPOCH_CLASSES === MIN_EPOCH_REMAINDER;
     if (seed % SEED_CLASSES === SCHEDULE_REMAINDER) world.backups.createSchedule();
     this.#admission = { ...admission };
     this.#api = new FakeClusterApi(world, this.#admission);

@@ -33,6 +33,11 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
     ),
   ),
   mutant(
+    'ignores minEpoch',
+    'begins below minEpoch',
+    inPlan('state/snapshot-check.ts', 'Math.max(checked.epoch, minEpoch)', 'checked.epoch'),
+  ),
+  mutant(
     'restarts a member that lacks a Secret',
     'restarts although it cannot start again',
     inPlan('duties/listeners.ts', 'message }, occupiesMembers: true }', 'message } }'),

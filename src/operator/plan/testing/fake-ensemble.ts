@@ -53,6 +53,8 @@ export class FakeEnsemble {
   /** The last committed configuration; undefined before the first leader. */
   committed: FakeConfiguration | undefined;
   #epoch = 0;
+  /** The highest epoch that a client may have seen, on any timeline. It outlasts the data. */
+  highestEpoch = 0;
   /** The first epoch of the timeline that has served last. */
   timelineEpoch = 0;
   /** The record of a restore is lost, so servers of several timelines may run. They do not count each other. */
@@ -136,6 +138,7 @@ export class FakeEnsemble {
       `${leader.name} leads with configuration ${configuration.version}, although ${this.committed?.version} was committed`,
     );
     if (this.leader !== leader.id) this.#epoch = Math.max(this.#epoch, this.timelineEpoch) + 1;
+    this.highestEpoch = Math.max(this.highestEpoch, this.#epoch);
     this.leader = leader.id;
     this.committed = committed;
     for (const { disk } of running) {

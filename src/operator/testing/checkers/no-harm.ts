@@ -122,6 +122,9 @@ export function checkDecisions(
   if (isAccepted) {
     assert.ok(!usedTokens.has(recovery.token), 'harm: one request replaces the data twice');
     usedTokens.add(recovery.token);
+    const { minEpoch } = world.resource.spec.restore ?? {};
+    const isAbove = minEpoch === undefined || recovery.epoch >= Math.max(minEpoch, world.ensemble.highestEpoch + 1);
+    assert.ok(isAbove, 'harm: a restore begins below minEpoch, or repeats zxids in spite of it');
   }
   if (isAccepted && world.leader !== undefined) {
     assert.ok(recovery.restoreFrom, 'harm: an ensemble with a quorum is stopped for a recovery');

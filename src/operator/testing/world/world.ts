@@ -80,6 +80,8 @@ export class World extends FakeCluster {
   manifest: CoordinationClusterSpec;
   /** The operator reaches no member. */
   isOperatorCutOff = false;
+  /** The applications keep zxids as fencing tokens, so each restore has a `minEpoch`. */
+  needsRisingZxids = false;
   witness: Witness | undefined;
   readonly #nodeMemoryBytes: number;
   #hasTakenOver = false;
@@ -224,8 +226,9 @@ export class World extends FakeCluster {
     if (status.bootstrap !== undefined) [this.#hasTakenOver, this.source] = [true, []];
   }
 
-  /** If neither the status nor the volume of a voter knows an earlier timeline, a restore may use its epoch again. */
+  /** If neither the status nor the volume of a voter knows an earlier timeline, a restore without `minEpoch` may use its epoch again. */
   #forgetUnknownTimelines(): void {
+    if (this.needsRisingZxids) return;
     const kept = [...this.disks].filter(
       ([name, disk]) => disk.lastWrite !== undefined && !this.kubernetes.isLost(name),
     );
