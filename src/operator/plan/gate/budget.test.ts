@@ -76,6 +76,24 @@ test('nor does a voter that is scaled away', () => {
   assert.equal(downMax(cluster), 1);
 });
 
+test('the budget allows for a member that is set aside only once the StatefulSet has grown to count it', () => {
+  const cluster = readyCluster({ replicas: 5, replacement: { afterSeconds: 10 } });
+  const budget = new DisruptionController(cluster.kubernetes);
+  cluster.loseNode(3);
+  cluster.run(30);
+  cluster.edit({ replicas: 3 });
+  cluster.run(20);
+  assert.deepEqual([cluster.voters, cluster.statefulSet?.spec.replicas], [[1, 2, 3], 3]);
+  cluster.disconnectNode(2);
+  const perform = cluster.perform.bind(cluster);
+  cluster.perform = (step) => {
+    perform(step);
+    if (!cluster.pods.has('test-4')) assert.equal(budget.disruptionsAllowed, 0, 'a drain takes the quorum');
+  };
+  cluster.run(40);
+  assert.deepEqual([cluster.voters, budget.disruptionsAllowed], [[1, 2, 5], 1]);
+});
+
 test('a voter stays while a ready stand-in that the StatefulSet no longer counts widens the budget', () => {
   const cluster = readyCluster({ replacement: { afterSeconds: 10 } });
   const { kubernetes } = cluster;
