@@ -14,7 +14,7 @@ import { OBSERVER_LABEL, selectorLabels, statefulSetName } from './names.ts';
  * @param pods The replicas of the voters' StatefulSet.
  * @param setAside Pods of the voters' StatefulSet that have left the configuration. Kubernetes expects as many pods as the StatefulSet
  *   has replicas, so each of them is counted as unavailable, whether it is ready or not, and is allowed for.
- * @param surplus Pods without a vote beyond the replicas, while the StatefulSet shrinks or has yet to grow. Kubernetes does not expect them,
+ * @param surplus Pods beyond the replicas, while the StatefulSet shrinks or has yet to grow. Kubernetes does not expect them,
  *   but would count a ready one in place of a voter that is down.
  */
 export function disruptionBudget(

@@ -60,7 +60,7 @@ export const OPERATOR_MUTANTS: readonly Mutant[] = [
   mutant(
     'leaves a surplus pod in its budget',
     'lets a drain take a second voter',
-    inPlan('steps/voter-budget.ts', '...namesOf(awaited), ...surplus', '...namesOf(awaited)'),
+    inPlan('steps/voter-budget.ts', 'pods === 0 ? [] : surplus', '[]'),
   ),
   mutant(
     'stops all members beside a pod that cannot end',

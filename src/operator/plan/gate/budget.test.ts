@@ -94,6 +94,25 @@ test('the budget allows for a member that is set aside only once the StatefulSet
   assert.deepEqual([cluster.voters, budget.disruptionsAllowed], [[1, 2, 5], 1]);
 });
 
+test('a surplus pod that is wanted again counts only once the StatefulSet has grown', () => {
+  const cluster = readyCluster({ replicas: 5 });
+  const budget = new DisruptionController(cluster.kubernetes);
+  cluster.edit({ replicas: 3 });
+  while (cluster.statefulSet?.spec.replicas !== 3) {
+    cluster.tick();
+    cluster.reconcile();
+  }
+  cluster.edit({ replicas: 5 });
+  const perform = cluster.perform.bind(cluster);
+  cluster.perform = (step) => {
+    perform(step);
+    assert.ok(budget.disruptionsAllowed <= 1, 'a drain takes two voters');
+  };
+  for (let count = 0; count < 3; count++) cluster.reconcile();
+  cluster.run(30);
+  assert.deepEqual([cluster.voters, budget.disruptionsAllowed], [[1, 2, 3, 4, 5], 1]);
+});
+
 test('a voter stays while a ready stand-in that the StatefulSet no longer counts widens the budget', () => {
   const cluster = readyCluster({ replacement: { afterSeconds: 10 } });
   const { kubernetes } = cluster;

@@ -1,7 +1,7 @@
 import { disruptionBudget } from '../../resources/disruption-budget.ts';
 import { isSameJson } from '../../resources/fingerprint.ts';
 import type { PodDisruptionBudget } from '../../resources/kubernetes.ts';
-import { memberSlots, type MemberSlot } from '../../resources/names.ts';
+import { memberSlots } from '../../resources/names.ts';
 import type { Step } from '../model/result.ts';
 import { apply, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
@@ -13,18 +13,15 @@ import type { ClusterState } from '../state/cluster-state.ts';
  * @param pods The replicas that the StatefulSet is about to get.
  */
 export function applyBudget({ cluster, members, setAside, observed }: ClusterState, pods: number): Step {
-  const counted = new Set(memberSlots(cluster, { participant: pods, observer: 0 }).map(({ podName }) => podName));
-  // Kubernetes expects the present replicas. Allowing for a pod beyond them would let a drain take a voter until the StatefulSet has grown.
+  // Kubernetes expects the present replicas until the StatefulSet has grown. A budget for more would let a drain take a second voter.
   const presentPods = observed.statefulSet?.spec.replicas ?? 0;
-  const { expected = [], awaited = [] } = Object.groupBy(
-    setAside.flatMap(({ slot }) => (counted.has(slot.podName) ? slot : [])),
-    ({ index }) => (presentPods === 0 || index < presentPods ? 'expected' : 'awaited'),
-  );
+  const participant = presentPods === 0 ? pods : Math.min(pods, presentPods);
+  const counted = new Set(memberSlots(cluster, { participant, observer: 0 }).map(({ podName }) => podName));
+  const withoutVote = setAside.map(({ slot }) => slot.podName).filter((name) => counted.has(name));
   const budgetWithout = (names: readonly string[]): PodDisruptionBudget => {
     const surplus = names.filter((name) => !counted.has(name));
     // In a hibernation, all voters end, and the budget protects them until then.
-    const uncounted = pods === 0 ? [] : [...namesOf(awaited), ...surplus];
-    return disruptionBudget(cluster, pods, namesOf(expected), uncounted);
+    return disruptionBudget(cluster, pods, withoutVote, pods === 0 ? [] : surplus);
   };
   const running = [...members, ...setAside].flatMap(({ slot, hasLivePod, pod }) =>
     slot.role === 'participant' && hasLivePod && pod?.status?.phase === 'Running' ? slot.podName : [],
@@ -35,8 +32,4 @@ export function applyBudget({ cluster, members, setAside, observed }: ClusterSta
   const excluded = spec?.selector.matchExpressions?.[1]?.values ?? [];
   const isOptional = isSameJson(spec, budgetWithout(excluded).spec);
   return isOptional ? { ...apply(budget), branch: 'surplusPods' } : apply(budget);
-}
-
-function namesOf(slots: readonly MemberSlot[]): string[] {
-  return slots.map(({ podName }) => podName);
 }
