@@ -91,9 +91,9 @@ sim: install ## simulate clusters with faults [SEED=n repeats one run] [RUNS=n] 
 	@TAP='$(TAP)' node src/simulation/main.ts $(if $(SEED),--seed=$(SEED)) $(addprefix --runs=,$(or $(RUNS),$(SIM_RUNS))) \
 	  $(if $(FIRST),--first=$(FIRST)) $(if $(SCENARIO),--scenario=$(call quote,$(SCENARIO)))
 
-sim-operator: install ## simulate the operator with nodes, faults and overlapping operations [SEED=n] [RUNS=n] [FIRST=seed] [FORBID=writes] [SLOW=1]
+sim-operator: install ## simulate the operator with nodes, faults and overlapping operations [SEED=n] [RUNS=n] [FIRST=seed] [FORBID=writes] [SLOW=1] [EVENTS=n]
 	@TAP='$(TAP)' nice node src/operator/testing/main.ts $(addprefix --seed=,$(SEED)) $(addprefix --runs=,$(RUNS)) $(addprefix --first=,$(FIRST)) \
-	  $(if $(FORBID),--forbid=$(call quote,$(FORBID))) $(if $(SLOW),--slow)
+	  $(if $(FORBID),--forbid=$(call quote,$(FORBID))) $(if $(SLOW),--slow) $(addprefix --events=,$(EVENTS))
 
 mutants: install ## put known defects into the server and the operator; each must be detected [ONLY=text] [RUNS=n] [SCENARIO=text]
 	@TAP='$(TAP)' node src/simulation/mutants/main.ts $(if $(ONLY),--only=$(call quote,$(ONLY))) $(if $(RUNS),--runs=$(RUNS)) \

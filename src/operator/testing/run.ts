@@ -152,13 +152,16 @@ export class Run {
     };
   }
 
-  /** @throws AssertionError at the first violation */
-  async play(): Promise<void> {
+  /**
+   * @param events How many operations and faults follow each other. By default, the seed draws a few.
+   * @throws AssertionError at the first violation
+   */
+  async play(events?: number): Promise<void> {
     const world = this.#world;
     const { random } = world;
     if (this.#losesUsers) this.#act(requireLogin);
     await this.#pass(random.chance(0.9) ? 21_000 : random.between(0, 15_000));
-    for (let left = random.between(3, 9); left > 0; left--) {
+    for (let left = events ?? random.between(3, 9); left > 0; left--) {
       if (this.#losesUsers) this.#act(random.pick([requireLogin, loseUsers, loseUsers, returnUsers]));
       if (this.#fillsNode && left === LAST_EVENTS) this.#act(fillNode);
       if (this.#rejectsSets && left === LAST_EVENTS) this.#act(this.#rejectSets);
