@@ -97,7 +97,9 @@ export function checkVolumes(world: World, step: Step): void {
   const wasReplaced = world.status.replacements?.some(
     ({ member, phase }) => member === podName && phase !== 'Completed',
   );
-  const isKept = serverId(podName) <= serverIdOffset + replicas && (wasReplaced === true || world.isVoter(podName));
+  const isReleased = world.releasedClaims.has(step.uid) && !world.pods.has(podName);
+  const isMember = (wasReplaced === true && !isReleased) || world.isVoter(podName);
+  const isKept = serverId(podName) <= serverIdOffset + replicas && isMember;
   assert.ok(!isKept || isRequested || world.kubernetes.hangs(podName), 'harm: an intact volume is deleted');
 }
 

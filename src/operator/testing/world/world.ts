@@ -73,6 +73,8 @@ export class World extends FakeCluster {
   readonly hasAutoscaler: boolean;
   readonly backups = new Backups(this);
   readonly budget: DisruptionController;
+  /** The uids of the claims that a scale-down with `whenScaled: Delete` has given up, even if the manifest has grown again. */
+  readonly releasedClaims = new Set<string | undefined>();
   tenant: SimulatedTenant | undefined;
   /** The servers of a source outside Kubernetes that were not stopped for good. `foreignServers` has those that run. */
   source: readonly FakeServer[] = [];
@@ -199,6 +201,10 @@ export class World extends FakeCluster {
   override edit(change: Partial<CoordinationClusterSpec>): void {
     super.edit(change);
     this.manifest = this.resource.spec;
+    const { replicas, serverIdOffset, storage } = this.manifest;
+    if (change.replicas === undefined || storage.whenScaled !== 'Delete') return;
+    for (const { metadata } of this.claims.values())
+      if (serverId(metadata.name) > serverIdOffset + replicas) this.releasedClaims.add(metadata.uid);
   }
 
   override observe(): Observed {
