@@ -62,20 +62,28 @@ const OPERATIONS = Object.entries({
   },
 });
 
-/** After a scale-down, a new volume may get the node of a retained one. Only a person may give up the retained volume. */
-async function settle(): Promise<void> {
-  const advice = /cannot run both.*kubectl delete pvc ([\w-]+)/;
+/**
+ * After a scale-down, a new volume may get the node of a retained one. Only a person may give up the retained volume, and its successor
+ * may then get the node of the next one.
+ */
+async function settle(givenUp: readonly string[] = []): Promise<void> {
+  let claim: string | undefined;
   await cluster.waitForStatus(
     'it is Ready, or has advice',
-    ({ phase, message = '' }) => phase === 'Ready' || advice.test(message),
+    ({ phase, message = '' }) => {
+      const [, named] = /cannot run both.*kubectl delete pvc ([\w-]+)/.exec(message) ?? [];
+      claim = givenUp.some((name) => name === named) ? undefined : named;
+      return phase === 'Ready' || claim !== undefined;
+    },
     600_000,
   );
-  const [command, claim] = advice.exec((await cluster.status()).message ?? '') ?? [];
-  if (claim !== undefined) {
-    log(`  following the advice: ${command}`);
-    await inNamespace('delete', 'pvc', claim);
+  if (claim === undefined) {
+    await cluster.waitUntilReady(600_000);
+    return;
   }
-  await cluster.waitUntilReady(600_000);
+  log(`  following the advice: kubectl delete pvc ${claim}`);
+  await inNamespace('delete', 'pvc', claim);
+  await settle([...givenUp, claim]);
 }
 
 before(() => cluster.start());
