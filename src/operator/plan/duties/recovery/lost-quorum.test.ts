@@ -36,12 +36,8 @@ test('a lost quorum is never recovered by itself, and continues from the survivo
 
 test('no member stops for a recovery whose epoch the members without data would reject', () => {
   const cluster = withLostQuorum();
-  const { report } = cluster.ensemble;
   const lastZxid = `0x${(999_500 * 2 ** 32 + 20).toString(16)}`;
-  cluster.ensemble.report = (server) => ({
-    ...report.call(cluster.ensemble, server),
-    ...(server.name === 'test-1' && { lastZxid }),
-  });
+  cluster.reportChanges.set('test-1', { lastZxid });
   recover(cluster, { zxid: lastZxid });
   cluster.run(3);
   assert.equal(cluster.status.recovery?.phase, 'Rejected');
