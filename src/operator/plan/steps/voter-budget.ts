@@ -14,6 +14,7 @@ import type { ClusterState } from '../state/cluster-state.ts';
  */
 export function applyBudget({ cluster, members, setAside, observed }: ClusterState, pods: number): Step {
   // Kubernetes expects the present replicas until the StatefulSet has grown. A budget for more would let a drain take a second voter.
+  // Without any replica, there is no voter to protect yet.
   const presentPods = observed.statefulSet?.spec.replicas ?? 0;
   const participant = presentPods === 0 ? pods : Math.min(pods, presentPods);
   const counted = new Set(memberSlots(cluster, { participant, observer: 0 }).map(({ podName }) => podName));

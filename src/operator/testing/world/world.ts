@@ -73,7 +73,7 @@ export class World extends FakeCluster {
   readonly hasAutoscaler: boolean;
   readonly backups = new Backups(this);
   readonly budget: DisruptionController;
-  /** The uids of the claims that a scale-down with `whenScaled: Delete` has given up, even if the manifest has grown again. */
+  /** The uids of the claims that a scale-down with `whenScaled: Delete` has given up, until their member is a wanted voter again. */
   readonly releasedClaims = new Set<string | undefined>();
   tenant: SimulatedTenant | undefined;
   /** The servers of a source outside Kubernetes that were not stopped for good. `foreignServers` has those that run. */
@@ -196,15 +196,20 @@ export class World extends FakeCluster {
     this.tls.updateVolumes();
     this.elect();
     this.budget.run();
+    for (const { metadata } of this.claims.values())
+      if (this.#isWanted(metadata.name) && this.isVoter(metadata.name)) this.releasedClaims.delete(metadata.uid);
   }
 
   override edit(change: Partial<CoordinationClusterSpec>): void {
     super.edit(change);
     this.manifest = this.resource.spec;
-    const { replicas, serverIdOffset, storage } = this.manifest;
-    if (change.replicas === undefined || storage.whenScaled !== 'Delete') return;
+    if (change.replicas === undefined || this.manifest.storage.whenScaled !== 'Delete') return;
     for (const { metadata } of this.claims.values())
-      if (serverId(metadata.name) > serverIdOffset + replicas) this.releasedClaims.add(metadata.uid);
+      if (!this.#isWanted(metadata.name)) this.releasedClaims.add(metadata.uid);
+  }
+
+  #isWanted(claimName: string): boolean {
+    return serverId(claimName) <= this.manifest.serverIdOffset + this.manifest.replicas;
   }
 
   override observe(): Observed {
