@@ -136,6 +136,27 @@ test('a voter stays while a ready stand-in that the StatefulSet no longer counts
   assert.equal(cluster.status.phase, 'Ready');
 });
 
+test('no voter is deleted past a closed budget that the same plan opens by shrinking the StatefulSet', () => {
+  const cluster = readyCluster({ replicas: 5 });
+  const budget = new DisruptionController(cluster.kubernetes);
+  for (const ordinal of [3, 4]) cluster.loseNode(ordinal);
+  cluster.edit({ image: 'good:2' });
+  budget.run();
+  cluster.run(120);
+  cluster.edit({ replicas: 3 });
+  const perform = cluster.perform.bind(cluster);
+  cluster.perform = (step) => {
+    const isPlain = step.do === 'delete' && step.kind === 'Pod' && step.isEviction !== true;
+    assert.ok(!isPlain || budget.disruptionsAllowed === 0, 'a drain can take a second voter');
+    perform(step);
+  };
+  for (let second = 0; second < 60 && cluster.restarted.length === 0; second++) {
+    cluster.run(1);
+    budget.run();
+  }
+  assert.deepEqual(cluster.restarted, ['test-2']);
+});
+
 test('a scale-down goes on while a webhook rejects every change of the budget', () => {
   const cluster = readyCluster({ replicas: 5 });
   const key = 'PodDisruptionBudget/test';

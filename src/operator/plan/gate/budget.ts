@@ -1,5 +1,5 @@
 import type { PodDisruptionBudget } from '../../resources/kubernetes.ts';
-import { statefulSetName } from '../../resources/names.ts';
+import { memberSlots, statefulSetName, type MemberSlot } from '../../resources/names.ts';
 import type { Step } from '../model/result.ts';
 import { findObject } from '../shared/objects.ts';
 import { elapsedMs, unchangedMs } from '../shared/pod-diagnosis.ts';
@@ -31,6 +31,7 @@ export function objectByBudget(state: ClusterState, step: Step): Objection | und
   const isOpen = status.disruptionsAllowed > 0;
   const leaving = members.find((member) => isScaledAway(member, state) && (member.isPodReady || !isOpen));
   if (leaving !== undefined) return { awaited: `${leaving.slot.podName} to end`, isLasting: false };
+  if (!isOpen && isAboutToShrink(state)) return { awaited: 'the StatefulSet to shrink', isLasting: false };
   if (isOpen || members.some(spendsBudget)) return undefined;
   const agesMs = [
     ...(status.conditions ?? []).map(({ lastTransitionTime }) => elapsedMs(lastTransitionTime, now)),
@@ -46,9 +47,19 @@ export function objectByBudget(state: ClusterState, step: Step): Objection | und
  * The StatefulSet is shrinking to end this pod. If the pod is what keeps the budget closed, the budget opens at any moment. If it is still
  * ready, and the change that takes it out of the budget was rejected, the budget grants two evictions.
  */
-function isScaledAway({ slot, diagnosis }: Member, { wanted, requiredSizes }: ClusterState): boolean {
-  const isSurplus = slot.role === 'participant' && slot.index >= requiredSizes.participant && !isAmong(wanted, slot);
-  return isSurplus && diagnosis?.problem !== 'PodStuckTerminating';
+function isScaledAway({ slot, diagnosis }: Member, state: ClusterState): boolean {
+  return isSurplus(slot, state) && diagnosis?.problem !== 'PodStuckTerminating';
+}
+
+/** Kubernetes then expects fewer pods, which opens the budget also if the surplus ones are missing or never end. */
+function isAboutToShrink(state: ClusterState): boolean {
+  const participant = state.observed.statefulSet?.spec.replicas ?? 0;
+  const last = memberSlots(state.cluster, { participant, observer: 0 }).at(-1);
+  return last !== undefined && isSurplus(last, state);
+}
+
+function isSurplus(slot: MemberSlot, { wanted, requiredSizes }: ClusterState): boolean {
+  return slot.role === 'participant' && slot.index >= requiredSizes.participant && !isAmong(wanted, slot);
 }
 
 /** A new member that is not ready yet. */
