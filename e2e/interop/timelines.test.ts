@@ -237,6 +237,7 @@ describe('timelines', () => {
           async () => (await statusOf(member)).uptimeMs > 2000,
         );
         assert.doesNotMatch(await readFile(member.logFile, 'utf8'), /elected a leader/);
+        assert.equal((await statusOf(member)).timelineEpoch, nextEpoch);
       }
       await newThird.kill();
       await survivor.start();

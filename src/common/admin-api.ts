@@ -102,6 +102,8 @@ export interface AdminStatus {
   readonly epoch: number;
   /** The epoch of the last leader that it has synchronized with, which it keeps without a leader. */
   readonly currentEpoch?: number | undefined;
+  /** The first epoch of the timeline that it has, or that it waits for without data; 0 before any restore or recovery. */
+  readonly timelineEpoch?: number | undefined;
   /** As `0x300000005`. */
   readonly lastZxid: string;
   /** Absent if its data was never restored or recovered. */

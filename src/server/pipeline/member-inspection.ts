@@ -38,6 +38,7 @@ export function memberStatus(
     sickness: gate.sickness,
     epoch: current.state === 'looking' ? 0 : current.epoch,
     currentEpoch: zab?.currentEpoch() ?? 0,
+    timelineEpoch: zab?.timelineEpoch() ?? 0,
     patience: zab?.patience(),
     watches: database.watches.count,
     releasedBytes: database.releasedBytes,

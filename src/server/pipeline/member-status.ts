@@ -36,6 +36,8 @@ export interface MemberStatus extends StateSummary {
   readonly epoch: number;
   /** The epoch of the last leader that it has synchronized with. */
   readonly currentEpoch: number;
+  /** The first epoch of the timeline that it has or waits for; 0 without one. */
+  readonly timelineEpoch: number;
   readonly watches: number;
   /** See `Database.releasedBytes`. */
   readonly releasedBytes: number;

@@ -123,6 +123,10 @@ class Peer implements ZabPeer {
     return this.#context.currentEpoch;
   }
 
+  timelineEpoch(): number {
+    return this.#context.fence.firstEpoch;
+  }
+
   patience(): Patience | undefined {
     return this.#role instanceof Leader || this.#role instanceof Learner ? this.#role.patience : undefined;
   }

@@ -374,6 +374,8 @@ export interface ZabPeer {
   isQuorum(ids: ReadonlySet<ServerId>): boolean;
   /** The epoch of the last leader that this server has synchronized with. An election compares it first. */
   currentEpoch(): number;
+  /** The first epoch of the timeline that it has, or waits for without data. */
+  timelineEpoch(): number;
   /** Undefined during an election. */
   patience(): Patience | undefined;
   /** Undefined unless this server serves, with heartbeats. */

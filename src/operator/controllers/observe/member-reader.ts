@@ -41,6 +41,7 @@ export const memberReport: z.ZodType<MemberReport> = z.object({
   serving: z.boolean(),
   epoch: z.int(),
   currentEpoch: z.int().optional(),
+  timelineEpoch: z.int().optional(),
   lastZxid: z.string(),
   timeline: z.object({ id: z.string() }).optional(),
   leaderId: z

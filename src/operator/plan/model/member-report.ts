@@ -11,6 +11,7 @@ export interface MemberReport extends Pick<
   readonly learners?: readonly Pick<NonNullable<AdminStatus['learners']>[number], 'id' | 'lag' | 'sick'>[] | undefined;
   /** Servers before version 0.4 do not report it. */
   readonly currentEpoch?: AdminStatus['currentEpoch'];
+  readonly timelineEpoch?: AdminStatus['timelineEpoch'];
   /** Absent if its data was never restored or recovered. */
   readonly timeline?: Pick<NonNullable<AdminStatus['timeline']>, 'id'> | undefined;
   readonly clients?: AdminStatus['clients'] | undefined;

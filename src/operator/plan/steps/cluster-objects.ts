@@ -22,7 +22,7 @@ import type { Step } from '../model/result.ts';
 import { apply, deleteByUid, deleteIfUnchanged, findObject } from '../shared/objects.ts';
 import { isIn, type ClusterState } from '../state/cluster-state.ts';
 import { mounts } from '../state/observed-member.ts';
-import { SERVING_STAGES } from '../state/stage.ts';
+import { FORMED_STAGES, SERVING_STAGES } from '../state/stage.ts';
 import { isObservedByKubernetes, observedSets } from '../state/stateful-sets.ts';
 import { memberServiceSteps } from './network-objects.ts';
 import { networkPolicySteps } from './network-policy.ts';
@@ -34,7 +34,7 @@ import { applyBudget } from './voter-budget.ts';
  * the client Service. Members that join the source of a take-over never have the permission, and admit clients at once.
  */
 export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonly Step[] {
-  const { cluster, stage, observed } = state;
+  const { cluster, observed } = state;
   const account = ownServiceAccount(cluster);
   return [
     apply(peerService(cluster)),
@@ -43,7 +43,7 @@ export function clusterObjects(state: ClusterState, ensemble: Ensemble): readonl
     apply(configMap(ensemble)),
     ...(account === undefined ? [] : [apply(account)]),
     applyBudget(state, ensemble.sizes.participant),
-    ...(stage === 'Running' ? marks(state).map(apply) : []),
+    ...marks(state).map(apply),
     apply(memberSet(state, ensemble, 'participant', observed.statefulSet)),
     ...observerSet(state, ensemble),
     ...(isIn(state, SERVING_STAGES) ? [apply(clientService(cluster, isTrafficLabelled(state)))] : []),
@@ -87,15 +87,17 @@ function memberSet(
 }
 
 /** The ConfigMaps that end the permissions of the pods that formed, restored or recovered the ensemble. */
-function marks({ cluster, observed: { existing } }: ClusterState): ConfigMap[] {
-  const present = (name: string): ConfigMap | undefined => findObject(existing, 'ConfigMap', name) as ConfigMap;
+function marks(state: ClusterState): ConfigMap[] {
+  const { cluster, stage, observed } = state;
+  const present = (name: string): ConfigMap | undefined =>
+    findObject(observed.existing, 'ConfigMap', name) as ConfigMap;
   const mark = bootstrappedConfigMap(cluster);
   // The pods of the bootstrap read the key of the cluster that created them, so an adopted mark keeps its data. One of version 0.4 or
   // earlier is immutable, which cannot be undone.
   const { data = mark.data, immutable = false } = (present(mark.metadata.name) ?? mark) as Partial<ConfigMap>;
-  const record = recoveryRecord(cluster);
+  const record = isIn(state, FORMED_STAGES) ? recoveryRecord(cluster) : undefined;
   return [
-    { ...mark, data, immutable },
+    ...(stage === 'Running' ? [{ ...mark, data, immutable }] : []),
     ...(record === undefined ? [] : [recoveredConfigMap(cluster, record, present(recoveredConfigMapName(cluster)))]),
   ];
 }
@@ -180,8 +182,8 @@ export function deleteUnusedConfigMaps(state: ClusterState, ensemble: Ensemble):
   const sets = observedSets(observed);
   if (!sets.every((set) => isObservedByKubernetes(set) && mounts(set.spec.template.spec, current))) return [];
   const mounted = pods.flatMap(({ spec }) => spec?.volumes?.map((volume) => volume.configMap?.name) ?? []);
-  const used = new Set([current, bootstrappedConfigMapName(cluster), clientServiceName(cluster), ...mounted]);
-  if (recoveryRecord(cluster) !== undefined) used.add(recoveredConfigMapName(cluster));
+  const lasting = [bootstrappedConfigMapName(cluster), recoveredConfigMapName(cluster), clientServiceName(cluster)];
+  const used = new Set([current, ...lasting, ...mounted]);
   return existing.flatMap((one) =>
     one.kind === 'ConfigMap' && !used.has(one.metadata.name) ? deleteByUid('ConfigMap', one) : [],
   );

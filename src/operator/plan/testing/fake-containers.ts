@@ -57,7 +57,7 @@ function prepare(podName: string, disk: FakeDisk, args: readonly string[]): void
       assert.ok(disk.setAside, `${podName} has set its old data aside`);
       Object.assign(disk, { timelineEpoch: undefined, setAside: undefined, hasServed: false }, disk.setAside);
     }
-  } else if (disk.timelineEpoch !== epoch) {
+  } else if ((disk.timelineEpoch ?? 0) < epoch) {
     const recovered = option('--survivor') === podName ? disk.lastWrite : MAY_ONLY_VOTE;
     const lastWrite = args[0] === 'restore' ? SNAPSHOT_WRITE : recovered;
     Object.assign(disk, {

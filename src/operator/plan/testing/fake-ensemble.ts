@@ -193,6 +193,7 @@ export class FakeEnsemble {
       state: serving ? role : 'looking',
       serving,
       epoch: serving ? this.#epoch : 0,
+      timelineEpoch,
       lastZxid: `0x${Math.max(0, server.disk.lastWrite ?? 0).toString(16)}`,
       leaderId: this.leader,
       version: '0.1.0',

@@ -6,7 +6,7 @@ import { ownedMetadata, type Ensemble } from '../ensemble.ts';
 import type { ConfigMap, StatefulSet } from '../kubernetes.ts';
 import { CLIENT_TRAFFIC_LABEL, recoveredConfigMapName } from '../names.ts';
 import { DATA_DIRECTORY } from '../zoo-cfg.ts';
-import { cancelledEpoch } from './recovery-record.ts';
+import { activeRecovery, cancelledEpoch } from './recovery-record.ts';
 import { REINSTATE_COMMAND, restoreCommand, timelineOptions, withPreparation, type Preparation } from './restore.ts';
 
 /**
@@ -63,18 +63,22 @@ function withCommand(
   return withPreparation(set, cluster, { ...command, marks, movesData: true });
 }
 
-/** Marks a request as ended for the pods that carried it out, as `bootstrapped.ts` does for the bootstrap. A member that has yet to return to its old data must not see the mark. */
+/**
+ * Marks the epoch of a request as used before any volume has it. Later it marks the request as ended for the pods that carried it out, as
+ * `bootstrapped.ts` does for the bootstrap. A member that has yet to return to its old data must not see that second mark.
+ */
 export function recoveredConfigMap(
   cluster: CoordinationCluster,
   record: RecoveryStatus,
   present: ConfigMap | undefined,
 ): ConfigMap {
+  const hasEnded = activeRecovery(cluster) === undefined && record.toReinstate === undefined;
   return {
     apiVersion: 'v1',
     kind: 'ConfigMap',
     metadata: ownedMetadata(cluster, recoveredConfigMapName(cluster)),
     // The pods of an earlier request may still run.
-    data: { ...present?.data, ...(record.toReinstate === undefined && { [keyOf(record)]: 'true' }) },
+    data: { ...present?.data, [`used-${record.epoch}`]: 'true', ...(hasEnded && { [keyOf(record)]: 'true' }) },
     immutable: false,
   };
 }
@@ -95,7 +99,7 @@ function beginTimeline(
   };
 }
 
-/** The epochs of all requests that have ended. Unlike their records, these marks outlast a lost status. */
+/** The epochs of all requests that were accepted. Unlike their records, these marks outlast a lost status. */
 export function markedEpochs(cluster: CoordinationCluster, objects: readonly KubeObject[]): number[] {
   const marks = objects.find(
     (one): one is ConfigMap => one.kind === 'ConfigMap' && one.metadata.name === recoveredConfigMapName(cluster),

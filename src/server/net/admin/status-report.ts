@@ -26,6 +26,7 @@ export function statusOf(view: ServerView, volume: VolumeSpace | undefined): Adm
     patience: status.patience,
     epoch: status.epoch,
     currentEpoch: status.currentEpoch,
+    timelineEpoch: status.timelineEpoch,
     lastZxid: formatZxid(status.lastZxid),
     timeline: status.timeline && timelineJson(status.timeline),
     treeComparison: view.treeComparison(),

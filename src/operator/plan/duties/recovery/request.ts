@@ -166,7 +166,9 @@ function nextEpoch({ cluster, members, observed }: ClusterState): number {
     `0x${membership?.version ?? '0'}`,
   ];
   const epochs = [
-    ...members.map(({ report }) => (report ? Math.max(report.epoch, reportedEpoch(report)) : 0)),
+    ...members.map(({ report }) =>
+      report ? Math.max(report.epoch, reportedEpoch(report), report.timelineEpoch ?? 0) : 0,
+    ),
     ...zxids.map((zxid) => epochOf(Number(zxid))),
     ...markedEpochs(cluster, observed.existing),
   ];

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import { mountsRestoreSource } from '../../../resources/backup/restore.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
 import { SNAPSHOT_WRITE } from '../../testing/fake-containers.ts';
+import { MAY_ONLY_VOTE } from '../../testing/fake-ensemble.ts';
 import {
   assertReady,
   BUCKET,
@@ -159,6 +160,40 @@ test('minEpoch raises the first epoch, and never lowers it', () => {
     return epoch;
   });
   assert.deepEqual(epochs, ['5000', '6001']);
+});
+
+test('the epoch of a request is not used again after the status is lost, even if no member has reported it', () => {
+  for (const isCancelled of [false, true]) {
+    const cluster = clusterWithWrites();
+    restore(cluster);
+    runUntil(cluster, 'Stopping');
+    cluster.run(1);
+    cluster.edit({ restore: undefined });
+    if (isCancelled) runUntil(cluster, 'Cancelled');
+    cluster.resource = { ...cluster.resource, status: {} };
+    assertReady(cluster, [20, 20, 20]);
+    restore(cluster);
+    runUntil(cluster, 'Stopping');
+    assert.equal(cluster.status.recovery?.epoch, 2001);
+  }
+});
+
+test('a new cluster does not use the epoch that the emptied volumes of an earlier one wait for', () => {
+  const cluster = clusterWithWrites();
+  const { spec } = cluster.resource;
+  restore(cluster, { ...VOLUME, minEpoch: 5000 });
+  runUntil(cluster, 'Completed');
+  cluster.delete();
+  cluster.run(10);
+  // As if the member that read the source had lost its disk before the others synchronized.
+  cluster.disks.set('data-test-0', { lastWrite: undefined, configuration: undefined, isCorrupt: false });
+  for (const disk of cluster.disks.values()) disk.lastWrite &&= MAY_ONLY_VOTE;
+  cluster.create(spec);
+  cluster.run(30);
+  restore(cluster, VOLUME);
+  runUntil(cluster, 'Completed');
+  assert.equal(cluster.status.recovery?.epoch, 6000);
+  assertReady(cluster, [5, 5, 5]);
 });
 
 test('no member stops for a restore whose epoch the members would reject', () => {
