@@ -293,10 +293,12 @@ export class Run {
     if (isWorldUnchanged) checkTruth(world);
     const canAct =
       isMeantToServe(world) && !world.manifest.paused && !world.isOperatorCutOff && world.unreachable.size === 0;
-    // On the volumes of an earlier cluster, only a running server with the configuration can tell which pods vote.
-    const { version = INITIAL_VERSION } = world.status.membership ?? {};
+    // On the volumes of an earlier cluster, only a running server with the configuration can tell which pods vote. So it is if the leader
+    // has died right after it removed a voter.
+    const { version = INITIAL_VERSION, voters = [] } = world.status.membership ?? {};
+    const listsFormerVoter = voters.some((id) => world.ensemble.committed?.voters.includes(id) === false);
     const canKnowVoters =
-      version !== INITIAL_VERSION ||
+      (version !== INITIAL_VERSION && !listsFormerVoter) ||
       world.kubernetes.runningServers.some(
         ({ disk }) => disk.configuration?.version === world.ensemble.committed?.version,
       );

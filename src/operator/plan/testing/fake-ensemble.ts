@@ -75,6 +75,12 @@ export class FakeEnsemble {
     [this.#epoch, this.timelineEpoch] = [0, 0];
   }
 
+  /** Drops what was acknowledged on the timelines that began after this epoch, so that a later timeline may begin with the same one. */
+  forgetTimelinesAfter(epoch: number): void {
+    for (const first of this.#timelines.keys()) if (first > epoch) this.#timelines.delete(first);
+    if (this.timelineEpoch > epoch) this.timelineEpoch++;
+  }
+
   /** Names of the servers that serve clients. */
   get serving(): string[] {
     return this.leader === undefined ? [] : this.#running().map(({ name }) => name);

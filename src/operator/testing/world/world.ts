@@ -232,7 +232,8 @@ export class World extends FakeCluster {
 
   override recordStatus(status: CoordinationClusterStatus): void {
     this.witness?.status(status);
-    if (!this.status.recovery && status.recovery?.phase === 'Stopping') this.#forgetUnknownTimelines();
+    const knowsEpoch = (this.status.recovery?.epoch ?? 0) > 0;
+    if (!knowsEpoch && status.recovery?.phase === 'Stopping') this.#forgetUnknownTimelines();
     this.resource = { ...this.resource, status };
     if (status.bootstrap !== undefined) [this.#hasTakenOver, this.source] = [true, []];
   }
@@ -243,10 +244,13 @@ export class World extends FakeCluster {
     const kept = [...this.disks].filter(
       ([name, disk]) => disk.lastWrite !== undefined && !this.kubernetes.isLost(name),
     );
-    if (kept.some(([name]) => !name.includes('-observer-'))) return;
-    this.ensemble.reset();
+    const known = kept.flatMap(([name, disk]) => (name.includes('-observer-') ? [] : (disk.timelineEpoch ?? 0)));
+    const newest = Math.max(0, ...known);
+    if (known.length === 0) this.ensemble.reset();
+    else this.ensemble.forgetTimelinesAfter(newest);
     // Real servers tell the two timelines apart by their ids. Here, the epoch is the id.
-    for (const [, disk] of kept) if (disk.timelineEpoch !== undefined) disk.timelineEpoch++;
+    for (const [, disk] of kept)
+      if (disk.timelineEpoch !== undefined && disk.timelineEpoch > newest) disk.timelineEpoch++;
   }
 }
 
