@@ -3,6 +3,7 @@ import { whyNotServing } from '../../../../client/take-over/source-ensemble.ts';
 import { REBUILD_ANNOTATION } from '../../../resources/take-over/interim-sets.ts';
 import { adviseNewVolume } from '../../gate/rules.ts';
 import type { Report, Step } from '../../model/result.ts';
+import { isTerminating } from '../../shared/objects.ts';
 import { explainBriefly } from '../../shared/pod-explanation.ts';
 import type { StateIn } from '../../state/cluster-state.ts';
 import type { StartedStage } from '../../state/stage.ts';
@@ -57,8 +58,11 @@ export function mustRemoveLostServer({ takeOver: { record, listed } }: TakeOverS
 
 /** Waits until there is a leader and these servers serve. */
 export function awaitServing(state: TakeOverState, servers: readonly Server[]): Action | undefined {
-  const [{ leader, record }, source] = [state.takeOver, state.source];
-  const absent = servers.filter(({ isServing }) => !isServing);
+  const [{ leader, record, newServers }, source] = [state.takeOver, state.source];
+  // Without a leader, the members that vote may be the cause.
+  const ownVoters = newServers.filter(({ id }) => state.voters.some(({ slot }) => slot.serverId === id));
+  const awaited = leader === undefined ? new Set([...servers, ...ownVoters]) : servers;
+  const absent = [...awaited].filter(({ isServing }) => !isServing);
   // On the way back, no earlier duty reports why no server is probed.
   if (absent.length > 0 && source.storeProblem !== undefined) return hold('ClientSecretUnusable', source.storeProblem);
   const recovery =
@@ -76,6 +80,7 @@ export function awaitServing(state: TakeOverState, servers: readonly Server[]): 
         `${problem}. The pod is rebuilt when Kubernetes starts its container again, within five minutes. That needs an image of version 0.4 or later`,
       );
     }
+    if (isOwn && state.stage === 'Reverting') return hold('TakeOverStalled', `${problem}. ${repairOnWayBack(state)}`);
     const newVolume = isOwn ? adviseNewVolume(state, id) : undefined;
     const rebuild = isRebuildable
       ? `set the files of the pod aside and rebuild it from the others, run: kubectl annotate pod ${name} ${REBUILD_ANNOTATION}=true`
@@ -90,4 +95,12 @@ export function awaitServing(state: TakeOverState, servers: readonly Server[]): 
   if (overdue !== undefined) return hold('SourceUnavailable', whyNotServing(overdue.name, overdue.probe) + recovery);
   if (absent.length > 0) return proceed(`Waiting for ${absent.map(({ name }) => name).join(', ')} to serve`);
   return leader === undefined ? proceed('Waiting for the ensemble to have one leader') : undefined;
+}
+
+/** The way back applies no manifest to the members. */
+function repairOnWayBack({ cluster }: TakeOverState): string {
+  const how = isTerminating(cluster)
+    ? `correct StatefulSet ${cluster.metadata.name} itself, and delete the pods that do not start`
+    : 'correct the manifest, and set takeOver.goal to Trial until the members serve';
+  return `The way back needs a leader. If the cause is in the manifest, ${how}`;
 }

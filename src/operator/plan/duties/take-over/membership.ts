@@ -19,10 +19,10 @@ export function awaitSource(state: TakeOverState): DutyResult {
 
 /** Holds until the source is the ensemble that was examined, and can be reconfigured. Pods that were replaced in place restart for that. */
 export function checkSource(state: TakeOverState): DutyResult {
-  return resultOf(
-    state,
-    checkIdentity(state) ?? (state.stage === 'Joining' ? prepareSource(state) : replaceServers(state)),
-  );
+  const action = checkIdentity(state) ?? (state.stage === 'Joining' ? prepareSource(state) : replaceServers(state));
+  // The source may have no leader because members that vote cannot start, and only the duties below can repair those.
+  const needsMembers = state.takeOver.leader === undefined && state.voters.length > 0;
+  return { ...resultOf(state, action), ...(needsMembers && { occupiesMembers: false }) };
 }
 
 /** Gives the wanted members their roles, one at a time. While the way back is open, all are observers first. */

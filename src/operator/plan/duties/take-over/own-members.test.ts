@@ -56,6 +56,26 @@ describe('the members of a take-over', () => {
     assert.deepEqual(world.restarted, ['test-12', 'test-12', 'test-11', 'test-10']);
   });
 
+  for (const isReverted of [false, true])
+    it(`are repaired if they have cost the source its quorum${isReverted ? ', also on the way back' : ''}`, () => {
+      const world = new FakeTakeOver('servers', 'Complete');
+      world.runUntil(() => world.voters.length === 6);
+      world.crashes = ({ spec }) => JSON.stringify(spec ?? {}).includes('crashing:1');
+      world.cluster.edit({ image: 'crashing:1' });
+      world.run(1);
+      for (const name of ['test-10', 'test-11', 'test-12']) world.cluster.killPod(name);
+      if (isReverted) world.setGoal('Revert');
+      world.run(15);
+      assert.equal(world.leader, undefined);
+      assert.match(world.cluster.status.message ?? '', /^test-10 does not serve: /);
+      world.cluster.edit({ image: 'good:2' });
+      if (isReverted) {
+        assert.match(world.cluster.status.message ?? '', /set takeOver.goal to Trial until the members serve$/);
+        world.setGoal('Trial');
+      }
+      world.runUntil(() => world.leader !== undefined);
+    });
+
   it('are restarted with the leader last, after DNS caches have expired, and before any old server leaves', () => {
     const world = new FakeTakeOver('servers', 'Complete');
     world.runUntil(() => world.voters.length === 6);
