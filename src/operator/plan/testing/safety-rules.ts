@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { CLUSTER_REASONS, type ClusterReason } from '../../../api/cluster-reasons.ts';
 import type { CoordinationClusterStatus } from '../../../api/cluster-status.ts';
-import type { CoordinationCluster } from '../../../api/coordination-cluster.ts';
+import { VOTERS_MAX, type CoordinationCluster } from '../../../api/coordination-cluster.ts';
 import { isFormerCondition } from '../../../api/former-names.ts';
 import type { KubeObject } from '../../../api/objects.ts';
 import { activeRecovery } from '../../resources/backup/recovery-record.ts';
@@ -163,8 +163,11 @@ export function checkVolumeDeletion(
   const { voters = [], observers = [] } = ensemble.committed ?? {};
   const others = serving.map(serverId).filter((one) => one !== id && voters.includes(one));
   if (!voters.includes(id) && !observers.includes(id)) {
-    const isSetAside = replacedPods(resource.status?.replacements).some((podName) => claimName.endsWith(podName));
-    const isCopied = !isSetAside || spec.storage.whenScaled === 'Delete' || others.length >= spec.replicas;
+    const replaced = replacedPods(resource.status?.replacements);
+    const isSetAside = replaced.some((podName) => claimName.endsWith(podName));
+    const freeIds = VOTERS_MAX - replaced.filter((podName) => !podName.includes('-observer-')).length;
+    const isCopied =
+      !isSetAside || spec.storage.whenScaled === 'Delete' || others.length >= Math.min(spec.replicas, freeIds);
     assert.ok(isCopied, `${claimName} is set aside, and deleted while too few voters have the data`);
     return;
   }

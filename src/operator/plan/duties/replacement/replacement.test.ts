@@ -253,6 +253,27 @@ test('nine voters have no id for a stand-in', () => {
   assert.match(cluster.status.message ?? '', /no server id is left/);
 });
 
+test('a member that is set aside is not taken for a stand-in when the ids have run out', () => {
+  const cluster = readyCluster({ replicas: 7, replacement: { ...replacement, perDayMax: 3 } });
+  for (const ordinal of [0, 1, 2]) {
+    cluster.disconnectNode(ordinal);
+    cluster.run(30);
+  }
+  assert.match(cluster.status.message ?? '', /^test-2 .* no server id is left/);
+  assert.deepEqual(phases(cluster), ['test-0 Unresponsive SetAside', 'test-1 Unresponsive SetAside']);
+});
+
+test('a member that is set aside gets its new volume if the ensemble cannot grow without it', () => {
+  const cluster = withStandIn();
+  const before = claimUid(cluster, 'test-1');
+  cluster.edit({ replicas: 9 });
+  request(cluster, 'test-1');
+  cluster.unfreezeNode(1);
+  cluster.run(90);
+  assertReady(cluster, [1, 2, 3, 4, 5, 6, 7, 8, 9]);
+  assert.notEqual(claimUid(cluster, 'test-1'), before);
+});
+
 test('updates, scaling and drains do not wait for a member that is set aside', () => {
   const cluster = withStandIn();
   cluster.loseNode(1);

@@ -100,10 +100,14 @@ function discardReason(record: Replacement, member: Member, state: ClusterState)
 }
 
 /** Whether as many voters as the manifest asks for are in sync, on volumes that stay, and no comparison of their trees is undecided. */
-export function isFullyReplicated({ cluster, members, voters, setAside, membership }: ClusterState): boolean {
+export function isFullyReplicated(state: ClusterState): boolean {
+  const { members, voters, setAside, membership, wanted, replacements } = state;
+  // Once the server ids have run out, a member that is set aside is wanted too, and must not wait for itself.
+  const replaced = replacedPods(replacements);
+  const attainable = wanted.filter(({ role, podName }) => role === 'participant' && !replaced.includes(podName));
   const isDisputed = [...members, ...setAside].some(({ report }) => report?.treeComparison?.outcome === 'undecided');
   const areSafe = voters.every(({ isInSync, losesVolumeWithPod }) => isInSync && !losesVolumeWithPod);
-  return membership.isCurrent && voters.length >= cluster.spec.replicas && areSafe && !isDisputed;
+  return membership.isCurrent && voters.length >= attainable.length && areSafe && !isDisputed;
 }
 
 function isAtScale({ role }: MemberSlot, { wanted: all, members }: ClusterState): boolean {

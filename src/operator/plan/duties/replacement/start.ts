@@ -30,7 +30,11 @@ export function startReplacement(state: ClusterState): DutyResult {
     // A later duty names a remedy that needs no stand-in.
     if (occupantOfNode(member, state) !== undefined || mixedTimelines(state) !== undefined) return NOTHING_TO_DO;
     const why = member.isInSync ? CAUSES[cause] : notReadyReason(member);
-    return hold('ReplacementBlocked', `${podName} (${why}) is not replaced: ${obstacle}`);
+    const wayOut =
+      cause === 'Requested' && state.isComplete
+        ? `. To withdraw the request, run kubectl zab replace ${podName} --cancel`
+        : '';
+    return hold('ReplacementBlocked', `${podName} (${why}) is not replaced: ${obstacle}${wayOut}`);
   }
   // A volume that cannot be mounted may be intact: Kubernetes detaches it from a deleted node only after six minutes.
   const faultyClaimUid = cause === 'VolumeHangs' ? member.claim?.metadata.uid : undefined;
@@ -95,8 +99,9 @@ function obstacleTo({ member, cause }: Candidate, state: ClusterState): string |
   if (spansClusters(state)) {
     return 'the ensemble spans several clusters, where a stand-in may have no address or free server id. Repair the member';
   }
-  const withStandIn = wantedSlots(cluster, [...replacedPods(replacements), slot.podName]);
-  if (isAmong(withStandIn, slot)) {
+  const replaced = [...replacedPods(replacements), slot.podName];
+  const withStandIn = wantedSlots(cluster, replaced);
+  if (withStandIn.some(({ role, podName }) => role === slot.role && replaced.includes(podName))) {
     return 'no server id is left for a stand-in. Repair this member, or a member that is set aside';
   }
   const missing = missingSourceFile(state, withStandIn);
