@@ -78,8 +78,9 @@ export function decideBootstrap(cluster: CoordinationCluster, observed: Observed
       'Otherwise delete this cluster (the volumes stay) and create it with the former serverIdOffset',
     );
   }
-  // With an even number, the last one may have been a stand-in. If it was not, the stored configuration denies the quorum.
-  if (claims.length < members / 2) {
+  // With an even number, the last one may have been a stand-in. Beyond the manifest, it may be left from a scale-down. If neither is
+  // the case, the stored configuration denies the quorum.
+  if (claims.length < members / 2 && claims.filter(({ index }) => index < replicas).length < replicas / 2) {
     const most = 2 * claims.length - 1;
     const fits = claims.every(({ index }) => index < most);
     return unusable(
