@@ -1,3 +1,4 @@
+import { replaceAnnotation } from '../resources/names.ts';
 import { recover, requestReplacement, restore, setGoal, withdrawRequest, type Action } from './operations.ts';
 import type { World } from './world/world.ts';
 
@@ -23,14 +24,10 @@ const REMEDIES: readonly Remedy[] = [
   [/kubectl delete pod ((?:zk-\d ?)+)/, (world, names) => names.split(' ').forEach((name) => world.killPod(name))],
   [/ on node (\S+): .*cordon the node/, cordon],
   [/kubectl delete node/, deleteDeadNodes],
+  [/kubectl zab replace (test[-\w]+) --cancel/, (world, name) => world.annotate(replaceAnnotation(name), '')],
   [/kubectl zab replace (test[-\w]+)/, requestReplacement],
   [/set spec\.replicas (?:back )?to (\d)/, (world, replicas) => world.edit({ replicas: Number(replicas) })],
-  [
-    /kubectl zab recover/,
-    (world) =>
-      (world.status.recovery?.phase === 'Rejected' && !world.isTakingOver ? undefined : recover(world)) ??
-      restore(world),
-  ],
+  [/kubectl zab recover/, (world) => (hasGivenUpRecovery(world) ? undefined : recover(world)) ?? restore(world)],
   [/kubectl zab restore/, restore],
   [/Set spec\.paused to false/, (world) => world.edit({ paused: false })],
   // A cluster with another name would have other volumes.
@@ -42,7 +39,9 @@ const REMEDIES: readonly Remedy[] = [
   ],
   [/Add (?:a node|nodes)/, (world) => world.addNodes()],
   [/takeOver\.goal to start again/, setGoal('Complete')],
+  [/set takeOver\.goal to Trial/, setGoal('Trial')],
   [/or change takeOver\.goal/, setGoal('Revert')],
+  [/server\.(\d+) .*lost for good with zabctl reconfig --leaving/, removeServer],
   [/Then stop .* for good/, (world) => world.stopSource()],
 ];
 
@@ -65,6 +64,15 @@ function followText(world: World, read: (message: string) => string): ReturnType
     }
   }
   return undefined;
+}
+
+function hasGivenUpRecovery({ status: { recovery }, isTakingOver }: World): boolean {
+  return recovery?.phase === 'Rejected' && !isTakingOver && recovery.message?.includes('only a recovery can') !== true;
+}
+
+function removeServer({ ensemble }: World, id: string): void {
+  const [podName = '', version = ''] = [ensemble.serving[0], ensemble.committed?.version.toString(16)];
+  ensemble.reconfigure({ do: 'reconfigure', through: { podName, address: '' }, leaving: Number(id), version });
 }
 
 function deleteObject(world: World, object: string): void {

@@ -69,7 +69,9 @@ export const recover = edit((world) => {
     .filter(({ name }) => members.some((member) => member.name === name && member.voting === true))
     .toSorted((a, b) => (b.disk.lastWrite ?? 0) - (a.disk.lastWrite ?? 0));
   if (best === undefined || confirm === undefined) return undefined;
-  const foreignServersAreOff = world.isTakingOver && world.leader === undefined;
+  // After a cancelled recovery, the members list the old servers again.
+  const hasForeignServers = world.isTakingOver || world.status.takeOver?.stage === 'Securing';
+  const foreignServersAreOff = hasForeignServers && world.leader === undefined;
   if (foreignServersAreOff) world.stopSource();
   const zxid = world.ensemble.report(best).lastZxid;
   return { restore: undefined, recover: { survivor: best.name, zxid, confirm, foreignServersAreOff } };

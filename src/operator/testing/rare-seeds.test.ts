@@ -4,7 +4,7 @@ import { Run } from './run.ts';
 
 // Situations that the first 300 seeds do not draw. A new operation or fault changes what a seed draws, so each row has a line
 // of its trace. If that line is missing, look for another seed whose trace has it.
-const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])[] = [
+const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, events?: number])[] = [
   [1376, 'two voters with volumes on one node get a remedy', /is on the node of test-\d, which cannot run both/],
   [
     1480,
@@ -180,11 +180,47 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp])
     'the retained volume of an observer with another timeline is given up, and no restore undoes what the voter has served',
     /observer-10 cannot join.*different timelines[^]*follows "kubectl delete pvc\/data-test-observer-10 pod(?![^]*zab restore")[^]*status: Ready/,
   ],
+  [
+    865000296,
+    'a restore that follows an unfinished one and a lost status uses a new epoch',
+    /has restored the data[^]*the status is lost[^]*Restoring[^]*status: Ready/,
+    20,
+  ],
+  [
+    872000009,
+    'old servers that a cancelled recovery has listed again get a remedy',
+    /follows "kubectl zab replace test-12 --cancel"[^]*follows ".*zabctl reconfig --leaving"/,
+    30,
+  ],
+  [
+    872000087,
+    'a corrected manifest repairs the members that have cost a source its quorum',
+    /64Gi[^]*leader none[^]*good:0.*\n[^]*deletes Pod test-11/,
+    30,
+  ],
+  [
+    872000326,
+    'voters that share the nodes of their volumes get a remedy also without a quorum',
+    /spec.restore was rejected.*Another voter has the node of/,
+    30,
+  ],
+  [
+    872000943,
+    'members that wait for the timeline of a forgotten restore get a remedy',
+    /test-1 \(emptied for a timeline from epoch 5002\)/,
+    30,
+  ],
+  [
+    871001460,
+    'a volume that a scale-down has left does not keep a later cluster from starting',
+    /delete cc[^]*Starting 5 members with the volumes[^]*status: Ready/,
+    20,
+  ],
 ];
 
-for (const [seed, behaviour, line] of SEEDS)
+for (const [seed, behaviour, line, events] of SEEDS)
   test(behaviour, async () => {
     const trace: string[] = [];
-    await new Run(seed, (text) => trace.push(text)).play();
+    await new Run(seed, (text) => trace.push(text)).play(events);
     assert.match(trace.join('\n'), line);
   });

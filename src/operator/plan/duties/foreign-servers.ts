@@ -26,7 +26,7 @@ export function checkForeignServers({ absentForeignVoters, isHibernated }: Clust
   if (absentForeignVoters.length === 0 || isHibernated) return NOTHING_TO_DO;
   const message =
     `Voters outside this cluster do not serve: ${listForeign(absentForeignVoters)}. Check the cluster of these voters, and the network between the clusters. Updates ` +
-    'and scaling wait until they are back';
+    'and scaling wait until they are back. Remove the ids of servers that are lost for good with zabctl reconfig --leaving';
   return hold('ForeignVotersAbsent', message);
 }
 

@@ -26,10 +26,11 @@ export function planRebuild(state: ClusterState): DutyResult {
     const loss = member.dataLoss ?? misplacedVolume(member, state) ?? obsoleteConfiguration(member, state);
     if (loss !== undefined) return rebuild(member, loss, state);
   }
+  // Without a quorum, the report of the outage has more remedies.
   const unreachable = members.find(
     (member) =>
       member.report === undefined &&
-      (observed.unreachableClaims.has(member.slot.claimName) || occupantOfNode(member, state) !== undefined),
+      (observed.unreachableClaims.has(member.slot.claimName) || occupantOfNode(member, state)?.isServing === true),
   );
   if (unreachable === undefined) return NOTHING_TO_DO;
   // The volume may be intact, so only an administrator may delete it.
@@ -47,16 +48,13 @@ export function planRebuild(state: ClusterState): DutyResult {
   );
 }
 
-/** The working voter on the node that holds the volume of a waiting member. One of the two got that node while the other one restarted. */
-export function occupantOfNode(member: Member, { voters, observed, stage, now }: ClusterState): Member | undefined {
+/** The running voter on the node that holds the volume of a waiting member. One of the two got that node while the other one restarted. */
+export function occupantOfNode(member: Member, { voters, observed, now }: ClusterState): Member | undefined {
   const node = observed.nodesOfVolumes?.get(member.slot.claimName)?.find(({ holdsVolume }) => holdsVolume);
   if (node === undefined || !findsNoNode(member, now)) return undefined;
-  // In these stages, the waiting members may be what the quorum lacks.
-  const works = (one: Member): boolean =>
-    stage === 'Recovering' || stage === 'Forming' ? one.report !== undefined : one.isServing;
   // With other demands, the new template may be what keeps the member from its node.
   const isAlike = (one: Member): boolean => !one.isOutdated || hasSameDemands(one.pod, member.pod);
-  return voters.find((one) => works(one) && isAlike(one) && one.pod?.spec?.nodeName === node.name);
+  return voters.find((one) => one.report !== undefined && isAlike(one) && one.pod?.spec?.nodeName === node.name);
 }
 
 function findsNoNode({ pod, diagnosis, isOutdated }: Member, now: string): boolean {

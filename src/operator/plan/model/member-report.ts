@@ -1,4 +1,5 @@
 import type { AdminStatus } from '../../../common/admin-api.ts';
+import { reportedEpoch } from '../../../common/survivor.ts';
 import type { TlsStoreStatus } from '../../../common/tls-status.ts';
 
 /** The fields of a member's `GET /status` that the plan uses. Members of all releases have them. */
@@ -31,6 +32,11 @@ export interface MemberReport extends Pick<
   readonly sickness?: { readonly cause: string } | undefined;
   /** Also without numbers. */
   readonly greedyClients?: readonly { readonly address: string; readonly cause: string }[] | undefined;
+}
+
+/** The highest epoch that a member serves in, has data of, or waits for. */
+export function reachedEpoch(report: MemberReport): number {
+  return Math.max(report.epoch, reportedEpoch(report), report.timelineEpoch ?? 0);
 }
 
 type TlsStatus = NonNullable<AdminStatus['tls']>;

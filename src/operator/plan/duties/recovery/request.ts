@@ -8,6 +8,7 @@ import { markedEpochs } from '../../../resources/backup/recovery.ts';
 import { sourceAccess } from '../../../resources/backup/snapshot-access.ts';
 import { memberSlots } from '../../../resources/names.ts';
 import { objectToStop } from '../../gate/rules.ts';
+import { reachedEpoch } from '../../model/member-report.ts';
 import { deleteIfHeld } from '../../shared/job-progress.ts';
 import { stuckPodRemedy } from '../../shared/pod-explanation.ts';
 import { confirmationToken, requestHash } from '../../shared/recovery-requests.ts';
@@ -57,9 +58,16 @@ export function tokenStatus({ cluster }: ClusterState): StatusFields {
 }
 
 function acceptRestore(state: ClusterState): DutyResult {
-  const { foreignServers, snapshotCheck, observed } = state;
-  const outside = `${listForeign(foreignServers)} would keep the present data. Remove the servers outside this cluster from the ensemble first`;
-  if (foreignServers.length > 0) return reject(state, outside);
+  const { foreignServers, hasQuorum, snapshotCheck, observed } = state;
+  if (foreignServers.length > 0) {
+    const how = hasQuorum
+      ? ''
+      : '. Without a quorum, only a recovery can do that. If no member has data, restore into a new cluster';
+    return reject(
+      state,
+      `${listForeign(foreignServers)} would keep the present data. Remove the servers outside this cluster from the ensemble first${how}`,
+    );
+  }
   if (unreachableMajority(state) !== undefined) return reject(state, NO_MAJORITY);
   const objection = objectToStop(state);
   if (objection?.isLasting === true)
@@ -166,9 +174,7 @@ function nextEpoch({ cluster, members, observed }: ClusterState): number {
     `0x${membership?.version ?? '0'}`,
   ];
   const epochs = [
-    ...members.map(({ report }) =>
-      report ? Math.max(report.epoch, reportedEpoch(report), report.timelineEpoch ?? 0) : 0,
-    ),
+    ...members.map(({ report }) => (report ? reachedEpoch(report) : 0)),
     ...zxids.map((zxid) => epochOf(Number(zxid))),
     ...markedEpochs(cluster, observed.existing),
   ];
