@@ -44,7 +44,7 @@ export function longParts(coreFiles: readonly string[], firstSeed: number): Part
     { name: 'operator-seeds', make: ['sim-operator', `FIRST=${firstSeed}`, `RUNS=${SIMULATION_RUNS}`] },
     { name: 'operator-seeds/policy', make: ['sim-operator', `FIRST=${firstSeed}`, `FORBID=${FORBIDDEN_WRITES}`] },
     { name: 'operator-seeds/slow', make: ['sim-operator', `FIRST=${firstSeed}`, 'SLOW=1'] },
-    { name: 'operator-seeds/long', make: ['sim-operator', `FIRST=${firstSeed}`, 'RUNS=1000', 'EVENTS=20'] },
+    { name: 'operator-seeds/long', make: ['sim-operator', `FIRST=${firstSeed}`, 'RUNS=1000', 'EVENTS=30'] },
     { name: 'docs', make: ['docs'] },
     ...partPerFile('package', 'e2e/package/*.test.ts', 'package-test'),
     ...partPerFile('interop', 'e2e/interop/*.test.ts', 'interop'),

@@ -216,6 +216,12 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
     /delete cc[^]*Starting 5 members with the volumes[^]*status: Ready/,
     20,
   ],
+  [
+    874000076,
+    'a member that is set aside keeps its volume while the ensemble grows',
+    /test-3 SetAside\] Adding test-4[^]*Ending test-3, which has no vote/,
+    45,
+  ],
 ];
 
 for (const [seed, behaviour, line, events] of SEEDS)

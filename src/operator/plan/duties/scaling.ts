@@ -9,7 +9,7 @@ import { listRemaining, notReadyReason, outdatedMembers } from '../state/member-
 import { isAbsentForLong, isConnected, type Member } from '../state/members.ts';
 import { isListed } from '../state/membership.ts';
 import { isObservedByKubernetes, observedSet } from '../state/stateful-sets.ts';
-import { isAmong } from '../state/wanted-members.ts';
+import { isAmong, replacedPods, wantedSlots } from '../state/wanted-members.ts';
 import { hold, NOTHING_TO_DO, type DutyResult, type StatusFields } from './duty.ts';
 import { diagnoseJoin, joinProgress, undoScaling } from './join-diagnosis.ts';
 import { reconfigure, type Change } from './reconfiguration.ts';
@@ -42,7 +42,10 @@ export function planScaling(state: ClusterState): DutyResult {
   }
   const next = { participant: decide(state, 'participant'), observer: decide(state, 'observer') };
   const sizes = withoutRivals(state, (role) =>
-    Math.max(requiredSizes[role], ...(next[role].starting ?? []).map(({ index }) => index + 1)),
+    Math.max(
+      requiredSizes[role],
+      ...[...(next[role].starting ?? []), ...heldSlots(state, role)].map(({ index }) => index + 1),
+    ),
   );
   const change = next.participant.change ?? next.observer.change;
   const report = next.participant.report ?? next.observer.report;
@@ -53,6 +56,14 @@ export function planScaling(state: ClusterState): DutyResult {
     steps: [...deleteRetiredClaims(state, sizes), ...(change === undefined ? [] : reconfigure(state, change))],
     report: isReplacing && report?.reason === 'ChangingMembership' ? undefined : report,
   };
+}
+
+/** A member that is set aside keeps its pod, and so its volume, also while no member above it is listed. Only a smaller manifest ends that. */
+function heldSlots({ cluster, replacements, currentSizes }: ClusterState, role: MemberRole): readonly MemberSlot[] {
+  const replaced = replacedPods(replacements);
+  return wantedSlots(cluster, []).filter(
+    (slot) => slot.role === role && slot.index < currentSizes[role] && replaced.includes(slot.podName),
+  );
 }
 
 /** Reports a change of `spec.replicas` that has to wait for the bootstrap. */
