@@ -76,6 +76,17 @@ describe('the members of a take-over', () => {
       world.runUntil(() => world.leader !== undefined);
     });
 
+  it('keep their volumes on the way back while the source has no leader, whose absent server is named', () => {
+    const world = onTrial();
+    world.setGoal('Revert');
+    world.runUntil(() => world.set('test') === undefined);
+    world.crashes = ({ metadata }) => ['zk-0', 'zk-1'].includes(metadata.name);
+    world.tick();
+    world.run(5);
+    assert.match(world.cluster.status.message ?? '', /^zk-0\S* does not answer/);
+    assert.ok(world.cluster.claims.has('data-test-10'));
+  });
+
   it('are restarted with the leader last, after DNS caches have expired, and before any old server leaves', () => {
     const world = new FakeTakeOver('servers', 'Complete');
     world.runUntil(() => world.voters.length === 6);

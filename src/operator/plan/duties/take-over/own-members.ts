@@ -29,12 +29,15 @@ function awaitAddresses({ source: { unreachableHosts = [] } }: TakeOverState): A
 
 /** Deletes own members that the configuration does not list. Their volumes are deleted only while the source proves to have the data. */
 export function removeMembers(state: TakeOverState): Action | undefined {
-  const { cluster, observed } = state;
+  const { cluster, observed, takeOver } = state;
   const message = 'Deleting the new members and their volumes';
   if (observed.statefulSet !== undefined) return proceed(message, deleteByUid('StatefulSet', observed.statefulSet));
   const claims = observed.claims.filter((claim) => isVolumeOf(cluster, claim));
   if (claims.length + observed.pods.length === 0) return undefined;
-  if (!hasOriginalData(state)) return isTerminating(cluster) ? undefined : awaitServing(state, []);
+  if (!hasOriginalData(state))
+    return isTerminating(cluster) || takeOver.leader !== undefined
+      ? undefined
+      : awaitServing(state, takeOver.oldServers);
   return proceed(
     message,
     claims.flatMap((claim) => deleteByUid('PersistentVolumeClaim', claim)),
