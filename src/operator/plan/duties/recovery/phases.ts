@@ -82,7 +82,14 @@ function withdraw(state: Recovering): DutyResult {
 }
 
 function servesNewTimeline({ recovery, hasQuorum, leader }: Recovering): boolean {
-  return hasQuorum && (leader?.report?.epoch ?? 0) >= recovery.epoch;
+  return (
+    hasQuorum && leader !== undefined && (leader.report?.epoch ?? 0) >= recovery.epoch && !hasSkipped(recovery, leader)
+  );
+}
+
+/** A volume from an earlier cluster may have a later timeline than any that the operator has seen. It takes the request for done. */
+function hasSkipped({ epoch }: RecoveryStatus, { report }: Member): boolean {
+  return (report?.timelineEpoch ?? 0) > epoch;
 }
 
 /** A pod that does not terminate may still serve the old data behind a partition. Only an administrator can know that it is off. */
@@ -131,6 +138,12 @@ function awaitQuorum(state: Recovering): DutyResult {
   const holdsSource = members.some(({ pod }) => pod !== undefined && mountsRestoreSource(pod));
   if (servesNewTimeline(state) && !holdsSource)
     return end(state, 'Completed', 'A majority of the voters serves the new timeline. Clients are admitted now');
+  // Where every member restores by itself, the others do not need that member.
+  const skipped = recovery.survivor && members.find((member) => member.isVoter && hasSkipped(recovery, member));
+  if (skipped !== undefined) {
+    const message = `${skipped.slot.podName} has kept the data of another restore, which has a higher epoch. Remove spec.recover or spec.restore, and repeat the request once it is cancelled`;
+    return hold('RecoveryBlocked', message);
+  }
   const survivor = members.find(({ slot }) => slot.podName === recovery.survivor?.name);
   const loss = survivor && survivorLoss(survivor, observed);
   if (loss !== undefined) {

@@ -196,6 +196,23 @@ test('a new cluster does not use the epoch that the emptied volumes of an earlie
   assertReady(cluster, [5, 5, 5]);
 });
 
+test('a restore is not done while the leader has a later timeline, and works when it is repeated', () => {
+  const cluster = clusterWithWrites();
+  restore(cluster, VOLUME);
+  runUntil(cluster, 'Starting');
+  cluster.reportChanges.set('test-0', { timelineEpoch: 5000 });
+  cluster.run(30);
+  assert.equal(cluster.leader, 1);
+  assert.match(cluster.status.message ?? '', /^test-0 has kept the data of another restore/);
+  assert.deepEqual(cluster.endpoints, []);
+  cluster.reportChanges.clear();
+  cluster.edit({ restore: undefined });
+  runUntil(cluster, 'Cancelled');
+  assertReady(cluster, [20, 20, 20]);
+  restore(cluster, VOLUME);
+  assertReady(cluster, [5, 5, 5]);
+});
+
 test('no member stops for a restore whose epoch the members would reject', () => {
   const cluster = clusterWithWrites();
   const restoreAbove = (nextEpoch: number): void => {
