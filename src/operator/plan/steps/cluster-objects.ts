@@ -86,7 +86,7 @@ function memberSet(
   return onlyOver(existing, inRecovery(state, ensemble, role, set));
 }
 
-/** The ConfigMaps that end the permissions of the pods that formed, restored or recovered the ensemble. */
+/** The ConfigMaps that end the permissions of the pods that formed, restored or recovered the ensemble, and keep the used epochs. */
 function marks(state: ClusterState): ConfigMap[] {
   const { cluster, stage, observed } = state;
   const present = (name: string): ConfigMap | undefined =>

@@ -99,7 +99,7 @@ function discardReason(record: Replacement, member: Member, state: ClusterState)
   return isFaulty && !hasRecovered ? CAUSES[record.cause] : undefined;
 }
 
-/** Whether as many voters as the manifest asks for are in sync, on volumes that stay, and no comparison of their trees is undecided. */
+/** Whether all voters that the manifest and the free ids allow are in sync, on volumes that stay, and no comparison of trees is undecided. */
 export function isFullyReplicated(state: ClusterState): boolean {
   const { members, voters, setAside, membership, wanted, replacements } = state;
   // Once the server ids have run out, a member that is set aside is wanted too, and must not wait for itself.
