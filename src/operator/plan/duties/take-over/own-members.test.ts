@@ -2,8 +2,12 @@ import assert from 'node:assert/strict';
 import { describe, it } from 'node:test';
 import type { CoordinationClusterStatus } from '../../../../api/cluster-status.ts';
 import { DNS_CACHE_MS } from '../../../../client/take-over/source-ensemble.ts';
+import type { SourceSet } from '../../../resources/take-over/source-objects.ts';
 import { readyCluster } from '../../testing/fake-cluster.ts';
 import { FakeTakeOver, TICK_MS } from '../../testing/fake-take-over.ts';
+import { SOURCE_PODS } from '../../testing/sources.ts';
+
+const MEMBER_PODS = ['test-10', 'test-11', 'test-12'];
 
 function onTrial(): FakeTakeOver {
   const world = new FakeTakeOver('servers', 'Trial');
@@ -14,6 +18,17 @@ function onTrial(): FakeTakeOver {
 function runUntilOnTrial(world: FakeTakeOver): void {
   world.run(2);
   world.runUntil(() => world.cluster.condition('Ready').reason === 'OnTrial');
+}
+
+/** Half of the voters are members, and all of those have an image that crashes. */
+function withCrashingVoters(): FakeTakeOver {
+  const world = new FakeTakeOver('servers', 'Complete');
+  world.runUntil(() => world.voters.length === 6);
+  world.crashes = ({ spec }) => JSON.stringify(spec ?? {}).includes('crashing:1');
+  world.cluster.edit({ image: 'crashing:1' });
+  world.run(1);
+  for (const name of MEMBER_PODS) world.cluster.killPod(name);
+  return world;
 }
 
 describe('the members of a take-over', () => {
@@ -58,12 +73,7 @@ describe('the members of a take-over', () => {
 
   for (const isReverted of [false, true])
     it(`are repaired if they have cost the source its quorum${isReverted ? ', also on the way back' : ''}`, () => {
-      const world = new FakeTakeOver('servers', 'Complete');
-      world.runUntil(() => world.voters.length === 6);
-      world.crashes = ({ spec }) => JSON.stringify(spec ?? {}).includes('crashing:1');
-      world.cluster.edit({ image: 'crashing:1' });
-      world.run(1);
-      for (const name of ['test-10', 'test-11', 'test-12']) world.cluster.killPod(name);
+      const world = withCrashingVoters();
       if (isReverted) world.setGoal('Revert');
       world.run(15);
       assert.equal(world.leader, undefined);
@@ -75,6 +85,18 @@ describe('the members of a take-over', () => {
       }
       world.runUntil(() => world.leader !== undefined);
     });
+
+  it('are repaired by hand if the cluster was deleted without a quorum, and then leave the source', () => {
+    const world = withCrashingVoters();
+    world.cluster.delete();
+    world.run(15);
+    assert.match(world.cluster.status.message ?? '', /correct StatefulSet test itself, and delete the pods/);
+    world.put(JSON.parse(JSON.stringify(world.set('test')).replaceAll('crashing:1', 'good:2')) as SourceSet);
+    for (const name of MEMBER_PODS) world.cluster.killPod(name);
+    world.runUntil(() => world.cluster.isGone);
+    assert.deepEqual(world.voters, SOURCE_PODS);
+    assert.notEqual(world.leader, undefined);
+  });
 
   it('keep their volumes on the way back while the source has no leader, whose absent server is named', () => {
     const world = onTrial();
