@@ -126,6 +126,7 @@ test('a request in the manifest can be cancelled, is carried out once, and does 
   await apply(manifest);
   await inPhase('Completed');
   await cluster.waitUntilReady();
+  const epoch = await field('.status.recovery.epoch');
   await shell('kubectl exec example-0 -- zabctl create /kept && kubectl delete cc example');
   await waitFor('the members have ended', async () => (await cluster.pods()).length === 0, {
     timeoutMs: 90_000,
@@ -138,6 +139,12 @@ test('a request in the manifest can be cancelled, is carried out once, and does 
     message: /differs from status\.confirmationToken/,
   });
   await shell('kubectl exec svc/example-client -- zabctl stat /kept');
+  const marks = JSON.parse(await shell('kubectl get configmap example-recovered -o json'));
+  assert.ok(`used-${epoch}` in marks.data, 'the used epochs have stayed with the volumes');
+  assert.deepEqual(
+    marks.metadata.ownerReferences.map(({ uid }) => uid),
+    [await field('.metadata.uid')],
+  );
 });
 
 test('the operator can be inspected', async () => {

@@ -222,6 +222,12 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
     /test-3 SetAside\] Adding test-4[^]*Ending test-3, which has no vote/,
     45,
   ],
+  [
+    880000479,
+    'a later cluster does not recover with an epoch that an absent volume has',
+    /Adopting the objects.*test-recovered[^]*Recovering from test-0[^]*serves the new timeline/,
+    45,
+  ],
 ];
 
 for (const [seed, behaviour, line, events] of SEEDS)

@@ -6,7 +6,7 @@ import type { Pki } from '../../pki/pki.ts';
 import type { Observed, ObservedTls } from '../../plan/model/observed.ts';
 import { isBootstrapped } from '../../plan/shared/bootstrap-latch.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
-import { isOwnedBy } from '../../plan/shared/ownership.ts';
+import { isLeftBehind, isOwnedBy } from '../../plan/shared/ownership.ts';
 import { pendingRestore } from '../../plan/shared/recovery-requests.ts';
 import {
   KINDS,
@@ -27,6 +27,7 @@ import {
   networkPolicyName,
   operatorSecretName,
   peerServiceName,
+  recoveredConfigMapName,
   selectorLabels,
   selectorString,
   sessionSecretName,
@@ -99,9 +100,11 @@ export async function observe(
   const isPodMissing = pods.length < ownSets.reduce((sum, { spec }) => sum + spec.replicas, 0);
   const isNamed = ({ kind, metadata }: KubeObject): boolean =>
     [...others, ...ofArchiver].some((one) => one?.kind === kind && one.metadata.name === metadata.name);
+  const hasUsedEpochs = (object: KubeObject): boolean =>
+    object.metadata.name === recoveredConfigMapName(cluster) && isLeftBehind(cluster, object);
   const owned = [caches.ConfigMap, caches.Service, caches.NetworkPolicy]
     .flatMap((cache) => cachedMembers(cache, cluster))
-    .filter((object) => isOwnedBy(cluster, object) && !isNamed(object));
+    .filter((object) => (isOwnedBy(cluster, object) || hasUsedEpochs(object)) && !isNamed(object));
   return {
     now: client.now().toISOString(),
     statefulSet,

@@ -1,10 +1,17 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
-import { CLUSTER_FINALIZER, DATA_CLAIM, isMemberClaim, logClaimName, ORPHAN_FINALIZER } from '../../resources/names.ts';
+import {
+  CLUSTER_FINALIZER,
+  DATA_CLAIM,
+  isMemberClaim,
+  logClaimName,
+  ORPHAN_FINALIZER,
+  recoveredConfigMapName,
+} from '../../resources/names.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
 import type { PlannedEvent, Step } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { deleteByUid, hasFinalizer, isTerminating, listNames, removeFinalizer } from '../shared/objects.ts';
+import { deleteByUid, findObject, hasFinalizer, isTerminating, listNames, removeFinalizer } from '../shared/objects.ts';
 import { isOrphaned, isOwnedBy, isVolumeOf, setOwners } from '../shared/ownership.ts';
 import { observedSets, podNames } from '../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
@@ -43,7 +50,7 @@ export function planDeletion(state: ClusterState): DutyResult {
   const mayHaveReplacedSets = state.stage !== 'New' && cluster.spec.storage.transactionLog !== undefined;
   const mustDeletePods = mayHaveReplacedSets && !left.every(isTerminating);
   if (deletable.length === 0 && !mustDeletePods) {
-    return release(state, retainCa(state, claims), retention(state, unwanted, claims));
+    return release(state, retainWithData(state, claims), retention(state, unwanted, claims));
   }
   const andVolumes = deletable.length === 0 ? '' : ', then their volumes';
   const report = { reason: 'Deleting', message: `Deleting the members${andVolumes}` } as const;
@@ -58,15 +65,21 @@ export function planDeletion(state: ClusterState): DutyResult {
   return { report: { reason: 'Deleting', message }, steps: deletable.flatMap((claim) => deleteVolume(claim, why)) };
 }
 
-/** Clients trust the CA, so it stays with the data: Kubernetes deletes it with the last of these claims. */
-function retainCa(
-  { cluster, observed: { tls } }: ClusterState,
+/**
+ * Clients trust the CA, and a later restore must not use an epoch that a volume has. So both stay with the data: Kubernetes deletes them
+ * with the last of these claims.
+ */
+function retainWithData(
+  { cluster, observed }: ClusterState,
   claims: readonly PersistentVolumeClaim[],
 ): readonly Step[] {
   const owners = claims
     .filter((claim) => !isTerminating(claim))
     .map(({ metadata: { name, uid = '' } }) => ({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name, uid }));
-  return tls.ca !== undefined && isOwnedBy(cluster, tls.ca) && owners.length > 0 ? setOwners(tls.ca, owners) : [];
+  const usedEpochs = findObject(observed.existing, 'ConfigMap', recoveredConfigMapName(cluster));
+  return [observed.tls.ca, usedEpochs].flatMap((one) =>
+    one !== undefined && isOwnedBy(cluster, one) && owners.length > 0 ? setOwners(one, owners) : [],
+  );
 }
 
 /** Removes the operator's finalizer after these steps. */

@@ -99,7 +99,7 @@ function beginTimeline(
   };
 }
 
-/** The epochs of all requests that were accepted. Unlike their records, these marks outlast a lost status. */
+/** The epochs of all requests that were accepted. Unlike their records, these marks outlast a lost status, and a deletion that retains the volumes. */
 export function markedEpochs(cluster: CoordinationCluster, objects: readonly KubeObject[]): number[] {
   const marks = objects.find(
     (one): one is ConfigMap => one.kind === 'ConfigMap' && one.metadata.name === recoveredConfigMapName(cluster),

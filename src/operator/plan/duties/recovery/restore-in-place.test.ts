@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { markedEpochs } from '../../../resources/backup/recovery.ts';
 import { mountsRestoreSource } from '../../../resources/backup/restore.ts';
 import type { Pod } from '../../../resources/kubernetes.ts';
 import { SNAPSHOT_WRITE } from '../../testing/fake-containers.ts';
@@ -178,6 +179,22 @@ test('the epoch of a request is not used again after the status is lost, even if
   }
 });
 
+for (const isBlocked of [false, true])
+  test(`the used epochs outlast a deleted cluster${isBlocked ? ', and are no conflict for one that lacks volumes' : ''}`, () => {
+    const cluster = clusterWithWrites();
+    const { spec } = cluster.resource;
+    restore(cluster, { ...BUCKET, minEpoch: 5000 });
+    runUntil(cluster, 'Completed');
+    cluster.delete();
+    cluster.run(10);
+    if (isBlocked) for (const name of ['data-test-0', 'data-test-1']) cluster.claims.delete(name);
+    cluster.create(spec);
+    cluster.run(30);
+    if (isBlocked) assert.match(cluster.status.message ?? '', /^The volumes data-test-2 of an earlier cluster/);
+    else assert.equal(cluster.status.phase, 'Ready');
+    assert.deepEqual(markedEpochs(cluster.resource, [...cluster.objects.values()]), [5000]);
+  });
+
 test('a new cluster does not use the epoch that the emptied volumes of an earlier one wait for', () => {
   const cluster = clusterWithWrites();
   const { spec } = cluster.resource;
@@ -185,6 +202,8 @@ test('a new cluster does not use the epoch that the emptied volumes of an earlie
   runUntil(cluster, 'Completed');
   cluster.delete();
   cluster.run(10);
+  // Earlier versions of the operator leave no such mark.
+  cluster.objects.delete('ConfigMap/test-recovered');
   // As if the member that read the source had lost its disk before the others synchronized.
   cluster.disks.set('data-test-0', { lastWrite: undefined, configuration: undefined, isCorrupt: false });
   for (const disk of cluster.disks.values()) disk.lastWrite &&= MAY_ONLY_VOTE;
