@@ -137,7 +137,7 @@ describe('a member that does not fit on the node of its volume', () => {
       ...seen,
       pods: seen.pods.map((pod) => (pod.metadata.name === 'test-1' ? admit(pod) : pod)),
       unreachableClaims: new Set(),
-      nodesOfVolumes: new Map([['data-test-1', [{ name: 'node-1', holdsVolume: true }]]]),
+      nodesOfVolumes: new Map([['test-1', [{ name: 'node-1', holdsVolume: true }]]]),
     }));
     cluster.setVolumeReachable('test-1', false);
     cluster.run(90);

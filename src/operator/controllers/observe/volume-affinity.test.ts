@@ -127,3 +127,19 @@ test('a pod with a scheduling gate competes for no node', async () => {
   const { nodesOfVolumes } = await observeUnusableClaims([claim], [gated], { client: clientOf(['other'], []) });
   assert.equal(nodesOfVolumes?.size, 0);
 });
+
+for (const [data, terms] of Object.entries({ 'in a zone': [term(inZone('b'))], anywhere: [], 'not bound': undefined }))
+  test(`a local volume for the log ties a pod to its node, while that for the data is ${data}`, async () => {
+    const log = { ...claim, metadata: { name: 'txnlog-test-1' }, spec: { volumeName: 'pv-2' } };
+    const claims = [terms === undefined ? { ...claim, spec: {} } : claim, log];
+    for (const nodes of [['worker'], ['worker', 'other']])
+      for (const ordered of [claims, claims.toReversed()]) {
+        const [ofData, ofLog] = [clientOf(nodes, terms ?? []), clientOf(nodes, [term(onNode('worker'))])];
+        const get: Reader['get'] = (type, namespace, name) =>
+          (name === 'pv-1' ? ofData : ofLog).get(type, namespace, name);
+        const { nodesOfVolumes } = await observeUnusableClaims(ordered, [pod(false)], {
+          client: { list: ofLog.list, get },
+        });
+        assert.deepEqual(nodesOfVolumes?.get('test-1'), [{ name: 'worker', zone: 'b', holdsVolume: true }]);
+      }
+  });

@@ -59,36 +59,40 @@ export async function observeUnusableClaims(
     unreachableClaims: new Set<string>(),
     nodesOfVolumes: new Map<string, NodePlace[]>(),
   };
+  const unpinned = new Set<string>();
   for (const claim of claims) {
     const { name, annotations } = claim.metadata;
-    if (
-      !waiting.has(name.slice(name.indexOf('-') + 1)) ||
-      claim.spec.volumeName === undefined ||
-      claim.status?.phase === 'Lost'
-    )
-      continue;
+    const podName = name.slice(name.indexOf('-') + 1);
+    if (!waiting.has(podName) || claim.spec.volumeName === undefined || claim.status?.phase === 'Lost') continue;
     const selectedNode = annotations?.[SELECTED_NODE_ANNOTATION];
     const location = await unlessForbidden(locateVolume(claim.spec.volumeName, selectedNode, client));
     if (location === 'onLostNode') result.claimsOnLostNodes.add(name);
-    else if (location === 'anywhere')
-      result.nodesOfVolumes.set(
-        name,
-        pods.flatMap(({ spec }) => (spec?.nodeName === undefined ? [] : { name: spec.nodeName })),
-      );
+    else if (location === 'anywhere') unpinned.add(podName);
     else if (location !== undefined) {
       if (location.length === 0) result.unreachableClaims.add(name);
-      const open = location.filter((node) => !hasTaint(node, [...UNREADY_TAINTS, CORDON_TAINT]));
-      result.nodesOfVolumes.set(
-        name,
-        open.map(({ metadata, holdsVolume }) => ({
-          name: metadata.name,
-          zone: metadata.labels?.[PLACE_LABELS.zone],
-          holdsVolume,
-        })),
-      );
-    } else if (selectedNode !== undefined) result.nodesOfVolumes.set(name, [{ name: selectedNode }]);
+      pin(result.nodesOfVolumes, podName, openPlaces(location));
+    } else if (selectedNode !== undefined) pin(result.nodesOfVolumes, podName, [{ name: selectedNode }]);
   }
+  const occupied = pods.flatMap(({ spec }) => (spec?.nodeName === undefined ? [] : { name: spec.nodeName }));
+  for (const podName of unpinned) result.nodesOfVolumes.getOrInsert(podName, occupied);
   return result;
+}
+
+/** The volumes of data and log may be of different classes. The one that fewer nodes can use decides, or else a local one. */
+function pin(nodesOfVolumes: Map<string, NodePlace[]>, podName: string, places: NodePlace[]): void {
+  const { length } = nodesOfVolumes.getOrInsert(podName, places);
+  const isLocal = places.some(({ holdsVolume }) => holdsVolume);
+  if (places.length < length || (places.length === length && isLocal)) nodesOfVolumes.set(podName, places);
+}
+
+function openPlaces(nodes: Exclude<VolumeLocation, string>): NodePlace[] {
+  return nodes
+    .filter((node) => !hasTaint(node, [...UNREADY_TAINTS, CORDON_TAINT]))
+    .map(({ metadata, holdsVolume }) => ({
+      name: metadata.name,
+      zone: metadata.labels?.[PLACE_LABELS.zone],
+      holdsVolume,
+    }));
 }
 
 /** Those nodes of pods that are not ready which are down or gone. Undefined if the operator may not list nodes. */

@@ -2,6 +2,7 @@ import { findCondition } from '../../../api/conditions.ts';
 import { mayBootstrap } from '../../resources/backup/restore.ts';
 import { SELECTED_NODE_ANNOTATION } from '../../resources/names.ts';
 import { objectToVolumeLoss } from '../gate/rules.ts';
+import type { Observed } from '../model/observed.ts';
 import type { Step } from '../model/result.ts';
 import { deleteIfUnchanged, isCreatedSince } from '../shared/objects.ts';
 import { NOT_READY_TIMEOUT_MS, unchangedMs } from '../shared/pod-diagnosis.ts';
@@ -30,11 +31,12 @@ export function planRebuild(state: ClusterState): DutyResult {
   const unreachable = members.find(
     (member) =>
       member.report === undefined &&
-      (observed.unreachableClaims.has(member.slot.claimName) || occupantOfNode(member, state)?.isServing === true),
+      (unreachableClaim(member, observed) !== undefined || occupantOfNode(member, state)?.isServing === true),
   );
   if (unreachable === undefined) return NOTHING_TO_DO;
   // The volume may be intact, so only an administrator may delete it.
-  const { podName, claimName, serverId } = unreachable.slot;
+  const { podName, serverId } = unreachable.slot;
+  const claimName = unreachableClaim(unreachable, observed) ?? unreachable.slot.claimName;
   const occupant = occupantOfNode(unreachable, state)?.slot.podName;
   const giveUp =
     objectToVolumeLoss(state, [serverId]) !== undefined
@@ -48,9 +50,14 @@ export function planRebuild(state: ClusterState): DutyResult {
   );
 }
 
+/** The name of a claim of the member, for its data or its log, that no present node can use. */
+export function unreachableClaim({ claims }: Member, { unreachableClaims }: Observed): string | undefined {
+  return claims.map(({ metadata }) => metadata.name).find((name) => unreachableClaims.has(name));
+}
+
 /** The running voter on the node that holds the volume of a waiting member. One of the two got that node while the other one restarted. */
 export function occupantOfNode(member: Member, { voters, observed, now }: ClusterState): Member | undefined {
-  const node = observed.nodesOfVolumes?.get(member.slot.claimName)?.find(({ holdsVolume }) => holdsVolume);
+  const node = observed.nodesOfVolumes?.get(member.slot.podName)?.find(({ holdsVolume }) => holdsVolume);
   if (node === undefined || !findsNoNode(member, now)) return undefined;
   // With other demands, the new template may be what keeps the member from its node.
   const isAlike = (one: Member): boolean => !one.isOutdated || hasSameDemands(one.pod, member.pod);

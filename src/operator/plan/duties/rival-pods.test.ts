@@ -24,7 +24,7 @@ function isEndedFor(waiting: 'empty' | 'with data'): boolean {
         : { ...pod, spec: { ...pod.spec, nodeName: `node-of-${pod.metadata.name}` } },
     ),
     reports: new Map([...observed.reports].filter(([name]) => name !== 'test-2')),
-    nodesOfVolumes: new Map([['data-test-2', [{ name: 'node-of-test-1' }]]]),
+    nodesOfVolumes: new Map([['test-2', [{ name: 'node-of-test-1' }]]]),
   }));
   // The second plan knows test-2 only from a status that was written without its report.
   cluster.recordStatus(cluster.plan().status ?? {});
@@ -64,7 +64,7 @@ function isObserverEnded(rules: readonly object[], nodesOfVolume: readonly strin
         : { ...pod, metadata, spec: { ...pod.spec, nodeName: `node-of-${name}` } };
     }),
     reports: new Map([...observed.reports].filter(([name]) => name !== 'test-2')),
-    nodesOfVolumes: new Map([['data-test-2', nodesOfVolume.map((name) => ({ name, zone: 'a' }))]]),
+    nodesOfVolumes: new Map([['test-2', nodesOfVolume.map((name) => ({ name, zone: 'a' }))]]),
     topology: {
       places: new Map(['test-1', 'test-observer-9'].map((name) => [name, { node: `node-of-${name}`, zone: 'a' }])),
       vacant: new Set(),

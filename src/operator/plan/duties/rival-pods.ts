@@ -63,7 +63,7 @@ export function rivalOf(voter: Member, state: ClusterState): Member | undefined 
     (one) =>
       one.diagnosis?.problem !== 'PodStuckTerminating' && mustYield(one, voter, state) && isInTheWay(one, voter, state),
   );
-  const home = state.observed.nodesOfVolumes?.get(voter.slot.claimName)?.find(({ holdsVolume }) => holdsVolume);
+  const home = state.observed.nodesOfVolumes?.get(voter.slot.podName)?.find(({ holdsVolume }) => holdsVolume);
   const occupants = rivals.filter(({ pod }) => home !== undefined && pod?.spec?.nodeName === home.name);
   const nearest = occupants.length > 0 ? occupants : rivals;
   return nearest.find(({ hasLivePod }) => !hasLivePod) ?? nearest.at(-1);
@@ -83,7 +83,7 @@ function mustYield(other: Member, voter: Member, { cluster, recovery, hasQuorum 
 
 function isInTheWay(other: Member, voter: Member, { cluster, observed, hasQuorum, voters }: ClusterState): boolean {
   const { zone, pod } = other;
-  const nodes = observed.nodesOfVolumes?.get(voter.slot.claimName) ?? [];
+  const nodes = observed.nodesOfVolumes?.get(voter.slot.podName) ?? [];
   if (nodes.some(({ name }) => name === pod?.spec?.nodeName)) return true;
   const { affinity, topologySpreadConstraints = [] } = cluster.spec.scheduling;
   const apart = affinity?.podAntiAffinity?.requiredDuringSchedulingIgnoredDuringExecution ?? [];

@@ -136,7 +136,7 @@ export interface Observed {
   readonly claimsOnLostNodes: ReadonlySet<string>;
   /** Names of claims whose volume no present node can use, though a future one may, for instance in a zone without nodes. */
   readonly unreachableClaims: ReadonlySet<string>;
-  /** For the bound claims of pods without a node: the nodes that can use the volume, and are neither cordoned nor down. */
+  /** By the name of a pod without a node: the nodes that can use its bound volumes, and are neither cordoned nor down. */
   readonly nodesOfVolumes?: ReadonlyMap<string, readonly NodePlace[]> | undefined;
   /** The nodes of members that are down or gone. Only read while a restore is pending, and if the operator may list nodes. */
   readonly unreadyNodes?: ReadonlySet<string> | undefined;

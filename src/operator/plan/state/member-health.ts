@@ -111,7 +111,7 @@ export function spreadAdvice({ cluster, stage, members, voters, observed }: Clus
   const { topologySpreadConstraints: rules = [] } = cluster.spec.scheduling;
   const isStrict = rules.some(({ whenUnsatisfiable }) => whenUnsatisfiable === 'DoNotSchedule');
   const refused = members.filter(
-    ({ slot, isListed }) => isListed && (observed.nodesOfVolumes?.get(slot.claimName)?.length ?? 0) > 0,
+    ({ slot, isListed }) => isListed && (observed.nodesOfVolumes?.get(slot.podName)?.length ?? 0) > 0,
   );
   if (!isStrict || refused.length < (stage === 'Forming' ? 1 : Math.min(2, voters.length / 2))) return '';
   return '. If the volumes are spread unevenly, set whenUnsatisfiable in spec.scheduling to ScheduleAnyway';

@@ -17,7 +17,7 @@ import { configurationOf } from '../../state/membership.ts';
 import { sessionTimeoutMaxMs } from '../../state/session-passwords.ts';
 import { isObservedByKubernetes, observedSets } from '../../state/stateful-sets.ts';
 import { hold, type DutyResult } from '../duty.ts';
-import { replaceVolumes } from '../rebuild.ts';
+import { replaceVolumes, unreachableClaim } from '../rebuild.ts';
 import { hasCurrentTemplate } from '../rollout.ts';
 import { hasReached, isPrepared } from './reinstatement.ts';
 import { unreachableMajority } from './unreachable-volumes.ts';
@@ -163,8 +163,8 @@ function awaitQuorum(state: Recovering): DutyResult {
 function survivorLoss(survivor: Member, observed: Observed): string | undefined {
   const { claimName } = survivor.slot;
   if (Number(survivor.report?.lastZxid) === 0) return `its volume ${claimName} is empty`;
-  const isUnreachable = observed.unreachableClaims.has(claimName);
-  return survivor.volumeLoss ?? (isUnreachable ? `no node can use its volume ${claimName}` : undefined);
+  const unreachable = unreachableClaim(survivor, observed);
+  return survivor.volumeLoss ?? (unreachable && `no node can use its volume ${unreachable}`);
 }
 
 function awaitReader(state: Recovering): DutyResult {

@@ -55,7 +55,7 @@ function mayBeTemplatesFault(cause: Cause, member: Member, state: ClusterState):
   const { slot, pod, hasLivePod, isOutdated } = member;
   const serving = members.filter(({ isInSync }) => isInSync);
   if (cause === 'Unschedulable') {
-    const hasLostNode = observed.nodesOfVolumes?.get(slot.claimName)?.length === 0;
+    const hasLostNode = observed.nodesOfVolumes?.get(slot.podName)?.length === 0;
     const tried = members.filter(
       (other) => other.pod?.spec?.nodeName !== undefined && imageOf(other.pod) === imageOf(pod),
     );
