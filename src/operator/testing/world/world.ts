@@ -186,7 +186,8 @@ export class World extends FakeCluster {
     for (const pod of this.pods.values()) {
       const waitedMs = kubernetes.nowMs - Date.parse(pod.metadata.creationTimestamp ?? '');
       const isDue = this.hasAutoscaler && pod.spec?.nodeName === undefined && waitedMs >= AUTOSCALER_MS;
-      const zone = isDue ? this.zoneFor(pod) : undefined;
+      // An autoscaler adds nothing for a pod that fits on an existing node.
+      const zone = isDue && kubernetes.nodesFor(pod).length === 0 ? this.zoneFor(pod) : undefined;
       if (zone !== undefined) this.addNode(zone);
     }
     kubernetes.runControllers((podName) => this.witness?.scaleDown(podName));
