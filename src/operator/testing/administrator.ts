@@ -55,7 +55,10 @@ export const followLastResort: Action = (world) => followText(world, (message) =
 
 function followText(world: World, read: (message: string) => string): ReturnType<Action> {
   if (world.isGone || world.status.observedGeneration !== world.resource.metadata.generation) return undefined;
-  for (const message of [world.status.message ?? '', world.condition('Progressing').message]) {
+  const { message: summary = '' } = world.status;
+  const isAboutScale = summary.includes('condition AtDesiredScale');
+  const conditions = ['Progressing' as const, ...(isAboutScale ? ['AtDesiredScale' as const] : [])];
+  for (const message of [summary, ...conditions.map((type) => world.condition(type).message)]) {
     for (const [words, follow] of REMEDIES) {
       const [advice, argument = ''] = words.exec(read(message)) ?? [];
       if (advice === undefined) continue;

@@ -232,6 +232,12 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
     /Adopting the objects.*test-recovered[^]*Recovering from test-0[^]*serves the new timeline/,
     45,
   ],
+  [
+    881000208,
+    'two voters, of which one loses its volume, point to what keeps the third one out',
+    /let a third voter join[^]*follows "kubectl delete pvc data-test-2/,
+    45,
+  ],
 ];
 
 for (const [seed, behaviour, line, events] of SEEDS)

@@ -150,6 +150,12 @@ export function explainTerminatingClaims(state: ClusterState): string | undefine
       : `Volume claims ${names} were deleted: their data are lost when the pods end`;
   if (dispensable !== undefined)
     return `${loss}. Delete pod ${first.podName} while all members serve. The operator then rebuilds the member from the others`;
-  const remedy = state.cluster.spec.replicas < 3 ? 'set spec.replicas to 3' : 'bring all voters into sync';
-  return `${loss}. Take a backup and ${remedy}, so that other members have the data before the pod ${first.podName} stops`;
+  return `${loss}. Take a backup and ${howToGetCopies(state)}, so that other members have the data before the pod ${first.podName} stops`;
+}
+
+function howToGetCopies({ cluster, membership }: ClusterState): string {
+  if (cluster.spec.replicas < 3) return 'set spec.replicas to 3';
+  return membership.voters.length < 3
+    ? 'let a third voter join (the condition AtDesiredScale says what it waits for)'
+    : 'bring all voters into sync';
 }

@@ -4,6 +4,7 @@ import { ACTIVE_RECOVERY_PHASES } from '../../../api/recovery.ts';
 import { TLS_MODES } from '../../../api/tls.ts';
 import type { Step } from '../../plan/model/result.ts';
 import { isTerminating } from '../../plan/shared/objects.ts';
+import { podNames } from '../../plan/state/stateful-sets.ts';
 import { serverId, statefulSetOf, type FakePod } from '../../plan/testing/fake-pod.ts';
 import { isPodReady, type NetworkPolicy } from '../../resources/kubernetes.ts';
 import { replaceAnnotation } from '../../resources/names.ts';
@@ -62,7 +63,9 @@ function downAfterDrain(world: World): number {
 /** No step ends a serving member whose next pod would wait for a Secret. */
 export function checkRestart(world: World, step: Step): void {
   if (step.do !== 'delete' || step.kind !== 'Pod' || !isMeantToServe(world)) return;
-  const isStranded = world.serving.includes(step.name) && lacksSecret(world, statefulSetOf(step.name));
+  const set = world.kubernetes.statefulSet(statefulSetOf(step.name));
+  const isSurplus = set !== undefined && !podNames(set).includes(step.name);
+  const isStranded = !isSurplus && world.serving.includes(step.name) && lacksSecret(world, statefulSetOf(step.name));
   assert.ok(!isStranded, 'harm: a member restarts although it cannot start again');
 }
 
