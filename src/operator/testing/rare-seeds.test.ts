@@ -238,6 +238,18 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
     /let a third voter join[^]*follows "kubectl delete pvc data-test-2/,
     45,
   ],
+  [
+    881000503,
+    'a later cluster does not restore with the epoch of volumes that are lost',
+    /Restoring[^]*Adopting the objects.*test-recovered[^]*Restoring/,
+    45,
+  ],
+  [
+    881000593,
+    'a replacement that has to wait does not hide the remedy for the members that it waits for',
+    /test-observer-9 .* is not replaced.*\n.*The volume data-test-0 of test-0 is on the node of test-2/,
+    45,
+  ],
 ];
 
 for (const [seed, behaviour, line, events] of SEEDS)

@@ -28,7 +28,8 @@ export function startReplacement(state: ClusterState): DutyResult {
   const obstacle = obstacleTo(next, state);
   if (obstacle !== undefined) {
     // A later duty names a remedy that needs no stand-in.
-    if (occupantOfNode(member, state) !== undefined || mixedTimelines(state) !== undefined) return NOTHING_TO_DO;
+    const isDisplaced = state.members.some((one) => occupantOfNode(one, state) !== undefined);
+    if (isDisplaced || mixedTimelines(state) !== undefined) return NOTHING_TO_DO;
     const why = member.isInSync ? CAUSES[cause] : notReadyReason(member);
     const wayOut =
       cause === 'Requested' && state.isComplete
