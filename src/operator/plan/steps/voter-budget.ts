@@ -5,6 +5,8 @@ import { memberSlots } from '../../resources/names.ts';
 import type { Step } from '../model/result.ts';
 import { apply, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
+import { isListed } from '../state/membership.ts';
+import { replacedPods } from '../state/wanted-members.ts';
 
 /**
  * Applies the disruption budget of the voters, which must precede their StatefulSet. If only the surplus pods in it change, a rejection
@@ -12,13 +14,19 @@ import type { ClusterState } from '../state/cluster-state.ts';
  *
  * @param pods The replicas that the StatefulSet is about to get.
  */
-export function applyBudget({ cluster, members, setAside, observed }: ClusterState, pods: number): Step {
+export function applyBudget(state: ClusterState, pods: number): Step {
+  const { cluster, stage, members, setAside, membership, replacements, observed } = state;
   // Kubernetes expects the present replicas until the StatefulSet has grown. A budget for more would let a drain take a second voter.
   // Without any replica, there is no voter to protect yet.
   const presentPods = observed.statefulSet?.spec.replicas ?? 0;
   const participant = presentPods === 0 ? pods : Math.min(pods, presentPods);
-  const counted = new Set(memberSlots(cluster, { participant, observer: 0 }).map(({ podName }) => podName));
-  const withoutVote = setAside.map(({ slot }) => slot.podName).filter((name) => counted.has(name));
+  const slots = memberSlots(cluster, { participant, observer: 0 });
+  const counted = new Set(slots.map(({ podName }) => podName));
+  // Kubernetes also expects the pod of a member that is set aside while that pod is missing.
+  const replaced = stage === 'Running' ? replacedPods(replacements) : [];
+  const withoutVote = slots.flatMap((slot) =>
+    replaced.includes(slot.podName) && !isListed(membership, slot) ? slot.podName : [],
+  );
   const budgetWithout = (names: readonly string[]): PodDisruptionBudget => {
     const surplus = names.filter((name) => !counted.has(name));
     // In a hibernation, all voters end, and the budget protects them until then.
