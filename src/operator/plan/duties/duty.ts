@@ -48,7 +48,8 @@ export interface Duty {
   readonly stages: readonly Stage[];
   /**
    * Which other duties may act at the same time.
-   * - alone: none below, as long as this one reports something. The objects of the cluster are not applied either, except for `replacesSet`.
+   * - alone: none below, as long as this one reports something. The objects of the cluster are not applied either.
+   *   With `replacesSet`, the objects before that StatefulSet are applied, and the rows with `actsFirst` act.
    * - members: all, but this one waits while one above occupies the members. Only one server may be down at a time.
    * - inTurn: all below, but this one runs only once no duty above reports anything. Such rows form a sequence.
    * - together: all.

@@ -25,11 +25,13 @@ function runAfter(earlier: readonly Outcome[], duty: Duty, state: ClusterState):
   if (duty.runs === 'inTurn' && active.length > 0) return NOTHING_TO_DO;
   const result = duty.run(state);
   const alone = active.find((outcome) => outcome.duty.runs === 'alone');
-  if (alone !== undefined) {
+  // A policy may reject the replacement of a StatefulSet for days.
+  const goesFirst = duty.actsFirst === true && alone?.result.replacesSet !== undefined;
+  if (alone !== undefined && !goesFirst) {
     // Its report is dropped too: the status describes the duty that runs alone.
     const isKept =
       result.report === undefined || (duty.runs === 'together' && !UPDATE_REASONS.has(result.report.reason));
-    return { report: isKept ? result.report : alone.result.report };
+    return { report: isKept ? result.report : alone.result.report, occupiesMembers: result.occupiesMembers === true };
   }
   const mustWait = duty.runs === 'members' && earlier.some((outcome) => outcome.result.occupiesMembers === true);
   return mustWait ? { ...result, steps: [], occupiesMembers: false } : admitted(result, state);
