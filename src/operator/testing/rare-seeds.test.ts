@@ -181,8 +181,8 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
   ],
   [
     810951989,
-    'the retained volume of an observer with another timeline is given up, and no restore undoes what the voter has served',
-    /observer-10 cannot join.*different timelines[^]*follows "kubectl delete pvc\/data-test-observer-10 pod(?![^]*zab restore")[^]*status: Ready/,
+    'the retained volume of an observer is rebuilt after a later cluster has restored',
+    /Adopting the objects.*test-recovered[^]*Restoring[^]*Rebuilding test-observer-10[^]*status: Ready/,
   ],
   [
     865000296,
@@ -249,6 +249,24 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
     'a replacement that has to wait does not hide the remedy for the members that it waits for',
     /test-observer-9 .* is not replaced.*\n.*The volume data-test-0 of test-0 is on the node of test-2/,
     45,
+  ],
+  [
+    882000587,
+    'the budget does not open beside a restart when the missing pod of a set-aside member returns',
+    /node-5b is replaced[^]*nothing changes any more[^]*deletes Pod test-5/,
+    45,
+  ],
+  [
+    883000289,
+    'a voter gets its node back while a policy rejects the replacement of the StatefulSet',
+    /deletes Pod test-3\n.*rejected deleting StatefulSet test/,
+    20,
+  ],
+  [
+    883000742,
+    'a cancellation does not wait for observers that get no pod',
+    /deletes StatefulSet test-observer[^]*is cancelled\. [^]*status: Ready/,
+    20,
   ],
 ];
 

@@ -186,7 +186,9 @@ function awaitReader(state: Recovering): DutyResult {
 
 /** Every member must be back on the old timeline, or return to it before it starts: one that kept the new one would win every election. */
 function awaitOldData(state: Recovering): DutyResult {
-  const { recovery, members } = state;
+  const { recovery, currentSizes } = state;
+  // The old configuration may list members that had no pod when the request was accepted. They get none before it has ended.
+  const members = state.members.filter(({ slot }) => slot.index < currentSizes[slot.role]);
   const epoch = cancelledEpoch(recovery);
   // Its pod is from an earlier operator, whose command kept a timeline that had served.
   if (members.some((member) => hasReached(epoch, member))) return enter(state, { phase: 'Cancelling' }, CANCELLING);

@@ -119,6 +119,16 @@ test('volumes of different timelines, as a cluster that is deleted during a rest
   );
 });
 
+test('the data of a member of another timeline can be given up while a majority serves', () => {
+  const cluster = clusterWithWrites();
+  cluster.reportChanges.set('test-1', { timeline: { id: 'new' }, serving: false, state: 'looking' });
+  cluster.run(1);
+  assert.match(
+    cluster.status.message ?? '',
+    /give up the other data with kubectl delete pvc\/data-test-1 pod\/test-1\./,
+  );
+});
+
 test('the ensemble serves on while the source is unusable, or the image too old', () => {
   const cluster = clusterWithWrites();
   cluster.snapshotChecks.outcome = { error: 'ZK_NO_SUCH_POINT: the archive begins at 14:00' };
