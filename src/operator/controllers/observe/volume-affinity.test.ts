@@ -138,7 +138,7 @@ for (const [data, terms] of Object.entries({ 'in a zone': [term(inZone('b'))], a
         const get: Reader['get'] = (type, namespace, name) =>
           (name === 'pv-1' ? ofData : ofLog).get(type, namespace, name);
         const { nodesOfVolumes } = await observeUnusableClaims(ordered, [pod(false)], {
-          client: { list: ofLog.list, get },
+          client: { ...(ofLog as Reader), get },
         });
         assert.deepEqual(nodesOfVolumes?.get('test-1'), [{ name: 'worker', zone: 'b', holdsVolume: true }]);
       }
