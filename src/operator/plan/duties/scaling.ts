@@ -32,9 +32,10 @@ interface RoleDecision {
  * Without a leader that reports the configuration, no pod that has run is removed: silence is no reason to shrink.
  */
 export function planScaling(state: ClusterState): DutyResult {
-  const { cluster, membership, currentSizes, requiredSizes, wanted, foreignServers } = state;
+  const { cluster, membership, currentSizes, requiredSizes, wanted } = state;
   const hasWantedCount =
-    wanted.length === membership.voters.length + membership.observers.length - foreignServers.length;
+    isAsManyAsWanted(state, 'participant', membership.voters) &&
+    isAsManyAsWanted(state, 'observer', membership.observers);
   if (cluster.spec.hibernated || !membership.isCurrent) {
     const isAtScale = hasWantedCount && wanted.every((slot) => isListed(membership, slot));
     const sizes = withoutRivals(state, (role) => Math.max(currentSizes[role], requiredSizes[role]));
@@ -56,6 +57,11 @@ export function planScaling(state: ClusterState): DutyResult {
     steps: [...deleteRetiredClaims(state, sizes), ...(change === undefined ? [] : reconfigure(state, change))],
     report: isReplacing && report?.reason === 'ChangingMembership' ? undefined : report,
   };
+}
+
+function isAsManyAsWanted({ wanted, foreignServers }: ClusterState, role: MemberRole, ids: readonly number[]): boolean {
+  const own = ids.filter((id) => !foreignServers.some((server) => server.id === id));
+  return own.length === wanted.filter((slot) => slot.role === role).length;
 }
 
 /** A member that is set aside keeps its pod, and so its volume, also while no member above it is listed. Only a smaller manifest ends that. */
