@@ -142,7 +142,7 @@ test('a request in the manifest can be cancelled, is carried out once, and does 
   const marks = JSON.parse(await shell('kubectl get configmap example-recovered -o json'));
   assert.ok(`used-${epoch}` in marks.data, 'the used epochs have stayed with the volumes');
   assert.deepEqual(
-    marks.metadata.ownerReferences.map(({ uid }) => uid),
+    marks.metadata.ownerReferences.map(({ uid }: { uid: string }) => uid),
     [await field('.metadata.uid')],
   );
 });

@@ -107,7 +107,6 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
   [1100653, 'a volume that no longer hangs is kept', /test-3: its volume hangs[^]*test-3 Returning/],
   [1202363, 'a restore waits for the epoch on the volumes of an earlier cluster', /has read its volumes/],
   [1106522, 'a log volume alone does not tie a stand-in to a node', /deletes PersistentVolumeClaim \w*log-test-3/],
-  [1108306, 'a strict spread that keeps two of five voters waiting gets a remedy', /follows "to ScheduleAnyway"/],
   [
     1111484,
     'an empty voter leaves the node of a voter with data in a take-over too',
@@ -267,6 +266,11 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
     'a cancellation does not wait for observers that get no pod',
     /deletes StatefulSet test-observer[^]*is cancelled\. [^]*status: Ready/,
     20,
+  ],
+  [
+    885000258,
+    'a surplus voter and a missing observer do not add up to the wanted scale',
+    /reconfigures \+server.11 -10(?:(?!status: Ready)[^])*reconfigures \+ -2/,
   ],
 ];
 

@@ -80,3 +80,22 @@ test('an observer leaves the zone of a waiting voter, unless a rule for nodes wo
   assert.equal(isObserverEnded([zones, nodes], ['node-of-test-1', 'free-node']), true);
   assert.equal(isObserverEnded([zones, nodes], ['node-of-test-1']), false);
 });
+
+test('two of five voters that a strict spread keeps waiting are told to loosen it, and not to give up a volume', () => {
+  const scheduling = { topologySpreadConstraints: [spreadOver(PLACE_LABELS.zone)] };
+  const cluster = readyCluster({ replicas: 5, replacement: { afterSeconds: 15 }, scheduling });
+  cluster.overrideObserved((observed) => ({
+    ...observed,
+    pods: observed.pods.map((pod) =>
+      pod.metadata.name === 'test-0' ? { ...pod, spec: { ...pod.spec, nodeName: 'shared' } } : pod,
+    ),
+    unreachableClaims: new Set(),
+    nodesOfVolumes: new Map([
+      ['test-3', [{ name: 'free', holdsVolume: true }]],
+      ['test-4', [{ name: 'shared', holdsVolume: true }]],
+    ]),
+  }));
+  for (const podName of ['test-3', 'test-4']) cluster.setVolumeReachable(podName, false);
+  cluster.run(90);
+  assert.match(cluster.status.message ?? '', /^test-3 .* is not replaced: .* to ScheduleAnyway$/);
+});

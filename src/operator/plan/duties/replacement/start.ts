@@ -27,8 +27,9 @@ export function startReplacement(state: ClusterState): DutyResult {
   const { podName } = member.slot;
   const obstacle = obstacleTo(next, state);
   if (obstacle !== undefined) {
-    // A later duty names a remedy that needs no stand-in.
-    const isDisplaced = state.members.some((one) => occupantOfNode(one, state) !== undefined);
+    // A later duty names a remedy that needs no stand-in. It may cost a volume, which a looser spread does not.
+    const concerned = spreadAdvice(state) === '' ? state.members : [member];
+    const isDisplaced = concerned.some((one) => occupantOfNode(one, state) !== undefined);
     if (isDisplaced || mixedTimelines(state) !== undefined) return NOTHING_TO_DO;
     const why = member.isInSync ? CAUSES[cause] : notReadyReason(member);
     const wayOut =
