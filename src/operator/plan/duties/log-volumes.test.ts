@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { readyCluster, type FakeCluster } from '../testing/fake-cluster.ts';
+import { DAY_MS } from '../tls/validity.ts';
 
 const transactionLog = { size: '1Gi' };
 const logClaims = ({ claims }: FakeCluster): string[] =>
@@ -102,4 +103,24 @@ test('members with an injected container restart from the first to the last, so 
     cluster.runUnderWrites(1);
   }
   assert.deepEqual([cluster.status.phase, cluster.restarted], ['Ready', [0, 1, 2, 3, 4].map((id) => `test-${id}`)]);
+});
+
+test('volumes are expanded and certificates renewed before the StatefulSet is replaced, which a policy may reject', () => {
+  const cluster = readyCluster();
+  cluster.editStorage({ size: '20Gi', transactionLog });
+  cluster.kubernetes.nowMs += 76 * DAY_MS;
+  const steps = cluster.plan().steps.map((step) => ('kind' in step ? `${step.do} ${step.kind}` : step.do));
+  assert.equal(steps.at(-1), 'delete StatefulSet');
+  for (const step of ['issueCertificates', 'expandClaim']) assert.ok(steps.includes(step), step);
+});
+
+test('a log volume that no node can use is named, and given up together with the data', () => {
+  const cluster = readyCluster({ storage: { transactionLog } });
+  cluster.overrideObserved((observed) => ({ ...observed, unreachableClaims: new Set(['txnlog-test-1']) }));
+  cluster.hang('test-1');
+  cluster.runUnderWrites(30);
+  assert.match(
+    cluster.condition('MembersHealthy').message,
+    /^No node can use the volume txnlog-test-1 .* kubectl delete pvc data-test-1 txnlog-test-1\. /,
+  );
 });

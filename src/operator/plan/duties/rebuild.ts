@@ -38,10 +38,11 @@ export function planRebuild(state: ClusterState): DutyResult {
   const { podName, serverId } = unreachable.slot;
   const claimName = unreachableClaim(unreachable, observed) ?? unreachable.slot.claimName;
   const occupant = occupantOfNode(unreachable, state)?.slot.podName;
+  const claimNames = unreachable.claims.map(({ metadata }) => metadata.name).join(' ');
   const giveUp =
     objectToVolumeLoss(state, [serverId]) !== undefined
       ? ''
-      : `, or give up the volume with kubectl delete pvc ${claimName}. The operator then rebuilds the member from the others`;
+      : `, or give up the volume with kubectl delete pvc ${claimNames}. The operator then rebuilds the member from the others`;
   return hold(
     'VolumeUnreachable',
     occupant === undefined
