@@ -267,6 +267,7 @@ const SEEDS: readonly (readonly [seed: number, behaviour: string, line: RegExp, 
     /deletes StatefulSet test-observer[^]*is cancelled\. [^]*status: Ready/,
     20,
   ],
+  [888100058, 'a pod on a dead node does not make the image of its stand-in suspect', /test-3 SetAside[^]*by test-4/],
   [
     885000258,
     'a surplus voter and a missing observer do not add up to the wanted scale',

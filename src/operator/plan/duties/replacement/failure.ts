@@ -56,8 +56,12 @@ function mayBeTemplatesFault(cause: Cause, member: Member, state: ClusterState):
   const serving = members.filter(({ isInSync }) => isInSync);
   if (cause === 'Unschedulable') {
     const hasLostNode = observed.nodesOfVolumes?.get(slot.podName)?.length === 0;
+    // A pod that is stuck on a dead node says nothing about its image.
     const tried = members.filter(
-      (other) => other.pod?.spec?.nodeName !== undefined && imageOf(other.pod) === imageOf(pod),
+      (other) =>
+        other.diagnosis?.problem !== 'PodStuckTerminating' &&
+        other.pod?.spec?.nodeName !== undefined &&
+        imageOf(other.pod) === imageOf(pod),
     );
     const isImageSuspect = tried.length > 0 && !tried.some(({ isInSync }) => isInSync);
     // A VerticalPodAutoscaler gives the pods of one template different requests.
