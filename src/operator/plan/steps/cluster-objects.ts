@@ -169,7 +169,7 @@ function onlyOver(existing: StatefulSet | undefined, set: StatefulSet): Stateful
 
 /**
  * Deletes the ConfigMaps with former versions of zoo.cfg once every member uses the current one. The ConfigMaps that mark the ensemble as
- * bootstrapped or recovered and the one for clients stay as long as the cluster.
+ * bootstrapped or recovered and the one for clients stay at least as long as the cluster.
  */
 export function deleteUnusedConfigMaps(state: ClusterState, ensemble: Ensemble): readonly Step[] {
   const { cluster, observed, isComplete, members, setAside } = state;

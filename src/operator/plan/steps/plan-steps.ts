@@ -17,7 +17,8 @@ import { isRepeatedApply } from './repeated-applies.ts';
  * The last part of the plan: all steps in the order in which they are safe. Each may be the last one before a crash.
  *
  * Volumes are expanded first, since a full disk may be what makes later steps fail. Then come the cluster's objects, and then what the
- * duties do to members. What the members do not need, or already have, comes last. While a duty runs alone, only its steps remain.
+ * duties do to members. What the members do not need, or already have, comes last. While a duty runs alone, only its steps remain,
+ * except for those that precede the replacement of a StatefulSet.
  */
 export function planSteps(state: ClusterState, outcomes: readonly Outcome[]): readonly Step[] {
   const alone = outcomes.find(({ duty, result }) => duty.runs === 'alone' && result.report !== undefined);
