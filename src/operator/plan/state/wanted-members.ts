@@ -4,6 +4,7 @@ import { podsWithoutVote } from '../../resources/backup/recovery-record.ts';
 import { allMemberSlots, memberSlots, type MemberRole, type MemberSlot, type SetSizes } from '../../resources/names.ts';
 import { isTerminating } from '../shared/objects.ts';
 import { isAbsentForLong, type Member, type Members } from './members.ts';
+import { isListed } from './membership.ts';
 import type { Stage } from './stage.ts';
 
 /** Which members should be in the configuration. Every duty that changes the configuration or writes zoo.cfg follows this. */
@@ -14,9 +15,11 @@ export interface Roster {
   readonly dismissed: readonly number[];
   /** Those of the status, and those that only the configuration still shows. */
   readonly replacements: readonly Replacement[];
+  /** The slots of the replaced members that have left the configuration, with or without a pod. */
+  readonly setAsideSlots: readonly MemberSlot[];
   /**
-   * The replaced members that have left the configuration and have a pod. They are missing in `members`: their pods may be
-   * stuck for good, and no duty may wait for them, except those that stop all pods.
+   * The members of those slots that have a pod. They are missing in `members`: their pods may be stuck for good, and no duty may wait
+   * for them, except those that stop all pods.
    */
   readonly setAside: readonly Member[];
 }
@@ -31,16 +34,19 @@ export function withRoster(
 ): Members & Roster {
   const recorded = cluster.status?.replacements ?? [];
   const dismissed = stage === 'Moving' ? all.foreignServers.map(({ id }) => id) : [];
-  if (stage !== 'Running')
-    return { ...all, wanted: recordedSlots(cluster, stage, sizes), dismissed, replacements: recorded, setAside: [] };
+  if (stage !== 'Running') {
+    const wanted = recordedSlots(cluster, stage, sizes);
+    return { ...all, wanted, dismissed, replacements: recorded, setAsideSlots: [], setAside: [] };
+  }
   const replacements = [...recorded, ...unrecordedReplacements(cluster, recorded, all.members, now)];
   const replaced = replacedPods(replacements);
-  const setAside = all.members.filter(
-    ({ isListed, slot }) => !cluster.spec.hibernated && !isListed && replaced.includes(slot.podName),
+  const setAsideSlots = allMemberSlots(cluster).filter(
+    (slot) => replaced.includes(slot.podName) && !isListed(all.membership, slot),
   );
+  const setAside = all.members.filter(({ slot }) => !cluster.spec.hibernated && isAmong(setAsideSlots, slot));
   const members = all.members.filter((member) => !setAside.includes(member));
   const wanted = isTerminating(cluster) ? [] : wantedSlots(cluster, replaced);
-  return { ...all, members, wanted, dismissed, replacements, setAside };
+  return { ...all, members, wanted, dismissed, replacements, setAsideSlots, setAside };
 }
 
 /** Beside the source of a take-over, the members vote only for the goal Complete. */
@@ -78,9 +84,9 @@ function unrecordedReplacements(
   now: string,
 ): Replacement[] {
   return members.flatMap((member): Replacement[] => {
-    const { slot, isListed } = member;
+    const { slot } = member;
     const isKnown = recorded.some((one) => one.member === slot.podName && one.phase !== 'Completed');
-    if (isListed || isKnown || !isAbsentForLong(member, now)) return [];
+    if (member.isListed || isKnown || !isAbsentForLong(member, now)) return [];
     const wanted = wantedSlots(cluster, replacedPods(recorded));
     const standIn = members.find(
       (one) => one.isListed && one.slot.role === slot.role && one.slot.index > slot.index && !isAmong(wanted, one.slot),

@@ -5,8 +5,6 @@ import { memberSlots } from '../../resources/names.ts';
 import type { Step } from '../model/result.ts';
 import { apply, findObject } from '../shared/objects.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { isListed } from '../state/membership.ts';
-import { replacedPods } from '../state/wanted-members.ts';
 
 /**
  * Applies the disruption budget of the voters, which must precede their StatefulSet. If only the surplus pods in it change, a rejection
@@ -15,7 +13,7 @@ import { replacedPods } from '../state/wanted-members.ts';
  * @param pods The replicas that the StatefulSet is about to get.
  */
 export function applyBudget(state: ClusterState, pods: number): Step {
-  const { cluster, stage, members, setAside, membership, replacements, observed } = state;
+  const { cluster, members, setAside, setAsideSlots, observed } = state;
   // Kubernetes expects the present replicas until the StatefulSet has grown. A budget for more would let a drain take a second voter.
   // Without any replica, there is no voter to protect yet.
   const presentPods = observed.statefulSet?.spec.replicas ?? 0;
@@ -23,10 +21,7 @@ export function applyBudget(state: ClusterState, pods: number): Step {
   const slots = memberSlots(cluster, { participant, observer: 0 });
   const counted = new Set(slots.map(({ podName }) => podName));
   // Kubernetes also expects the pod of a member that is set aside while that pod is missing.
-  const replaced = stage === 'Running' ? replacedPods(replacements) : [];
-  const withoutVote = slots.flatMap((slot) =>
-    replaced.includes(slot.podName) && !isListed(membership, slot) ? slot.podName : [],
-  );
+  const withoutVote = setAsideSlots.map(({ podName }) => podName).filter((name) => counted.has(name));
   const budgetWithout = (names: readonly string[]): PodDisruptionBudget => {
     const surplus = names.filter((name) => !counted.has(name));
     // In a hibernation, all voters end, and the budget protects them until then.
