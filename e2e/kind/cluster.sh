@@ -158,11 +158,12 @@ if [ -n "$nodes" ]; then
     step "restarting the nodes of the cluster '$cluster'"
     # shellcheck disable=SC2086 # one container id a word
     docker start $stopped >/dev/null
-    for _ in $(seq 60); do kubectl --context "$context" get --raw /readyz --request-timeout=2s >/dev/null 2>&1 && break; sleep 1; done
   fi
+  # An engine that has just started restarts the nodes by itself, so running ones may be booting too.
+  for _ in $(seq 60); do kubectl --context "$context" get --raw /readyz --request-timeout=2s >/dev/null 2>&1 && break; sleep 1; done
   healthy 90 && exit 0
   step "recreating the cluster '$cluster', because not all of its nodes are ready"
-  kind delete cluster --name "$cluster"
+  delete_cluster
 fi
 get_node_image
 raise_inotify_limit

@@ -21,7 +21,7 @@ fi
 if command -v docker >/dev/null && docker info >/dev/null 2>&1; then
   if [ -z "${CONTEXT:-}" ] && [ -x "$cache/bin/kind" ]; then
     step "removing the cluster '$cluster'"
-    kind delete cluster --name "$cluster" 2>&1 | sed 's/^/    /'
+    delete_cluster 2>&1 | sed 's/^/    /'
     [ -n "$(kind get clusters -q)" ] || docker network rm kind >/dev/null 2>&1 || true
   fi
   # By name: Docker does not remove an image by id while another one is built on it.

@@ -14,3 +14,13 @@ may_use_docker() {
     die "$(id -un) may not use the Docker engine." \
       "Run this as root, or run: sudo usermod -aG docker $(id -un), log in again, and repeat."
 }
+
+# With cgroups v1, runc freezes a pod for a moment while it starts it. A node that is killed just then cannot end until the pod is thawed.
+delete_cluster() {
+  local node
+  kind delete cluster --name "$cluster" && return
+  for node in $(docker ps -q --no-trunc --filter "label=io.x-k8s.kind.cluster=$cluster"); do
+    find /sys/fs/cgroup/freezer -path "*$node*" -name freezer.state -exec sh -c 'echo THAWED >"$1"' sh {} \; 2>/dev/null || true
+  done
+  kind delete cluster --name "$cluster"
+}
