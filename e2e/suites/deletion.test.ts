@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
+import { RENEW_ANNOTATION } from '../../src/operator/resources/tls/secrets.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
@@ -11,12 +12,20 @@ const storage = (size: string, whenDeleted: 'Retain' | 'Delete'): object => ({ s
 
 after(() => cluster.remove());
 
-async function deleteCluster(): Promise<void> {
-  await kubectl(['-n', cluster.namespace, 'delete', 'cc', cluster.name, '--timeout=120s'], { timeoutMs: 130_000 });
+async function deleteCluster(cascade = 'background'): Promise<void> {
+  await kubectl(['-n', cluster.namespace, 'delete', 'cc', cluster.name, `--cascade=${cascade}`, '--timeout=120s'], {
+    timeoutMs: 130_000,
+  });
   await waitFor('the pods are deleted', async () => (await cluster.pods()).length === 0, {
     timeoutMs: 120_000,
     intervalMs: 500,
   });
+}
+
+async function ca() {
+  const name = `${cluster.name}-ca`;
+  const json = await kubectl(['-n', cluster.namespace, 'get', 'secret', name, '--ignore-not-found', '-o', 'json']);
+  return json.trim() === '' ? undefined : JSON.parse(json);
 }
 
 test('volumes are retained or deleted with the cluster, and a new cluster of the same name continues with retained ones', async () => {
@@ -30,6 +39,21 @@ test('volumes are retained or deleted with the cluster, and a new cluster of the
 
   await deleteCluster();
   assert.equal((await cluster.claims()).size, 3, 'the volumes are retained');
+
+  await apply(cluster.manifest(storage('256Mi', 'Retain')));
+  await cluster.waitUntilReady();
+  // The operator applies the Secret of the CA, which must keep the owners that it has added.
+  const renewal = `${RENEW_ANNOTATION}=1`;
+  await kubectl(['-n', cluster.namespace, 'annotate', 'cc', cluster.name, renewal]);
+  await waitFor(
+    'the certificates are renewed',
+    async () => (await ca())?.metadata.annotations[RENEW_ANNOTATION] === '1',
+    {
+      timeoutMs: 60_000,
+      intervalMs: 500,
+    },
+  );
+  await deleteCluster('foreground');
 
   // The volumes are larger than the new manifest asks for.
   await apply(cluster.manifest(storage('128Mi', 'Delete')));
@@ -51,4 +75,5 @@ test('volumes are retained or deleted with the cluster, and a new cluster of the
     timeoutMs: 60_000,
     intervalMs: 500,
   });
+  await waitFor('the CA is deleted', async () => (await ca()) === undefined, { timeoutMs: 60_000, intervalMs: 500 });
 });

@@ -16,10 +16,10 @@ const shell = (commands: string): Promise<string> => runCommands(namespace, comm
 const VOTER = { replicas: 1, config: { maxSessionTimeout: 5000, 'admin.rateLimiterIntervalInMS': 0 } };
 const WITH_OBSERVER = { ...VOTER, observers: { replicas: 1 } };
 
-/** Only the volume of the observer keeps its data. */
+/** Only the volume of the observer keeps its data. The record of the used epochs is lost too. */
 async function loseClusterAndVoter(): Promise<void> {
   const onVolume = await volumeShell(namespace, 'zoo-0');
-  await shell('kubectl delete cc zoo --cascade=foreground');
+  await shell('kubectl delete cc zoo --cascade=foreground && kubectl delete configmap zoo-recovered');
   await onVolume('rm -r ./*');
   await apply(cluster.manifest(WITH_OBSERVER));
   await cluster.waitForCondition('StorageHealthy', { reason: 'MajorityLostData' });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { after, before, test } from 'node:test';
+import type { OwnerReference } from '../../src/api/objects.ts';
 import { waitFor } from '../support/wait-for.ts';
 import { ClientPod } from './support/client-pod.ts';
 import { ClusterUnderTest } from './support/cluster.ts';
@@ -142,7 +143,9 @@ test('a request in the manifest can be cancelled, is carried out once, and does 
   const marks = JSON.parse(await shell('kubectl get configmap example-recovered -o json'));
   assert.ok(`used-${epoch}` in marks.data, 'the used epochs have stayed with the volumes');
   assert.deepEqual(
-    marks.metadata.ownerReferences.map(({ uid }: { uid: string }) => uid),
+    marks.metadata.ownerReferences
+      .filter(({ controller }: OwnerReference) => controller)
+      .map(({ uid }: { uid: string }) => uid),
     [await field('.metadata.uid')],
   );
 });

@@ -23,6 +23,7 @@ function service(name: string, more: object = {}): KubeObject {
 const applyAandB: Step[] = ['a', 'b'].map((name) => ({ do: 'apply', kind: 'Service', object: service(name) }));
 const label: Step = { do: 'patchMetadata', kind: 'Pod', name: 'test-0', uid: '1', labels: { a: 'b' } };
 const expand: Step = { do: 'expandClaim', name: 'data-test-0', uid: '1', size: '2Gi' };
+const retain: Step = { do: 'addOwners', kind: 'Secret', name: 'test-ca', owners: [] };
 
 /** Executes steps and notes the writes, such as `apply a`. */
 class StepExecutor {
@@ -49,6 +50,7 @@ class StepExecutor {
       create: async (_: unknown, object: KubeObject) => await this.#write(`create ${object.metadata.name}`),
       delete: async (_: unknown, __: string, name: string) => await this.#write(`delete ${name}`),
       evict: async (_: unknown, __: string, name: string) => await this.#write(`evict ${name}`),
+      addOwners: async (_: unknown, __: string, name: string) => await this.#write(`patch ${name}`),
       mergePatch: async (_: unknown, __: string, name: string) => await this.#write(`patch ${name}`),
     } as unknown as StepWriters['client'];
     return await executeSteps(
@@ -86,11 +88,17 @@ test('steps are executed in order', async () => {
 
 test('a webhook that is down stops the plan even at an optional step', async () => {
   const error = new ApiError('patch', 500, { message: 'Internal error occurred: failed calling webhook "policy"' });
-  const executor = new StepExecutor({ 'patch test-0': error, 'patch data-test-0': error });
-  for (const step of [label, expand]) {
+  const executor = new StepExecutor({ 'patch test-0': error, 'patch data-test-0': error, 'patch test-ca': error });
+  for (const step of [label, expand, retain]) {
     const [failure] = await executor.execute([step, { do: 'setFinalizers', finalizers: [] }]);
     assert.deepEqual([failure?.reason, executor.writes], ['StepRejected', []]);
   }
+});
+
+test('a policy against further owners does not keep a deleted cluster', async () => {
+  const executor = new StepExecutor({ 'patch test-ca': 403 });
+  const [failure] = await executor.execute([retain, { do: 'setFinalizers', finalizers: [] }]);
+  assert.deepEqual([failure?.reason, executor.writes], ['StepRejected', ['finalizers']]);
 });
 
 describe('an eviction', () => {

@@ -37,7 +37,7 @@ export class OutdatedPlanError extends Error {}
 
 /** What {@link executeSteps} writes with. */
 export interface StepWriters {
-  readonly client: Pick<KubeClient, 'apply' | 'create' | 'delete' | 'evict' | 'mergePatch'>;
+  readonly client: Pick<KubeClient, 'addOwners' | 'apply' | 'create' | 'delete' | 'evict' | 'mergePatch'>;
   readonly applied: AppliedObjects;
   readonly setFinalizers: (finalizers: readonly string[]) => Promise<void>;
   /** Rejects with a conflict where the owner has changed since the steps were planned. */
@@ -74,6 +74,7 @@ export function isDestructive(step: Step, existing: readonly KubeObject[]): bool
       const before = (findExisting(step.object, existing) as StatefulSet | undefined)?.spec ?? spec;
       return spec.replicas < before.replicas || tlsModeOf(spec.template) !== tlsModeOf(before.template);
     }
+    case 'addOwners':
     case 'askMember':
     case 'create':
     case 'expandClaim':
@@ -216,6 +217,12 @@ async function executeStep(
       }
       return undefined;
     }
+    case 'addOwners': {
+      const { kind, name, owners } = step;
+      logger.info('adding owners', { kind, name, namespace, owners });
+      await client.addOwners(KINDS[kind], namespace, name, owners);
+      return undefined;
+    }
     case 'reconfigure': {
       logger.info('reconfiguring', { namespace, name: owner.metadata.name, change: describeChange(step) });
       const outcome = await reconfigure(step);
@@ -284,6 +291,7 @@ function reconfigurationFailure(
 /** The steps after it do not depend on it. If a quota rejects a scheduled backup, deleting expired ones may even make room for it. */
 function isOptional(step: Step): boolean {
   switch (step.do) {
+    case 'addOwners':
     case 'askMember':
     case 'expandClaim':
     case 'patchMetadata':
@@ -330,6 +338,8 @@ function describe(step: Step): string {
       return `the expansion of volume ${step.name} to ${step.size}`;
     case 'patchMetadata':
       return `the change of ${step.ownerReferences ? 'the owners' : 'labels or annotations'} of ${step.kind} ${step.name}`;
+    case 'addOwners':
+      return `the change of the owners of ${step.kind} ${step.name}`;
     case 'reconfigure':
       return `the reconfiguration (${describeChange(step)})`;
     case 'askMember':

@@ -6,7 +6,7 @@ import {
   type CoordinationCluster,
 } from '../../../api/coordination-cluster.ts';
 import { COORDINATION_BACKUP_SCHEDULE } from '../../../api/coordination-backup-schedule.ts';
-import type { KubeObject, ResourceType } from '../../../api/objects.ts';
+import type { KubeObject, OwnerReference, ResourceType } from '../../../api/objects.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { SILENT } from '../../../common/testing/silent-logger.ts';
 import { ApiError } from '../../kube/client/errors.ts';
@@ -288,6 +288,11 @@ export class FakeClusterApi {
           requireThat(this.#cluster.pods.get(name)?.metadata.uid === uid);
           this.#cluster.perform({ do: 'delete', kind: 'Pod', name, uid, isEviction: true });
         }),
+      addOwners: async (type: Located, _: string, name: string, owners: readonly OwnerReference[]) => {
+        // It changes no member and may be repeated, so it takes neither a fault nor a round of the simulator.
+        if (this.#hasCrashed) throw new OperatorCrash();
+        this.#cluster.kubernetes.addOwners(`${kindOf(type)}/${name}`, owners);
+      },
       mergePatch: async <T extends KubeObject>(type: Located, _: string, name: string, patch: unknown) =>
         await this.#write(() => {
           const { metadata, spec } = patch as ObjectPatch;

@@ -29,6 +29,16 @@ test('apply uses server-side apply with the field manager and force', async () =
   assert.equal(type, 'application/apply-patch+yaml');
 });
 
+test('addOwners merges the list of owners, and succeeds for an object that does not exist', async () => {
+  let type: string | undefined;
+  api.respondWith((request, response) => {
+    type = request.headers['content-type'];
+    jsonResponse({ kind: 'Status', code: 404, reason: 'NotFound' }, 404)(request, response);
+  });
+  await client.addOwners(services, 'default', 'a', []);
+  assert.equal(type, 'application/strategic-merge-patch+json');
+});
+
 test('get returns undefined and delete succeeds for an object that does not exist', async () => {
   const notFound = jsonResponse(
     { kind: 'Status', code: 404, reason: 'NotFound', message: 'services "a" not found' },

@@ -1,5 +1,5 @@
 import { HttpMethod, PatchStrategy } from '@kubernetes/client-node';
-import { apiVersionOf, type KubeObject } from '../../../api/objects.ts';
+import { apiVersionOf, type KubeObject, type OwnerReference } from '../../../api/objects.ts';
 import { CodedError } from '../../../common/errors.ts';
 import { ApiError, isNotFound, type ApiStatus } from './errors.ts';
 import { IdleTimer } from './idle-timer.ts';
@@ -255,6 +255,26 @@ export class KubeClient {
       contentType: PatchStrategy.MergePatch,
       body: patch,
     });
+  }
+
+  /** Succeeds if the object no longer exists. Only for the kinds of Kubernetes itself: others take no strategic merge patch. */
+  async addOwners(
+    type: ResourceLocation,
+    namespace: string,
+    name: string,
+    ownerReferences: readonly OwnerReference[],
+  ): Promise<void> {
+    try {
+      await this.#write({
+        method: HttpMethod.PATCH,
+        path: resourcePath(type, namespace, name),
+        query: { fieldManager: this.#options.fieldManager },
+        contentType: PatchStrategy.StrategicMergePatch,
+        body: { metadata: { ownerReferences } },
+      });
+    } catch (error) {
+      if (!isNotFound(error)) throw error;
+    }
   }
 
   /** @throws ApiError 409 if the object exists */

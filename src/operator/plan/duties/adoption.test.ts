@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import { describe, test } from 'node:test';
 import { isOwnedBy } from '../shared/ownership.ts';
+import { withOwners } from '../testing/fake-api-server.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 
 function orphanAndApply(cluster: FakeCluster, spec: object = {}): void {
@@ -54,10 +55,36 @@ describe('the CA of a deleted cluster', () => {
     assert.deepEqual([cluster.status.phase, cluster.status.tls?.authorities], ['Ready', authorities]);
   });
 
-  test('is deleted if the volumes are', () => {
-    const cluster = readyCluster({ storage: { whenDeleted: 'Delete' } });
-    cluster.delete();
-    cluster.run(5);
-    assert.deepEqual([...cluster.objects.keys()], []);
+  test('stays if Kubernetes deletes the dependents first, also after all volumes were replaced', () => {
+    const cluster = readyCluster();
+    const authorities = cluster.status.tls?.authorities;
+    for (const [name, claim] of cluster.claims)
+      cluster.claims.set(name, { ...claim, metadata: { ...claim.metadata, uid: cluster.kubernetes.newUid() } });
+    cluster.run(1);
+    cluster.deleteInForeground();
+    cluster.reconcile();
+    cluster.create({});
+    cluster.run(12);
+    assert.deepEqual([cluster.status.phase, cluster.status.tls?.authorities], ['Ready', authorities]);
   });
+
+  test('stays if the cluster was paused before its volumes became owners', () => {
+    const cluster = readyCluster();
+    cluster.edit({ paused: true });
+    const ca = cluster.objects.get('Secret/test-ca');
+    assert.ok(ca);
+    cluster.objects.set('Secret/test-ca', withOwners(ca, ca.metadata.ownerReferences?.slice(0, 1) ?? []));
+    cluster.run(1);
+    cluster.delete();
+    cluster.reconcile();
+    assert.equal(cluster.objects.get('Secret/test-ca')?.metadata.ownerReferences?.length, 3);
+  });
+
+  for (const deletion of ['delete', 'deleteInForeground'] as const)
+    test(`is deleted if the volumes are (${deletion})`, () => {
+      const cluster = readyCluster({ storage: { whenDeleted: 'Delete' } });
+      cluster[deletion]();
+      cluster.run(5);
+      assert.deepEqual([...cluster.objects.keys()], []);
+    });
 });

@@ -28,11 +28,15 @@ export function adoptable(state: ClusterState, objects: readonly KubeObject[]): 
 /** Makes the cluster their owner, but only after the latch: a cluster that is blocked and deleted again must not take them with it. */
 export function adopt({ cluster, stage, operation }: ClusterState, objects: readonly KubeObject[]): DutyResult {
   if (objects.length === 0 || stage === 'New') return NOTHING_TO_DO;
-  const owners = [ownerReference(COORDINATION_CLUSTER, cluster)];
+  const owner = ownerReference(COORDINATION_CLUSTER, cluster);
   const { report } = hold(
     'AdoptingObjects',
     `Adopting the objects of an earlier cluster of this name: ${listNames(objects)}`,
   );
   // The members that start afterwards are still expected to be absent.
-  return { report, steps: objects.flatMap((object) => setOwners(object, owners)), records: { operation } };
+  return {
+    report,
+    steps: objects.flatMap((object) => setOwners(object, [owner, ...(object.metadata.ownerReferences ?? [])])),
+    records: { operation },
+  };
 }

@@ -1,21 +1,15 @@
 import type { KubeObject } from '../../../api/objects.ts';
 import type { PersistentVolumeClaim } from '../../resources/kubernetes.ts';
-import {
-  CLUSTER_FINALIZER,
-  DATA_CLAIM,
-  isMemberClaim,
-  logClaimName,
-  ORPHAN_FINALIZER,
-  recoveredConfigMapName,
-} from '../../resources/names.ts';
+import { CLUSTER_FINALIZER, DATA_CLAIM, isMemberClaim, logClaimName, ORPHAN_FINALIZER } from '../../resources/names.ts';
 import { activeReplicas } from '../../resources/stateful-set.ts';
 import type { PlannedEvent, Step } from '../model/result.ts';
 import type { ClusterState } from '../state/cluster-state.ts';
-import { deleteByUid, findObject, hasFinalizer, isTerminating, listNames, removeFinalizer } from '../shared/objects.ts';
-import { isOrphaned, isOwnedBy, isVolumeOf, setOwners } from '../shared/ownership.ts';
+import { deleteByUid, hasFinalizer, isTerminating, listNames, removeFinalizer } from '../shared/objects.ts';
+import { isOrphaned, isOwnedBy, isVolumeOf } from '../shared/ownership.ts';
 import { observedSets, podNames } from '../state/stateful-sets.ts';
 import { NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { leaveEnsemble } from './foreign-servers.ts';
+import { addClaimsAsOwners } from './retained-objects.ts';
 import { deleteVolume } from './retired-claims.ts';
 
 /**
@@ -50,7 +44,7 @@ export function planDeletion(state: ClusterState): DutyResult {
   const mayHaveReplacedSets = state.stage !== 'New' && cluster.spec.storage.transactionLog !== undefined;
   const mustDeletePods = mayHaveReplacedSets && !left.every(isTerminating);
   if (deletable.length === 0 && !mustDeletePods) {
-    return release(state, retainWithData(state, claims), retention(state, unwanted, claims));
+    return release(state, addClaimsAsOwners(state), retention(state, unwanted, claims));
   }
   const andVolumes = deletable.length === 0 ? '' : ', then their volumes';
   const report = { reason: 'Deleting', message: `Deleting the members${andVolumes}` } as const;
@@ -63,23 +57,6 @@ export function planDeletion(state: ClusterState): DutyResult {
       : 'the ensemble was never formed, so the volume holds no data';
   const message = `Waiting for the volumes to be deleted: ${listNames(deletable)}. Run kubectl describe pvc to see which pod still uses a volume`;
   return { report: { reason: 'Deleting', message }, steps: deletable.flatMap((claim) => deleteVolume(claim, why)) };
-}
-
-/**
- * Clients trust the CA, and a later restore must not use an epoch that a volume has. So both stay with the data: Kubernetes deletes them
- * with the last of these claims.
- */
-function retainWithData(
-  { cluster, observed }: ClusterState,
-  claims: readonly PersistentVolumeClaim[],
-): readonly Step[] {
-  const owners = claims
-    .filter((claim) => !isTerminating(claim))
-    .map(({ metadata: { name, uid = '' } }) => ({ apiVersion: 'v1', kind: 'PersistentVolumeClaim', name, uid }));
-  const usedEpochs = findObject(observed.existing, 'ConfigMap', recoveredConfigMapName(cluster));
-  return [observed.tls.ca, usedEpochs].flatMap((one) =>
-    one !== undefined && isOwnedBy(cluster, one) && owners.length > 0 ? setOwners(one, owners) : [],
-  );
 }
 
 /** Removes the operator's finalizer after these steps. */

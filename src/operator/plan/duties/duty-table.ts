@@ -1,6 +1,7 @@
 import {
   ALL_STAGES,
   ARCHIVED_STAGES,
+  FORMED_STAGES,
   OWN_STAGES,
   SERVING_STAGES,
   SHARED_STAGES,
@@ -33,6 +34,7 @@ import { trackReinstatement } from './recovery/reinstatement.ts';
 import { acceptRequest, tokenStatus } from './recovery/request.ts';
 import { planReplacement } from './replacement/replacement.ts';
 import { planRestore, restoreStatus } from './restore.ts';
+import { retainWithData } from './retained-objects.ts';
 import { evictRival } from './rival-pods.ts';
 import { replaceRolledBackSets } from './rolled-back-sets.ts';
 import { planRollout } from './rollout.ts';
@@ -249,6 +251,8 @@ export const DUTIES: readonly Duty[] = [
   }),
   // It concerns only clients outside.
   duty(checkExternalAddresses, ['Running'], 'together'),
+  // It reports nothing, and no member waits for its steps.
+  duty(retainWithData, FORMED_STAGES, 'together'),
   // The last row: it makes the condition Ready True.
   duty(reportAttachment, ['Attached'], 'inTurn'),
 ];

@@ -52,6 +52,7 @@ export type Branch =
   | 'archiver'
   | 'unusedConfigMaps'
   | 'retiredClaims'
+  | 'retainedObjects'
   | 'rivalPods'
   | 'surplusPods'
   | 'repeatedApplies';
@@ -95,6 +96,13 @@ type Write =
       readonly ownerReferences?: readonly OwnerReference[];
       /** Recorded before, as with a deletion. */
       readonly announce?: PlannedEvent;
+    }
+  /** Keeps the present owners, so it needs no precondition. Kubernetes removes the reference to an owner that is gone. */
+  | {
+      readonly do: 'addOwners';
+      readonly kind: 'Secret' | 'ConfigMap';
+      readonly name: string;
+      readonly owners: readonly OwnerReference[];
     }
   /** Creates keys and certificates, and writes them into the Secret: over its resource version, or else as a new object. */
   | { readonly do: 'issueCertificates'; readonly secret: KubeObject; readonly order: CertificateOrder }

@@ -32,6 +32,7 @@ test('during the bootstrap, the client Service comes only after the objects that
     'ConfigMap test-bootstrapped',
     'StatefulSet test',
     'Service test-client',
+    'addOwners',
     'ConfigMap test-client',
     // These exist, and do not change.
     'Service test-peers',

@@ -1,5 +1,5 @@
 import assert from 'node:assert/strict';
-import type { KubeObject } from '../../../api/objects.ts';
+import type { KubeObject, OwnerReference } from '../../../api/objects.ts';
 import { canonicalJson } from '../../resources/fingerprint.ts';
 import type { PersistentVolumeClaim, Secret, Service, StatefulSet } from '../../resources/kubernetes.ts';
 import {
@@ -68,7 +68,11 @@ export class FakeApiServer {
       return;
     }
     const uid = before?.uid ?? this.newUid();
-    this.objects.set(key, { ...object, metadata: { ...object.metadata, uid, resourceVersion: this.nextVersion() } });
+    const applied = { ...object, metadata: { ...object.metadata, uid, resourceVersion: this.nextVersion() } };
+    // A patch has added these owners, so an apply does not remove them.
+    const claims = before?.ownerReferences?.filter(isClaim) ?? [];
+    const owners = [...(object.metadata.ownerReferences ?? []), ...claims];
+    this.objects.set(key, claims.length === 0 ? applied : withOwners(applied, owners));
   }
 
   /** Keeps annotations that are not in the applied object, since they belong to other field managers, and counts generations. */
@@ -137,6 +141,21 @@ export class FakeApiServer {
     else this.objects.set(`${kind}/${name}`, patched(this.objects.get(`${kind}/${name}`)));
   }
 
+  /** A strategic merge patch. Unlike the real one, it keeps the resource version. @param key `Kind/name` */
+  addOwners(key: string, owners: readonly OwnerReference[]): void {
+    const object = this.objects.get(key);
+    if (object === undefined) return;
+    const { ownerReferences = [] } = object.metadata;
+    const others = ownerReferences.filter((one) => !owners.some((added) => added.uid === one.uid));
+    this.objects.set(key, withOwners(object, [...others, ...owners]));
+  }
+
+  /** The owners of the object that are claims, and still exist. */
+  owningClaims({ metadata }: KubeObject): OwnerReference[] {
+    const owners = metadata.ownerReferences ?? [];
+    return owners.filter((owner) => isClaim(owner) && this.claims.get(owner.name)?.metadata.uid === owner.uid);
+  }
+
   /** A merge patch, in which null removes a label from the selector. */
   patchService({ name, spec }: Extract<Step, { readonly do: 'patchService' }>): void {
     const service = this.objects.get(`Service/${name}`) as Service | undefined;
@@ -187,4 +206,12 @@ export class FakeApiServer {
   protected nextVersion(): string {
     return String(++this.#version);
   }
+}
+
+export function isClaim({ kind }: OwnerReference): boolean {
+  return kind === 'PersistentVolumeClaim';
+}
+
+export function withOwners(object: KubeObject, ownerReferences: readonly OwnerReference[]): KubeObject {
+  return { ...object, metadata: { ...object.metadata, ownerReferences } };
 }

@@ -13,6 +13,8 @@ import type { MemberReport } from '../model/member-report.ts';
 import type { Observed } from '../model/observed.ts';
 import { announcementsOf, type MemberRequest, type Plan, type PlannedEvent, type Step } from '../model/result.ts';
 import { planCluster } from '../plan.ts';
+import { isOwnedBy } from '../shared/ownership.ts';
+import { isClaim, withOwners } from './fake-api-server.ts';
 import type { FakeServer } from './fake-ensemble.ts';
 import { FakeKubernetes } from './fake-kubernetes.ts';
 import { issueFakes } from './fake-pki.ts';
@@ -129,6 +131,12 @@ export class FakeCluster extends FaultyCluster {
     this.#collectGarbage();
   }
 
+  /** `kubectl delete --cascade=foreground`, if Kubernetes deletes the dependents before the operator acts. */
+  deleteInForeground(): void {
+    this.#deleteDependents();
+    this.delete();
+  }
+
   /** `kubectl delete --cascade=orphan`, before Kubernetes does its part in {@link FakeCluster.orphanObjects}. */
   deleteWithOrphans(): void {
     const finalizers = [...(this.resource.metadata.finalizers ?? []), ORPHAN_FINALIZER];
@@ -138,7 +146,7 @@ export class FakeCluster extends FaultyCluster {
   /** Kubernetes removes the owner references of all objects, then its own finalizer. */
   orphanObjects(): void {
     for (const [key, object] of this.objects) {
-      this.objects.set(key, { ...object, metadata: { ...object.metadata, ownerReferences: [] } });
+      this.objects.set(key, withOwners(object, this.kubernetes.owningClaims(object)));
     }
     const { finalizers = [] } = this.resource.metadata;
     this.#setMetadata({ finalizers: finalizers.filter((name) => name !== ORPHAN_FINALIZER) });
@@ -297,6 +305,9 @@ export class FakeCluster extends FaultyCluster {
         // As in the real operator, a pod that is gone is no failure.
         if (step.kind !== 'Pod' || this.pods.has(step.name)) this.kubernetes.patchMetadata(step);
         return;
+      case 'addOwners':
+        this.kubernetes.addOwners(`${step.kind}/${step.name}`, step.owners);
+        return;
       case 'reconfigure':
         if (this.lostReconfigurations-- > 0) return;
         this.lostReconfigurations = 0;
@@ -341,12 +352,19 @@ export class FakeCluster extends FaultyCluster {
 
   /** Once it has no finalizers, a deleted resource is gone, with all objects that it owns. */
   #collectGarbage(): void {
-    const { uid, deletionTimestamp, finalizers = [] } = this.resource.metadata;
+    const { deletionTimestamp, finalizers = [] } = this.resource.metadata;
     if (deletionTimestamp === undefined || finalizers.length > 0) return;
+    this.#deleteDependents();
     this.#resource = undefined;
-    for (const [key, { metadata }] of this.objects) {
-      const isKept = metadata.ownerReferences?.every((owner) => owner.uid !== uid) ?? true;
-      if (!isKept) this.objects.delete(key);
+  }
+
+  /** An object stays as long as one of its owners does. */
+  #deleteDependents(): void {
+    for (const [key, object] of this.objects) {
+      if (!isOwnedBy(this.resource, object) && !object.metadata.ownerReferences?.some(isClaim)) continue;
+      const owners = this.kubernetes.owningClaims(object);
+      if (owners.length === 0) this.objects.delete(key);
+      else this.objects.set(key, withOwners(object, owners));
     }
     if (this.statefulSet !== undefined) return;
     for (const name of this.pods.keys()) if (name.startsWith('test-')) this.kubernetes.removePod(name);

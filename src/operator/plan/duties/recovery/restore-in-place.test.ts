@@ -195,7 +195,7 @@ for (const isBlocked of [false, true])
     const { spec } = cluster.resource;
     restore(cluster, { ...BUCKET, minEpoch: 5000 });
     runUntil(cluster, 'Completed');
-    cluster.delete();
+    cluster.deleteInForeground();
     cluster.run(10);
     if (isBlocked) for (const name of ['data-test-0', 'data-test-1']) cluster.claims.delete(name);
     cluster.create(spec);
