@@ -15,7 +15,7 @@ import { wasEmpty, type Member } from '../state/members.ts';
 import { diagnoseTls } from '../state/tls-failures.ts';
 import { hold, NOTHING_TO_DO, type DutyResult } from './duty.ts';
 import { mixedTimelines } from './mixed-timelines.ts';
-import { hasEmptyDisk } from './rebuild.ts';
+import { hasEmptyDisk, occupantOfNode } from './rebuild.ts';
 import { replacementOutlook } from './replacement/start.ts';
 
 /** No member is changed while the operator cannot tell whether the ensemble serves. */
@@ -68,10 +68,16 @@ export function checkStuckPods({ cluster, members, setAside }: ClusterState): Du
   return stuck === undefined ? NOTHING_TO_DO : hold(stuck.reason, `${stuck.podName} is still there: ${stuck.why}`);
 }
 
-/** A voter that cannot start may be empty too, and then no repair brings the quorum back. */
-function lastResort({ cluster, voters }: ClusterState): string {
+/** No repair may bring the quorum back: a voter that cannot start may be empty too, and no further node helps one whose node is taken. */
+function lastResort(state: ClusterState): string {
+  const { cluster, voters } = state;
   const empty = listPods(voters.filter((one) => (one.report ? hasEmptyDisk(one) : wasEmpty(cluster, one))));
-  return empty && `. There are no data on ${empty}. If no other member can return, run kubectl zab recover`;
+  const displaced = listPods(voters.filter((one) => occupantOfNode(one, state) !== undefined));
+  const obstacles = [
+    empty && `. There are no data on ${empty}`,
+    displaced && `. The volumes of ${displaced} are on the nodes of other voters`,
+  ].join('');
+  return obstacles && `${obstacles}. If no other member can return, run kubectl zab recover`;
 }
 
 function listOthers(absent: readonly Member[], named: Member): string {

@@ -74,11 +74,17 @@ export function listAbsent(members: readonly Member[]): string {
   return members.map((member) => `${member.slot.podName} (${notReadyReason(member)})`).join(', ');
 }
 
-/** The first of these members that will not become ready without help, with the cause and the remedy. */
+/**
+ * The first of these members that will not become ready without help, with the cause and the remedy. One that only looks for a leader
+ * comes last: it may lack nothing but the others.
+ */
 export function firstFailure(
   members: readonly Member[],
 ): { member: Member; podName: string; reason: PodProblem; why: string } | undefined {
-  const member = members.find(({ diagnosis }) => diagnosis !== undefined);
+  const failed = members.filter(({ diagnosis }) => diagnosis !== undefined);
+  const member =
+    failed.find(({ diagnosis, report }) => diagnosis?.problem !== 'NotReady' || report?.state !== 'looking') ??
+    failed[0];
   if (member?.diagnosis === undefined) return undefined;
   const { podName } = member.slot;
   return {

@@ -3,6 +3,7 @@ import { test } from 'node:test';
 import type { ClusterReason } from '../../../api/cluster-reasons.ts';
 import type { ClusterPhase } from '../../../api/cluster-status.ts';
 import { SERVER_EXIT_CODES } from '../../../common/exit-codes.ts';
+import type { Pod } from '../../resources/kubernetes.ts';
 import { FakeCluster, readyCluster } from '../testing/fake-cluster.ts';
 import { checkConsistency } from '../testing/safety-rules.ts';
 
@@ -20,6 +21,11 @@ function failServer(cluster: FakeCluster, podName: string, exitCode: number, mes
     ),
   }));
 }
+
+const onNode = (pod: Pod, nodeName: string): Pod => ({ ...pod, spec: { ...pod.spec, nodeName } });
+
+const WITHOUT_NODES =
+  'The ensemble has no quorum: clients are not served. test-1 is not ready: no node can run the pod (0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims). Add a node, free resources, create the StorageClass if it is missing, or correct spec.scheduling or spec.resources. Also not ready: test-0 (it has not been ready for over a minute), test-2 (no node can run the pod: 0/3 nodes are available: pod has unbound immediate PersistentVolumeClaims)';
 
 /** What an administrator sees first: `kubectl get cc` shows phase and message. */
 interface BrokenCluster {
@@ -74,6 +80,38 @@ const brokenClusters: Readonly<Record<string, BrokenCluster>> = {
     reason: 'MembersNotReady',
     message:
       'The ensemble has no quorum: clients are not served. Waiting for members to return: test-0 (no pod yet), test-1 (no pod yet), test-2 (looking for a leader)',
+  },
+  'two members that cannot start, and one that has waited for them for long': {
+    breakIt: () => {
+      const cluster = readyCluster();
+      cluster.runUnderWrites(65);
+      for (const podName of ['test-1', 'test-2']) cluster.setVolumeReachable(podName, false);
+      cluster.overrideObserved((observed) => ({ ...observed, unreachableClaims: new Set() }));
+      cluster.run(70);
+      return cluster;
+    },
+    phase: 'Unavailable',
+    reason: 'Unschedulable',
+    message: WITHOUT_NODES,
+  },
+  'the volumes of a majority on the node of another voter': {
+    breakIt: () => {
+      const cluster = readyCluster();
+      cluster.runUnderWrites(65);
+      const displaced = ['test-1', 'test-2'];
+      for (const podName of displaced) cluster.setVolumeReachable(podName, false);
+      cluster.overrideObserved((observed) => ({
+        ...observed,
+        unreachableClaims: new Set(),
+        pods: observed.pods.map((pod) => (displaced.includes(pod.metadata.name) ? pod : onNode(pod, 'node-0'))),
+        nodesOfVolumes: new Map(displaced.map((podName) => [podName, [{ name: 'node-0', holdsVolume: true }]])),
+      }));
+      cluster.run(70);
+      return cluster;
+    },
+    phase: 'Unavailable',
+    reason: 'Unschedulable',
+    message: `${WITHOUT_NODES}. The volumes of test-1, test-2 are on the nodes of other voters. If no other member can return, run kubectl zab recover`,
   },
   'a lost node': {
     breakIt: () => {
