@@ -10,6 +10,7 @@ import { INITIAL_VERSION } from '../plan/state/membership.ts';
 import type { FakePod } from '../plan/testing/fake-pod.ts';
 import { checkStatus } from '../plan/testing/safety-rules.ts';
 import { SOURCE_PODS } from '../plan/testing/sources.ts';
+import { isPodReady } from '../resources/kubernetes.ts';
 import { followAdvice, followLastResort } from './administrator.ts';
 import {
   checkBudget,
@@ -302,7 +303,11 @@ export class Run {
       world.kubernetes.runningServers.some(
         ({ disk }) => disk.configuration?.version === world.ensemble.committed?.version,
       );
-    const isDisplaced = canAct && canKnowVoters && displacedVoter(world) !== undefined;
+    // Until Kubernetes notices that the nodes of a majority have died, their pods only seem unreachable.
+    const isInDoubt =
+      world.condition('Available').status === 'Unknown' &&
+      [...world.pods.values()].some((pod) => isPodReady(pod) && world.kubernetes.nodeOf(pod)?.isUp === false);
+    const isDisplaced = canAct && canKnowVoters && !isInDoubt && displacedVoter(world) !== undefined;
     this.#displacedRounds = isDisplaced ? this.#displacedRounds + 1 : 0;
     // In the first round, the scheduler has not yet seen the step that has made room for the voter.
     const isLasting = this.#displacedRounds > (this.#quietMs > 60_000 ? 1 : DISPLACED_ROUNDS_MAX);

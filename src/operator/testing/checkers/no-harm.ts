@@ -103,7 +103,14 @@ export function checkVolumes(world: World, step: Step): void {
   const isReleased = world.releasedClaims.has(step.uid) && !world.pods.has(podName);
   const isMember = (wasReplaced === true && !isReleased) || world.isVoter(podName);
   const isKept = serverId(podName) <= serverIdOffset + replicas && isMember;
-  assert.ok(!isKept || isRequested || world.kubernetes.hangs(podName), 'harm: an intact volume is deleted');
+  // A volume that has hung can show that it works again only on a node.
+  const isUntried =
+    world.status.replacements?.some(({ faultyClaimUid }) => faultyClaimUid === claim.metadata.uid) === true &&
+    world.pods.get(podName)?.spec?.nodeName === undefined;
+  assert.ok(
+    !isKept || isRequested || isUntried || world.kubernetes.hangs(podName),
+    'harm: an intact volume is deleted',
+  );
 }
 
 /** Whether the member could start with the data of its volume, if it had a node. */
