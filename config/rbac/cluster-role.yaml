@@ -18,6 +18,13 @@ rules:
   - apiGroups: [zabkeeper.dev]
     resources: [coordinationclusters/finalizers, coordinationbackups/finalizers, coordinationtenants/finalizers]
     verbs: [update]
+  # With that plugin, the adoption of an object needs the right to delete it.
+  - apiGroups: [""]
+    resources: [serviceaccounts]
+    verbs: [delete]
+  - apiGroups: [policy]
+    resources: [poddisruptionbudgets]
+    verbs: [delete]
   # Server-side apply needs `create` for objects that do not exist yet.
   - apiGroups: [""]
     resources: [services]

@@ -4,9 +4,10 @@ kind: ClusterRole
 metadata:
   name: zabkeeper-operator-secrets
 rules:
+  # The operator deletes none. With the admission plugin OwnerReferencesPermissionEnforcement, a change of the owners needs that right.
   - apiGroups: [""]
     resources: [secrets]
-    verbs: [get, create, patch]
+    verbs: [get, create, patch, delete]
   # A voter restarts through its PodDisruptionBudget. An admission policy cannot see the labels of an evicted pod, so this right is
   # limited to the same namespaces.
   - apiGroups: [""]

@@ -112,7 +112,7 @@ describe('in kube-system, the operator cannot', () => {
   const unmanaged = /only in namespaces that have a CoordinationCluster/;
   const backup = { spec: { clusterRef: { name: 'zoo' }, destination: { s3: { bucket: 'any' } } } };
   test('read a Secret, also not by a patch', async () => {
-    for (const verb of ['get', 'list', 'watch', 'patch'])
+    for (const verb of ['get', 'list', 'watch', 'patch', 'delete'])
       assert.ok(!(await isAuthorized(operator, 'kube-system', `${verb} secrets`)), verb);
   });
   test('evict a pod', async () => {
@@ -168,6 +168,8 @@ describe('in a managed namespace, the operator cannot', () => {
       () => 'label secret payroll app.kubernetes.io/name=zabkeeper',
       /only the objects of ensembles/,
     ],
+    'delete a foreign Secret': [() => 'delete secret payroll', /only the objects of ensembles/],
+    'delete a foreign ServiceAccount': [() => 'delete serviceaccount default', /only the objects of ensembles/],
     'bind another role': [() => roleBinding({ role: 'cluster-admin' }), /not currently held/],
     'bind its role to another user': [() => roleBinding({ user: USER }), /may bind a role only/],
     'keep its role for ever': [() => roleBinding({ metadata: { ownerReferences: [] } }), /may bind a role only/],

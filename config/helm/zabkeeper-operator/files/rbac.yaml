@@ -51,6 +51,18 @@
     - apiGroups:
         - ""
       resources:
+        - serviceaccounts
+      verbs:
+        - delete
+    - apiGroups:
+        - policy
+      resources:
+        - poddisruptionbudgets
+      verbs:
+        - delete
+    - apiGroups:
+        - ""
+      resources:
         - services
       verbs:
         - get
@@ -303,6 +315,7 @@
         - get
         - create
         - patch
+        - delete
     - apiGroups:
         - ""
       resources:
